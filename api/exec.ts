@@ -170,6 +170,11 @@ export const execSettings = z.strictObject({
     .describe(
       'Like `status`, but the command keeps running: for each line with a height on its standard input, it prints the JSON as one line.',
     ),
+  stored: command
+    .optional()
+    .describe(
+      'The command that reads the data of the stopped client, and prints the height of the newest block in it, or JSON with `height` and `hash`. It runs before each start on old data, must end within `startTimeout`, and must not change the data. Blocks in a write-ahead log count. With it, Trellis measures the durability of a client that does not answer without its peers.',
+    ),
   api: z
     .union([z.enum(standardApis), apiSettings], { error: 'expected the name of a standard API, or fields' })
     .optional()

@@ -176,6 +176,8 @@ export interface ClientStart {
   readonly trusted?: BlockRef
   /** The files that a `restart` has changed before this start, and the commands that it has run. */
   readonly maintained?: { readonly files: readonly string[]; readonly commands: readonly string[] }
+  /** The newest block that `exec.stored` found in its data before this start, or why that command failed. */
+  readonly stored?: { readonly height?: number; readonly hash?: string | undefined; readonly problem?: string }
   /** How long traffic with its peers had to wait. */
   readonly heldMs: number
   /** The hold ended at its limit or was not possible, so the client may have synced before its first answer. */

@@ -62,7 +62,7 @@ export const promiseFields = {
   survivesCrash: z
     .enum(['blocks', 'finalized', 'nothing'])
     .describe(
-      'Which blocks the chain must still have after nodes were killed and restarted. `blocks`: each node keeps its final blocks, and every other block that the nodes had agreed on remains on at least one node. `finalized`: only the final blocks. `nothing`: a node may restart without any blocks, even after a clean shutdown. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.',
+      'Which blocks the chain must still have after nodes were killed and restarted. `blocks`: each node keeps its final blocks, and every other block that the nodes had agreed on remains on at least one node. A power loss may take those that are not final, or on a chain without finality the five newest. `finalized`: only the final blocks. `nothing`: a node may restart without any blocks, even after a clean shutdown. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.',
     ),
   blockTimes: z
     .enum(['production', 'other'])

@@ -97,6 +97,8 @@ const clientSchema = z.strictObject({
   status: command.optional(),
   /** The same, for each height on its standard input. */
   watch: command.optional(),
+  /** Prints the newest block in the data of the stopped client. */
+  stored: command.optional(),
   /** The API that it serves. Two presets have a reader of their own. */
   speaks: apiSettings.extend({ standard: z.enum(namesIn(apiSpecs)).optional() }).optional(),
   /** The accounts of `exec.accounts`, where they pay for transactions. */

@@ -26,6 +26,7 @@ const commandFields = new Set([
   'prepare',
   'status',
   'watch',
+  'stored',
   'submit',
   'produce',
 ])

@@ -51,7 +51,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))
   const program = programOf(node)
   const { host, ...ports } = place.listen
-  const { watch } = exec
+  const { watch, stored } = exec
   const { status, api, submit, produce } = fill(written, values, Object.values(requestVariables).flat())
   const fileAt = (path: string): string =>
     /^\.{0,2}\//.test(path) ? absolute([program, path]).at(-1)! : `${place.home}/${path}`
@@ -84,6 +84,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ...(alarms && { alarms }),
     ...(status && { status: absolute(status) }),
     ...(watch && { watch: absolute(watch) }),
+    ...(stored && { stored: absolute(stored) }),
     ...(speaks && { speaks }),
     ...(describeApi(speaks?.standard).paysFromAccounts && exec.accounts && { accounts: exec.accounts }),
     ...(submit && { submit: Array.isArray(submit) ? absolute(submit) : submit }),

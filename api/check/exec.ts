@@ -84,7 +84,7 @@ function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] 
 export function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
   const given = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])
   if (chain.execution)
-    return given('status', 'watch', 'api', 'submit', 'produce', 'setup').map(field =>
+    return given('status', 'watch', 'stored', 'api', 'submit', 'produce', 'setup').map(field =>
       refused(
         ['exec', field],
         'execution',
@@ -199,6 +199,7 @@ function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] 
     ...check('prepare'),
     ...check('status', [...ofNode, 'from']),
     ...check('watch'),
+    ...check('stored'),
     ...check('endpoints', ofUrl),
     ...check('peer', ofPeer),
     ...check('member', ofPeer),

@@ -38,7 +38,7 @@ export function pathWordsOf({ groups, services = [] }: Spec): PathWord[] {
       const skipped = command && words[0] === exec.command?.[0] ? 1 : 0
       scan(name, [...at, 'exec', ...field], words.slice(skipped), skipped)
     }
-    for (const field of ['command', 'status', 'watch'] as const) own([field], exec[field])
+    for (const field of ['command', 'status', 'watch', 'stored'] as const) own([field], exec[field])
     for (const field of ['submit', 'produce'] as const) own([field], commandIn(exec[field]))
     for (const field of ['setup', 'prepare'] as const) exec[field]?.map((words, each) => own([field, each], words))
     exec.processes?.map((process, each) => own(['processes', each, 'command'], process.command))

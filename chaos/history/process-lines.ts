@@ -52,10 +52,12 @@ function endLine(exit: NodeExit): string {
 }
 
 /** Continues a sentence that begins with the node. */
-export function clientStartText({ data, kept = [], trusted, maintained, heldMs, ranOut, nice }: ClientStart): string {
+export function clientStartText(start: ClientStart): string {
+  const { data, kept = [], trusted, maintained, stored, heldMs, ranOut, nice } = start
+  const found = stored?.height === undefined ? '' : ` up to height ${stored.height}`
   const wipe = `after a wipe${kept.length > 0 ? ` that kept ${listed(kept)}` : ''}`
   const hold = `; traffic with its peers was held for ${span(heldMs)}${ranOut ? ', which is the limit' : ''}`
-  const began = { none: 'without data', kept: 'on its data', wiped: wipe }[data]
+  const began = { none: 'without data', kept: `on its data${found}`, wiped: wipe }[data]
   const sync = trusted ? `, for a state sync that trusts block ${trusted.height}` : ''
   const { files = [], commands = [] } = maintained ?? {}
   const work = [...files.map(path => `a change of ${path}`), ...commands.map(command => `\`${command}\``)]

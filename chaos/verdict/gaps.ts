@@ -38,10 +38,11 @@ export const gapNames = (gaps: readonly JudgedGap[], wanted: JudgedGap['status']
   ...new Set(gaps.flatMap(({ id, status }) => (status === wanted ? id : []))),
 ]
 
-/** Returns the end of the sentence of a pass; empty without accepted gaps. */
+/** Returns the end of the sentence of a pass; it names accepted gaps, and crashes in which nothing was promised. */
 export function acceptedClause(gaps: readonly JudgedGap[]): string {
   const names = gapNames(gaps, 'accepted')
-  return names.length > 0 ? `; accepted as untested: ${names.join(', ')}` : ''
+  const unpromised = gapNames(gaps, 'not-promised').includes('durability') ? '; not promised: durability' : ''
+  return (names.length > 0 ? `; accepted as untested: ${names.join(', ')}` : '') + unpromised
 }
 
 /**

@@ -23,6 +23,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     ...(exec.prepare ?? []),
     exec.status,
     exec.watch,
+    exec.stored,
     commandIn(exec.submit),
     commandIn(exec.produce),
   ]

@@ -20,14 +20,20 @@ export const MAX_SHOWN_CHARS = 200
 
 interface Place extends Pick<ChainApiParts, 'node'> {
   readonly config: { readonly dataDir: string; readonly client: Pick<ChainApiParts['config']['client'], 'env'> }
+  /** Whether the command opens the client's data, so that a later power loss must know of its writes. */
+  readonly isTraced?: boolean
 }
 
 /** Starts a command in the node's process group, so that it pauses and ends with the node. */
-function start({ node, config: { client, dataDir } }: Place, words: readonly string[], onPrint = (): void => {}) {
+function start(
+  { node, config: { client, dataDir }, isTraced }: Place,
+  words: readonly string[],
+  onPrint = (): void => {},
+) {
   const name = replaceUrlPasswords(words.join(' '), () => REDACTED).slice(0, MAX_SHOWN_CHARS)
   const child = node.spawn(words, {
     cwd: dataDir,
-    env: { ...clientEnvironment(dataDir, client), ...exemptFromFaults },
+    env: { ...clientEnvironment(dataDir, client), ...(!isTraced && exemptFromFaults) },
     hasInput: true,
   })
   const command = new RunningCommand(child, { maxChars: MAX_CHARS })

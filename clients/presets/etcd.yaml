@@ -17,6 +17,8 @@ spec:
       ports: { p2p: 2380, api: 2379 }
       # A member that has lost the log of Raft has forgotten its votes, and cannot return under its name.
       keep: [data/member/wal]
+      # A member answers only once it has a quorum, and by then the leader has sent it what it had lost.
+      stored: ['{node}', stored.mjs, data/member]
       # Yi8= and YjA= are b/ and b0 in base64. A serializable read tells what this member has, without asking the leader.
       api:
         head:
@@ -47,6 +49,56 @@ spec:
                 key: $base64encode('b/' & $transaction)
                 value: "$base64encode($string({ 'time': $millis(), 'transactions': [$sha256($transaction)] }))"
         id: $sha256($transaction)
+    files:
+      stored.mjs: |
+        // Counts the keys below b/ in a member's store (bbolt) and in its log. Entries above the commit index count too,
+        // because Raft need not sync that index.
+        import { globSync, readFileSync } from 'node:fs'
+        process.chdir(process.argv[2])
+        const read = pattern => globSync(pattern).sort().map(path => readFileSync(path))
+        // Returns the fields of a protobuf message by number.
+        function decode(bytes = []) {
+          const fields = []
+          let at = 0
+          const varint = () => (bytes[at] > 127 ? bytes[at++] - 128 + 128 * varint() : bytes[at++])
+          while (at < bytes.length) {
+            const [tag, value] = [varint(), varint()]
+            fields[tag >> 3] = tag % 8 === 2 ? bytes.subarray(at, (at += value)) : value
+          }
+          return fields
+        }
+        const pageAt = (db, id) => db.subarray(id * db.readUInt32LE(24))
+        // Yields the keys and values below a page of the store.
+        function* walk(db, page) {
+          for (let index = 1; index <= page.readUInt16LE(10); index++) {
+            const word = number => page.readUInt32LE(16 * index + 4 * number)
+            const [isBranch, pair] = [page[8] === 1, page.subarray(16 * index + word(1))]
+            if (isBranch) yield* walk(db, pageAt(db, word(2)))
+            else yield [String(pair.subarray(0, word(2))), pair.subarray(word(2), word(2) + word(3))]
+          }
+        }
+        const keys = new Set()
+        for (const db of read('snap/*db').filter(db => db.length > 0)) {
+          const [newest] = [db, pageAt(db, 1)].sort((a, b) => b.readUInt32LE(64) - a.readUInt32LE(64))
+          const bucket = new Map(walk(db, pageAt(db, newest.readUInt32LE(32)))).get('key')
+          if (!bucket) continue
+          // A small bucket has its page inline.
+          const root = bucket.readUInt32LE(0) ? pageAt(db, bucket.readUInt32LE(0)) : bucket.subarray(16)
+          for (const [, value] of walk(db, root)) keys.add(String(decode(value)[1]))
+        }
+        const ENTRY = 2
+        const log = []
+        for (const wal of read('wal/*.wal'))
+          for (let at = 0, size; at + 8 < wal.length && (size = wal.readUInt32LE(at)); at += 8 + size + (-size & 7)) {
+            const { 1: type, 3: entry } = decode(wal.subarray(at + 8, at + 8 + size))
+            const { 1: changesMembers, 3: index, 4: request } = type === ENTRY ? decode(entry) : []
+            if (!index) continue
+            const { 4: put, 6: txn } = changesMembers ? [] : decode(request)
+            // An entry replaces those of an earlier leader from its index on.
+            log.length = index
+            log.push(String(decode(put ?? decode(decode(txn)[2])[2])[1]))
+          }
+        console.log(new Set([...keys, ...log].filter(key => key?.startsWith('b/'))).size)
   # Members have equal votes, and a new one would have to be added to the cluster first. A load would make blocks faster than `blockInterval`.
   variations:
     size: true

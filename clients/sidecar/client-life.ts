@@ -2,6 +2,7 @@
 
 import { type HostFault, mayProduce } from '../../api/host-faults.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
+import type { ClientStart } from '../../api/observation.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
@@ -37,6 +38,7 @@ import { EndpointPorts, listenersOf } from './ports.ts'
 import { ClientRelays } from './relays.ts'
 import type { ServiceClient } from './service/service.ts'
 import { explainSilence } from './silence.ts'
+import { readStoredChain } from './stored-chain.ts'
 
 interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
   readonly node: NodeProcess
@@ -74,6 +76,8 @@ export class ClientLife {
   readonly #ports: EndpointPorts
   readonly #stopped = new AbortController()
   #exits: Promise<ProcessExit[]> | undefined
+  #hasOldData = false
+  #stored: ClientStart['stored']
 
   constructor(parts: ClientLifeParts) {
     this.#parts = parts
@@ -142,7 +146,10 @@ export class ClientLife {
       ...parts,
       ...(consensus && { config: { ...config, dataDir: consensus.home }, mainName: config.client.name }),
       onEnd: end => parts.onEnd({ ...end, reason: this.#observer.api.withAdvice?.(end.reason) ?? end.reason }),
-      beforeRun: () => this.#stateSync?.configure(),
+      beforeRun: async () => {
+        if (this.#hasOldData) this.#stored = await readStoredChain(node, config)
+        await this.#stateSync?.configure()
+      },
       onPrograms: this.host.setPrograms,
       isStarting: () => !consensus && this.#observer.watch.startedWith === undefined,
       emit: event => this.#events.emit(event),
@@ -192,6 +199,7 @@ export class ClientLife {
     // Before the hold, whose time the commands must not use up.
     const maintained = await maintain(config, this.#client)
     const { data } = this.#client
+    this.#hasOldData = data.data === 'kept'
     // Before its first fork choice, an execution client ignores the transactions of its peers.
     const seeds = this.#observer.api.seedsChain === true || consensus !== undefined
     let isSetUp = false
@@ -218,6 +226,7 @@ export class ClientLife {
       launchedAt: this.#client.launchedAt,
       ...data,
       ...maintained,
+      ...(this.#stored && { stored: this.#stored }),
       ...(trusted && { trusted }),
     } as const
     void hold.then(held => signal.aborted || this.#events.emit({ ...start, ...held, ...this.#client.priority }))

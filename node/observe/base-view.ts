@@ -30,9 +30,16 @@ export interface BaseViewParts {
 
 export class BaseView {
   readonly #parts: BaseViewParts
+  readonly #startedWith: NonNullable<NodeStatus['startedWith']>
 
   constructor(parts: BaseViewParts) {
     this.#parts = parts
+    // The network starts later, so this is what the store had.
+    const { head, finalized } = parts.ledger.chain
+    this.#startedWith = {
+      head: { hash: head.hash, height: head.height },
+      finalized: { hash: finalized.hash, height: finalized.height },
+    }
   }
 
   ready(): boolean {
@@ -64,6 +71,7 @@ export class BaseView {
       peerId: stack.id,
       pid: process.pid,
       startedAt: this.#parts.startedAt,
+      startedWith: this.#startedWith,
       now: now(),
       genesis: chain.genesisHash,
       head: {

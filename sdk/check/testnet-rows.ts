@@ -13,6 +13,7 @@ import { highestFinalized, problemTexts } from '../../chaos/history/rounds.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { isOneHead } from '../../chaos/model/convergence.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
+import { ADD_STORED } from '../../chaos/verdict/durability/coverage.ts'
 import { lostStretches } from '../../chaos/verdict/durability/lost-blocks.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
@@ -149,6 +150,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...stop,
     ...loading,
     ...(record.testnet.isAttached && !hasLost ? [] : restate('crash', 'durability', fixes.crash)),
+    ...storedRow(seen),
     ...gaps.flatMap(gap => (shown.has(gap.id) ? [] : gapRow(gap.id, gap))),
   ]
   // A failed shutdown, a height of 0 and lost blocks explain what else goes wrong after a restart.
@@ -236,6 +238,18 @@ function stopRow({ exits = [] }: RunRecord): CheckRow[] {
   }
   const slowestMs = Math.max(...stops.map(({ tookMs = 0 }) => tookMs))
   return stops.length > 0 ? [ok('stop', `a clean end within ${span(slowestMs)} of ${stopSignalOf(stops[0]!)}`)] : []
+}
+
+/** The trial stops all nodes together, so it does not have the gap that a fault on only some of them would leave. */
+function storedRow({ record, events }: RunHistory): CheckRow[] {
+  const late = events('start').find(
+    ({ event }) => event.data === 'kept' && event.ranOut && event.stored?.height === undefined,
+  )
+  if (!late || record.testnet.survivesCrash === 'nothing') return []
+  const problem = late.event.stored?.problem
+  if (problem) return [missing('stored', `\`exec.stored\` failed in ${late.node}: ${problem}`, 'correct that command')]
+  const why = `${late.node} answers only after its peers could sync it, so only a fault on all nodes tests durability`
+  return [unmeasured('stored', why, ADD_STORED)]
 }
 
 /** All nodes were down together. So if the blocks are back, a node that began at height 0 had them all the time. */

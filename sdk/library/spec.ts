@@ -162,7 +162,7 @@ export interface TestnetDocument {
          */
         reportsDoubleSigning?: boolean
         /**
-         * Which blocks the chain must still have after nodes were killed and restarted. `blocks`: each node keeps its final blocks, and every other block that the nodes had agreed on remains on at least one node. `finalized`: only the final blocks. `nothing`: a node may restart without any blocks, even after a clean shutdown. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.
+         * Which blocks the chain must still have after nodes were killed and restarted. `blocks`: each node keeps its final blocks, and every other block that the nodes had agreed on remains on at least one node. A power loss may take those that are not final, or on a chain without finality the five newest. `finalized`: only the final blocks. `nothing`: a node may restart without any blocks, even after a clean shutdown. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.
          */
         survivesCrash?: 'blocks' | 'finalized' | 'nothing'
         /**
@@ -798,6 +798,13 @@ export interface TestnetDocument {
                * @maxItems 64
                */
               watch?: string[]
+              /**
+               * The command that reads the data of the stopped client, and prints the height of the newest block in it, or JSON with `height` and `hash`. It runs before each start on old data, must end within `startTimeout`, and must not change the data. Blocks in a write-ahead log count. With it, Trellis measures the durability of a client that does not answer without its peers. From 1 to 64 items.
+               *
+               * @minItems 1
+               * @maxItems 64
+               */
+              stored?: string[]
               /**
                * How Trellis reads the client over HTTP, instead of `status` or `watch`: the name of a standard API, or a mapping of requests and fields (docs/guides/json-apis.md). A name is short for `{ standard: NAME }`.
                */

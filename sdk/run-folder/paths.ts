@@ -9,7 +9,7 @@ export interface Origins {
   readonly experiment: string
 }
 
-const COMMAND_FIELDS = ['command', 'setup', 'prepare', 'status', 'watch', 'submit', 'produce', 'run']
+const COMMAND_FIELDS = ['command', 'setup', 'prepare', 'status', 'watch', 'stored', 'submit', 'produce', 'run']
 
 /** Returns the candidate with each relative path of a command or a genesis resolved, and then written by `write` (rules: sdk/local/programs.ts). */
 export function withPaths(candidate: Candidate, origins: Origins, write: (absolute: string) => string): Candidate {

@@ -33,7 +33,9 @@ function crash(chance: Chance, isOfAll: boolean): Story {
     }
     if (chance.is(0.2)) setHeal(simulation, { lostBlocks: chance.pick([2, 1_000]) })
   }
-  const drawn = story(chance, { acts: { heal }, promises: { survivesCrash } }, { faults: ['kill'] })
+  // A kill may come before the first final block, when such a node has nothing at stake.
+  const promises = { survivesCrash, ...(survivesCrash === 'finalized' && { acceptGaps: ['durability'] }) }
+  const drawn = story(chance, { acts: { heal }, promises }, { faults: ['kill'] })
   const action = { kind: 'kill' } as const
   const faults = drawn.experiment.faults.map(fault => ({ ...fault, action, ...(isOfAll && { select: {} }) }))
   return { ...drawn, experiment: { ...drawn.experiment, faults } }

@@ -4,9 +4,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { API_VERSION } from '../../api/metadata.ts'
 import type { PresetFile } from '../../api/protocols.ts'
 import { commandLine } from '../local/command-line.ts'
-import { expectVerdict } from './experiment.ts'
+import { expectVerdict, faultOn } from './experiment.ts'
 import { hasClient, hasNamespaces, settingsOf } from './testnet.ts'
 
 const example = (name: string): string => join(import.meta.dirname, `../../examples/clients/${name}.yaml`)
@@ -23,6 +24,28 @@ test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
   async () => {
     const { passed } = await cutInHalves('etcd')
     expect([passed.fork, passed.transactions, passed.history]).toEqual([true, true, true])
+  },
+)
+
+test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
+  'the power loss of one member of etcd is judged by its data, before the leader can refill it',
+  async () => {
+    const cli = commandLine()
+    onTestFinished(() => cli.remove())
+    const group = (name: string, count: number, args: string[]) => ({
+      name,
+      role: 'validator',
+      count,
+      client: { ...JSON.parse(settingsOf('etcd')), args },
+    })
+    const groups = [group('sound', 2, []), group('unsafe', 1, ['--unsafe-no-fsync'])]
+    await cli.up(
+      JSON.stringify({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'net' }, spec: { groups } }),
+    )
+    const outage = (node: string) => ({ faults: [faultOn(node, 'outage', { duration: '1s', powerLoss: {} })] })
+    const sound = await expectVerdict(cli, 'passed', outage('sound-0'))
+    expect(sound.finding('durability').checked).toEqual({ count: 1, unit: 'restart' })
+    await expectVerdict(cli, 'failed', outage('unsafe-0'))
   },
 )
 

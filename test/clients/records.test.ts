@@ -32,14 +32,15 @@ test.each(['etcd-preset-halves', 'monero-halves', 'bitcoind-crashes'])(
   name => expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel' }),
 )
 
+test('a pass says that bitcoind promised nothing about its crashes', () =>
+  expect(judge(recordOf('bitcoind-crashes')).reason).toMatch(/; not promised: durability$/))
+
 test('a power loss whose tracer came late has not tested durability', () =>
   expect(judge(recordOf('monero-crashes')).cause).toEqual({ finding: 'durability', kind: 'untested' }))
 
 // A sample of `npm run bench -- verdicts`, recorded while both cores were busy. A former judge failed these two, and ended their runs early.
 const cutShort = ['btcd.restart-all', 'litecoin.one-link']
 const tooLate = ['etcd.pause-half', 'monero.back-without-data']
-// Nothing read the data of its members before they met again.
-const untested = ['etcd.kill-all']
 const sample = globSync('*.json.gz', { cwd: new URL('records/sound', import.meta.url) }).map(file =>
   file.replace('.json.gz', ''),
 )
@@ -50,9 +51,7 @@ test('the sample of sound runs has all seven clients', () =>
 test.each(sample)('the sound run %s does not fail', name => {
   const verdict = judge(recordOf(`sound/${name}`))
   expectOneScreen(verdict)
-  expect(verdict.result, verdict.reason).toBe(
-    [...cutShort, ...tooLate, ...untested].includes(name) ? 'inconclusive' : 'passed',
-  )
+  expect(verdict.result, verdict.reason).toBe([...cutShort, ...tooLate].includes(name) ? 'inconclusive' : 'passed')
 })
 
 test('a devnet that has lost one of two validators is observed on, and fails at once only where a quorum is promised', () => {

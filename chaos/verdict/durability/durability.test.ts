@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import type { ClientStart } from '../../../api/observation.ts'
 import {
   all,
   anotherFault,
@@ -58,6 +59,66 @@ describe('a node keeps its final blocks', () => {
   ])
 })
 
+describe('a restart counts only if a loss would have shown', () => {
+  const lost = { bytes: 0, files: [], watchedSince: 0 }
+  const late = (nodes: string[], fields: Partial<ClientStart> = {}, kind: 'kill' | 'powerLoss' = 'powerLoss') =>
+    all(
+      stoppedBy({ kind }, nodes, 54_800, 100, { lost }),
+      restarted(nodes, 55_000),
+      ...nodes.map(node =>
+        withEvent(node, { kind: 'start', at: 55_000, data: 'kept', heldMs: 2_000, ranOut: true, ...fields }),
+      ),
+    )
+  const firstLostItsLog: RecordChange = ({ windows }) =>
+    void Object.assign(windows.at(-1)!.hits![0]!, { lost: { ...lost, bytes: 900, files: ['log'] } })
+  const held = (nodes: string[]) => late(nodes, { ranOut: false })
+  const read = (stored: NonNullable<ClientStart['stored']>, nodes = ['b']) => late(nodes, { stored })
+  const neverFinal = finalizedAt(0, Infinity, names, 'm0', 0)
+  const unfinal = all(neverFinal, testnet({ finality: 'none' }))
+  const empty = (nodes: string[]) => headAt(55_000, 55_600, nodes, 'm0', 0)
+  const farAhead = all(headAt(55_000, Infinity, ['b'], 'x', 900), finalizedAt(55_000, Infinity, ['b'], 'x', 900))
+  testFinding('durability', [
+    ['the peers were held back', 'passed', '1 of 1 restart checked', held(['b'])],
+    ['they came first', 'untested', 'or add `client.exec.stored`', late(['b'])],
+    ['at one of two nodes', 'untested', ': b may have synced', held(['a']), late(['b'])],
+    ['an empty folder gets no hold', 'untested', 'may have synced', late(['b'], { data: 'none', ranOut: false })],
+    ['all lost power together', 'passed', '0 of 4 restarts checked; 4 more only for the chain', late(names)],
+    ['one of them lost more than the others', 'untested', ': a lost more than a peer', late(names), firstLostItsLog],
+    ['all but one', 'untested', 'may have synced', late(['a', 'b', 'c'])],
+    ['that one was only killed', 'untested', 'may have synced', late(['a', 'b', 'c']), late(['d'], {}, 'kill')],
+    ['its data has the block', 'passed', '1 of 1 restart checked', read({ height: 36, hash: 'm36' })],
+    ['its data ends below it', 'proof', 'b lost its final block 36 in a power loss', read({ height: 35 })],
+    ['also when all were down', 'proof', 'only up to height 35', read({ height: 35 }), late(['a', 'c', 'd'])],
+    ['its data has another block', 'proof', 'another chain', read({ height: 36, hash: 'x' })],
+    ['the command fails', 'untested', 'no such file; correct that command', read({ problem: 'no such file' })],
+    ['the new chain cannot be compared', 'untested', 'too far ahead', held(['b']), farAhead],
+    [
+      'nothing was final',
+      'untested',
+      'no block at stake',
+      held(['b']),
+      neverFinal,
+      testnet({ survivesCrash: 'finalized' }),
+    ],
+    [
+      'nothing ever is',
+      'unmeasured',
+      'does not promise',
+      held(['b']),
+      unfinal,
+      testnet({ survivesCrash: 'finalized' }),
+    ],
+    ['without finality, it has its chain', 'passed', '1 of 1 restart checked', held(['b']), unfinal],
+    ['it is empty, and its peers are not', 'untested', 'hit all nodes', held(['b']), unfinal, empty(['b'])],
+    ['all are empty, and make the same blocks again', 'untested', 'lost blocks', held(names), unfinal, empty(names)],
+  ])
+
+  test('the tick counts only what was checked', () => {
+    expect(finding('durability', held(['a']), late(['b', 'c', 'd']))?.checked).toEqual({ count: 1, unit: 'restart' })
+    expect(finding('durability', late(names))?.checked).toEqual({ count: 1, unit: 'total outage' })
+  })
+})
+
 describe('without finality, a node keeps its chain over a clean shutdown', () => {
   const unfinal = all(testnet({ finality: 'none' }), finalizedAt(0, Infinity, names, 'm0', 0), restarted(['b'], 55_000))
   const backAt = (height: number) => all(unfinal, headAt(55_000, 55_600, ['b'], `m${height}`, height))
@@ -65,7 +126,7 @@ describe('without finality, a node keeps its chain over a clean shutdown', () =>
   testFinding('durability', [
     ['it has none of it', 'proof', 'b came back from a shutdown with the height 0', backAt(0), shutDown],
     ['it lacks the newest blocks', 'passed', '', backAt(42), shutDown],
-    ['it was killed', 'passed', '', backAt(0), killed],
+    ['it was killed', 'unmeasured', 'a single node may lose', backAt(0), killed],
     ['it promises nothing', 'unmeasured', '', backAt(0), shutDown, forgetful],
   ])
 })
@@ -125,8 +186,10 @@ describe('the chain keeps its blocks', () => {
     }))
   const shorter = all(neverFinal, restarted(names, 58_000), headAt(58_000, Infinity, names, 'm40', 40))
   const powerLoss = (nodes = names) => anotherFault({ kind: 'powerLoss' }, nodes, 30_000, 32_000)
+  const unfinal = all(neverFinal, testnet({ finality: 'none' }))
+  const killedAt = (at: number) => stoppedBy({ kind: 'kill' }, names, at)
   const onlyFinal = testnet({ survivesCrash: 'finalized' })
-  const [gone, none] = ['every node lost 9 blocks, from height 31 to 39', /^no promised block was lost$/]
+  const [gone, none] = ['every node lost 9 blocks, from height 31 to 39', /^no promised block was lost[^\n]*$/]
   testFinding('durability', [
     ['a reorg of five blocks from before the faults', 'proof', 'height 15 to 19', replacedFrom(15)],
     ['it is no crash that a chain may excuse', 'proof', '15 to 19', replacedFrom(15), forgetful],
@@ -134,7 +197,7 @@ describe('the chain keeps its blocks', () => {
     ['a reorg of five by an attacker', 'passed', none, replacedFrom(15), testnet({ attackers: ['x'] })],
     ['blocks that all nodes lost', 'proof', gone, rebuilt()],
     ['a chain that is older than the record begins again', 'proof', 'height 1001 to 1039', anew()],
-    ['the same while one node keeps its process', 'passed', none, anew(['a', 'b', 'c'])],
+    ['the same while one node keeps its process', 'unmeasured', 'a single node may lose', anew(['a', 'b', 'c'])],
     ['within the limit', 'passed', gone, rebuilt(), heal({ lostBlocks: 9 })],
     ['beyond the limit', 'proof', gone, rebuilt(), heal({ lostBlocks: 8 })],
     ['a reorg, as a node kept running', 'passed', none, rebuilt(['a', 'b', 'c'])],
@@ -144,19 +207,29 @@ describe('the chain keeps its blocks', () => {
     ['one node is seen with a shorter chain', 'proof', gone, rebuilt(['a']), restarted(names, 50_000)],
     ['none is, but one has made the other blocks', 'proof', gone, swapped, replacedBy('a')],
     ['the other blocks came from elsewhere', 'passed', none, swapped, replacedBy('stranger')],
-    ['their producer is not recorded', 'passed', none, swapped],
+    ['the chain has grown again before the first answers', 'proof', gone, swapped],
     ['half of the nodes had them, and were wiped', 'proof', gone, relieved(['a', 'c'], true)],
     ['they are down, but have their disks', 'passed', none, relieved(['a', 'c'], false)],
     ['fewer than half had them', 'passed', none, relieved(['a'], true)],
-    ['a shorter chain that has not grown again', 'passed', none, shorter],
+    ['a shorter chain that has not grown again', 'untested', 'does not prove', shorter, killedAt(57_800)],
     ['no node answers for a while', 'proof', gone, rebuilt(), silent(45_000, 46_000, names)],
     ['a crash of all that loses nothing', 'passed', none, restarted(names, 50_000)],
     ['the branch of the losing side', 'passed', none, restarted(['b', 'd'], 41_000)],
     ['where only final blocks survive', 'passed', gone, rebuilt(), onlyFinal],
     ['after a power loss, blocks that were not final', 'passed', gone, rebuilt(), powerLoss()],
     ['the same at nodes that were only killed', 'proof', gone, rebuilt(), powerLoss(['a'])],
-    ['after a power loss, without finality', 'passed', gone, rebuilt(), powerLoss(), neverFinal],
-    ['there, blocks from before the run', 'proof', 'every node lost', anew(), olderThanTheRun, powerLoss()],
+    [
+      'without finality, the five newest may go',
+      'passed',
+      gone,
+      rebuilt(),
+      powerLoss(),
+      unfinal,
+      killedAt(49_800),
+      heal({ lostBlocks: 4 }),
+    ],
+    ['but no deeper one', 'proof', gone, rebuilt(), powerLoss(), unfinal, heal({ lostBlocks: 3 })],
+    ['there, blocks from before the run', 'proof', 'every node lost', anew(), olderThanTheRun, powerLoss(), unfinal],
     ['where nothing survives', 'unmeasured', 'does not promise', rebuilt(), forgetful],
   ])
 

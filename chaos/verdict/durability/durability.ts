@@ -2,28 +2,29 @@
 
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { unseenWrites } from '../../faults/unseen-writes.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { highestFinalized } from '../../history/rounds.ts'
-import { clientStarts, timelineOf, timelinesOf } from '../../history/timeline.ts'
+import { timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
-import { blocksAbove, commonHeight, heightBelow } from '../../model/convergence.ts'
+import { blocksAbove } from '../../model/convergence.ts'
 import { type CheckResult, passes, proofsOf, type Violation } from '../answer.ts'
 import { setbacksOf } from '../setbacks.ts'
+import { measureCoverage } from './coverage.ts'
 import { hasEndedProcess, type LostStretch, losesDataAfter, lostStretches } from './lost-blocks.ts'
+import { findRestarts, isInStoredData, isSettledByDepth, type NodeRestart } from './restarts.ts'
 
 export function checkDurability(history: RunHistory): CheckResult {
   const { record, rounds } = history
   const { survivesCrash, finality } = record.testnet
   const setbacks = finality === 'none' ? [] : setbacksOf(history).filter(({ isRestart }) => isRestart)
   const stretches = record.experiment.expect === 'apart' ? [] : lostStretches(history)
-  const hasFinal = highestFinalized(rounds) > 0
+  const restarts = findRestarts(history)
   /** Returns the height up to which the blocks of a stretch were promised. That promise is about crashes; without one none may be lost. */
   const promisedUpTo = (stretch: LostStretch): number => {
     if (survivesCrash === 'nothing') return 0
     if (survivesCrash === 'blocks' && !mayBeUnsynced(history, stretch)) return Infinity
-    if (survivesCrash === 'blocks' && !hasFinal) return storedBefore(history)
+    if (isSettledByDepth(history)) return stretch.heights[DEEP_BLOCKS] ?? 0
     return highestFinalized(rounds.filter(({ at }) => at <= stretch.at))
   }
   const losses = stretches.map(stretch => {
@@ -45,32 +46,17 @@ export function checkDurability(history: RunHistory): CheckResult {
     count > 0 && lostBlocks > allowed ? 'broken' : 'kept',
   )
   const mayForget = survivesCrash === 'nothing'
-  const forgetting = hasFinal ? setbacks : lostInShutdowns(history)
+  const forgetting = [...setbacks, ...restarts.flatMap(restart => findLoss(history, restart) ?? [])]
   const failures = [...(mayForget ? [] : proofsOf(forgetting)), ...proofsOf(broken)]
-  // Nothing keeps the peers from an attached node until its first answer.
-  const unseen = record.testnet.isAttached
-    ? history.names.filter(node => !mayForget && timelineOf(history, node).processes.length > 1)
-    : clientStarts(history).flatMap(({ node, event }) =>
-        hasFinal && event.data === 'kept' && event.ranOut ? node : [],
-      )
-  const noPromise = 'this chain does not promise that blocks survive a crash'
-  const hidden = 'may have synced before the first answer after a start, which would hide a loss'
-  const gaps = [
-    ...(mayForget && hasEndedProcess(history)
-      ? [{ reason: noPromise, fix: 'say in `promises.survivesCrash` what a node keeps', isPromised: false }]
-      : unseenWrites(history)
-          .slice(0, 1)
-          .map(reason => ({ reason, fix: 'let the client keep its data in `{home}`' }))),
-    ...(unseen.length > 0 && !mayForget
-      ? [{ reason: `${listed([...new Set(unseen)])} ${hidden}`, fix: 'let the client answer without its peers' }]
-      : []),
-  ]
+  const { basis, ...coverage } = measureCoverage(history, restarts)
+  const excused = stretches.reduce((sum, { heights }) => sum + heights.length, 0)
   const forgotten = mayForget ? setbacks.slice(0, 1) : []
   return {
-    answers: failures.length > 0 ? failures : [passes('no promised block was lost')],
+    answers: failures.length > 0 ? failures : [passes(['no promised block was lost', ...basis].join('; '))],
     limit: `no node loses a final block, and at most ${plural(allowed, 'block')} gone from every node (\`heal.lostBlocks\`)`,
     figures: { lostBlocks },
-    gaps,
+    ...coverage,
+    passTitle: excused > 0 && `${plural(excused, 'lost block')} allowed`,
     remarks: [
       ...kept.map(({ text }) => `${text}; a limit on \`reorgDepth\` can forbid that`),
       ...forgotten.map(({ text }) => `${text}, which \`promises.survivesCrash: nothing\` allows`),
@@ -78,32 +64,27 @@ export function checkDurability(history: RunHistory): CheckResult {
   }
 }
 
-/** Where no block is final, a node owes its chain after a clean shutdown, apart from the newest blocks. */
-function lostInShutdowns(history: RunHistory): Violation[] {
-  if (history.record.testnet.survivesCrash !== 'blocks') return []
-  return [...timelinesOf(history).values()].flatMap(({ name, processes, stops, mayHaveLostWrites }) =>
-    processes.slice(1).flatMap(({ answers: [first], mayHaveLostData, mayLackBlocks }, before) => {
-      const [{ at, chain }, last] = [first!, processes[before]!.answers.at(-1)!]
-      const ends = new Set(stops.flatMap(({ how, from, to }) => (from <= at && to >= last.at - POLL_MS ? how : [])))
-      const isClean = ends.has('restart') && !ends.has('kill') && !mayHaveLostData && !mayHaveLostWrites
-      if (!isClean || blocksAbove(last.chain, chain.height) < DEEP_BLOCKS + mayLackBlocks) return []
-      const text = `${name} came back from a shutdown with the height ${chain.height}, after ${last.chain.height}, ${moment(history, at)}`
-      const limit = 'if it rebuilds its chain after a start, set `promises.survivesCrash: nothing`'
-      return { at, nodes: [name], text, limit }
-    }),
-  )
+/** Returns a loss that is no setback: of a final block on the disk, or without finality of a chain in a shutdown. */
+function findLoss(history: RunHistory, restart: NodeRestart): Violation | undefined {
+  const { node, last, answers, after, start, stake, mayLackBlocks } = restart
+  const { at, chain } = answers[0]!
+  const { survivesCrash, finality } = history.record.testnet
+  const stored = start?.stored?.height ?? Infinity
+  if (finality !== 'none' && last.status.finalized.height > 0 && isInStoredData(history, restart) === false) {
+    const found = stored < stake!.height ? `blocks only up to height ${stored}` : 'another chain'
+    const text = `${node} lost its final block ${stake!.height} in a ${after}: \`exec.stored\` found ${found} in its data`
+    return { at, nodes: [node], text }
+  }
+  const height = Math.min(chain.height, stored)
+  if (after !== 'shutdown' || blocksAbove(last.chain, height) < DEEP_BLOCKS + mayLackBlocks) return undefined
+  if (survivesCrash !== 'blocks' || highestFinalized(history.rounds) > 0) return undefined
+  const text = `${node} came back from a shutdown with the height ${height}, after ${last.chain.height}, ${moment(history, at)}`
+  const limit = 'if it rebuilds its chain after a start, set `promises.survivesCrash: nothing`'
+  return { at, nodes: [node], text, limit }
 }
 
 /** A client need not sync a block before it is final. But a node that was only killed still has what it wrote. */
 function mayBeUnsynced(history: RunHistory, { nodes, at }: LostStretch): boolean {
   const others = nodes.filter(node => !timelineOf(history, node).mayHaveLostWrites)
   return others.length < nodes.length && others.every(node => losesDataAfter(history, node, at))
-}
-
-/** Returns the height up to which the nodes had stored their chain before the run, whose faults take only later writes. */
-function storedBefore({ rounds: [first], began }: RunHistory): number {
-  // In an older record the first rounds may be missing. The newest blocks may still wait in a buffer of the client.
-  return first?.views[0] && first.at <= began + POLL_MS
-    ? heightBelow(first.views[0], commonHeight(first), DEEP_BLOCKS)
-    : 0
 }

@@ -96,8 +96,15 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
       ({ node, how }) => how === 'shrank' || (how === 'restarted' && node === replacement?.maker),
     )
     const at = Math.max(...ends.map(end => end.at))
+    // But if all stopped together with the block, nobody had such a branch, however quickly the chain has grown again.
+    const isFromOutside = history.record.testnet.attackers?.length || (replacement?.isSigned && !replacement.maker)
+    const isRegrown =
+      ends.length === names.length &&
+      ends.every(({ startedAt }) => startedAt > at) &&
+      (replacement?.seenAt ?? Infinity) > at &&
+      !isFromOutside
     const stretch = { fromHeight: root.height, toHeight: heights[0]!, heights, at, nodes: ends.map(({ node }) => node) }
-    return isForgotten && ends.every(({ how }) => how !== 'kept') ? [stretch] : []
+    return (isForgotten || isRegrown) && ends.every(({ how }) => how !== 'kept') ? [stretch] : []
   })
 }
 
@@ -117,5 +124,6 @@ function endWith(history: RunHistory, node: string, block: BlockRef) {
   const isWiped = losesDataAfter(history, node, last.at)
   const isKept = next ? next.status.startedAt === last.status.startedAt || hasReorged : !isWiped
   const hasShrunk = !next || next.chain.height < last.chain.height
-  return { node, at: last.at, how: isKept ? 'kept' : hasShrunk ? 'shrank' : 'restarted' } as const
+  const startedAt = next?.status.startedAt ?? Infinity
+  return { node, at: last.at, startedAt, how: isKept ? 'kept' : hasShrunk ? 'shrank' : 'restarted' } as const
 }

@@ -1,9 +1,10 @@
-// How often the verdict is right. `--only` selects the parts `quiet`, `busy`, `planted`, `adversary` and `overhead`. `--trials` is the
+// How often the verdict is right. `--only` selects among the `parts` below. `--trials` is the
 // number of live runs in each half, of seeds, or of timed runs of each build. live.ts describes the variables of the live runs.
 import { runSeeds } from '../../adversary/parallel.ts'
 import { disagrees } from '../../adversary/trial.ts'
 import type { Bench, Row } from '../row.ts'
 import { soundClients } from './live.ts'
+import { presetsAsShipped, withoutSyncs } from './no-sync.ts'
 import { overhead } from './overhead.ts'
 import { plantedBugs } from './planted.ts'
 
@@ -26,6 +27,8 @@ const parts: Readonly<Record<string, Bench>> = {
   quiet: soundClients('quiet'),
   busy: soundClients('busy'),
   planted: plantedBugs,
+  'no-sync': withoutSyncs,
+  'power-loss': presetsAsShipped,
   adversary,
   overhead,
 }

@@ -20,13 +20,15 @@ import type { Bench, BenchOptions, Row } from '../row.ts'
 import { type CpuUse, measureCpuUse, startBurners } from './busy.ts'
 import { runUntil, untilInterrupted, upUntil } from './commands.ts'
 import { type CountedAs, countsOf } from './counts.ts'
-import { ownFailures } from './own-failures.ts'
+import { findOwnFailure } from './own-failures.ts'
 import { type Half, libraryFile, type ScheduledRun, scheduleOf } from './schedule.ts'
 
 const RUN_LIMIT_MS = 10 * 60_000
 /** Between the first runs of two jobs, because the start of a testnet takes the most CPU time. */
 const STAGGER_MS = 5_000
 const defaultJobs = { quiet: 3, busy: 6 }
+
+type LiveRun = Omit<ScheduledRun, 'number' | 'half'>
 
 /** What is kept of a run beside its record. */
 interface LiveOutcome extends Pick<ScheduledRun, 'client' | 'experiment'>, CpuUse {
@@ -82,13 +84,13 @@ async function runMissing(half: Half, folder: string, { trials = 100, say }: Ben
   for (const job of jobs) if (job.status === 'rejected') throw job.reason
 }
 
-function progressOf({ seconds, utilization, verdict, error }: LiveOutcome): string {
+export function progressOf({ seconds, utilization, verdict, error }: LiveOutcome): string {
   const said = verdict ? `${verdict.result}: ${verdict.reason}` : `no verdict: ${error!.replaceAll('\n', ' ')}`
   return `${Math.round(seconds)} s, CPU ${Math.round(100 * utilization)} %: ${said}`
 }
 
 /** Makes the run, and keeps it in files whose paths begin with `stem`. A run that `stop` has interrupted is not kept. */
-async function runLive(run: ScheduledRun, stem: string, commit: string, stop: AbortSignal) {
+export async function runLive(run: LiveRun, stem: string, commit: string, stop: AbortSignal) {
   const cli = commandLine(realNodes)
   try {
     const began = performance.now()
@@ -116,7 +118,7 @@ async function runLive(run: ScheduledRun, stem: string, commit: string, stop: Ab
 }
 
 /** @throws Error with the output of the command when there is no verdict */
-async function verdictOf(cli: CommandLine, run: ScheduledRun, stop: AbortSignal): Promise<Verdict> {
+async function verdictOf(cli: CommandLine, run: LiveRun, stop: AbortSignal): Promise<Verdict> {
   await upUntil(cli, run.testnet, stop)
   const args = ['chaos', 'run', libraryFile(run.experiment), '--on', run.testnetName, '--record', 'run.json']
   const { stdout, stderr } = await runUntil(cli, [...args, '-o', 'json'], stop)
@@ -139,14 +141,7 @@ function rowsOf(half: Half, folder: string, { say }: BenchOptions): Row[] {
     if (!verdict) return 'without a verdict'
     const text = gunzipSync(readFileSync(join(folder, `${name}.json.gz`))).toString('utf8')
     const { result, reason, findings } = judge(parseRunRecord(text))
-    const failed = findings.filter(({ passed }) => passed === false)
-    const own = ownFailures.find(
-      each =>
-        result === 'failed' &&
-        each.client === client &&
-        each.experiment === experiment &&
-        failed.every(({ value }) => each.reason.test(value)),
-    )
+    const own = findOwnFailure({ client, experiment }, { findings })
     if (result !== 'passed') say(`${name}, judged again: ${result}: ${own?.what ?? reason}`)
     return own ? "the client's own failures" : result
   })

@@ -1,4 +1,5 @@
 // Runs in which a real client really fails. Add one only after the logs of its nodes have shown what happened.
+import type { Verdict } from '../../../api/verdict.ts'
 
 interface OwnFailure {
   readonly client: string
@@ -9,7 +10,7 @@ interface OwnFailure {
   readonly what: string
 }
 
-export const ownFailures: readonly OwnFailure[] = [
+const ownFailures: readonly OwnFailure[] = [
   {
     client: 'btcd',
     experiment: 'kill-all',
@@ -29,3 +30,16 @@ export const ownFailures: readonly OwnFailure[] = [
     what: 'after a start on a full disk, Litecoin cannot parse its settings.json and never starts again',
   },
 ]
+
+/** Returns the known failure that explains all failed findings of a run. */
+export function findOwnFailure(
+  run: Pick<OwnFailure, 'client' | 'experiment'>,
+  { findings }: Pick<Verdict, 'findings'>,
+) {
+  const failed = findings.filter(({ passed }) => passed === false)
+  if (failed.length === 0) return undefined
+  return ownFailures.find(
+    ({ client, experiment, reason }) =>
+      client === run.client && experiment === run.experiment && failed.every(({ value }) => reason.test(value)),
+  )
+}

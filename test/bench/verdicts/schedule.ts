@@ -14,13 +14,18 @@ import { temporaryRoot } from '../../local/testnet-folder.ts'
 
 export type Half = 'quiet' | 'busy'
 
+export interface MoreSettings {
+  readonly args?: readonly string[]
+  readonly env?: Readonly<Record<string, string>>
+}
+
 interface SoundClient {
   readonly program: 'cometbft' | 'cosmos' | 'btcd' | 'geth' | Parameters<typeof debianClient>[0]
   /** Its runs among a hundred. Clients that need less CPU time get more. */
   readonly share: number
   readonly nodes: number
   readonly chain?: object
-  readonly settings?: object
+  readonly settings?: MoreSettings
 }
 
 const blockInterval = '1s'
@@ -86,10 +91,31 @@ export async function scheduleOf(wanted: Half, count: number, say: (line: string
   return runs.filter(({ half }) => half === wanted)
 }
 
-async function specOf({ program, nodes, chain, settings }: SoundClient, say: (line: string) => void): Promise<object> {
-  const specWith = (client?: object) => ({
+/** Returns the Testnet of one of the sound clients as JSON, with further settings for its program. */
+export const writeClientTestnet = async (
+  name: string,
+  client: string,
+  more: MoreSettings,
+  say: (line: string) => void,
+) => testnetText(name, await specOf(soundClients[client]!, say, more))
+
+async function specOf(
+  { program, nodes, chain, settings }: SoundClient,
+  say: (line: string) => void,
+  { args, env }: MoreSettings = {},
+): Promise<object> {
+  const specWith = (client: SoundClient['settings']) => ({
     chain,
-    groups: [{ name: 'validator', role: 'validator', count: nodes, client }],
+    groups: [
+      {
+        name: 'validator',
+        role: 'validator',
+        count: nodes,
+        client: args
+          ? { ...client, args: [...(client?.args ?? []), ...args], env: { ...client?.env, ...env } }
+          : client,
+      },
+    ],
   })
   if (program === 'bitcoind' || program === 'etcd' || program === 'monero') {
     const found = await debianClient(program, say)

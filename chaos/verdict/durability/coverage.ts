@@ -1,0 +1,99 @@
+// What a pass of the finding `durability` rests on, and what the run could not test of it.
+
+import { MAIN_PROCESS } from '../../../api/exec.ts'
+import type { Gap } from '../../../api/verdict.ts'
+import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { unseenWrites } from '../../faults/unseen-writes.ts'
+import type { RunHistory } from '../../history/history.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import { hasEndedProcess } from './lost-blocks.ts'
+import { isSettledByDepth, judgeRestart, type NodeRestart, type RestartOutcome } from './restarts.ts'
+
+const HIT_ALL = 'let the fault hit all nodes together'
+export const ADD_STORED = "add `client.exec.stored`, a command that prints the height in a stopped node's data"
+const START_LATER = 'start the fault later with `at`'
+
+/** Returns the gap of a chain that promises nothing about a crash; undefined for any other. */
+function findMissingCrashPromise({ survivesCrash, finality }: TestnetFacts): Gap | undefined {
+  if (survivesCrash === 'blocks' || (survivesCrash === 'finalized' && finality !== 'none')) return undefined
+  const reason = 'this chain does not promise that blocks survive a crash'
+  return { reason, fix: 'set `promises.survivesCrash: blocks` if they do', isPromised: false }
+}
+
+/** Returns the count for the tick, the clauses that explain it, and the gaps. */
+export function measureCoverage(history: RunHistory, restarts: readonly NodeRestart[]) {
+  const unpromised = findMissingCrashPromise(history.record.testnet)
+  const partial = findPartialRestarts(history)
+  if (unpromised && (hasEndedProcess(history) || partial.length > 0)) return { basis: [], gaps: [unpromised] }
+  const judged = restarts.map(restart => ({ ...restart, outcome: judgeRestart(history, restart, restarts) }))
+  const { kept = [], together = [] } = Object.groupBy(judged, ({ outcome }) => outcome)
+  const open = judged.flatMap(restart => {
+    const gap = explainUnchecked(history, restart, kept.length + together.length > 0)
+    return gap ? { ...gap, node: restart.node } : []
+  })
+  const gaps: Gap[] = [
+    ...unseenWrites(history)
+      .slice(0, 1)
+      .map(reason => ({ reason, fix: 'let the client keep its data in `{home}`' })),
+    ...partial,
+    ...[...Map.groupBy(open, ({ reason }) => reason)].map(([reason, same]) => ({
+      ...same[0]!,
+      reason: `${listed([...new Set(same.map(({ node }) => node))], 3)} ${reason}`,
+    })),
+  ]
+  if (restarts.length === 0) return { basis: [], gaps, checked: { count: history.finalChain.size, unit: 'block' } }
+  const basis = [`${kept.length} of ${plural(restarts.length, 'restart')} checked`]
+  if (together.length > 0) basis.push(`${together.length} more only for the chain as a whole, with all nodes down`)
+  const outages = new Set(together.map(({ stops }) => stops.at(-1)!.fault)).size
+  const checked = kept.length > 0 ? { count: kept.length, unit: 'restart' } : { count: outages, unit: 'total outage' }
+  return { basis, gaps, checked }
+}
+
+/** Returns the gap that a restart leaves, with a reason that follows the node's name. */
+function explainUnchecked(
+  history: RunHistory,
+  { outcome, last, after, start }: NodeRestart & { readonly outcome: RestartOutcome },
+  hasCheckedOthers: boolean,
+): Gap | undefined {
+  if (outcome === 'kept' || outcome === 'together') return undefined
+  const isOwed = last.status.finalized.height > 0 || (after === 'kill' ? outcome === 'gone' : isSettledByDepth(history))
+  if (outcome === 'no-stake' || !isOwed) {
+    if (hasCheckedOthers) return undefined
+    return outcome !== 'no-stake' && after === 'kill'
+      ? { reason: 'had no final block, and a single node may lose the others', fix: HIT_ALL, isPromised: false }
+      : { reason: `had no block at stake before the ${after}`, fix: START_LATER }
+  }
+  if (outcome === 'lost')
+    return { reason: `lost blocks in a ${after}, which without finality counts only if all nodes do`, fix: HIT_ALL }
+  if (outcome === 'gone')
+    return {
+      reason: `lost blocks in a ${after}, but the new chain does not prove the loss of a deep one`,
+      fix: START_LATER,
+    }
+  const problem = start?.stored?.problem
+  if (problem) return { reason: `could not be read by \`exec.stored\`: ${problem}`, fix: 'correct that command' }
+  const { isAttached } = history.record.testnet
+  if (outcome === 'uneven')
+    return { reason: 'lost more than a peer, and may have synced from it unseen', fix: ADD_STORED }
+  if (outcome === 'unlinked')
+    return {
+      reason: 'came back too far ahead to compare the old blocks',
+      fix: isAttached ? 'let the nodes make blocks more slowly' : ADD_STORED,
+    }
+  return {
+    reason: 'may have synced before the first answer after a start, which would hide a loss',
+    fix: isAttached ? HIT_ALL : `${HIT_ALL}, or ${ADD_STORED}`,
+  }
+}
+
+/** Returns a gap for each fault that ended only the main process: nothing keeps the peers from it when it starts. */
+const findPartialRestarts = ({ windows }: RunHistory): Gap[] =>
+  windows
+    .filter(
+      ({ compiled: { traits } }) => traits.oneProcess?.name === MAIN_PROCESS && traits.tests?.includes('durability'),
+    )
+    .map(({ record }) => ({
+      reason: `${record.fault} restarted a single process, which may have synced before its first answer`,
+      fix: 'select the whole node',
+    }))

@@ -1,0 +1,124 @@
+// What each restart of a node on its data shows about durability (ADR 106).
+
+import type { BlockRef, ClientStart } from '../../../api/observation.ts'
+import { isFinalByVotes } from '../../../api/promises.ts'
+import { ancestorAt, headOfChain } from '../../history/blocks.ts'
+import { areOnOneChain, chainContains } from '../../history/chains.ts'
+import { DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { highestFinalized } from '../../history/rounds.ts'
+import type { ProcessStop } from '../../history/stops.ts'
+import { type NodeAnswer, timelineOf } from '../../history/timeline.ts'
+import { heightBelow } from '../../model/convergence.ts'
+
+export interface NodeRestart {
+  readonly node: string
+  /** The last answer before it, and the answers of the next process. */
+  readonly last: NodeAnswer
+  readonly answers: readonly NodeAnswer[]
+  readonly stops: readonly ProcessStop[]
+  readonly after: 'shutdown' | 'kill' | 'power loss'
+  readonly start: ClientStart | undefined
+  readonly mayLackBlocks: number
+  /** The block that it should come back with; undefined if it had none at stake. */
+  readonly stake: BlockRef | undefined
+}
+
+/**
+ * `kept` and `lost`: the node was seen with or without its block before a peer could send it. `together` and `gone`:
+ * all nodes were down, and one or none came back with it. `hidden`: a peer may have sent it. `unlinked`: the record
+ * does not connect the new chain to it. `uneven`: all were down, but a peer that lost less may have sent it.
+ */
+export type RestartOutcome = 'kept' | 'lost' | 'together' | 'gone' | 'uneven' | 'hidden' | 'unlinked' | 'no-stake'
+
+/** Returns whether the depth of a block takes the place of finality in what the chain promises. */
+export const isSettledByDepth = oncePerHistory(
+  ({ record: { testnet }, rounds }): boolean =>
+    testnet.survivesCrash === 'blocks' && !isFinalByVotes(testnet.finality) && highestFinalized(rounds) === 0,
+)
+
+/** Returns the restarts in which no fault had deleted or damaged the node's data. */
+export function findRestarts(history: RunHistory): NodeRestart[] {
+  const starts = Map.groupBy(history.events('start'), ({ node }) => node)
+  return history.names.flatMap(node => {
+    const { processes, damagedAt, mayHaveLostWrites, stops: all } = timelineOf(history, node)
+    return processes.slice(1).flatMap(({ answers, startedAt, mayHaveLostData, mayLackBlocks }, before) => {
+      const [first, last] = [answers[0]!, processes[before]!.answers.at(-1)!]
+      if (mayHaveLostData || first.at > damagedAt) return []
+      const stops = all.filter(({ how, from, to }) => how !== 'pause' && from <= first.at && to >= last.at - POLL_MS)
+      const isClean = stops.length > 0 && stops.every(({ how }) => how === 'restart') && !mayHaveLostWrites
+      const after = stops.some(({ data }) => data === 'synced') ? 'power loss' : isClean ? 'shutdown' : 'kill'
+      const until = processes[before + 2]?.startedAt ?? Infinity
+      const start = starts.get(node)?.find(({ event: { at } }) => at >= startedAt && at < until)?.event
+      return { node, last, answers, stops, after, start, mayLackBlocks, stake: findStake(history, last, mayLackBlocks) }
+    })
+  })
+}
+
+/** Returns the final block of an answer. Without one it is the newest deep block, or on a short chain the first. */
+function findStake(history: RunHistory, { chain, status }: NodeAnswer, mayLack: number): BlockRef | undefined {
+  const { finalized } = status
+  // A node that syncs may know of a final block before it has it.
+  const final = Math.min(finalized.height, chain.height)
+  if (final === 0 && history.record.testnet.survivesCrash !== 'blocks') return undefined
+  if (final > 0 && final === finalized.height && mayLack === 0) return finalized
+  const height = heightBelow(chain, final || Math.max(1, heightBelow(chain, chain.height, DEEP_BLOCKS)), mayLack)
+  const hash = height > 0 && height <= chain.height ? ancestorAt(history, headOfChain(chain), height) : undefined
+  return hash === undefined ? undefined : { hash, height }
+}
+
+/** Returns what a restart has shown. `all`: the restarts of the run. */
+export function judgeRestart(history: RunHistory, restart: NodeRestart, all: readonly NodeRestart[]): RestartOutcome {
+  const { stake, start, answers } = restart
+  if (!stake) return 'no-stake'
+  const isStored = isInStoredData(history, restart)
+  const isBack = startsWith(history, restart, stake)
+  const isLost = isStored === false || isBack === false
+  if (!isLost && (isStored || wasHeld(history, restart))) return isStored || isBack ? 'kept' : 'unlinked'
+  // No peer may have come through the same time with its memory, or after a power loss with its unsynced writes.
+  const openedAt = answers[0]!.status.startedAt + (start?.heldMs ?? 0)
+  const isShared = ({ how, from, to, data }: ProcessStop): boolean =>
+    how !== 'pause' &&
+    from <= openedAt &&
+    restart.stops.some(own => own.from <= to + POLL_MS) &&
+    (restart.after === 'shutdown' || to === Infinity || (restart.after === 'kill' ? how === 'kill' : data !== 'kept'))
+  const wereAllDown = history.full.every(node => timelineOf(history, node).stops.some(isShared))
+  if (wereAllDown && !isLost && hasLostMoreFiles(history, restart)) return 'uneven'
+  const isWithAny = (): boolean => all.some(other => other.stops.some(isShared) && startsWith(history, other, stake))
+  // Where `heal.lostBlocks` allows a loss, the finding compares it with that limit.
+  if (wereAllDown && ((isLost && history.record.experiment.heal.lostBlocks > 0) || isWithAny())) return 'together'
+  if (isLost) return wereAllDown ? 'gone' : 'lost'
+  return wereAllDown ? 'unlinked' : 'hidden'
+}
+
+/** Returns whether a power loss took writes from more files of a node with final blocks than of one of its peers. */
+function hasLostMoreFiles({ record }: RunHistory, { node, stops, last }: NodeRestart): boolean {
+  const hits = record.windows.flatMap(({ fault, hits = [] }) => (stops.some(stop => stop.fault === fault) ? hits : []))
+  const own = hits.find(hit => hit.node === node)?.lost?.files.length ?? 0
+  return last.status.finalized.height > 0 && hits.some(({ lost }) => lost && lost.files.length < own)
+}
+
+/** Returns whether `exec.stored` found the block at stake; undefined without its answer. */
+export function isInStoredData(history: RunHistory, { start, stake }: NodeRestart): boolean | undefined {
+  const { height, hash } = start?.stored ?? {}
+  if (height === undefined || !stake) return undefined
+  return height >= stake.height && (hash === undefined || areOnOneChain(history, stake, { hash, height }) !== false)
+}
+
+/** Returns whether the first answer came before any traffic with peers. The built-in node has no event of a start. */
+function wasHeld({ record, events }: RunHistory, { node, start }: NodeRestart): boolean {
+  if (record.testnet.isAttached) return false
+  return start ? start.data === 'kept' && !start.ranOut : !events('start').some(each => each.node === node)
+}
+
+/** Returns whether the first chain of the new process has the block. Only a later answer may reach down to it. */
+function startsWith(history: RunHistory, { answers }: NodeRestart, block: BlockRef): boolean | undefined {
+  return answers
+    .values()
+    .map(
+      ({ chain, status }) =>
+        chainContains(history, chain, block) ?? (status.finalized.hash === block.hash || undefined),
+    )
+    .find(isThere => isThere !== undefined)
+}
