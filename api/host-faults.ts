@@ -75,10 +75,18 @@ export type HostCounters = Readonly<z.infer<typeof hostCountersSchema>>
 export const hostFaultStatusSchema = hostCountersSchema.extend({ id: z.string().max(253), since: amount })
 export type HostFaultStatus = z.infer<typeof hostFaultStatusSchema>
 
+/** How the changes of folders reach the disk (docs/how-it-works/power-loss.md). */
+export const folderModelSchema = z.enum(['ordered', 'strict'])
+export type FolderModel = z.infer<typeof folderModelSchema>
+
 /** What is done to the files of a killed node. */
 export const fileLossSchema = z.discriminatedUnion('kind', [
-  /** What it wrote and did not sync is lost. With `torn`, the start of what it has appended stays. */
-  z.strictObject({ kind: z.literal('powerLoss'), torn: z.literal(true).optional() }),
+  /** What it wrote and did not sync is lost. With `torn`, a random part of that stays. */
+  z.strictObject({
+    kind: z.literal('powerLoss'),
+    torn: z.literal(true).optional(),
+    folders: folderModelSchema.optional(),
+  }),
   z.strictObject({
     kind: z.literal('damage'),
     /** A glob below the node's data folder. Every regular file that matches and is not empty is damaged. */
@@ -105,13 +113,26 @@ export const lostDataSchema = z.object({
   bytes: z.int().min(0),
   /** The first of these files, relative to the node's data folder. */
   files: z.array(z.string().max(4_096)).max(MAX_NAMED_FILES),
+  /** The model of a power loss of real processes. */
+  folders: folderModelSchema.optional(),
+  /** The first things that it took: the `writes` to a file, or a change of its name. */
+  unsynced: z
+    .array(z.object({ file: z.string().max(4_096), what: z.enum(['writes', 'creation', 'deletion', 'rename']) }))
+    .max(2 * MAX_NAMED_FILES)
+    .optional(),
+  /** Present when the node has also run without a watch, so that it kept all that it wrote then. */
+  ranUnwatched: z.literal(true).optional(),
+  /** Present when it kept changes of folders for which the tracer had no room. */
+  hasOverflowed: z.literal(true).optional(),
   /** For a power loss of real processes: it could drop only what was written since then. */
   watchedSince: z.number().optional(),
   /** Why a power loss could drop nothing, as the rest of a sentence that begins with the name of the node. */
   blind: z.string().max(4_096).optional(),
   /** Present when the watch saw no write in the node's data folder. */
   wroteNothing: z.literal(true).optional(),
-  /** The first file outside of that folder that the node synced. */
+  /** A file outside of that folder that the node wrote to. */
+  wroteOutside: z.string().max(4_096).optional(),
+  /** Older records name such a file only if the node synced it. */
   syncedOutside: z.string().max(4_096).optional(),
 })
 export type LostData = z.infer<typeof lostDataSchema>
@@ -126,6 +147,8 @@ export type UnsupportedFaults = { readonly [Ability in HostAbility]?: string | u
 export const hostReportSchema = z.object({
   /** The faults that are in force. */
   faults: z.array(hostFaultStatusSchema),
+  /** Present when the node has run without a watch on its writes. */
+  ranUnwatched: z.literal(true).optional(),
   unsupported: z.partialRecord(z.enum(abilities), z.string().max(4_096)),
 })
 export type HostReport = z.infer<typeof hostReportSchema>

@@ -177,5 +177,7 @@ export const nodeConfigSchema = z.strictObject({
   load: loadSchema.optional(),
   /** Thousandths of a core to which the node limits itself. Absent in a pod, where the cluster does that. */
   cpuLimit: z.int().positive().optional(),
+  /** The tracer watches the writes from the first start on, for a later power loss. */
+  watchWrites: z.boolean().optional(),
 })
 export type NodeConfig = z.infer<typeof nodeConfigSchema>

@@ -191,6 +191,8 @@ export const sidecarConfigSchema = z.strictObject({
   service: serviceConfigSchema.optional(),
   /** Thousandths of a core to which it limits the client. Absent in a pod, where the cluster does that. */
   cpuLimit: z.int().positive().optional(),
+  /** The tracer watches the writes from the first start on, for a later power loss. */
+  watchWrites: z.boolean().optional(),
   /** The validator whose blocks the sidecar makes, and the mean time between them, which is random unless `isRegular`. */
   makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive(), isRegular: z.boolean() }).optional(),
   ...roster,

@@ -372,6 +372,12 @@ export const testnetSpecSchema = z.strictObject({
         .describe(
           'With `true` network faults act on real packets in the kernel, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through TCP relays, and on one machine they can also reach the internet. Default: the kernel is used on Linux with user namespaces, and in a cluster with net agents (docs/guides/kubernetes/real-packets.md). A cluster without agents refuses `true`.',
         ),
+      watchWrites: z
+        .boolean()
+        .optional()
+        .describe(
+          'With `true` Trellis traces the writes and syncs of each node from its first start, which costs some CPU time. Without it, a `powerLoss` takes only what was written during its experiment, and so cannot pass. Default: true when `chaos run --on FILE` or a search starts the testnet for a power loss (docs/how-it-works/power-loss.md).',
+        ),
       runnerPod: runnerPodSchema
         .optional()
         .describe(

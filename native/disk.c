@@ -21,13 +21,9 @@ double disk_step(void) {
   return INFINITY;
 }
 
-bool is_on_disk(const char *link, struct stat *file) {
-  char path[PATH_MAX];
-  ssize_t length = readlink(link, path, sizeof path - 2);
-  if (length < 0) return false;
-  strcpy(path + length, "/");
-  if (!starts_with(path, data_folder) || starts_with(path, own_folder)) return false;
-  return stat(link, file) == 0 && (S_ISREG(file->st_mode) || S_ISDIR(file->st_mode));
+static bool is_on_disk(const char *link) {
+  struct stat file;
+  return stat(link, &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode)) && path_in_data(link, &file);
 }
 
 enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]) {
@@ -60,9 +56,8 @@ enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]) {
 
 void disk_on_entry(struct tracee *tracee) {
   char link[MAX_LINK];
-  struct stat file;
   enum access access = until > 0 ? access_of(tracee, link) : OTHER;
-  if (access == OTHER || !is_on_disk(link, &file)) return;
+  if (access == OTHER || !is_on_disk(link)) return;
   tracee->error = is_full && access != SYNCS ? ENOSPC : drand48() < error_share ? EIO : 0;
   if (tracee->error) counters->failed_calls++;
   if (delay_ms == 0) return;

@@ -3,8 +3,9 @@
 //
 // The tracer replaces a call of one thread with one of the three that install the filter, and afterwards lets the thread repeat its own.
 //
-// Most writes go to sockets, which a filter can tell from files only by their numbers. So it spares the sockets that are open when it is
-// installed. Before one is closed, the process goes back to stopping at every call, until it has added a filter without that number.
+// Most writes go to sockets and event descriptors, which a filter can tell from files only by their numbers. So it
+// stops the writes to the numbers that files have had. When a file gets another number, the process goes back to
+// stopping at every call, until it has added a filter with that number (ADR 104).
 #include "native.h"
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -12,25 +13,32 @@
 
 /** The length of the instruction `syscall`. */
 #define SYSCALL_BYTES 2
-/** The sockets to spare are sought among this many descriptors. */
-#define SEARCHED_DESCRIPTORS 1024
+/** Writes to descriptors from this one on always stop. That bounds the number of filters. */
+#define LOW_DESCRIPTORS 64
+/** Each filter slows every write, and files are opened in bursts. So a thread waits this many calls for more. */
+#define CALM_CALLS 32
+#define ALL_DESCRIPTORS UINT64_MAX
+#define OPENS_TO_CHANGE (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)
 
 bool is_filter_wanted;
 
 /** When a call stops. All but the first depend on its `argument`. */
-enum condition { ALWAYS, IF_BITS, IF_SPARED, UNLESS_SPARED };
+enum condition { ALWAYS, IF_BITS, IF_VALUE, IF_FILE };
 static const struct stopped_call {
   int number;
   enum condition condition;
   int argument;
-  uint32_t bits;
+  uint32_t value;
 } calls[] = {
-    {SYS_write, UNLESS_SPARED, 0, 0},
-    {SYS_writev, UNLESS_SPARED, 0, 0},
-    {SYS_close, IF_SPARED, 0, 0},
-    {SYS_dup2, IF_SPARED, 1, 0},
-    {SYS_dup3, IF_SPARED, 1, 0},
-    {.number = CLOSE_RANGE},
+    {SYS_write, IF_FILE, 0, 0},
+    {SYS_writev, IF_FILE, 0, 0},
+    {.number = SYS_dup},
+    {.number = SYS_dup2},
+    {.number = SYS_dup3},
+    {SYS_fcntl, IF_VALUE, 1, F_DUPFD},
+    {SYS_fcntl, IF_VALUE, 1, F_DUPFD_CLOEXEC},
+    {SYS_prctl, IF_VALUE, 0, PR_SET_SECCOMP},
+    {.number = SYS_seccomp},
     {.number = SYS_pwrite64},
     {.number = SYS_pwritev},
     {.number = SYS_pwritev2},
@@ -41,9 +49,21 @@ static const struct stopped_call {
     {.number = SYS_ftruncate},
     {.number = SYS_truncate},
     {.number = SYS_creat},
-    {SYS_open, IF_BITS, 1, O_TRUNC},
-    {SYS_openat, IF_BITS, 2, O_TRUNC},
+    {SYS_open, IF_BITS, 1, OPENS_TO_CHANGE},
+    {SYS_openat, IF_BITS, 2, OPENS_TO_CHANGE},
     {.number = OPENAT2},
+    {.number = SYS_mkdir},
+    {.number = SYS_mkdirat},
+    {.number = SYS_link},
+    {.number = SYS_linkat},
+    {.number = SYS_symlink},
+    {.number = SYS_symlinkat},
+    {.number = SYS_unlink},
+    {.number = SYS_unlinkat},
+    {.number = SYS_rmdir},
+    {.number = SYS_rename},
+    {.number = SYS_renameat},
+    {.number = SYS_renameat2},
     {SYS_mmap, IF_BITS, 3, MAP_SHARED},
     {SYS_mprotect, IF_BITS, 2, PROT_WRITE},
     {SYS_pkey_mprotect, IF_BITS, 2, PROT_WRITE},
@@ -60,17 +80,20 @@ static const struct stopped_call {
 #define CALL_COUNT (sizeof calls / sizeof *calls)
 
 #define STOP RETURN(SECCOMP_RET_TRACE | FILTER_MARK)
+#define LOAD_CALL LOAD(offsetof(struct seccomp_data, nr))
 
-/** Writes the instructions that decide on one call, and returns their end. */
-static struct sock_filter *add_decision(struct sock_filter *next, const struct stopped_call *call, const struct spared *spared) {
-  if (call->condition != ALWAYS) {
-    *next++ = LOAD_ARGUMENT(call->argument);
-    if (call->condition == IF_BITS) *next++ = IF_ANY_BIT(call->bits, 1, 0);
-    else
-      for (int index = 0; index < spared->count; index++) *next++ = IF_EQUAL(spared->descriptors[index], spared->count - index, 0);
-    *next++ = call->condition == UNLESS_SPARED ? STOP : RETURN(SECCOMP_RET_ALLOW);
+/** Writes the instructions that stop one call if its condition holds, and returns their end. */
+static struct sock_filter *add_decision(struct sock_filter *next, const struct stopped_call *call, uint64_t files) {
+  if (call->condition != ALWAYS) *next++ = LOAD_ARGUMENT(call->argument);
+  if (call->condition == IF_BITS) *next++ = IF_ANY_BIT(call->value, 0, 1);
+  if (call->condition == IF_VALUE) *next++ = IF_EQUAL(call->value, 0, 1);
+  if (call->condition == IF_FILE) {
+    for (; files; files &= files - 1) *next++ = IF_EQUAL(__builtin_ctzl(files), __builtin_popcountl(files), 0);
+    *next++ = IF_ANY_BIT(~(LOW_DESCRIPTORS - 1), 0, 1);
   }
-  *next++ = call->condition == UNLESS_SPARED ? RETURN(SECCOMP_RET_ALLOW) : STOP;
+  *next++ = STOP;
+  // The next row may be about another value in the same call.
+  if (call->condition != ALWAYS) *next++ = call->condition == IF_VALUE ? LOAD_CALL : RETURN(SECCOMP_RET_ALLOW);
   return next;
 }
 
@@ -78,16 +101,16 @@ static struct sock_filter *add_decision(struct sock_filter *next, const struct s
 static bool write_filter(const struct tracee *tracee, uint64_t address) {
   struct program {
     struct sock_fprog head;
-    struct sock_filter code[5 + CALL_COUNT * (4 + MAX_SPARED)];
+    struct sock_filter code[5 + CALL_COUNT * (5 + LOW_DESCRIPTORS)];
   } program = {0};
   struct sock_filter *next = program.code;
   *next++ = LOAD(offsetof(struct seccomp_data, arch));
   *next++ = IF_EQUAL(X86_64, 1, 0);
   *next++ = STOP;
-  *next++ = LOAD(offsetof(struct seccomp_data, nr));
+  *next++ = LOAD_CALL;
   for (const struct stopped_call *call = calls; call < calls + CALL_COUNT; call++) {
     struct sock_filter *test = next;
-    next = add_decision(test + 1, call, &tracee->spared);
+    next = add_decision(test + 1, call, tracee->files);
     *test = IF_EQUAL(call->number, 0, next - test - 1);
   }
   *next++ = RETURN(SECCOMP_RET_ALLOW);
@@ -98,32 +121,39 @@ static bool write_filter(const struct tracee *tracee, uint64_t address) {
   return bytes <= PAGE_BYTES && process_vm_writev(tracee->thread, &own, 1, &other, 1, 0) == bytes;
 }
 
-static bool is_closing(const struct tracee *tracee, uint32_t descriptor) {
-  uint32_t first = tracee->arguments[0], second = tracee->arguments[1];
-  if (tracee->call == CLOSE_RANGE) return first <= descriptor && descriptor <= second;
-  return tracee->call == SYS_close ? first == descriptor : (tracee->call == SYS_dup2 || tracee->call == SYS_dup3) && second == descriptor;
+static bool is_writable_file(const struct tracee *tracee, int descriptor) {
+  char link[MAX_LINK];
+  struct stat file;
+  snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, descriptor);
+  // The link itself has the rights of the descriptor. The watch must learn of writes to one that we may not see.
+  if (lstat(link, &file) < 0 || (file.st_mode & S_IWUSR && stat(link, &file) < 0)) return errno != ENOENT;
+  return S_ISREG(file.st_mode);
 }
 
-/** Returns descriptors that lead to sockets, pipes and the like, and that no thread is about to close. */
-static struct spared find_spared(const struct tracee *tracee) {
-  struct spared spared = {0};
-  for (int descriptor = 0; descriptor < SEARCHED_DESCRIPTORS && spared.count < MAX_SPARED; descriptor++) {
-    char link[MAX_LINK];
-    struct stat file;
-    snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, descriptor);
-    bool is_spared = stat(link, &file) == 0 && !S_ISREG(file.st_mode) && !S_ISDIR(file.st_mode);
-    for (const struct tracee *other = tracees; is_spared && other < tracees + tracee_count; other++)
-      is_spared = other->process != tracee->process || !is_closing(other, descriptor);
-    if (is_spared) spared.descriptors[spared.count++] = descriptor;
-  }
-  return spared;
+static uint64_t find_files(const struct tracee *tracee) {
+  uint64_t files = 0;
+  for (int descriptor = 0; descriptor < LOW_DESCRIPTORS; descriptor++)
+    if (is_writable_file(tracee, descriptor)) files |= 1ul << descriptor;
+  return files;
 }
 
-void filter_on_close(const struct tracee *tracee) {
-  struct spared rest = {0};
-  for (int index = 0; index < tracee->spared.count; index++)
-    if (!is_closing(tracee, tracee->spared.descriptors[index])) rest.descriptors[rest.count++] = tracee->spared.descriptors[index];
-  if (rest.count < tracee->spared.count) trace_set_role(tracee->process, STALE_FILTER, rest);
+bool may_open_file(const struct tracee *tracee) {
+  long call = tracee->call;
+  if (call == SYS_fcntl) return (int)tracee->arguments[1] == F_DUPFD || (int)tracee->arguments[1] == F_DUPFD_CLOEXEC;
+  if (call == SYS_open || call == SYS_openat) return tracee->arguments[call == SYS_open ? 1 : 2] & OPENS_TO_CHANGE;
+  return call == SYS_creat || call == OPENAT2 || call == SYS_dup || call == SYS_dup2 || call == SYS_dup3;
+}
+
+void filter_add_file(const struct tracee *tracee, int64_t descriptor) {
+  if (tracee->role < STALE_FILTER || descriptor < 0 || descriptor >= LOW_DESCRIPTORS) return;
+  if (tracee->files >> descriptor & 1 || !is_writable_file(tracee, descriptor)) return;
+  trace_set_role(tracee->process, STALE_FILTER, tracee->files | 1ul << descriptor);
+}
+
+void filter_notice_sandbox(const struct tracee *tracee) {
+  bool installs = tracee->call == SYS_seccomp || (tracee->call == SYS_prctl && tracee->arguments[0] == PR_SET_SECCOMP);
+  if (installs && is_target(tracee) && !tracee->setup.is_in_call)
+    trace_set_role(tracee->process, UNFILTERED, ALL_DESCRIPTORS);
 }
 
 /** Such a process may have a sandbox of its own, which may kill it for a call of ours. */
@@ -148,10 +178,10 @@ static bool replace_call(struct tracee *tracee, long number, const uint64_t argu
 
 bool filter_on_entry(struct tracee *tracee) {
   if (!is_filter_wanted || tracee->call == FOREIGN_CALL) return false;
-  if (tracee->role == NEW_TARGET && has_more_filters(tracee->thread)) trace_set_role(tracee->process, UNFILTERED, tracee->spared);
-  else if (tracee->role == NEW_TARGET || tracee->role == STALE_FILTER) {
-    // The older filters of a process stay, so a new one cannot spare more than they do.
-    trace_set_role(tracee->process, UNFILTERED, tracee->role == NEW_TARGET ? find_spared(tracee) : tracee->spared);
+  if (tracee->role == NEW_TARGET && has_more_filters(tracee->thread))
+    trace_set_role(tracee->process, UNFILTERED, ALL_DESCRIPTORS);
+  else if (tracee->role == NEW_TARGET || (tracee->role == STALE_FILTER && ++tracee->calm_calls > CALM_CALLS)) {
+    trace_set_role(tracee->process, UNFILTERED, tracee->files | find_files(tracee));
     tracee->setup.step = MAP_PAGE;
   }
   switch (tracee->setup.step) {
@@ -180,7 +210,7 @@ void filter_on_exit(struct tracee *tracee, int64_t result) {
   if (step == NO_SETUP) return;
   if (step == MAP_PAGE) tracee->setup.page = result;
   bool has_succeeded = step == MAP_PAGE ? result > 0 && write_filter(tracee, result) : result == 0;
-  if (has_succeeded && step == INSTALL) trace_set_role(tracee->process, FILTERED, tracee->spared);
+  if (has_succeeded && step == INSTALL) trace_set_role(tracee->process, FILTERED, tracee->files);
   // After a failure the process goes on to stop at every call, which is only slower.
   tracee->setup.step = has_succeeded && step != INSTALL ? step + 1 : NO_SETUP;
 }

@@ -15,7 +15,6 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <time.h>
 
@@ -29,6 +28,8 @@
 #define EXIT_UNUSABLE 3
 /** The longest sleep while something is due: the clock may be set. */
 #define MAX_SLEEP_MS 1000
+/** Announces a request. It is not passed on, and its low number puts it ahead of a flood of SIGCHLD. */
+#define REQUEST_SIGNAL SIGPIPE
 
 pid_t node;
 bool is_node_target;
@@ -63,6 +64,15 @@ size_t read_text(char *text, size_t size, const char *path_format, ...) {
   if (file >= 0) close(file);
   text[length] = '\0';
   return length;
+}
+
+void *map_file(const char *path, size_t size) {
+  int file = open(path, O_RDWR | O_CREAT, 0600);
+  if (file < 0) return NULL;
+  errno = posix_fallocate(file, 0, size);
+  void *mapped = errno ? MAP_FAILED : mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  close(file);
+  return mapped == MAP_FAILED ? NULL : mapped;
 }
 
 _Noreturn void fail(const char *what) {
@@ -100,14 +110,8 @@ static const char *open_request(const char *arguments) {
   if (strlen(arguments) < 3 || !realpath(arguments + 2, data_folder)) return problem("%s: %s", arguments, strerror(errno));
   if (snprintf(own_folder, PATH_MAX, "%s/", data_folder) >= PATH_MAX) return "the path of the data folder is too long";
   strrchr(data_folder, '/')[1] = '\0';
-  int file = open(problem("%scounters", own_folder), O_RDWR | O_CREAT, 0600);
-  void *mapped = MAP_FAILED;
-  if (file >= 0 && (errno = posix_fallocate(file, 0, sizeof *counters)) == 0)
-    mapped = mmap(NULL, sizeof *counters, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-  if (mapped == MAP_FAILED) return problem("%scounters: %s", own_folder, strerror(errno));
-  close(file);
-  counters = mapped;
-  return NULL;
+  counters = map_file(problem("%scounters", own_folder), sizeof *counters);
+  return counters ? NULL : problem("%scounters: %s", own_folder, strerror(errno));
 }
 
 /** "check" finds out whether the kernel lets the tracer trace. */
@@ -143,6 +147,7 @@ static const struct part {
     {"lapse", lapse_request, NULL},
     {"disk", disk_request, disk_step},
     {"unsynced", unsynced_request, unsynced_step},
+    {"synced", synced_request, NULL},
     // Last, because it continues the threads that the others have stopped.
     {"", NULL, trace_step},
 };
@@ -154,7 +159,7 @@ static void answer(int channel, char *line) {
   dprintf(channel, "%s\n", reason ? reason : "ok");
 }
 
-/** Returns the timeout for poll. */
+/** Returns the milliseconds until something is due, or -1. */
 static int step_all(void) {
   double next = INFINITY;
   EACH_PART {
@@ -181,23 +186,33 @@ static bool read_requests(int channel) {
   return length < sizeof buffer;
 }
 
+/** Serves one request of each channel. Returns false when there was none. */
+static bool serve_channels(struct pollfd channels[2]) {
+  if (poll(channels, 2, 0) == 0) return false;
+  // No program outlives its supervisor.
+  if (channels[1].revents && !programs_take_request()) kill(0, SIGKILL);
+  if (channels[0].revents && !read_requests(channels[0].fd)) {
+    close(channels[0].fd);
+    channels[0].fd = -1;
+  }
+  return true;
+}
+
+/** Waits only for signals, because a `poll` at each stop of a tracee would take a fifth of the tracer's time. */
 static _Noreturn void serve(int channel, const sigset_t *blocked) {
-  struct pollfd watched[] = {{signalfd(-1, blocked, 0), POLLIN, 0}, {channel, POLLIN, 0},
-                             {is_parent ? PROGRAMS_CHANNEL : -1, POLLIN, 0}};
-  if (watched[0].fd < 0) fail("signalfd");
-  for (;;) {
-    if (poll(watched, 3, step_all()) < 0) continue;
-    // No program outlives its supervisor.
-    if (watched[2].revents && !programs_take_request()) kill(0, SIGKILL);
-    if (watched[1].revents && !read_requests(channel)) {
-      close(channel);
-      watched[1].fd = -1;
-    }
-    struct signalfd_siginfo received;
-    if (!watched[0].revents || read(watched[0].fd, &received, sizeof received) <= 0) continue;
+  struct pollfd channels[] = {{channel, POLLIN, 0}, {is_parent ? PROGRAMS_CHANNEL : -1, POLLIN, 0}};
+  for (int index = 0; index < 1 + is_parent; index++) {
+    int end = channels[index].fd;
+    if (fcntl(end, F_SETOWN, getpid()) < 0 || fcntl(end, F_SETSIG, REQUEST_SIGNAL) < 0 ||
+        fcntl(end, F_SETFL, fcntl(end, F_GETFL) | O_ASYNC) < 0)
+      fail("the channel for requests");
+  }
+  for (int number = REQUEST_SIGNAL;;) {
+    while (number == REQUEST_SIGNAL && serve_channels(channels)) step_all();
+    int left = step_all();
+    number = sigtimedwait(blocked, NULL, left < 0 ? NULL : &(struct timespec){left / 1000, left % 1000 * 1000000});
     // A pause sends SIGCONT to the tracer alone.
-    int number = received.ssi_signo;
-    if (number == SIGCHLD || number == SIGPIPE || number == SIGCONT) continue;
+    if (number < 0 || number == SIGCHLD || number == REQUEST_SIGNAL || number == SIGCONT) continue;
     if (is_above) kill(node, number);
     programs_signal(number);
   }

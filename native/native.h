@@ -24,7 +24,7 @@
 /** Only a tracer sees this errno: the kernel will continue the interrupted sleep with restart_syscall. */
 #define ERESTART_RESTARTBLOCK 516
 /** Older C libraries lack the names of these calls. */
-enum { IO_URING_SETUP = 425, IO_URING_ENTER = 426, CLOSE_RANGE = 436, OPENAT2 = 437, EPOLL_PWAIT2 = 441, FUTEX_WAITV = 449 };
+enum { IO_URING_SETUP = 425, IO_URING_ENTER = 426, OPENAT2 = 437, EPOLL_PWAIT2 = 441, FUTEX_WAITV = 449 };
 
 // The instructions of a seccomp filter. A jump names how many it skips if its condition holds, and how many otherwise.
 #define LOAD(offset) (struct sock_filter) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset)
@@ -53,6 +53,8 @@ double now_ms(void);
 const char *problem(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /** Reads the start of a file, as a string that is empty after an error. Returns its length. */
 size_t read_text(char *text, size_t size, const char *path_format, ...) __attribute__((format(printf, 3, 4)));
+/** Returns a shared mapping of a file, which it creates if needed. Returns NULL and sets errno when it cannot. */
+void *map_file(const char *path, size_t size);
 /** Prints what has failed with the text of errno, and ends as a node that cannot run. */
 _Noreturn void fail(const char *what);
 /** Called with the wait status of each process that has ended. */
@@ -104,24 +106,22 @@ enum role {
   EXEMPT,
   /** The tracer has not tried yet to give it the filter. */
   NEW_TARGET,
-  /** Its filter spares descriptors that it has inherited or closed, and that may now be files. */
+  /** Its filter may spare a descriptor that now leads to a file. */
   STALE_FILTER,
   /** It is installing the filter, or cannot get it. */
   UNFILTERED,
   FILTERED,
 };
 enum setup_step { NO_SETUP, MAP_PAGE, DROP_PRIVILEGES, INSTALL };
-#define MAX_SPARED 32
-/** The descriptors whose writes the filter lets pass. */
-struct spared {
-  int count, descriptors[MAX_SPARED];
-};
 
 struct tracee {
   pid_t thread, process;
-  /** These two are the same for all threads of a process. */
+  /** This and `files` are the same for all threads of a process. */
   enum role role;
-  struct spared spared;
+  /** As bits, the low descriptors whose writes the filter stops. */
+  uint64_t files;
+  /** Its calls since they last changed. */
+  int calm_calls;
   bool is_stopped, is_in_group_stop, is_in_vfork;
   /** To deliver when it continues. */
   int signal;
@@ -133,6 +133,8 @@ struct tracee {
   double held_until;
   /** The call is skipped and fails with this errno. */
   int error;
+  /** The call has a record in folders.c. */
+  bool is_changing_folder;
   /** What counts as synced when the call returns. Unless it is exact, that is all from `from` on. The inode is 0 for other calls. */
   struct synced_write {
     ino_t inode;
@@ -156,7 +158,7 @@ extern int tracee_count;
 
 static inline bool is_target(const struct tracee *tracee) { return tracee->role >= NEW_TARGET; }
 /** Also ends a setup of the filter that is under way. */
-void trace_set_role(pid_t process, enum role role, struct spared spared);
+void trace_set_role(pid_t process, enum role role, uint64_t files);
 /** Returns a number in /proc/THREAD/status; 0 when the thread has ended. */
 uint64_t status_field(pid_t thread, const char *name, int base);
 /** False when a tracee was killed during its stop. */
@@ -182,8 +184,12 @@ double trace_step(void);
 #define FILTER_MARK 0x7e11
 /** While it is true, each target gets the filter at its next call. */
 extern bool is_filter_wanted;
-/** Called before each call, to notice those that close a spared descriptor. */
-void filter_on_close(const struct tracee *tracee);
+/** Whether the call may return a descriptor through which a file can be written. */
+bool may_open_file(const struct tracee *tracee);
+/** Makes the writes to this descriptor stop, if it leads to a file. */
+void filter_add_file(const struct tracee *tracee, int64_t descriptor);
+/** Called before each call, to notice a process that installs a filter of its own. */
+void filter_notice_sandbox(const struct tracee *tracee);
 /** Returns true when it has replaced the call. */
 bool filter_on_entry(struct tracee *tracee);
 void filter_on_exit(struct tracee *tracee, int64_t result);
@@ -204,15 +210,26 @@ const char *lapse_request(const char *arguments);
 void lapse_on_entry(struct tracee *tracee, uint64_t stack);
 void lapse_on_exit(struct tracee *tracee, int64_t result);
 
-// disk.c
+// paths.c
 
 /** Enough for /proc/THREAD/fd/DESCRIPTOR. */
 #define MAX_LINK 48
+/** Copies memory of the tracee. What cannot be read is 0. */
+void peek(const struct tracee *tracee, uint64_t address, void *target, size_t size);
+/** Opens a path as the tracee's `openat` would, and sets `link` to the link of the returned descriptor in /proc. */
+int open_as(const struct tracee *tracee, int folder, const char *path, char link[static MAX_LINK]);
+/** Visits all that is in the data folder, until `visit` returns true. */
+void each_data_file(bool (*visit)(const char *path, const struct stat *file));
+/** Returns the path in the data folder of what a link in /proc leads to, or NULL. It is valid until the next call. */
+const char *path_in_data(const char *link, const struct stat *file);
+/** Forgets which inodes were not found in the data folder. */
+void forget_outside_files(void);
+
+// disk.c
+
 enum access { OTHER, WRITES, SYNCS };
 /** Returns what the tracee's call does to a file, and sets `link` to that file's link in /proc. */
 enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]);
-/** Whether a link in /proc leads to a file or folder that faults act on. If so, it sets `file`. */
-bool is_on_disk(const char *link, struct stat *file);
 const char *disk_request(const char *arguments);
 double disk_step(void);
 /** Decides whether the call waits, and whether it fails. */
@@ -221,25 +238,51 @@ void disk_on_entry(struct tracee *tracee);
 // unsynced.c
 
 const char *unsynced_request(const char *arguments);
+const char *synced_request(const char *arguments);
 double unsynced_step(void);
 /** The call is about to run. */
 void unsynced_before_call(struct tracee *tracee);
 void unsynced_after_call(const struct tracee *tracee, int64_t result);
 /** Returns the path of a file in the folder of the watch. It is valid until the next call. */
 const char *unsynced_path(const char *name);
+/** Removes the note about a file outside of the data, which is about to be deleted. */
+void unsynced_forget_outside(ino_t inode);
+
+// folders.c
+
+/** Opens the table of changes, or continues that of the last process. Returns false and sets errno when it cannot. */
+bool folders_open(void);
+void folders_close(void);
+/** These take each path as the tracee has passed it: the descriptor of a folder, and the address of a string. */
+void folders_before_creation(struct tracee *tracee, int base, uint64_t path);
+void folders_before_deletion(struct tracee *tracee, int base, uint64_t path);
+void folders_before_rename(struct tracee *tracee, int from_base, uint64_t from, int to_base, uint64_t to);
+void folders_after_call(const struct tracee *tracee, int64_t result);
+/** Notes that a file system with a journal would have all changes so far on its disk. */
+void folders_commit(void);
+bool has_changed_since_commit(const struct stat *file);
+/** Notes that the changes of this folder are on the disk. */
+void folders_sync(ino_t folder);
 
 // shadow.c
 
 #define ALL_FILES ((ino_t)-1)
 /** Why the shadows are no longer right, or NULL. They must then be deleted before any tracee continues. */
 extern const char *shadow_problem;
+/** Returns `has_succeeded`, and makes the first failure the problem. */
+bool shadow_check(bool has_succeeded);
+/** Takes over the shadows that the node's last process has left. */
+void shadow_continue_all(void);
 bool has_shadow(const struct stat *file);
+/** OVERWRITTEN: only bytes for which the disk already has blocks. */
+enum file_state { UNCHANGED, OVERWRITTEN, REALLOCATED };
+enum file_state shadow_state(const struct stat *file);
 /** Saves the size of the file, and what it has in this range of bytes. */
 void shadow_before_change(const char *link, const struct stat *file, uint64_t from, uint64_t to);
 /** Saves all of a file that is about to be writable through a mapping. */
 void shadow_before_mapping(const char *link, const struct stat *file);
 /** Notes that the pages with this range of bytes are on the disk. */
 void shadow_sync(ino_t inode, uint64_t from, uint64_t to);
-/** Deletes the shadows of files that are synced or deleted. */
+/** Deletes the shadows of deleted files, and those of synced files if there are many. */
 void shadow_delete_unused(void);
 void shadow_delete_all(void);

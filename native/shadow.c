@@ -5,8 +5,10 @@
 #include "native.h"
 #include <sys/statvfs.h>
 
-/** Each takes up to three descriptors. */
-#define MAX_SHADOWS 4096
+/** Each takes up to three descriptors. Half of them may be those of the deleted files that folders.c keeps. */
+#define MAX_SHADOWS 8192
+/** Up to this number, a synced file keeps its shadow for its next write. To create one is costly. */
+#define FEW_SHADOWS 64
 /** For the pages and marks of all shadows together. */
 #define MAX_BYTES (512 << 20)
 /** The size in the shadow of a file that has no unsynced change. */
@@ -14,7 +16,7 @@
 
 /** The index of a shadow is named "DEVICE-INODE". It has this header, and then a mark of one byte for each page. */
 struct header {
-  double opened_at, size, is_mapped;
+  double opened_at, size, is_mapped, shortest;
 };
 /** A SAVED page is in the image, "DEVICE-INODE.pages", at its own offset. An UNSAVED one is unchanged, or in a mapped file, zeros. */
 enum mark { UNSAVED, SAVED, ZEROS };
@@ -43,8 +45,7 @@ static const char TOO_MUCH[] = "has more than 512 MiB that it has mapped, or ove
 static uint64_t smaller(uint64_t one, uint64_t other) { return one < other ? one : other; }
 static uint64_t pages_in(uint64_t bytes) { return bytes / PAGE_BYTES + (bytes % PAGE_BYTES != 0); }
 
-/** Returns `has_succeeded`, and notes the first failure. */
-static bool check(bool has_succeeded) {
+bool shadow_check(bool has_succeeded) {
   static char text[128];
   if (has_succeeded || shadow_problem) return has_succeeded;
   snprintf(text, sizeof text, "has a file of which the tracer could not keep a copy (%s)", strerror(errno));
@@ -65,8 +66,9 @@ static const char *path_of(const struct shadow *shadow, const char *ending) {
 }
 
 static void write_header(const struct shadow *shadow) {
-  struct header header = {shadow->opened_at, shadow->size == CLEAN ? -1.0 : shadow->size, shadow->is_mapped};
-  if (!shadow_problem) check(pwrite(shadow->index, &header, sizeof header, 0) == sizeof header);
+  double size = shadow->size == CLEAN ? -1.0 : shadow->size;
+  struct header header = {shadow->opened_at, size, shadow->is_mapped, shadow->shortest};
+  if (!shadow_problem) shadow_check(pwrite(shadow->index, &header, sizeof header, 0) == sizeof header);
 }
 
 static enum mark mark_of(const struct shadow *shadow, uint64_t page) { return page < shadow->mark_count ? shadow->marks[page] : UNSAVED; }
@@ -77,7 +79,7 @@ static void set_mark(struct shadow *shadow, uint64_t page, uint8_t mark) {
   if (page >= shadow->mark_count) {
     uint64_t added = page + PAGE_BYTES - shadow->mark_count;
     uint8_t *marks = reserve(added) ? realloc(shadow->marks, shadow->mark_count + added) : NULL;
-    if (!check(marks)) return;
+    if (!shadow_check(marks)) return;
     memset(marks + shadow->mark_count, UNSAVED, added);
     shadow->marks = marks;
     shadow->mark_count += added;
@@ -86,7 +88,7 @@ static void set_mark(struct shadow *shadow, uint64_t page, uint8_t mark) {
   if (mark == UNSAVED) used_bytes -= PAGE_BYTES;
   shadow->marked_pages += (former == UNSAVED) - (mark == UNSAVED);
   shadow->marks[page] = mark;
-  check(pwrite(shadow->index, &mark, 1, sizeof(struct header) + page) == 1);
+  shadow_check(pwrite(shadow->index, &mark, 1, sizeof(struct header) + page) == 1);
 }
 
 static void unmark(struct shadow *shadow, uint64_t first, uint64_t end) {
@@ -105,7 +107,7 @@ static void copy_page(struct shadow *shadow, uint64_t page) {
   static const char zeros[PAGE_BYTES];
   char content[PAGE_BYTES] = {0}, saved[PAGE_BYTES];
   off_t offset = page * PAGE_BYTES;
-  if (shadow_problem || !check(pread(shadow->file, content, PAGE_BYTES, offset) >= 0)) return;
+  if (shadow_problem || !shadow_check(pread(shadow->file, content, PAGE_BYTES, offset) >= 0)) return;
   if (memcmp(content, zeros, PAGE_BYTES) == 0) {
     set_mark(shadow, page, shadow->is_mapped ? UNSAVED : ZEROS);
     return;
@@ -113,7 +115,7 @@ static void copy_page(struct shadow *shadow, uint64_t page) {
   if (shadow->image < 0) shadow->image = open(path_of(shadow, ".pages"), O_RDWR | O_CREAT | O_TRUNC, 0600);
   bool is_same = mark_of(shadow, page) == SAVED && pread(shadow->image, saved, PAGE_BYTES, offset) == PAGE_BYTES &&
                  memcmp(content, saved, PAGE_BYTES) == 0;
-  if (!is_same && check(shadow->image >= 0 && pwrite(shadow->image, content, PAGE_BYTES, offset) == PAGE_BYTES))
+  if (!is_same && shadow_check(shadow->image >= 0 && pwrite(shadow->image, content, PAGE_BYTES, offset) == PAGE_BYTES))
     set_mark(shadow, page, SAVED);
 }
 
@@ -129,7 +131,7 @@ static void each_data_page(struct shadow *shadow, uint64_t page, uint64_t end, v
     off_t data = lseek(shadow->file, page * PAGE_BYTES, SEEK_DATA);
     off_t hole = data < 0 ? -1 : lseek(shadow->file, data, SEEK_HOLE);
     if (hole < 0) {
-      check(errno == ENXIO);
+      shadow_check(errno == ENXIO);
       return;
     }
     for (page = data / PAGE_BYTES; page < smaller(end, pages_in(hole)) && !shadow_problem; page++) visit(shadow, page);
@@ -162,7 +164,8 @@ static bool is_deleted(const struct shadow *shadow) {
 
 void shadow_delete_unused(void) {
   for (int index = shadow_count - 1; index >= 0; index--)
-    if (shadows[index].size == CLEAN || is_deleted(&shadows[index])) delete_shadow(&shadows[index]);
+    if ((shadows[index].size == CLEAN && shadow_count > FEW_SHADOWS) || is_deleted(&shadows[index]))
+      delete_shadow(&shadows[index]);
 }
 
 static struct shadow *find(const struct stat *file) {
@@ -172,6 +175,48 @@ static struct shadow *find(const struct stat *file) {
 }
 
 bool has_shadow(const struct stat *file) { return find(file); }
+
+enum file_state shadow_state(const struct stat *file) {
+  const struct shadow *shadow = find(file);
+  if (!shadow || shadow->size == CLEAN) return UNCHANGED;
+  bool may_fill_hole = shadow->is_mapped || (shadow->marks && memchr(shadow->marks, ZEROS, shadow->mark_count));
+  bool was_resized = shadow->size != (uint64_t)file->st_size || shadow->shortest < shadow->size;
+  return may_fill_hole || was_resized ? REALLOCATED : OVERWRITTEN;
+}
+
+/** Whether the file was created after that time, and so has only got the inode of one that had a shadow. */
+static bool is_younger(const char *path, double time) {
+  struct statx file = {0};
+  statx(AT_FDCWD, path, 0, STATX_BTIME, &file);
+  return file.stx_btime.tv_sec * 1e3 + file.stx_btime.tv_nsec / 1000000 > time;
+}
+
+static bool continue_shadow(const char *path, const struct stat *file) {
+  if (!S_ISREG(file->st_mode) || find(file) || !shadow_check(shadow_count < MAX_SHADOWS)) return false;
+  struct shadow *shadow = &shadows[shadow_count];
+  *shadow = (struct shadow){.device = file->st_dev, .inode = file->st_ino, .size = CLEAN};
+  shadow->index = open(path_of(shadow, ""), O_RDWR);
+  if (shadow->index < 0) return !shadow_check(errno == ENOENT);
+  shadow_count++;
+  shadow->image = open(path_of(shadow, ".pages"), O_RDWR);
+  shadow->file = open(path, O_RDONLY);
+  struct header header;
+  bool is_complete = read(shadow->index, &header, sizeof header) == sizeof header;
+  if (!is_complete || header.size < 0 || is_younger(path, header.opened_at)) {
+    delete_shadow(shadow);
+    return false;
+  }
+  shadow->opened_at = header.opened_at;
+  shadow->size = header.size;
+  shadow->shortest = header.shortest;
+  shadow->is_mapped = header.is_mapped;
+  uint8_t marks[PAGE_BYTES];
+  for (ssize_t count, first = 0; (count = read(shadow->index, marks, sizeof marks)) > 0; first += count)
+    for (ssize_t index = 0; index < count; index++) set_mark(shadow, first + index, marks[index]);
+  return !shadow_check(shadow->file >= 0);
+}
+
+void shadow_continue_all(void) { each_data_file(continue_shadow); }
 
 /** Tells a file from O_TMPFILE, which the kernel calls "#INODE", from a deleted one, which can never get a name again. */
 static bool may_get_name(const char *link) {
@@ -189,7 +234,7 @@ static struct shadow *add_shadow(const char *link, const struct stat *file) {
   struct stat same;
   struct statvfs disk;
   // The descriptor may have been closed meanwhile, or its process killed.
-  if (opened < 0) check(errno == ENOENT || stat(link, &same) < 0);
+  if (opened < 0) shadow_check(errno == ENOENT || stat(link, &same) < 0);
   if (fstat(opened, &same) < 0 || same.st_ino != file->st_ino || fstatvfs(opened, &disk) < 0 || disk.f_flag & ST_SYNCHRONOUS) {
     close(opened);
     return NULL;
@@ -198,18 +243,17 @@ static struct shadow *add_shadow(const char *link, const struct stat *file) {
   *shadow = (struct shadow){.device = file->st_dev, .inode = file->st_ino, .file = opened, .image = -1, .opened_at = now_ms(), .size = CLEAN};
   shadow->was_nameless = file->st_nlink == 0;
   shadow->index = open(path_of(shadow, ""), O_WRONLY | O_CREAT | O_TRUNC, 0600);
-  return check(shadow->index >= 0) ? shadow : NULL;
+  return shadow_check(shadow->index >= 0) ? shadow : NULL;
 }
 
 /** Returns the shadow of a file that is about to change, or NULL. */
 static struct shadow *begin_change(const char *link, const struct stat *file) {
   struct shadow *shadow = find(file) ?: add_shadow(link, file);
   if (!shadow) return NULL;
-  if (shadow->size == CLEAN) {
-    shadow->size = shadow->shortest = file->st_size;
-    write_header(shadow);
-  }
-  shadow->shortest = smaller(shadow->shortest, file->st_size);
+  if (shadow->size != CLEAN && shadow->shortest <= (uint64_t)file->st_size) return shadow;
+  if (shadow->size == CLEAN) shadow->size = file->st_size;
+  shadow->shortest = file->st_size;
+  write_header(shadow);
   return shadow;
 }
 
@@ -234,7 +278,7 @@ static void make_clean(struct shadow *shadow) {
   shadow->size = CLEAN;
   write_header(shadow);
   if (shadow->mark_count == 0 || shadow_problem) return;
-  check(ftruncate(shadow->index, sizeof(struct header)) == 0 && (shadow->image < 0 || ftruncate(shadow->image, 0) == 0));
+  shadow_check(ftruncate(shadow->index, sizeof(struct header)) == 0 && (shadow->image < 0 || ftruncate(shadow->image, 0) == 0));
   free_marks(shadow);
 }
 
@@ -244,13 +288,13 @@ static void cut(struct shadow *shadow, uint64_t size) {
   shadow->size = size;
   write_header(shadow);
   unmark(shadow, pages_in(size), UINT64_MAX);
-  if (shadow->image >= 0 && !shadow_problem) check(ftruncate(shadow->image, size) == 0);
+  if (shadow->image >= 0 && !shadow_problem) shadow_check(ftruncate(shadow->image, size) == 0);
 }
 
 /** A sync of a range also saves the size of the file, and so its truncations. What was appended outside of the range becomes zeros. */
 static void sync_range(struct shadow *shadow, uint64_t from, uint64_t to) {
   struct stat file;
-  if (shadow->size == CLEAN || !check(fstat(shadow->file, &file) == 0)) return;
+  if (shadow->size == CLEAN || !shadow_check(fstat(shadow->file, &file) == 0)) return;
   uint64_t size = file.st_size, first = from / PAGE_BYTES, end = smaller(pages_in(to), pages_in(size));
   if (!shadow->is_mapped && first == 0 && end == pages_in(size)) {
     make_clean(shadow);

@@ -86,18 +86,19 @@ static struct tracee *find(pid_t thread) {
   return NULL;
 }
 
-void trace_set_role(pid_t process, enum role role, struct spared spared) {
+void trace_set_role(pid_t process, enum role role, uint64_t files) {
   for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
     if (tracee->process != process) continue;
     bool stopped_at_every_call = stops_at_every_call(tracee);
     tracee->role = role;
-    tracee->spared = spared;
+    tracee->files = files;
+    tracee->calm_calls = 0;
     tracee->setup.step = NO_SETUP;
     if (!stopped_at_every_call && stops_at_every_call(tracee) && !tracee->is_stopped) ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
   }
 }
 
-/** Returns the role of a target after fork or exec, which keep its filter but not the meaning of its descriptors. */
+/** Returns the role of a target after fork or exec, after which the tracer no longer knows what its filter spares. */
 static enum role role_after(enum role role) { return role == FILTERED || role == STALE_FILTER ? STALE_FILTER : NEW_TARGET; }
 
 /** `parent`: the process that has just started this one, or 0. */
@@ -108,7 +109,7 @@ static struct tracee new_tracee(pid_t thread, pid_t process, pid_t parent) {
     if (other->process == parent) tracee.role = is_target(other) ? role_after(other->role) : other->role;
     if (other->process != process) continue;
     tracee.role = other->role;
-    tracee.spared = other->spared;
+    tracee.files = other->files;
     break;
   }
   return tracee;
@@ -180,7 +181,7 @@ static void on_entry(struct tracee *tracee, const struct call_info *info) {
   bool is_first_stop = info->place == AT_ENTRY || tracee->call == -1;
   tracee->call = info->architecture == X86_64 ? (long)info->number : FOREIGN_CALL;
   memcpy(tracee->arguments, info->arguments, sizeof info->arguments);
-  filter_on_close(tracee);
+  filter_notice_sandbox(tracee);
   if (info->place == AT_ENTRY && filter_on_entry(tracee)) return;
   if (info->place != AT_ENTRY && info->filter_data != FILTER_MARK && users & FOR_LAPSE) lapse_on_entry(tracee, info->stack);
   tracee->is_entering = is_first_stop && is_target(tracee);
@@ -189,12 +190,14 @@ static void on_entry(struct tracee *tracee, const struct call_info *info) {
 
 static void on_exit_from_call(struct tracee *tracee, int64_t result) {
   if (tracee->setup.is_in_call) filter_on_exit(tracee, result);
+  else if (may_open_file(tracee)) filter_add_file(tracee, result);
   if (tracee->shortened) lapse_on_exit(tracee, result);
   if (tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(rax), (long)-tracee->error);
   unsynced_after_call(tracee, result);
   tracee->call = -1;
   tracee->error = 0;
   tracee->synced.inode = 0;
+  tracee->is_changing_folder = false;
 }
 
 static void on_call(struct tracee *tracee) {
@@ -270,7 +273,8 @@ static void resume(struct tracee *tracee) {
   // A container's seccomp filter would reject the usual number -1.
   if (tracee->is_entering && tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(orig_rax), (long)SYS_getpid);
   else if (tracee->is_entering) unsynced_before_call(tracee);
-  bool needs_exit = tracee->error || tracee->shortened || tracee->synced.inode || tracee->setup.is_in_call;
+  bool needs_exit = tracee->error || tracee->shortened || tracee->synced.inode || tracee->setup.is_in_call ||
+                    tracee->is_changing_folder || (users & FOR_FILTER && may_open_file(tracee));
   bool sees_next = needs_exit || stops_at_every_call(tracee);
   int request = sees_next ? PTRACE_SYSCALL : users ? PTRACE_CONT : PTRACE_DETACH;
   if (tracee->is_in_group_stop && request != PTRACE_DETACH) request = PTRACE_LISTEN;
@@ -285,12 +289,19 @@ static void resume(struct tracee *tracee) {
 /** A pause leaves a SIGSTOP pending, because it also sends one to a process that has stopped (foundation/freeze.ts). */
 static bool is_paused(const struct tracee *tracee) { return status_field(tracee->thread, "\nShdPnd:", 16) >> (SIGSTOP - 1) & 1; }
 
+/** Other calls wait for a change of a folder, so that changes and syncs are recorded in the order that they have. */
+static bool is_any_folder_changing(void) {
+  for (int index = 0; index < tracee_count; index++)
+    if (tracees[index].is_changing_folder) return true;
+  return false;
+}
+
 double trace_step(void) {
   while (take_event()) {}
   double now = now_ms(), next = INFINITY;
   for (int index = tracee_count - 1; index >= 0; index--) {
     struct tracee *tracee = &tracees[index];
-    if (!tracee->is_stopped) continue;
+    if (!tracee->is_stopped || (tracee->is_entering && is_any_folder_changing())) continue;
     double due = tracee->held_until;
     if (due > 0 && due <= now && is_paused(tracee)) due = now + PAUSE_POLL_MS;
     if (due <= now) resume(tracee);

@@ -1,8 +1,9 @@
-// Watches what the processes of a node do to the files in its data folder, and tells shadow.c (ADR 65).
+// Watches what the processes of a node do to the files in its data folder, and tells shadow.c and folders.c.
 //
 // A change is noted before its call runs, and a sync at the latest before its call returns. So whenever the processes are killed, a power
 // loss drops nothing that they know to be synced. Where that cannot be seen, the watch goes blind: it keeps all writes, and says why.
 #include "native.h"
+#include <dirent.h>
 #include <linux/falloc.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -11,13 +12,17 @@
 /** From the kernel's headers, which older systems lack. */
 enum { SETUP_SQPOLL = 2, ENTER_SQ_WAKEUP = 2, WRITE_SYNCED = 2 | 4, WRITE_APPENDED = 16 };
 #define TO_THE_END UINT64_MAX
+#define MAX_OUTSIDE_NOTES 4096
+/** A shadow keeps its file open, and with it the space of a deleted one. */
+#define CLEAN_EVERY_MS 10000
 
-static double until;
+static double until, cleaned_at;
 static bool is_blind;
 /** Until a file of the data folder is mapped for reading, `mprotect` cannot make one writable. */
 static bool has_read_only_mapping;
-/** Whether the notes "written" and "outside" exist. They show whether the node keeps its data where the watch sees it. */
-static bool has_written, has_synced_outside;
+/** The notes "written" and "outside-INODE" show whether the node keeps its data where the watch sees it. */
+static bool has_written;
+static int outside_notes;
 
 const char *unsynced_path(const char *name) {
   static char path[PATH_MAX + 128];
@@ -34,20 +39,20 @@ static bool write_note(const char *name, const char *text) {
 
 static void stop_tracing(void) {
   shadow_delete_all();
+  folders_close();
   is_filter_wanted = has_read_only_mapping = false;
   trace_for(FOR_UNSYNCED, false);
 }
 
 static void end_watch(void) {
   unlink(unsynced_path("since"));
-  unlink(unsynced_path("settled"));
   stop_tracing();
-  unlink(unsynced_path("blind"));
-  unlink(unsynced_path("written"));
-  unlink(unsynced_path("outside"));
+  DIR *folder = opendir(unsynced_path(""));
+  for (struct dirent *entry; folder && (entry = readdir(folder));) unlinkat(dirfd(folder), entry->d_name, 0);
+  if (folder) closedir(folder);
   rmdir(unsynced_path(""));
-  until = 0;
-  is_blind = has_written = has_synced_outside = false;
+  until = outside_notes = 0;
+  is_blind = has_written = false;
 }
 
 /** The reason continues a sentence that begins with the name of the node. */
@@ -65,17 +70,6 @@ static void on_unreadable(const struct tracee *tracee) {
   if (errno != ENOENT && is_still_stopped(tracee)) go_blind("has a process whose files the tracer may not see");
 }
 
-/** Copies memory of the tracee. What cannot be read is 0. */
-static void peek(const struct tracee *tracee, uint64_t address, void *target, size_t size) {
-  char path[MAX_LINK];
-  snprintf(path, sizeof path, "/proc/%d/mem", tracee->thread);
-  int memory = open(path, O_RDONLY);
-  ssize_t count = pread(memory, target, size, address);
-  if (count < 0) count = 0;
-  memset((char *)target + count, 0, size - count);
-  close(memory);
-}
-
 /** Whether the link leads to a regular file. If so, it sets `file`. */
 static bool is_file(const struct tracee *tracee, const char *link, struct stat *file) {
   if (stat(link, file) == 0) return S_ISREG(file->st_mode);
@@ -83,18 +77,29 @@ static bool is_file(const struct tracee *tracee, const char *link, struct stat *
   return false;
 }
 
-/** The same for a file that a power loss acts on. A write to a socket costs only one `stat`. */
-static bool is_watched(const struct tracee *tracee, const char *link, struct stat *file) {
-  return is_file(tracee, link, file) && (has_shadow(file) || is_on_disk(link, file));
+static bool is_data(const char *link, const struct stat *file) { return has_shadow(file) || path_in_data(link, file); }
+
+static const char *outside_note(ino_t inode) {
+  static char name[32];
+  snprintf(name, sizeof name, "outside-%lu", inode);
+  return name;
 }
 
-static void note_write(void) { has_written = has_written || write_note("written", ""); }
+void unsynced_forget_outside(ino_t inode) { outside_notes -= unlink(unsynced_path(outside_note(inode))) == 0; }
 
-/** Sets `link` to a link to the file. Returns a descriptor that the caller must close. */
-static int link_to(int folder, const char *path, char link[static MAX_LINK]) {
-  int file = openat(folder, path, O_PATH);
-  snprintf(link, MAX_LINK, "/proc/self/fd/%d", file);
-  return file;
+/** Notes that the tracee writes to a file, and returns whether a power loss acts on that. */
+static bool note_write(const struct tracee *tracee, const char *link, const struct stat *file) {
+  if (is_data(link, file)) {
+    has_written = has_written || write_note("written", "");
+    return true;
+  }
+  // Our own node writes only its log elsewhere.
+  if (tracee->process == node || file->st_nlink == 0 || outside_notes == MAX_OUTSIDE_NOTES) return false;
+  char path[PATH_MAX] = "";
+  const char *note = outside_note(file->st_ino);
+  if (access(unsynced_path(note), F_OK) < 0 && readlink(link, path, sizeof path - 1) > 0)
+    outside_notes += write_note(note, path);
+  return false;
 }
 
 static uint64_t total_length(const struct tracee *tracee, uint64_t address, uint64_t count) {
@@ -142,23 +147,27 @@ static void on_write(struct tracee *tracee, const char *link) {
   char info[256];
   uint64_t position;
   unsigned flags, own_flags = tracee->call == SYS_pwritev2 ? tracee->arguments[5] : 0;
-  if (!is_watched(tracee, link, &file)) return;
-  note_write();
+  if (!is_file(tracee, link, &file) || !note_write(tracee, link, &file)) return;
   read_text(info, sizeof info, "/proc/%d/fdinfo%s", tracee->thread, strrchr(link, '/'));
   if (sscanf(info, "pos: %lu flags: %o", &position, &flags) != 2) {
     on_unreadable(tracee);
     return;
   }
+  // O_SYNC includes this flag.
+  bool is_synchronous = flags & O_DSYNC || own_flags & WRITE_SYNCED;
+  if (is_synchronous) folders_commit();
   struct range range = range_of(tracee);
   bool is_allocation = tracee->call == SYS_fallocate, appends = !is_allocation && (flags & O_APPEND || own_flags & WRITE_APPENDED);
   uint64_t from = appends ? (uint64_t)file.st_size : range.offset < 0 ? position : (uint64_t)range.offset;
-  shadow_before_change(link, &file, from, range.length > TO_THE_END - from ? TO_THE_END : from + range.length);
-  // O_SYNC includes this flag. Another thread may move the position or the end of the file before the call runs.
-  if (flags & O_DSYNC || own_flags & WRITE_SYNCED)
+  if (!is_synchronous || has_shadow(&file))
+    shadow_before_change(link, &file, from, range.length > TO_THE_END - from ? TO_THE_END : from + range.length);
+  // Another thread may move the position or the end of the file before the call runs.
+  if (is_synchronous)
     tracee->synced = (struct synced_write){file.st_ino, from, .is_exact = !appends && !is_allocation && range.offset >= 0};
 }
 
 void unsynced_after_call(const struct tracee *tracee, int64_t result) {
+  if (tracee->is_changing_folder) folders_after_call(tracee, result);
   const struct synced_write *write = &tracee->synced;
   if (write->inode && result >= 0) shadow_sync(write->inode, write->from, write->is_exact ? write->from + result : TO_THE_END);
   if (shadow_problem) go_blind(shadow_problem);
@@ -166,33 +175,46 @@ void unsynced_after_call(const struct tracee *tracee, int64_t result) {
 
 static void on_truncate(const struct tracee *tracee, const char *link, uint64_t size) {
   struct stat file;
-  if (is_watched(tracee, link, &file) && (uint64_t)file.st_size != size) shadow_before_change(link, &file, size, TO_THE_END);
+  if (is_file(tracee, link, &file) && (uint64_t)file.st_size != size && is_data(link, &file))
+    shadow_before_change(link, &file, size, TO_THE_END);
 }
 
 static void on_truncate_path(const struct tracee *tracee, int folder, uint64_t address, uint64_t size) {
   char name[PATH_MAX] = "", link[MAX_LINK];
   peek(tracee, address, name, sizeof name - 1);
-  snprintf(link, sizeof link, folder == AT_FDCWD ? "/proc/%d/cwd" : "/proc/%d/fd/%d", tracee->thread, folder);
-  int base = open(link, O_PATH), file = link_to(base, name, link);
+  int file = open_as(tracee, folder, name, link);
   on_truncate(tracee, link, size);
-  close(base);
   close(file);
+}
+
+static void on_open(struct tracee *tracee, int folder, uint64_t address, uint32_t flags) {
+  if (flags & O_CREAT) folders_before_creation(tracee, folder, address);
+  if (flags & O_TRUNC && !tracee->is_changing_folder) on_truncate_path(tracee, folder, address, 0);
 }
 
 static void on_map(const struct tracee *tracee, const char *link, bool is_writable) {
   struct stat file;
-  if (!is_watched(tracee, link, &file)) return;
-  if (is_writable) {
-    note_write();
-    shadow_before_mapping(link, &file);
-  } else has_read_only_mapping = true;
+  if (!is_file(tracee, link, &file)) return;
+  if (!is_writable) has_read_only_mapping |= is_data(link, &file);
+  else if (note_write(tracee, link, &file)) shadow_before_mapping(link, &file);
 }
 
-static void on_sync(const char *link, const struct stat *file) {
-  shadow_sync(file->st_ino, 0, TO_THE_END);
-  if (has_synced_outside || file->st_nlink == 0 || has_shadow(file)) return;
-  char path[PATH_MAX] = "";
-  if (readlink(link, path, sizeof path - 1) > 0 && !starts_with(path, data_folder)) has_synced_outside = write_note("outside", path);
+static void on_sync(const struct tracee *tracee, const char *link) {
+  struct stat file = {0};
+  if (is_file(tracee, link, &file)) {
+    // ext4 commits its journal if the inode has changed. For `fdatasync`, the times of the file do not count.
+    enum file_state state = shadow_state(&file);
+    if (state == UNCHANGED ? has_changed_since_commit(&file) : state == REALLOCATED || tracee->call == SYS_fsync)
+      folders_commit();
+    shadow_sync(file.st_ino, 0, TO_THE_END);
+    // The descriptor may have come through a socket.
+    filter_add_file(tracee, (int)tracee->arguments[0]);
+  } else if (S_ISDIR(file.st_mode)) folders_sync(file.st_ino);
+}
+
+static void sync_all(void) {
+  shadow_sync(ALL_FILES, 0, TO_THE_END);
+  folders_sync(ALL_FILES);
 }
 
 /** A part of a file that is mapped as shared. */
@@ -226,7 +248,7 @@ static void each_mapping(const struct tracee *tracee, uint64_t address, uint64_t
 
 static void watch_mapping(const struct tracee *tracee, struct mapping mapping) {
   char link[MAX_LINK];
-  int file = link_to(AT_FDCWD, mapping.path, link);
+  int file = open_as(tracee, AT_FDCWD, mapping.path, link);
   on_map(tracee, link, mapping.is_writable);
   close(file);
 }
@@ -239,6 +261,7 @@ static void watch_as_writable(const struct tracee *tracee, struct mapping mappin
 static void sync_mapping(const struct tracee *tracee, struct mapping mapping) {
   (void)tracee;
   struct stat file;
+  folders_commit();
   shadow_sync(mapping.inode, mapping.from, mapping.to);
   // On an overlay file system, the list may show another inode than `stat`.
   if (stat(mapping.path, &file) == 0 && file.st_ino != mapping.inode) shadow_sync(file.st_ino, mapping.from, mapping.to);
@@ -257,14 +280,14 @@ static bool submits_only_epoll(const struct tracee *tracee) {
 }
 
 /** Each call here must be in the table of filter.c. */
-static void on_other_call(const struct tracee *tracee) {
+static void on_other_call(struct tracee *tracee) {
   const uint64_t *arguments = tracee->arguments;
   char link[MAX_LINK];
   uint32_t flags;
   switch (tracee->call) {
   case SYS_sync:
   case SYS_syncfs:
-    shadow_sync(ALL_FILES, 0, TO_THE_END);
+    sync_all();
     break;
   case SYS_msync:
     if (arguments[2] & MS_SYNC) each_mapping(tracee, arguments[0], arguments[1], sync_mapping);
@@ -286,13 +309,41 @@ static void on_other_call(const struct tracee *tracee) {
     break;
   case SYS_creat:
   case SYS_open:
-    if (tracee->call == SYS_creat || arguments[1] & O_TRUNC) on_truncate_path(tracee, AT_FDCWD, arguments[0], 0);
+    on_open(tracee, AT_FDCWD, arguments[0], tracee->call == SYS_creat ? O_CREAT | O_TRUNC : arguments[1]);
     break;
   case SYS_openat:
   case OPENAT2:
     flags = arguments[2];
     if (tracee->call == OPENAT2) peek(tracee, arguments[2], &flags, sizeof flags);
-    if (flags & O_TRUNC) on_truncate_path(tracee, arguments[0], arguments[1], 0);
+    on_open(tracee, arguments[0], arguments[1], flags);
+    break;
+  case SYS_mkdir:
+  case SYS_link:
+  case SYS_symlink:
+    folders_before_creation(tracee, AT_FDCWD, arguments[tracee->call == SYS_mkdir ? 0 : 1]);
+    break;
+  case SYS_mkdirat:
+    folders_before_creation(tracee, arguments[0], arguments[1]);
+    break;
+  case SYS_symlinkat:
+    folders_before_creation(tracee, arguments[1], arguments[2]);
+    break;
+  case SYS_linkat:
+    folders_before_creation(tracee, arguments[2], arguments[3]);
+    break;
+  case SYS_unlink:
+  case SYS_rmdir:
+    folders_before_deletion(tracee, AT_FDCWD, arguments[0]);
+    break;
+  case SYS_unlinkat:
+    folders_before_deletion(tracee, arguments[0], arguments[1]);
+    break;
+  case SYS_rename:
+    folders_before_rename(tracee, AT_FDCWD, arguments[0], AT_FDCWD, arguments[1]);
+    break;
+  case SYS_renameat:
+  case SYS_renameat2:
+    folders_before_rename(tracee, arguments[0], arguments[1], arguments[2], arguments[3]);
     break;
   case IO_URING_SETUP:
     peek(tracee, arguments[1] + 8, &flags, sizeof flags);
@@ -312,12 +363,11 @@ static void on_other_call(const struct tracee *tracee) {
 void unsynced_before_call(struct tracee *tracee) {
   if (!is_watching()) return;
   char link[MAX_LINK];
-  struct stat file;
   enum access access = access_of(tracee, link);
   if (access == WRITES) on_write(tracee, link);
   else if (access == OTHER) on_other_call(tracee);
   // A sync covers only what was written before it began, so its end needs no stop. sync_file_range promises nothing.
-  else if (tracee->call != SYS_sync_file_range && is_file(tracee, link, &file)) on_sync(link, &file);
+  else if (tracee->call != SYS_sync_file_range) on_sync(tracee, link);
   if (shadow_problem) go_blind(shadow_problem);
 }
 
@@ -334,12 +384,12 @@ static void inspect_tracees(void) {
   if (shadow_problem) go_blind(shadow_problem);
 }
 
-/** After a power loss nothing is unsynced, so the watch of the next process continues the one that has "settled". */
+/** Keeps the time of a watch that the last process has begun. */
 static bool note_beginning(void) {
-  char settled[PATH_MAX + 128], now[32];
-  strcpy(settled, unsynced_path("settled"));
+  char now[32];
   snprintf(now, sizeof now, "%.0f", now_ms());
-  return rename(settled, unsynced_path("since")) == 0 || write_note("since", now);
+  unlink(unsynced_path("settled"));
+  return access(unsynced_path("since"), F_OK) == 0 || write_note("since", now);
 }
 
 static const char *begin_watch(void) {
@@ -347,12 +397,15 @@ static const char *begin_watch(void) {
   if (getrlimit(RLIMIT_NOFILE, &files) == 0) setrlimit(RLIMIT_NOFILE, &(struct rlimit){files.rlim_max, files.rlim_max});
   // The watch of the last process may have left the folder.
   mkdir(unsynced_path(""), 0700);
+  is_blind = access(unsynced_path("blind"), F_OK) == 0;
+  if (is_blind) return NULL;
   const char *reason = trace_for(FOR_UNSYNCED, true);
   if (reason) return reason;
   // Otherwise a synchronous write could be under way, unseen.
   if (!trace_stop_all()) return "a process of the node still waits for its disk";
-  if (!note_beginning()) return problem("%s: %s", unsynced_path(""), strerror(errno));
+  if (!folders_open() || !note_beginning()) return problem("%s: %s", unsynced_path(""), strerror(errno));
   is_filter_wanted = true;
+  shadow_continue_all();
   inspect_tracees();
   return NULL;
 }
@@ -368,7 +421,19 @@ const char *unsynced_request(const char *arguments) {
   return reason;
 }
 
+/** "synced" makes all that was written so far count as being on the disk. */
+const char *synced_request(const char *arguments) {
+  (void)arguments;
+  if (is_watching()) sync_all();
+  if (shadow_problem) go_blind(shadow_problem);
+  return NULL;
+}
+
 double unsynced_step(void) {
+  if (now_ms() > cleaned_at + CLEAN_EVERY_MS) {
+    shadow_delete_unused();
+    cleaned_at = now_ms();
+  }
   if (until > now_ms()) return until;
   if (until != 0) end_watch();
   return INFINITY;

@@ -7,6 +7,7 @@ import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } f
 import { UsageError } from './errors.ts'
 import { describeFailure } from './failure.ts'
 import { type RunResult, run, verdictWithoutRecord } from './run.ts'
+import { withWriteWatch } from './write-watch.ts'
 
 export interface RunAllOptions<Request> {
   /** When it is given, each testnet of the runs is started for them, and deleted afterwards. With `timeLapse: true` it is started again with a lower factor when the machine falls behind. */
@@ -62,7 +63,9 @@ export async function runAll<Request extends RunRequest>(
     }
     let started: StartedTestnet | undefined
     try {
-      started = testnet && (await driver.up({ ...start!, testnet, timeLapse, lifetime: 'private' }, progress, signal))
+      const experiments = its.map(({ experiment }) => experiment)
+      const own = testnet && withWriteWatch(testnet, experiments)
+      started = own && (await driver.up({ ...start!, testnet: own, timeLapse, lifetime: 'private' }, progress, signal))
       await started?.ready()
       await started?.converged?.(its.every(({ experiment }) => experiment.spec.steadyState.finalizing !== false))
       await pLimit(jobs).map(its, runOne)

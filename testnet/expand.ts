@@ -137,6 +137,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     genesis: given ?? ownGenesis(),
     ...pickFamilySettings(spec.chain),
     ...(spec.network.defences && { defences: spec.network.defences }),
+    ...(spec.chaos?.watchWrites && { watchWrites: true }),
     regions,
     links: linksBetween(regions, spec.network),
     nodes,

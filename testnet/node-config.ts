@@ -68,6 +68,7 @@ export function nodeConfigs(
       ...(spec.sync && !expanded.genesis.execution && { sync: spec.sync }),
       region: spec.region,
       dataDir: dataDirOf(spec.name),
+      ...(expanded.watchWrites && { watchWrites: true }),
       logLevel: spec.logLevel,
       keys: spec.keys,
       listen: { host, p2p, ...(spec.websocket && websocket !== undefined && { websocket }), http, admin },

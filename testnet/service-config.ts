@@ -31,6 +31,7 @@ function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: S
     genesis: testnet.genesis,
     genesisHash: NO_CHAIN,
     dataDir: home,
+    ...(testnet.watchWrites && { watchWrites: true }),
     listen: { host: outer, p2p, http, admin },
     client: {
       name: 'exec',

@@ -97,6 +97,7 @@ export interface ExpandedTestnet extends FamilySettings {
   readonly firstSnapshotHeight?: number
   readonly genesis: Genesis
   readonly defences?: Defences
+  readonly watchWrites?: true
   readonly regions: readonly string[]
   /** The links between regions, without the unrestricted ones. */
   readonly links: readonly RegionLink[]

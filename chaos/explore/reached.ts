@@ -82,7 +82,8 @@ const states: Readonly<Record<string, NotableState>> = {
     isIn: ({ windows }) =>
       windows.some(
         ({ compiled, record }) =>
-          compiled.traits.loses === 'unsynced-writes' && record.hits?.some(({ lost }) => lost?.bytes),
+          compiled.traits.loses === 'unsynced-writes' &&
+          record.hits?.some(({ lost }) => lost?.bytes || lost?.unsynced?.length),
       ),
   },
   'a write that failed': {

@@ -1,5 +1,6 @@
 // Says where a power loss kept writes that a kernel might have dropped, because the tracer had not seen them.
 
+import type { Gap } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 
@@ -11,26 +12,39 @@ export function whyNothingDropped({ node, lost }: PowerLossHit): string | undefi
   return lost.blind === undefined ? undefined : `${node} ${lost.blind}`
 }
 
-/** Returns a reason for each power loss of a node that was not watched from the beginning of the faults' schedule on, or keeps its data elsewhere. */
-export function unseenWrites(history: RunHistory): string[] {
-  const { record, windows } = history
-  const scheduledAt = record.phases.find(({ phase }) => phase === 'inject')?.at ?? 0
-  const whyTooFew = ({ node, at, lost }: PowerLossHit): string | undefined => {
-    const since = lost?.watchedSince ?? 0
-    if (since <= scheduledAt) return undefined
-    return `the writes of ${node} were watched only for the last ${span(Math.max(0, at - since))} before its power loss`
-  }
-  return windows
+/** Returns a gap for each power loss, of any node or `only` of one, that could not take all that its model allows. */
+export function unseenWrites(history: RunHistory, only?: string): Gap[] {
+  return history.windows
     .filter(({ compiled }) => compiled.traits.loses === 'unsynced-writes')
     .flatMap(({ record }) => record.hits ?? [])
-    .flatMap(hit => whyNothingDropped(hit) ?? whyElsewhere(history, hit) ?? whyTooFew(hit) ?? [])
+    .filter(({ node }) => node === (only ?? node))
+    .flatMap(hit => findGap(history, hit) ?? [])
+}
+
+function findGap(history: RunHistory, hit: PowerLossHit): Gap | undefined {
+  const { node, at, lost } = hit
+  const watchAll = 'start a new testnet with `spec.chaos.watchWrites: true`'
+  const blind = whyNothingDropped(hit)
+  if (blind) return { reason: blind, fix: lost ? 'change how the client stores its data' : watchAll }
+  const elsewhere = whyElsewhere(history, hit)
+  if (elsewhere) return { reason: elsewhere, fix: 'let the client keep its files in `{home}`' }
+  const { watchedSince = 0, ranUnwatched, hasOverflowed, folders } = lost!
+  // Older records name no model, and tell only when the watch began.
+  const scheduledAt = history.record.phases.find(({ phase }) => phase === 'inject')?.at ?? 0
+  if (folders ? ranUnwatched : watchedSince > scheduledAt) {
+    const time = span(Math.max(0, at - watchedSince))
+    const reason = `the writes of ${node} were watched only for the last ${time} before its power loss`
+    return { reason, fix: watchAll }
+  }
+  const reason = `${node} changed more in its folders without a sync than a power loss can undo`
+  return hasOverflowed && { reason, fix: 'let the power loss come earlier' }
 }
 
 function whyElsewhere({ rounds, full }: RunHistory, { node, at, lost }: PowerLossHit): string | undefined {
-  const fix = 'a power loss acts only on the files in `{home}`'
-  if (lost?.syncedOutside) return `${node} synced ${lost.syncedOutside}, but ${fix}`
+  const outside = lost?.wroteOutside ?? lost?.syncedOutside
+  if (outside) return `${node} wrote to ${outside}, which a power loss does not cover`
   if (!lost?.wroteNothing || !full.includes(node)) return undefined
   const watched = rounds.filter(round => (lost.watchedSince ?? 0) <= round.at && round.at < at)
   const heads = new Set(watched.flatMap(({ digests }) => digests.get(node)?.head.hash ?? []))
-  return heads.size > 1 ? `${node} got new blocks without a write to its folder, and ${fix}` : undefined
+  return heads.size > 1 ? `${node} got new blocks without a write to its folder` : undefined
 }

@@ -72,6 +72,13 @@ testResult([
   ['a node loses power', 'passed', '', powerLoss(lost(0))],
   ['it hides its syncs', 'inconclusive', 'b uses io_uring', watched({ blind: 'uses io_uring' })],
   ['it loses final blocks', 'failed', cameBack, powerLoss(lost(9)), forgets(27_000)],
+  [
+    'it loses them with a rename',
+    'failed',
+    'the power loss of b (`folders: strict`) took the rename of db/state (no fsync of the folder db)',
+    watched({ folders: 'strict', unsynced: [{ file: 'db/state', what: 'rename' }] }),
+    forgets(27_000),
+  ],
   ['a node syncs again after damage', 'passed', '', damage(), back, forgets(27_000)],
   ['it notices the damage later', 'passed', '', damage(), back, forgets(33_000)],
   ['it needs two starts', 'passed', '', damage(), exits(27_500), away(25_000, 28_000)],
@@ -84,6 +91,9 @@ testFinding('durability', [
   ['after a whole watch', 'passed', '', watched()],
   ['after a late watch', 'untested', '', watched({ watchedSince: 24_000 })],
   ['a node has written nothing', 'untested', '', watched({ wroteNothing: true })],
+  ['it writes elsewhere', 'untested', '', watched({ wroteOutside: '/db' })],
+  ['it has run without the watch', 'untested', '', watched({ folders: 'ordered', ranUnwatched: true })],
+  ['its changes of folders did not fit', 'untested', '', watched({ folders: 'strict', hasOverflowed: true })],
   ['it syncs elsewhere', 'untested', '', watched({ syncedOutside: '/db' })],
 ])
 

@@ -93,7 +93,7 @@ export async function whyNotFollowing({ clients, record, signal }: Session): Pro
 
 /** Asks the targets of these faults whether their machines can make them, and returns one reason for each fault that one cannot. */
 export async function machineProblems(
-  { processClients: clients, signal }: Session,
+  { processClients: clients, signal, recorder }: Session,
   compiled: readonly CompiledFault[],
 ): Promise<string[]> {
   const problems: string[] = []
@@ -110,6 +110,8 @@ export async function machineProblems(
           .catch(() => undefined),
       ),
     )
+    if (ability === 'powerLoss' && reports.some(report => report?.ranUnwatched))
+      recorder.note(`fault ${name} cannot prove durability: start the testnet with \`spec.chaos.watchWrites: true\``)
     const unable = reports.findIndex(report => report?.unsupported[ability] !== undefined)
     if (unable >= 0) problems.push(`fault ${name}: ${targets[unable]}: ${reports[unable]!.unsupported[ability]}`)
   }

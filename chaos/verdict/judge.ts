@@ -10,6 +10,7 @@ import {
   type Verdict,
 } from '../../api/verdict.ts'
 import { historyOf, serviceHistoryOf } from '../faults/history-of.ts'
+import { powerLossClause } from '../faults/missing-syncs.ts'
 import type { RunHistory } from '../history/history.ts'
 import { processLines } from '../history/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
@@ -161,7 +162,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   return {
     experiment: record.experiment.name,
     testnet: record.testnet.name,
-    ...conclude(record, findings, gaps, results.find(({ id }) => id === 'healed')!.answers[0]),
+    ...conclude(history, findings, gaps, results.find(({ id }) => id === 'healed')!.answers[0]),
     fidelity: record.injector,
     ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
@@ -221,7 +222,7 @@ export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding
 
 /** The worst finding decides. An invalid test explains the other doubts, and any doubt may explain a gap. */
 function conclude(
-  { experiment }: RunRecord,
+  history: RunHistory,
   findings: readonly Finding[],
   gaps: readonly JudgedGap[],
   heal: Answer | undefined,
@@ -233,9 +234,10 @@ function conclude(
     ...unknown.filter(({ cause }) => cause !== 'untested'),
     ...unknown,
   ]
-  const healed = experiment.faults.length > 0 ? heal?.text : undefined
+  const healed = history.record.experiment.faults.length > 0 ? heal?.text : undefined
   if (!first)
     return { result: 'passed', reason: (healed ?? 'the testnet ran well with no faults') + acceptedClause(gaps) }
   const cause = { finding: first.id, kind: first.cause! }
-  return { result: first.passed === false ? 'failed' : 'inconclusive', reason: sentenceOf(first), cause }
+  if (first.passed === null) return { result: 'inconclusive', reason: sentenceOf(first), cause }
+  return { result: 'failed', reason: sentenceOf(first) + powerLossClause(history, first), cause }
 }

@@ -105,6 +105,7 @@ export class ClientProcess {
     const { signal } = this.#ending
     const { config, node } = this.#parts
     const { client } = config
+    if (this.#folder.content === 'wiped') await this.#countAsSynced()
     this.#folder.wipeIfAsked()
     await this.#folder.writeFiles()
     if (!(await this.#prepare(signal))) return
@@ -119,6 +120,12 @@ export class ClientProcess {
   async changeFiles(changes: Parameters<ClientFolder['changeFiles']>[0]): Promise<void> {
     await this.#folder.writeFiles()
     await this.#folder.changeFiles(changes)
+    await this.#countAsSynced()
+  }
+
+  /** Keeps a later power loss from undoing what Trellis does to the folder, or from mixing it with older content. */
+  async #countAsSynced(): Promise<void> {
+    await this.#parts.node.askTracer('synced')
   }
 
   /** Runs a command in the folder of a client that has not started yet, and kills it when `timeUp` aborts. */
@@ -169,6 +176,7 @@ export class ClientProcess {
     // The commands may have replaced them.
     await this.#folder.writeFiles()
     this.#folder.markPrepared()
+    await this.#countAsSynced()
     return true
   }
 

@@ -1,6 +1,6 @@
 # All nodes lose power, and with it what they wrote and did not sync. They come back with every final block, and no
 # validator signs twice.
-#   trellis chaos run examples/chaos/power-loss.yaml
+#   trellis chaos run examples/chaos/power-loss.yaml --on examples/quickstart.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

@@ -20,6 +20,7 @@ import { WIPE_FILE } from '../../api/wipe.ts'
 import { MAX_LOG_BYTES } from './seal.ts'
 import { Store } from './store.ts'
 import { type StoreError, storeErrorOf } from './store-error.ts'
+import { addSpareNames } from './sync-directory.ts'
 import { wipeIfAsked } from './wipe.ts'
 
 const genesis = 'a1'.repeat(32)
@@ -50,6 +51,17 @@ afterEach(() => rm(directory, { recursive: true, force: true }))
 const file = (pattern: RegExp): string => join(directory, readdirSync(directory).find(name => pattern.test(name))!)
 const opened = async (onFailure?: (error: StoreError) => void): Promise<Store | StoreError> =>
   await Store.open(directory, genesis, onFailure).catch((error: StoreError) => error)
+
+test('a store opens after a power loss that kept the deletions of a start, but not its new CURRENT', async () => {
+  const current = readFileSync(file(/^CURRENT$/))
+  await addSpareNames(directory)
+  const db = new ClassicLevel(directory)
+  await db.open()
+  await db.close()
+  writeFileSync(file(/^CURRENT$/), current)
+  await (await Store.open(directory, genesis)).close()
+  expect(readdirSync(directory).filter(name => name.startsWith('MANIFEST'))).toHaveLength(1)
+})
 
 test.each<{ what: string; damage: () => void }>([
   { what: 'without CURRENT', damage: () => rmSync(file(/^CURRENT$/)) },

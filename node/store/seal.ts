@@ -5,6 +5,7 @@ import { crc32 } from 'node:zlib'
 import type { ClassicLevel } from 'classic-level'
 import { fromHex, toHex } from '../chain/hex.ts'
 import { damagedStore } from './store-error.ts'
+import { syncDirectory } from './sync-directory.ts'
 
 type Level = ClassicLevel<string, Uint8Array>
 export type Operation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string }
@@ -82,9 +83,12 @@ export class Seal {
     for (const each of numbered)
       this.#logBytes += OPERATION_BYTES + each.key.length + (each.type === 'put' ? each.value.length : 0)
     const isLogFull = this.#logBytes >= MAX_LOG_BYTES
-    const sync = mustSync || isLogFull || this.#isChangingLogs
+    const mayBeInNewLog = this.#isChangingLogs
+    const sync = mustSync || isLogFull || mayBeInNewLog
     await (sync ? db.batch(numbered, { sync }) : db.batch(numbered))
     this.#lastBatch++
+    // LevelDB syncs the name of a new log only when the old one has become a table.
+    if (mayBeInNewLog) await syncDirectory(this.#directory)
     if (sync) await writeFile(join(this.#directory, SYNCED_FILE), `${this.#lastBatch}\n`)
     // Damage to a table goes unnoticed until it has a checksum.
     await this.coverTables(db)

@@ -7,6 +7,7 @@ import { fromHex, toHex } from '../chain/hex.ts'
 import type { Hash } from '../chain/types.ts'
 import { type Operation, Seal } from './seal.ts'
 import { damagedStore, StoreError, storeErrorOf } from './store-error.ts'
+import { addSpareNames, removeSpareNames } from './sync-directory.ts'
 
 export interface StoredBlock {
   readonly hash: Hash
@@ -81,6 +82,7 @@ export class Store {
     await refuseHeadless(directory)
     const seal = new Seal(directory)
     await seal.checkFiles().catch(error => Promise.reject(storeErrorOf(directory, error) ?? error))
+    await addSpareNames(directory)
     const db = new ClassicLevel<string, Uint8Array>(directory, {
       valueEncoding: 'view',
       // Small testnets, many processes on one machine: little cache, the operating system has its own.
@@ -91,10 +93,12 @@ export class Store {
     try {
       await db.open()
     } catch (error) {
+      await removeSpareNames(directory).catch(() => {})
       throw storeErrorOf(directory, error) ?? error
     }
     const store = new Store(db, seal, onFailure)
     try {
+      await removeSpareNames(directory)
       const found = await store.slot('genesis')
       if (found !== undefined && toHex(found) !== genesis)
         throw new StoreError(

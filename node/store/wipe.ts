@@ -7,6 +7,7 @@ import type { Hash } from '../chain/types.ts'
 import { Seal } from './seal.ts'
 import { Store } from './store.ts'
 import { storeErrorOf } from './store-error.ts'
+import { removeSpareNames, syncDirectory } from './sync-directory.ts'
 
 /** Like WIPE_FILE, but the copy of the last vote stays. */
 const DAMAGED_FILE = 'DAMAGED'
@@ -22,11 +23,13 @@ export async function wipeIfAsked(directory: string, genesis: Hash): Promise<boo
   try {
     // First, because it takes the lock.
     await ClassicLevel.destroy(directory)
+    await removeSpareNames(directory)
     await new Seal(directory).remove({ keepVote: !isWiped })
     const store = await Store.open(directory, genesis)
     await store.setSlot('wiped', Uint8Array.of(1), { sync: true }).finally(() => store.close())
     // Last: after a crash in between the node repeats the wipe.
     for (const request of requests) await rm(request, { force: true })
+    await syncDirectory(directory)
     return true
   } catch (error) {
     throw storeErrorOf(directory, error) ?? error
@@ -51,6 +54,7 @@ const exists = (path: string): Promise<boolean> =>
 export async function markDamaged(directory: string): Promise<void> {
   try {
     await writeFile(join(directory, DAMAGED_FILE), '', { flush: true })
+    await syncDirectory(directory)
   } catch (error) {
     throw storeErrorOf(directory, error) ?? error
   }

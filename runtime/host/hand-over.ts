@@ -33,23 +33,26 @@ export function leaveWatches(dataDir: string, faults: readonly HostFault[]): voi
   )
 }
 
+/** Returns the leases that the last process left. */
+export function readLeftLeases(dataDir: string): HostLease[] {
+  const file = fileIn(dataDir)
+  return (existsSync(file) && leasesSchema.safeParse(tryParseJson(readFileSync(file, 'utf8'))).data) || []
+}
+
 /** Returns the leases that the last process left, and leaves those of `atExit`. */
 export function inheritLeases(
   node: Pick<NodeProcess, 'onExit'>,
   dataDir: string,
   atExit: () => readonly HostLease[],
 ): HostLease[] {
-  const file = fileIn(dataDir)
   node.onExit(() =>
     leave(
       dataDir,
       atExit().filter(({ fault }) => ['disk', 'powerLoss', 'clock'].includes(fault.kind)),
     ),
   )
-  if (!existsSync(file)) return []
-  const text = readFileSync(file, 'utf8')
-  rmSync(file)
-  const leases = leasesSchema.safeParse(tryParseJson(text)).data ?? []
+  const leases = readLeftLeases(dataDir)
+  leave(dataDir, [])
   // Only the totals of the disk outlast a process.
   return leases.map(lease => ({ ...lease, before: { ...lease.before, stoppedMs: 0, cpuMs: 0 } }))
 }

@@ -15,10 +15,12 @@ export interface FaultHost {
    * unsupported. A fault that can keep this process from running must also end by itself, at its `endsAt`. Rejects with the reason.
    */
   apply(faults: readonly HostFault[]): Promise<void>
+  /** Whether the node has run without a watch on its writes. */
+  hasRunUnwatched?(): boolean
   /** Totals, which never fall. */
   counters(): Promise<HostCounters>
   /** Returns the leases that the node's last process had when it exited, and passes those of `atExit` to the next. */
-  handOver?(atExit: () => readonly HostLease[]): readonly HostLease[]
+  handOver?(atExit: () => readonly HostLease[]): Promise<readonly HostLease[]>
 }
 
 export const noCounters: HostCounters = { delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 0 }

@@ -28,7 +28,7 @@ function create(host = newMachine()) {
         host.faults = faults
       },
       counters: async () => ({ ...noCounters, failedCalls: host.failedCalls }),
-      handOver: atExit => {
+      handOver: async atExit => {
         const left = host.atExit()
         host.atExit = atExit
         return left

@@ -35,7 +35,7 @@ export class HostLeases {
   /** Continues the faults that the node's last process had when it exited. Never rejects. */
   start(): Promise<void> {
     return this.#inTurn(async () => {
-      const left = this.#host.handOver?.(() => [...this.#expiredOfDisk(), ...this.#leases.values()]) ?? []
+      const left = (await this.#host.handOver?.(() => [...this.#expiredOfDisk(), ...this.#leases.values()])) ?? []
       if (left.length === 0) return
       const totals = await this.#host.counters()
       const lasting = left.filter(({ fault }) => fault.endsAt > Date.now())
@@ -49,7 +49,8 @@ export class HostLeases {
   async report(): Promise<HostReport> {
     const totals = await this.#host.counters()
     const faults = [...this.#leases.values()].map(lease => statusOf(lease, totals))
-    return { faults, unsupported: await this.#host.unsupported() }
+    const unsupported = await this.#host.unsupported()
+    return { faults, unsupported, ...(this.#host.hasRunUnwatched?.() && { ranUnwatched: true }) }
   }
 
   /** Applies the fault, or renews the one with its id, whose counters continue. @throws HttpError with the reason */

@@ -10,45 +10,89 @@ import {
   openSync,
   readdirSync,
   readSync,
+  statSync,
   writeSync,
 } from 'node:fs'
-import { join, matchesGlob } from 'node:path'
-import { damagedOffset, type FileLoss, HOST_FOLDER, type LostData, MAX_NAMED_FILES } from '../../api/host-faults.ts'
+import { join, matchesGlob, relative } from 'node:path'
+import {
+  damagedOffset,
+  type FileLoss,
+  type FolderModel,
+  HOST_FOLDER,
+  type LostData,
+  MAX_NAMED_FILES,
+} from '../../api/host-faults.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
-import { forgetUnsynced, readWatch, settleWatch, shadowOf, torn, writeBack } from './shadows.ts'
+import { type Rng, seededRng } from '../../foundation/random.ts'
+import { chooseLostChanges, entriesBefore, type FormerEntry } from './crash-model.ts'
+import { readFolderChanges, restoreEntries } from './folder-changes.ts'
+import { forgetUnsynced, readWatch, settleWatch, shadowOf, watchFolderOf, writeBack } from './shadows.ts'
 
 /**
  * Returns what was lost; undefined for a power loss of a node whose writes were not watched.
  * @throws the system's error for a file
  */
 export function applyFileLoss(dataDir: string, loss: FileLoss, now: number): LostData | undefined {
-  const watch = loss.kind === 'powerLoss' ? readWatch(dataDir, now) : {}
+  if (loss.kind === 'damage') return damageFiles(dataDir, loss)
+  const watch = readWatch(dataDir, now)
   if (!watch) return undefined
-  const lost: LostData = { bytes: 0, files: [], ...watch }
+  const rng = loss.torn && seededRng(`${dataDir} ${now}`)
+  // A tracer that has gone blind may have been killed before it had deleted all shadows.
+  const lost = watch.blind === undefined ? losePower(dataDir, loss.folders ?? 'ordered', rng) : { bytes: 0, files: [] }
+  // A later power loss of the node, while it is still down, finds nothing more to drop.
+  settleWatch(dataDir)
+  return { ...lost, ...watch }
+}
+
+function losePower(dataDir: string, model: FolderModel, rng: Rng | undefined): LostData {
+  const { changes, hasOverflowed } = readFolderChanges(dataDir, model)
+  const present = [...filesBelow(dataDir)]
+  const deleted = [...filesBelow(dataDir, relative(dataDir, watchFolderOf(dataDir)))]
+  const unsyncedFiles = [...present, ...deleted].flatMap(([, stats]) => (shadowOf(dataDir, stats) ? stats.ino : []))
+  const entries = entriesBefore(chooseLostChanges(changes, new Set(unsyncedFiles), model, rng))
+  const formerNames = new Map(entries.map(entry => [entry.inode, entry]))
+  const paths = new Map([[statSync(dataDir, { bigint: true }).ino, '.']])
+  const pathOf = ({ folder, name }: FormerEntry): string => join(paths.get(folder) ?? '(deleted)', name)
+  const written = new Set<string>()
+  let bytes = 0
+  for (const [path, stats] of [...present, ...deleted.filter(([, { ino }]) => formerNames.has(ino))]) {
+    if (paths.has(stats.ino)) continue
+    paths.set(stats.ino, path)
+    const dropped = stats.isFile() ? dropUnsynced(dataDir, join(dataDir, path), stats, rng) : undefined
+    if (dropped === undefined) continue
+    bytes += dropped
+    written.add(path.startsWith(`${HOST_FOLDER}/`) ? pathOf(formerNames.get(stats.ino)!) : path)
+  }
+  const undone = restoreEntries(dataDir, entries, paths).slice(0, MAX_NAMED_FILES)
+  const files = [...written].slice(0, MAX_NAMED_FILES)
+  const unsynced = [
+    ...files.map(file => ({ file, what: 'writes' as const })),
+    ...undone.map(entry => ({ file: pathOf(entry), what: entry.kind })),
+  ]
+  return { bytes, files, folders: model, unsynced, ...(hasOverflowed && { hasOverflowed }) }
+}
+
+function damageFiles(dataDir: string, loss: Extract<FileLoss, { kind: 'damage' }>): LostData {
+  // Otherwise a later power loss would repair the damage.
+  forgetUnsynced(dataDir)
+  const lost: LostData = { bytes: 0, files: [] }
   for (const [path, stats] of filesBelow(dataDir)) {
     const file = join(dataDir, path)
-    let bytes = 0
-    if (loss.kind === 'damage')
-      bytes = mayDamage(file, stats) && matchesGlob(path, loss.file) ? damage(file, Number(stats.size), loss) : 0
-    // A tracer that has gone blind may have been killed before it had deleted all shadows.
-    else if (lost.blind === undefined) bytes = dropUnsynced(dataDir, file, stats, loss.torn === true)
-    lost.bytes += bytes
-    if (bytes > 0 && lost.files.length < MAX_NAMED_FILES) lost.files.push(path)
+    if (!stats.isFile() || !mayDamage(file, stats) || !matchesGlob(path, loss.file)) continue
+    lost.bytes += damage(file, Number(stats.size), loss)
+    if (lost.files.length < MAX_NAMED_FILES) lost.files.push(path)
   }
-  // A later power loss of the node, while it is still down, finds nothing more to drop.
-  if (loss.kind === 'powerLoss') settleWatch(dataDir)
-  else forgetUnsynced(dataDir)
   return lost
 }
 
-/** The regular files that the node may see. Symbolic links are not followed: they may lead out of the testnet's folder. */
+/** Lists all that the node may see. Symbolic links are not followed: they may lead out of the testnet's folder. */
 function* filesBelow(root: string, folder = ''): Generator<[string, BigIntStats]> {
   for (const name of readdirSync(join(root, folder)).sort()) {
     const path = join(folder, name)
     if ([HOST_FOLDER, WIPE_FILE].includes(path)) continue
     const stats = lstatSync(join(root, path), { bigint: true, throwIfNoEntry: false })
+    if (stats) yield [path, stats]
     if (stats?.isDirectory() && allows(join(root, path), constants.R_OK | constants.X_OK)) yield* filesBelow(root, path)
-    else if (stats?.isFile()) yield [path, stats]
   }
 }
 
@@ -62,14 +106,16 @@ function allows(path: string, mode: number): boolean {
   }
 }
 
-/** Returns the number of written bytes that it dropped. */
-function dropUnsynced(dataDir: string, file: string, stats: BigIntStats, isTorn: boolean): number {
+/** Returns the number of written bytes that it dropped; undefined when the file has lost nothing. */
+function dropUnsynced(dataDir: string, file: string, stats: BigIntStats, rng: Rng | undefined): number | undefined {
   const shadow = shadowOf(dataDir, stats)
-  if (!shadow) return 0
+  if (!shadow) return undefined
   const isReadOnly = !mayChange(file)
   if (isReadOnly) chmodSync(file, 0o600)
   try {
-    return withFile(file, descriptor => writeBack(descriptor, stats, isTorn ? torn(shadow, stats) : shadow))
+    const bytes = withFile(file, descriptor => writeBack(descriptor, stats, shadow, rng))
+    // A lost truncation drops no bytes.
+    return bytes > 0 || statSync(file).size > stats.size ? bytes : undefined
   } finally {
     if (isReadOnly) chmodSync(file, Number(stats.mode))
   }

@@ -2,15 +2,21 @@
 import type { HostFault } from '../../api/host-faults.ts'
 import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../node-process.ts'
-import { inheritLeases, leaveWatches } from './hand-over.ts'
+import { inheritLeases, leaveWatches, readLeftLeases } from './hand-over.ts'
 import { combineFaults, type FaultHost } from './host.ts'
 import { NativeTracer } from './native.ts'
 import { realDisk } from './real-disk.ts'
-import { forgetUnsynced, forgetWatch, hasSettled } from './shadows.ts'
+import { forgetWatch, hasRunUnwatched, hasSettled } from './shadows.ts'
 import { Throttle, whyNoThrottle } from './throttle.ts'
 
+const STANDING_WATCH: HostFault = { kind: 'powerLoss', id: 'watchWrites', endsAt: Number.MAX_SAFE_INTEGER }
+
 export interface ProcessHostOptions {
-  readonly config: { readonly dataDir: string; readonly cpuLimit?: number | undefined }
+  readonly config: {
+    readonly dataDir: string
+    readonly cpuLimit?: number | undefined
+    readonly watchWrites?: boolean | undefined
+  }
   readonly node: NodeProcess
   /** Absent when the node has no client. */
   readonly client?: {
@@ -24,6 +30,8 @@ export interface ProcessHostOptions {
 }
 
 export interface ProcessHost extends FaultHost, Pick<NativeTracer, 'hasSkewedAll'> {
+  /** Begins or continues the watch on writes, or notes that there is none. Nothing may write the data before. */
+  startWatch(): Promise<void>
   /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
   setPrograms(pids: readonly number[]): void
   /** A fault limits the CPU time or acts on one process, so a client that does not answer must not be given up. */
@@ -36,7 +44,28 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
   const throttle = new Throttle(node, { own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
   const applyToDisk = realDisk(tracer)
   let isSkewed = false
-  forgetUnsynced(config.dataDir)
+  let standing = config.watchWrites && !ownTimeLapse ? [STANDING_WATCH] : []
+  const hasLostPower = hasSettled(config.dataDir)
+  const isOver = (fault: HostFault): boolean => fault.kind === 'powerLoss' && fault.isLast === true && hasLostPower
+  let started: Promise<void> | undefined
+
+  async function beginWatch(): Promise<void> {
+    const left = readLeftLeases(config.dataDir).map(({ fault }) => fault)
+    const lasting = left.filter(fault => fault.kind === 'powerLoss' && fault.endsAt > Date.now() && !isOver(fault))
+    const watches = [...standing, ...lasting]
+    try {
+      if (watches.length > 0 && (await tracer.problem()) === undefined) return await applyToDisk(watches)
+    } catch {
+      // The node must start all the same. The runner gets the reason when it requests a watch.
+    }
+    standing = []
+    forgetWatch(config.dataDir)
+  }
+
+  function startWatch(): Promise<void> {
+    started ??= beginWatch()
+    return started
+  }
 
   async function skewClient(faults: readonly HostFault[]): Promise<void> {
     if (!client || (faults.length === 0 && !isSkewed)) return
@@ -59,19 +88,17 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
     apply: async faults => {
       client?.processFaults?.().apply(faults)
       await skewClient(faults.filter(({ kind }) => kind === 'clock'))
-      await applyToDisk(faults)
+      await applyToDisk([...standing, ...faults])
       leaveWatches(config.dataDir, faults)
       await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
     },
     counters: async () => ({ ...tracer.counters(), ...(await throttle.counters()) }),
-    handOver: atExit => {
-      const left = inheritLeases(node, config.dataDir, atExit).filter(
-        ({ fault }) => !(fault.kind === 'powerLoss' && fault.isLast && hasSettled(config.dataDir)),
-      )
-      if (!left.some(({ fault }) => fault.kind === 'powerLoss' && fault.endsAt > Date.now()))
-        forgetWatch(config.dataDir)
-      return left
+    handOver: async atExit => {
+      await startWatch()
+      return inheritLeases(node, config.dataDir, atExit).filter(({ fault }) => !isOver(fault))
     },
+    startWatch,
+    hasRunUnwatched: () => hasRunUnwatched(config.dataDir),
     hasSkewedAll: () => tracer.hasSkewedAll(),
     isSlowed: () => throttle.hasFault || client?.processFaults?.().isDisturbed === true,
     setPrograms: pids => throttle.setPrograms(pids),

@@ -1,117 +1,138 @@
 // Reads the folder in which the tracer keeps what the disk has of each file with unsynced changes. native/shadow.c defines its files.
-import { randomInt } from 'node:crypto'
 import {
   type BigIntStats,
   closeSync,
   existsSync,
   ftruncateSync,
+  mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
   readSync,
-  renameSync,
   rmSync,
+  writeFileSync,
   writeSync,
 } from 'node:fs'
 import { join } from 'node:path'
 import { HOST_FOLDER, type LostData } from '../../api/host-faults.ts'
+import type { Rng } from '../../foundation/random.ts'
+import { chooseTornSize, tearPage } from './crash-model.ts'
 
 const PAGE_BYTES = 4_096
-const HEADER_BYTES = 3 * 8
+const HEADER_BYTES = 4 * 8
 const [UNSAVED, SAVED] = [0, 1]
-/** A mapped file may have a terabyte of holes. Beyond this many pages, what was written into a hole is dropped without being counted. */
+/** A mapped file may have a terabyte of holes. Beyond this many pages, what was written is dropped without being counted. */
 const COUNTED_PAGES = 16_384
-/** The note of when the watch began has this name once a power loss has left nothing unsynced. */
+/** This note exists from a power loss until the watch continues. */
 const SETTLED = 'settled'
-/** The notes that the watch of the next process continues. */
-const LASTING = [SETTLED, 'written', 'outside']
+/** The notes that stay true when nothing is unsynced. */
+const LASTING = /^(since|settled|written|outside-\d+)$/
+/** What the kernel offers as files, and the caches that Python, Java and Node.js write by themselves. */
+const NO_DATA = /^\/(proc|sys)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.so$/
 
 /** The folder exists while the node is watched. */
-const folderOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'unsynced')
+export const watchFolderOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'unsynced')
+const unwatchedNoteOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'ran-unwatched')
+export const hasRunUnwatched = (dataDir: string): boolean => existsSync(unwatchedNoteOf(dataDir))
 
-/** Deletes the shadows, which become wrong as soon as an untraced process writes. */
+/** Makes all that a stopped node has in its folder count as synced. */
 export function forgetUnsynced(dataDir: string): void {
-  const folder = folderOf(dataDir)
+  const folder = watchFolderOf(dataDir)
   if (existsSync(folder))
-    for (const name of readdirSync(folder)) if (!LASTING.includes(name)) rmSync(join(folder, name))
+    for (const name of readdirSync(folder)) if (!LASTING.test(name)) rmSync(join(folder, name), { recursive: true })
 }
 
-/** Removes the watch, for a process that does not continue that of the one before it. */
-export const forgetWatch = (dataDir: string): void => rmSync(folderOf(dataDir), { recursive: true, force: true })
-
-/** Returns what the tracer has noted about its watch; undefined without one. `now` counts for a process whose watch has not begun yet. */
-export function readWatch(dataDir: string, now: number): Omit<LostData, 'bytes' | 'files'> | undefined {
-  const folder = folderOf(dataDir)
-  if (!existsSync(folder)) return undefined
-  const [since, blind, settled, written, outside] = ['since', 'blind', ...LASTING].map(name =>
-    existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : undefined,
-  )
-  return {
-    watchedSince: Number(since || settled || now),
-    ...(blind !== undefined && { blind }),
-    ...(written === undefined && { wroteNothing: true }),
-    ...(outside && { syncedOutside: outside }),
+/** Removes the watch, whose records become wrong as soon as an untraced process writes, and notes that for good. */
+export function forgetWatch(dataDir: string): void {
+  if (existsSync(watchFolderOf(dataDir))) rmSync(watchFolderOf(dataDir), { recursive: true })
+  try {
+    mkdirSync(join(dataDir, HOST_FOLDER), { recursive: true, mode: 0o700 })
+    writeFileSync(unwatchedNoteOf(dataDir), '')
+  } catch {
+    // The node itself reports a folder that takes no files.
   }
 }
 
-/** Notes that all shadows were written back, so that the next process continues the watch without a gap. */
+/** Returns what the tracer has noted about its watch; undefined without one. `now` counts for a process whose watch has not begun yet. */
+export function readWatch(dataDir: string, now: number): Omit<LostData, 'bytes' | 'files'> | undefined {
+  const folder = watchFolderOf(dataDir)
+  if (!existsSync(folder)) return undefined
+  const names = readdirSync(folder)
+  const read = (name: string) => (names.includes(name) ? readFileSync(join(folder, name), 'utf8') : undefined)
+  const [since, blind, written] = ['since', 'blind', 'written'].map(read)
+  const outside = names.filter(name => name.startsWith('outside-')).map(read)
+  const wroteOutside = outside.find(path => path && !NO_DATA.test(path))
+  return {
+    watchedSince: Number(since || now),
+    ...(hasRunUnwatched(dataDir) && { ranUnwatched: true }),
+    ...(blind !== undefined && { blind }),
+    ...(written === undefined && { wroteNothing: true }),
+    ...(wroteOutside && { wroteOutside }),
+  }
+}
+
+/** Notes that a power loss has left nothing unsynced. */
 export function settleWatch(dataDir: string): void {
-  const since = join(folderOf(dataDir), 'since')
-  if (existsSync(since)) renameSync(since, join(folderOf(dataDir), SETTLED))
   forgetUnsynced(dataDir)
+  writeFileSync(join(watchFolderOf(dataDir), SETTLED), '')
 }
 
 /** Whether the node has lost power, and has not been watched since. */
-export const hasSettled = (dataDir: string): boolean => existsSync(join(folderOf(dataDir), SETTLED))
+export const hasSettled = (dataDir: string): boolean => existsSync(join(watchFolderOf(dataDir), SETTLED))
 
 interface Shadow {
   readonly image: string
   readonly size: number
+  /** The smallest size that the file has had since its last sync. */
+  readonly shortest: number
   readonly isMapped: boolean
   readonly marks: Uint8Array
 }
 
 /** Returns the shadow of the file; undefined when it has no unsynced change. */
-export function shadowOf(dataDir: string, { dev, ino, birthtimeMs }: BigIntStats): Shadow | undefined {
-  const path = join(folderOf(dataDir), `${dev}-${ino}`)
+export function shadowOf(dataDir: string, stats: BigIntStats): Shadow | undefined {
+  const { dev, ino, birthtimeMs } = stats
+  const path = join(watchFolderOf(dataDir), `${dev}-${ino}`)
   const index = existsSync(path) ? readFileSync(path) : undefined
   if (!index || index.length < HEADER_BYTES) return undefined
   const [openedAt, size, isMapped] = [index.readDoubleLE(0), index.readDoubleLE(8), index.readDoubleLE(16) === 1]
   // A younger file has only got the inode of the one with the shadow.
   if (size < 0 || birthtimeMs > openedAt) return undefined
   const marks = index.subarray(HEADER_BYTES, HEADER_BYTES + Math.ceil(size / PAGE_BYTES))
-  return { image: `${path}.pages`, size, isMapped, marks }
+  const shortest = Math.min(index.readDoubleLE(24), Number(stats.size))
+  return { image: `${path}.pages`, size, shortest, isMapped, marks }
 }
 
-/** Returns the shadow as if a part of what was appended had reached the disk. A file with other changes is not torn. */
-export function torn(shadow: Shadow, stats: BigIntStats): Shadow {
-  const appended = Number(stats.size) - shadow.size
-  if (appended < 2 || shadow.isMapped || shadow.marks.some(mark => mark !== UNSAVED)) return shadow
-  return { ...shadow, size: shadow.size + randomInt(1, appended) }
-}
-
-/** Gives the open file the content that it has on the disk. Returns the number of written bytes that this drops. */
-export function writeBack(file: number, stats: BigIntStats, { image, size, isMapped, marks }: Shadow): number {
+/**
+ * Gives the open file the content that it has on the disk, which with `rng` includes some unsynced sectors. Returns
+ * the number of written bytes that this drops.
+ */
+export function writeBack(file: number, stats: BigIntStats, shadow: Shadow, rng?: Rng): number {
+  const { image, shortest, isMapped, marks } = shadow
+  const { size, newFrom } = rng
+    ? chooseTornSize(shadow.size, shortest, Number(stats.size), rng)
+    : { size: shadow.size, newFrom: shadow.size }
   const saved = marks.includes(SAVED) ? openSync(image, 'r') : undefined
-  const onDisk = (page: number): Buffer => {
-    const content = Buffer.alloc(Math.min(PAGE_BYTES, size - page * PAGE_BYTES))
-    if (marks[page] === SAVED) readSync(saved!, content, { position: page * PAGE_BYTES })
-    return content
-  }
-  const isMarked = (page: number): boolean => (marks[page] ?? UNSAVED) !== UNSAVED
   try {
     // The allocated blocks bound the time for a file that has grown by a hole.
     let dropped = countAppended(file, size, Math.min(Number(stats.size), size + 512 * Number(stats.blocks)))
-    const counted = isMapped ? Math.min(COUNTED_PAGES, Math.ceil(size / PAGE_BYTES)) : 0
-    for (let page = 0; page < Math.max(marks.length, counted); page++)
-      if (page < counted || isMarked(page)) dropped += countChanges(file, page * PAGE_BYTES, onDisk(page))
-    // The other pages of a mapped file are zeros on the disk.
-    if (isMapped) ftruncateSync(file, 0)
-    ftruncateSync(file, size)
-    for (let page = 0; page < marks.length; page++) {
-      const content = isMarked(page) && onDisk(page)
-      if (content) writeSync(file, content, 0, content.length, page * PAGE_BYTES)
+    const compared = isMapped ? Math.min(COUNTED_PAGES, Math.ceil(newFrom / PAGE_BYTES)) : 0
+    const pages = Math.min(Math.max(marks.length, compared), Math.ceil(newFrom / PAGE_BYTES))
+    // The pages of a mapped file that were not saved are zeros on the disk.
+    if (isMapped && compared * PAGE_BYTES < newFrom) ftruncateSync(file, compared * PAGE_BYTES)
+    for (let page = 0; page < pages; page++) {
+      const position = page * PAGE_BYTES
+      if (page >= compared && marks[page] === UNSAVED) continue
+      const old = Buffer.alloc(Math.min(PAGE_BYTES, newFrom - position))
+      if (marks[page] === SAVED) readSync(saved!, old, { position })
+      const buffer = Buffer.alloc(old.length)
+      const present = buffer.subarray(0, readSync(file, buffer, { position }))
+      const content = rng && position + old.length <= shortest ? tearPage(old, present, rng) : old
+      if (content.equals(present)) continue
+      dropped += present.reduce((count, byte, at) => count + Number(byte !== content[at]), 0)
+      writeSync(file, content, 0, content.length, position)
     }
+    ftruncateSync(file, size)
     return dropped
   } finally {
     if (saved !== undefined) closeSync(saved)
@@ -127,10 +148,4 @@ function countAppended(file: number, from: number, to: number): number {
     if (buffer.compare(zeros, 0, length, 0, length) !== 0) count += length
   }
   return count
-}
-
-function countChanges(file: number, position: number, old: Buffer): number {
-  const buffer = Buffer.alloc(old.length)
-  const content = buffer.subarray(0, readSync(file, buffer, { position }))
-  return content.equals(old) ? 0 : content.reduce((count, byte, at) => count + Number(byte !== old[at]), 0)
 }

@@ -10,7 +10,6 @@ import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { ownTimeLapse, toTrueTime, workLimitMs } from '../../foundation/time-lapse.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
-import { forgetUnsynced } from '../host/shadows.ts'
 import { alarmAt } from './alarm.ts'
 import type { OtherBuild } from './command-line.ts'
 import { limitedMemoryBytes } from './memory.ts'
@@ -146,8 +145,6 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     const { dataDir, onCrash } = this.#site
     try {
       if (dataDir) mkdirSync(dataDir, { recursive: true, mode: 0o700 })
-      // Another build may not know of them.
-      if (dataDir) forgetUnsynced(dataDir)
       this.#life = this.#running = this.#site.begin(this.#otherBuild ?? this.#keptBuild)
       this.#exited = this.#watch(this.#life)
       this.#set('running')

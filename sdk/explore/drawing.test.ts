@@ -137,10 +137,11 @@ test.each([
   expect(ends).toEqual(ends.map(() => ({ running: size, hitsQuorum: true })))
 })
 
-test('a series of power losses tears writes', () => {
+test('a series of power losses tears writes, and has both models of folders', () => {
   const { plan } = searchOf(cometbft(4), { faults: ['powerLoss'], asWritten: true }, 3_600_000)
   const series = plan.draw(10)!.candidate.experiment.spec.faults.filter(({ select }) => select?.count)
   expect(series.some(({ powerLoss }) => powerLoss?.torn)).toBe(true)
+  expect(new Set(series.map(({ powerLoss }) => powerLoss?.folders))).toEqual(new Set([undefined, 'strict']))
 })
 
 test('a clock may be hours off, and the heal does not get that time', () => {

@@ -14,6 +14,7 @@ import { run, verdictWithoutRecord } from '../run.ts'
 import { type Origins, withPaths } from '../run-folder/paths.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { simulatorScript } from '../simulated/simulator.ts'
+import { withWriteWatch } from '../write-watch.ts'
 import type { PlannedCandidate } from './check.ts'
 import type { CommonSettings } from './settings.ts'
 
@@ -69,7 +70,8 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
   return {
     async run({ candidate, faults }, signal, { timeLapse: factor, endsBy }) {
       const timeLapse = faults.some(({ traits }) => traits.needsTrueTime) ? undefined : factor
-      const { testnet, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
+      const { testnet: drawn, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
+      const testnet = withWriteWatch(drawn, [experiment])
       const host = new HostProcess()
       try {
         const metadata = {

@@ -1559,6 +1559,10 @@ export interface TestnetDocument {
        */
       kernel?: boolean
       /**
+       * With `true` Trellis traces the writes and syncs of each node from its first start, which costs some CPU time. Without it, a `powerLoss` takes only what was written during its experiment, and so cannot pass. Default: true when `chaos run --on FILE` or a search starts the testnet for a power loss (docs/how-it-works/power-loss.md).
+       */
+      watchWrites?: boolean
+      /**
        * On Kubernetes: the placement, labels and annotations of the pods that run experiments on this testnet. Default: `runner.pod` of the operator's chart, and then `spec.defaults.pod` (docs/guides/kubernetes/platform.md).
        */
       runnerPod?: {
@@ -2421,9 +2425,13 @@ export interface ExperimentDocument {
          */
         stagger?: string
         /**
-         * Simulates torn writes: a file that has only grown since its last sync keeps a random part of the new bytes, so its last record may be incomplete. The simulator does that even without this field.
+         * A random part of what was not synced reaches the disk: some sectors of 512 bytes of what was overwritten, what was appended up to some sector, and some changes of folders. The simulator tears appended bytes even without this field.
          */
         torn?: boolean
+        /**
+         * When a creation, a rename or a deletion is safe. With `ordered`, the default, they reach the disk in order, and with any later sync that commits the journal, as on ext4. With `strict` each needs a sync of its folder, which is all that POSIX promises. The simulator never undoes them (docs/how-it-works/power-loss.md).
+         */
+        folders?: 'ordered' | 'strict'
       }
       /**
        * Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.

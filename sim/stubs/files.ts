@@ -30,11 +30,11 @@ export const readdir = async (path: string): Promise<string[]> =>
 export async function rm(path: string): Promise<void> {
   for (const file of [...files.keys()]) if (file === path || file.startsWith(path + sep)) files.delete(file)
 }
+export const link = async (): Promise<void> => {}
 export const mkdir = async (): Promise<void> => {}
 export const rename = async (from: string, to: string): Promise<void> => {
   files.set(to, existing(from))
   files.delete(from)
 }
-export const open = async (): Promise<never> => {
-  throw new Error('open() is not simulated')
-}
+/** Nodes open only directories, to sync them. A simulated power loss keeps all names. */
+export const open = async () => ({ sync: async () => {}, close: async () => {} })

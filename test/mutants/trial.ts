@@ -101,7 +101,7 @@ export function testnetOf(
         blockInterval: '300ms',
         promises: { ...promises[style], prunes: prunes === true || bug === 'prunes-too-much' },
       },
-      ...(!isDirect && { chaos: { kernel: false } }),
+      chaos: { ...(!isDirect && { kernel: false }), ...(experiment === 'power-loss' && { watchWrites: true }) },
       ...(bugs[bug]?.limits && { load: { rate: LOAD_RATE } }),
       groups: [
         { name: 'miner', role: 'miner', count: NODES, client },

@@ -195,8 +195,8 @@ describe.skipIf('problem' in tracer)('a client with threads', () => {
     await expectInForce(third)
     await third.end('SIGKILL')
     const { watchedSince } = applyFileLoss(first.folder, { kind: 'powerLoss' }, Date.now())!
-    // What the killed process had not synced is kept, and the report shows that.
-    expect([third.logSize(), watchedSince! >= killedAt]).toEqual([size, true])
+    // What the earlier processes had not synced is lost too.
+    expect([third.logSize() < size, watchedSince! < killedAt]).toEqual([true, true])
 
     const fourth = await ownNode(first.folder)
     await fourth.apply('watch', { isLast: true })

@@ -1,16 +1,17 @@
 // What the native tracer does to the calls and files of real processes. clients/disks.test.ts has whole testnets.
 import { execFileSync, spawn } from 'node:child_process'
-import { chmodSync, linkSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { type FolderModel, HOST_FOLDER } from '../../api/host-faults.ts'
 import { applyFileLoss } from '../../runtime/host/lose-data.ts'
 import { NativeTracer } from '../../runtime/host/native.ts'
 import { lettersOf, modelPages, pageSteps } from '../fixtures/page-model.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { sanitizedTracer } from '../support/sanitized-tracer.ts'
+import { cutPowerOfSqlite, sqliteCases } from '../support/sqlite-losses.ts'
 
 const tracer = sanitizedTracer()
 if ('problem' in tracer) console.log(`skipped: ${tracer.problem}`)
@@ -22,22 +23,33 @@ function dataFolder(): string {
   return join(root, 'data')
 }
 
-/** Runs the script (test/fixtures/disk-user.ts) in a new data folder. */
-async function run(script: string, mode = 'above') {
-  const folder = dataFolder()
+/** Runs the script (test/fixtures/disk-user.ts) in a data folder. */
+async function run(script: string, mode = 'above', folder = dataFolder()) {
   const user = [process.execPath, join(import.meta.dirname, '../fixtures/disk-user.ts'), folder, script]
   const child = spawn('program' in tracer ? tracer.program : '', [mode, ...user], { detached: true })
   const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr)])
   expect(errors).toBe('')
   return {
+    folder,
     result: JSON.parse(output),
     counters: new NativeTracer(folder, true).counters(),
-    losePower: (laterMs = 0, how: { torn?: true } = {}) => {
-      const { watchedSince, ...lost } = applyFileLoss(folder, { kind: 'powerLoss', ...how }, Date.now() + laterMs) ?? {}
+    losePower: (laterMs = 0, how: { torn?: true; folders?: FolderModel } = {}) => {
+      const { watchedSince, folders, unsynced, ...lost } =
+        applyFileLoss(folder, { kind: 'powerLoss', ...how }, Date.now() + laterMs) ?? {}
       return watchedSince === undefined ? undefined : lost
     },
     read: (file: string) => readFileSync(join(folder, file), 'utf8'),
   }
+}
+
+/** Returns the content of each file by its path, and a slash for each folder. */
+function treeOf(folder: string): Record<string, string> {
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).flatMap(entry => {
+    const path = join(entry.parentPath, entry.name)
+    if (path.includes(HOST_FOLDER)) return []
+    return [[path.slice(folder.length + 1), entry.isDirectory() ? '/' : readFileSync(path, 'utf8')]]
+  })
+  return Object.fromEntries(entries)
 }
 
 const WATCH = "await apply({ kind: 'powerLoss' })"
@@ -102,13 +114,101 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     expect(losePower()).toEqual({ bytes: 0, files: [] })
   })
 
-  test('that tears keeps the start of an append, and nothing of another change', async () => {
-    const files = ['log', 'synced', 'rewritten']
-    const { losePower, read } = await run(`for (const f of ${JSON.stringify(files)}) fs.writeFileSync(f, 'old')
+  test('that tears leaves each sector old or new, and changes no synced byte', async () => {
+    const { losePower, read } = await run(`const files = Array.from({ length: 20 }, (_, f) => String(f))
+      for (const f of files) fs.writeFileSync(f, 'o'.repeat(2_048))
       ${WATCH}
-      fs.appendFileSync('log', '123'); fs.appendFileSync('synced', '123', { flush: true }); fs.writeFileSync('rewritten', 'new text')`)
-    expect(losePower(0, { torn: true })).toMatchObject({ files: ['log', 'rewritten'] })
-    expect(files.map(read)).toEqual([expect.stringMatching(/^old12?$/), 'old123', 'old'])
+      for (const f of files) fs.writeSync(fs.openSync(f, 'r+'), 'n'.repeat(4_000), 700)`)
+    losePower(0, { torn: true })
+    const contents = Array.from({ length: 20 }, (_, f) => read(`${f}`))
+    for (const content of contents) expect(content).toMatch(/^o{700}(o{324}|n{324})(o{512}|n{512}){2}(n{512})*$/)
+    expect([contents.some(each => each.includes('no')), contents.some(each => each.length > 2_048)]).toEqual([
+      true,
+      true,
+    ])
+  })
+
+  const BEFORE = { d: '/', 'd/f': 'old', g: 'old' }
+  const SETUP = `sh('mkdir d; printf old > d/f; printf old > g'); ${WATCH}`
+  const REPLACE = 'printf new > d/t; sync d/t; mv d/t d/f'
+  /** Each row has what differs from BEFORE after the power loss, in the ordered and in the strict model. */
+  test.each<[string, object, object]>([
+    [REPLACE, { 'd/t': 'new' }, {}],
+    [`${REPLACE}; sync d`, { 'd/f': 'new' }, { 'd/f': 'new' }],
+    [`${REPLACE}; printf 1 >> g; sync -d g`, { 'd/f': 'new', g: 'old1' }, { g: 'old1' }],
+    [`${REPLACE}; printf 1 1<> g; sync -d g`, { 'd/t': 'new', g: '1ld' }, { g: '1ld' }],
+    ['printf new > t; rm g', { t: '', g: undefined }, {}],
+    ['ln g h; ln -s g s; rm -r d; mkdir e; mv g e', {}, {}],
+    ['mkdir e; printf new > e/f; sync e/f e', { e: '/', 'e/f': 'new' }, {}],
+    ['mv g d; sync .', { g: undefined, 'd/g': 'old' }, { g: undefined }],
+  ])('treats the folders after `%s` as each model says', { tags: ['full'] }, async (line, ordered, strict) => {
+    for (const [folders, changes] of [
+      ['ordered', ordered],
+      ['strict', strict],
+    ] as const) {
+      const { folder, losePower } = await run(`${SETUP}; sh('${line}')`)
+      losePower(0, { folders })
+      expect(treeOf(folder), folders).toEqual({ ...BEFORE, ...changes })
+    }
+  })
+
+  test('can undo any series of changes to folders, across a kill', async () => {
+    const path = fc.constantFrom('d', 'e', 'g', 'd/f', 'd/e', 'e/f', 'e/e', 'e/e/f').map(name => `r + '/${name}'`)
+    const step = fc.oneof(
+      fc
+        .tuple(fc.constantFrom('rename', 'rename', 'link'), path, path)
+        .map(([call, a, b]) => `${call}Sync(${a}, ${b})`),
+      fc.tuple(fc.constantFrom('mkdir', 'rm'), path).map(([call, a]) => `${call}Sync(${a}, { recursive: true })`),
+      fc.tuple(fc.constantFrom('write', 'append'), path).map(([call, a]) => `${call}FileSync(${a}, '1')`),
+    )
+    const roots = Array.from({ length: 40 }, (_, root) => root)
+    const steps = () =>
+      fc
+        .sample(step, 15)
+        .map(call => `try { fs.${call} } catch {}`)
+        .join(' ')
+    const script = () => `${WATCH}; ${roots.map(root => `{ const r = ${root}; ${steps()} }`).join('\n')}`
+    const folder = dataFolder()
+    for (const root of roots) {
+      mkdirSync(join(folder, `${root}/d`), { recursive: true })
+      for (const file of ['d/f', 'g']) writeFileSync(join(folder, `${root}/${file}`), `${root} ${file}`)
+    }
+    const before = treeOf(folder)
+    await run(script(), 'above', folder)
+    const { losePower } = await run(script(), 'above', folder)
+    expect(treeOf(folder)).not.toEqual(before)
+    losePower(0, { folders: 'strict' })
+    expect(treeOf(folder)).toEqual(before)
+  })
+
+  test('keeps what a later process has synced, and names the syncs that are missing', async () => {
+    const { folder } = await run(`${SETUP}; sh('printf 1 > g; printf 1 > h; printf 1 > i; ${REPLACE}')`)
+    await run(`${WATCH}; sh('sync h .; printf 2 >> g')`, 'above', folder)
+    expect(applyFileLoss(folder, { kind: 'powerLoss', folders: 'strict' }, 0)?.unsynced).toEqual([
+      { file: 'g', what: 'writes' },
+      { file: 'i', what: 'writes' },
+      { file: 'd/f', what: 'rename' },
+    ])
+    expect(treeOf(folder)).toEqual({ ...BEFORE, h: '1', i: '' })
+  })
+
+  test('reaches the data through a symbolic link, a hard link and a bind mount', { tags: ['full'] }, async () => {
+    const { folder, losePower } = await run(`${SETUP}
+      sh('cd ..; ln -s data soft; ln data/g hard; mkdir bound; printf 1 > soft/s; printf 1 >> hard')
+      sh('cd ..; unshare -rm sh -c "mount -n --bind data/d bound && printf 1 > $PWD/bound/f && rm $PWD/bound/f"')`)
+    expect(losePower(0, { folders: 'strict' })).toEqual({ bytes: 3, files: ['g', 's', 'd/f'] })
+    expect(treeOf(folder)).toEqual(BEFORE)
+  })
+
+  test('says so when it has kept changes of folders for which it had no room', { tags: ['full'] }, async () => {
+    const { folder, losePower } = await run(`${WATCH}; for (let f = 0; f <= 4_096; f++) fs.mkdirSync(String(f))`)
+    expect([losePower(), treeOf(folder)]).toEqual([expect.objectContaining({ hasOverflowed: true }), { 0: '/' }])
+  })
+
+  test.each(sqliteCases)('breaks SQLite only without syncs: $journal, $folders', { tags: ['full'] }, async each => {
+    const program = 'program' in tracer ? tracer.program : ''
+    expect(await cutPowerOfSqlite(program, { ...each, synchronous: 'EXTRA' }, 6)).toMatchObject({ survived: 6 })
+    expect(await cutPowerOfSqlite(program, { ...each, synchronous: 'OFF' }, 10)).toHaveProperty('failure')
   })
 
   test('leaves each file as it was at its last sync, whatever was done to it', async () => {
@@ -156,7 +256,7 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
   })
 
   test('stops a watched process only at calls that may change a file, and lets it and its children work on afterwards', async () => {
-    const { result, read } = await run(`const sink = fs.openSync('/dev/null', 'w'); ${WATCH}
+    const { result, read } = await run(`${WATCH}; const sink = fs.openSync('/dev/null', 'w')
       const stops = () => Number(/^voluntary_ctxt_switches:\\s+(\\d+)/m.exec(fs.readFileSync('/proc/thread-self/status', 'utf8'))[1])
       const before = stops()
       for (let count = 0; count < 2_000; count++) fs.writeSync(sink, String(fs.existsSync('f')))
@@ -185,13 +285,13 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     expect([synced.losePower(), synced.read('f')]).toEqual([{ bytes: 0, files: [] }, '1'])
   })
 
-  test('says that it saw no write, and names a file outside that was synced', async () => {
-    const { losePower } = await run(`${WATCH}; fs.writeFileSync('../db', '1', { flush: true })`)
+  test('says that it saw no write, and names a file outside that was written and still exists', async () => {
+    const { losePower } = await run(`${WATCH}; sh('printf 1 > ../scratch; printf 1 > ../db; rm ../scratch')`)
     expect(losePower()).toEqual({
       bytes: 0,
       files: [],
       wroteNothing: true,
-      syncedOutside: expect.stringMatching(/\/db$/),
+      wroteOutside: expect.stringMatching(/\/db$/),
     })
   })
 

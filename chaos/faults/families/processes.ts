@@ -9,6 +9,7 @@ import type { KillOptions } from '../../target/target.ts'
 import type { FaultEffect } from '../effect.ts'
 import type { FaultActuator, FaultRun } from '../fault-run.ts'
 import type { SimplerFault } from '../fault-type.ts'
+import { describeMissingSyncs } from '../missing-syncs.ts'
 import { processEffect } from './process-effect.ts'
 
 export interface Stagger {
@@ -79,9 +80,12 @@ export function lostDataEffect(
   if (kill.holds !== true) return kill
   const { hits = [] } = window.record
   const bytes = hits.reduce((sum, { lost }) => sum + (lost?.bytes ?? 0), 0)
-  const lines = hits.flatMap(({ node, lost }) =>
-    lost ? [`${node}: ${plural(lost.bytes, 'byte')} ${how}${lost.bytes > 0 ? ` in ${listed(lost.files)}` : ''}`] : [],
-  )
+  const lines = hits.flatMap(({ node, lost }) => {
+    if (!lost) return []
+    const amount = `${node}: ${plural(lost.bytes, 'byte')} ${how}`
+    if (lost.unsynced?.length) return `${amount}; it lost ${describeMissingSyncs(lost).join(' and ')}`
+    return lost.bytes > 0 ? `${amount} in ${listed(lost.files)}` : amount
+  })
   const shown = { lines: [...kill.lines, ...lines], figures: { ...kill.figures, [figure]: bytes } }
   const unknown = window.compiled.targets.filter(node => !hits.some(hit => hit.node === node && hit.lost))
   return unknown.length > 0

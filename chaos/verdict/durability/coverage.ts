@@ -33,9 +33,7 @@ export function measureCoverage(history: RunHistory, restarts: readonly NodeRest
     return gap ? { ...gap, node: restart.node } : []
   })
   const gaps: Gap[] = [
-    ...unseenWrites(history)
-      .slice(0, 1)
-      .map(reason => ({ reason, fix: 'let the client keep its data in `{home}`' })),
+    ...unseenWrites(history).slice(0, 1),
     ...partial,
     ...[...Map.groupBy(open, ({ reason }) => reason)].map(([reason, same]) => ({
       ...same[0]!,

@@ -3,6 +3,7 @@
 import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
+import { unseenWrites } from '../../faults/unseen-writes.ts'
 import { SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -29,7 +30,7 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
       .map(answer => ({ ...answer, premises: ['calm'], suspects: uses })),
     limit: `no crash${demands && `; within ${within} of the last fault ${demands}`}`,
     checked: { count: own.rounds.filter(({ digests }) => digests.has(name)).length, unit: 'sample' },
-    gaps: untestedByReorgs(history, service),
+    gaps: [...untestedByReorgs(history, service), ...unseenWrites(own, name).slice(0, 1)],
     remarks: remark ? [`the data of ${name} was not checked: ${remark}`] : [],
   })
   if (!faults) return result([])

@@ -86,6 +86,7 @@ export class ExecutionNode {
       faultHost: {
         unsupported: () => host().unsupported(),
         apply: faults => host().apply(faults),
+        hasRunUnwatched: () => host().hasRunUnwatched!(),
         counters: () => host().counters(),
         handOver: atExit => host().handOver!(atExit),
       },
@@ -112,6 +113,7 @@ export class ExecutionNode {
 
   /** Throws as `Node.start` does. */
   async start(): Promise<void> {
+    await this.#life.host.startWatch()
     this.#passOnWipe()
     await this.#life.connections.start()
     await this.#life.startClient()

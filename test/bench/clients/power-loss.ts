@@ -1,18 +1,22 @@
-// What the watch before a power loss costs CometBFT under load. Two of four equal validators lose power, and the others are only killed.
+// `sqlite`: whether SQLite survives power losses exactly when it syncs.
+// `cpu`: what the watch on writes costs CometBFT under load. Of four equal validators, two are watched.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { NATIVE_BUILD } from '../../../foundation/native-program.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { processTree, readCpuTime, readProcFile } from '../../../foundation/process-usage.ts'
 import { experimentFile, withoutWaiting } from '../../clients/experiment.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine } from '../../local/command-line.ts'
-import { against, type Bench } from '../row.ts'
+import { cutPowerOfSqlite, sqliteCases } from '../../support/sqlite-losses.ts'
+import { against, type Bench, type Row } from '../row.ts'
 import { checkoutOf } from '../versus/builds.ts'
 import { BENCH_TESTNET, cometbftNodes } from './running.ts'
 
-/** Its tracer stopped a watched client twice at every system call. */
-const OLD_COMMIT = 'f90a954c'
+/** Its tracer did not record the changes of folders. */
+const OLD_COMMIT = 'ee3a2048'
+const SQLITE_LOSSES = 1_000
 const TRANSACTIONS_PER_SECOND = 50
 const POLL_EVERY_MS = 250
 const [WATCHED, KILLED] = [
@@ -20,16 +24,33 @@ const [WATCHED, KILLED] = [
   ['validator-1', 'validator-3'],
 ]
 
-export const powerLossBench: Bench = async ({ long, say }) => {
+export const powerLossBench: Bench = async options => [
+  ...(options.only.test('sqlite') ? await sqliteRows(options) : []),
+  ...(options.only.test('cpu') ? await cpuRows(options) : []),
+]
+
+const sqliteRows: Bench = async ({ say, trials = SQLITE_LOSSES }) => {
+  const tracer = join(packageFolder(), NATIVE_BUILD)
+  const cases = (['OFF', 'EXTRA'] as const).flatMap(synchronous => sqliteCases.map(each => ({ ...each, synchronous })))
+  const rows = cases.map(async (each): Promise<Row> => {
+    const { survived, withEffect, failure } = await cutPowerOfSqlite(tracer, each, trials)
+    const name = `SQLite with journal_mode=${each.journal}, synchronous=${each.synchronous}, ${each.folders} folders`
+    const note = failure ?? `${withEffect} of them took something`
+    const aim = `${each.synchronous === 'OFF' ? '<' : '>='} ${trials}`
+    say(`${name}: survived ${survived}; ${note}`)
+    return { name, value: survived, unit: 'power losses survived', aim, note }
+  })
+  return await Promise.all(rows)
+}
+
+const cpuRows: Bench = async ({ long, say }) => {
   if (!(await hasClient('cometbft'))) return []
-  // The older commit watched only the last half minute, so a later fault is harder on this one.
-  const at = long ? '120s' : '45s'
-  const older = await measure(await checkoutOf(OLD_COMMIT), at, say)
-  const ours = await measure(packageFolder(), at, say)
-  const note = `power loss at ${at}; the floor is commit ${OLD_COMMIT}`
-  return [
-    against(older, { name: 'CPU time added to a client and its tracer', note, value: ours, unit: 'ms', aim: '<= 0.5' }),
-  ]
+  const seconds = long ? 120 : 45
+  const older = (await measure(await checkoutOf(OLD_COMMIT), `${seconds}s`, say)) / seconds
+  const value = (await measure(packageFolder(), `${seconds}s`, say)) / seconds
+  const name = 'CPU time added to a client and its tracer, for each traced second'
+  const note = `one of the two was restarted under the watch; the floor is commit ${OLD_COMMIT}`
+  return [against(older, { name, note, value, unit: 'ms', aim: '<= 1' })]
 }
 
 async function measure(checkout: string, at: string, say: (line: string) => void): Promise<number> {
@@ -38,6 +59,7 @@ async function measure(checkout: string, at: string, say: (line: string) => void
     const testnet = JSON.parse(cometbftNodes(4))
     await cli.up(JSON.stringify({ ...testnet, spec: { ...testnet.spec, load: { rate: TRANSACTIONS_PER_SECOND } } }))
     const faults = [
+      { name: 'early', duration: '1s', select: { names: [WATCHED[1], KILLED[1]] }, kill: {} },
       { name: 'outage', at, duration: '2s', select: { names: WATCHED }, powerLoss: {} },
       { name: 'crash', at, duration: '2s', select: { names: KILLED }, kill: {} },
     ]

@@ -531,8 +531,14 @@ spec:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
                           torn:
-                            description: "Simulates torn writes: a file that has only grown since its last sync keeps a random part of the new bytes, so its last record may be incomplete. The simulator does that even without this field."
+                            description: "A random part of what was not synced reaches the disk: some sectors of 512 bytes of what was overwritten, what was appended up to some sector, and some changes of folders. The simulator tears appended bytes even without this field."
                             type: boolean
+                          folders:
+                            description: When a creation, a rename or a deletion is safe. With `ordered`, the default, they reach the disk in order, and with any later sync that commits the journal, as on ext4. With `strict` each needs a sync of its folder, which is all that POSIX promises. The simulator never undoes them (docs/how-it-works/power-loss.md).
+                            type: string
+                            enum:
+                              - ordered
+                              - strict
                       disk:
                         description: Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.
                         type: object

@@ -1,0 +1,35 @@
+// Tells what a power loss took from a node, and which sync would have saved it.
+import type { LostData } from '../../api/host-faults.ts'
+import type { Finding } from '../../api/verdict.ts'
+import { listed } from '../../foundation/listed.ts'
+import type { RunHistory } from '../history/history.ts'
+
+/** The most files of each kind in the sentence of a verdict. The finding on the effect has the others. */
+const FILES_IN_SENTENCE = 3
+
+/** Returns a phrase for each kind of loss, such as "the rename of db/state (no fsync of the folder db)". */
+export function describeMissingSyncs({ unsynced = [] }: LostData, most = Infinity): string[] {
+  return Array.from(
+    Map.groupBy(unsynced, ({ what }) => what),
+    ([what, losses]) => {
+      const files = losses.map(({ file }) => file)
+      if (what === 'writes') return `writes to ${listed(files, most)} (no fsync of the file)`
+      const folders = new Set(files.map(file => file.split('/').slice(0, -1).join('/') || '{home}'))
+      return `the ${what} of ${listed(files, most)} (no fsync of the folder ${listed([...folders], most)})`
+    },
+  )
+}
+
+/** Returns the end of the sentence of a failure that followed a power loss of real processes; otherwise it is empty. */
+export function powerLossClause({ windows }: RunHistory, { at = Infinity, nodes = [] }: Finding): string {
+  const earlier = windows
+    .flatMap(({ record }) => record.hits ?? [])
+    .filter(hit => hit.lost?.folders && hit.at <= at)
+    .sort((one, other) => other.at - one.at)
+  const own = earlier.filter(({ node }) => nodes.includes(node))
+  const suspects = own.length > 0 ? own : earlier
+  const { node, lost } = suspects.find(hit => hit.lost?.unsynced?.length) ?? suspects[0] ?? {}
+  if (!lost) return ''
+  const taken = describeMissingSyncs(lost, FILES_IN_SENTENCE).join(' and ') || 'nothing'
+  return `; the power loss of ${node} (\`folders: ${lost.folders}\`) took ${taken}`
+}

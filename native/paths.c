@@ -1,0 +1,97 @@
+// Finds out which file a call means, and whether it belongs to the node's data. A process may reach the data through
+// symbolic links, hard links and bind mounts, so a file with a path outside is also sought by its inode.
+#include "native.h"
+#include <ftw.h>
+#include <sys/uio.h>
+
+#define REMEMBERED_FILES 256
+#define OPEN_FOLDERS 32
+/** From the kernel's headers, which older systems lack. */
+enum { RESOLVE_IN_ROOT = 0x10 };
+
+void peek(const struct tracee *tracee, uint64_t address, void *target, size_t size) {
+  struct iovec own = {target, size}, other = {(void *)address, size};
+  ssize_t count = process_vm_readv(tracee->thread, &own, 1, &other, 1, 0);
+  if (count < 0) count = 0;
+  memset((char *)target + count, 0, size - count);
+}
+
+int open_as(const struct tracee *tracee, int folder, const char *path, char link[static MAX_LINK]) {
+  static const char self[] = "/proc/self/";
+  bool is_own = starts_with(path, self), is_absolute = !is_own && path[0] == '/';
+  const char *start = is_absolute ? "/proc/%d/root" : folder == AT_FDCWD ? "/proc/%d/cwd" : "/proc/%d/fd/%d";
+  snprintf(link, MAX_LINK, is_own ? "/proc/%d" : start, tracee->thread, folder);
+  uint64_t how[] = {O_PATH, 0, RESOLVE_IN_ROOT};
+  int base = open(link, O_PATH), file = is_absolute ? syscall(OPENAT2, base, path, how, sizeof how) : -1;
+  if (file < 0) file = openat(base, is_own ? path + strlen(self) : path, O_PATH);
+  close(base);
+  snprintf(link, MAX_LINK, "/proc/self/fd/%d", file);
+  return file;
+}
+
+static bool (*visit_file)(const char *path, const struct stat *file);
+
+static int on_file(const char *path, const struct stat *file, int type, struct FTW *place) {
+  (void)place;
+  return type != FTW_NS && visit_file(path, file);
+}
+
+void each_data_file(bool (*visit)(const char *path, const struct stat *file)) {
+  visit_file = visit;
+  nftw(data_folder, on_file, OPEN_FOLDERS, FTW_PHYS);
+}
+
+/** `folder` ends with a slash. */
+static bool is_within(const char *path, const char *folder) {
+  size_t length = strlen(folder) - 1;
+  return strncmp(path, folder, length) == 0 && (path[length] == '/' || path[length] == '\0');
+}
+
+/** The result of a search. The path is empty for a file outside of the data. */
+static struct search {
+  struct stat file;
+  char path[PATH_MAX];
+} searches[REMEMBERED_FILES], *search;
+
+static bool is_same(const struct stat *one, const struct stat *other) {
+  return one->st_ino == other->st_ino && one->st_dev == other->st_dev;
+}
+
+static bool take_if_sought(const char *path, const struct stat *file) {
+  return is_same(file, &search->file) && !is_within(path, own_folder) && snprintf(search->path, PATH_MAX, "%s", path);
+}
+
+void forget_outside_files(void) {
+  for (struct search *each = searches; search && each < searches + REMEMBERED_FILES; each++)
+    if (!each->path[0]) each->file.st_ino = 0;
+}
+
+/** Returns 0 before Linux 5.8. */
+static uint64_t mount_of(const char *path) {
+  struct statx file;
+  return statx(AT_FDCWD, path, 0, STATX_MNT_ID, &file) == 0 && file.stx_mask & STATX_MNT_ID ? file.stx_mnt_id : 0;
+}
+
+static bool may_have_other_path(const char *link, const struct stat *file) {
+  struct stat data;
+  if (stat(data_folder, &data) < 0 || data.st_dev != file->st_dev) return false;
+  uint64_t mount = mount_of(link);
+  return mount == 0 || mount != mount_of(data_folder) || (S_ISREG(file->st_mode) && file->st_nlink > 1);
+}
+
+const char *path_in_data(const char *link, const struct stat *file) {
+  static char path[PATH_MAX];
+  ssize_t length = readlink(link, path, sizeof path - 1);
+  if (length < 0) return NULL;
+  path[length] = '\0';
+  if (is_within(path, data_folder)) return is_within(path, own_folder) ? NULL : path;
+  if (!may_have_other_path(link, file)) return NULL;
+  search = &searches[file->st_ino % REMEMBERED_FILES];
+  struct stat found;
+  bool has_moved = search->path[0] && (lstat(search->path, &found) < 0 || !is_same(&found, file));
+  if (has_moved || !is_same(&search->file, file)) {
+    *search = (struct search){.file = *file};
+    each_data_file(take_if_sought);
+  }
+  return search->path[0] ? search->path : NULL;
+}

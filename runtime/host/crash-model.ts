@@ -1,0 +1,89 @@
+// Decides what a disk has after a power loss. Pure. docs/how-it-works/power-loss.md states the models.
+import type { FolderModel } from '../../api/host-faults.ts'
+import type { Rng } from '../../foundation/random.ts'
+
+/** A disk writes this many bytes completely or not at all. */
+export const SECTOR_BYTES = 512
+
+/** What a name in a folder meant before a change. Folders and files are known by their inodes. */
+export interface FormerEntry {
+  readonly folder: bigint
+  readonly name: string
+  /** It is 0 when the name did not exist. */
+  readonly inode: bigint
+  readonly mode: number
+}
+
+/** A change after which its folder was not synced. */
+export interface FolderChange {
+  readonly kind: 'creation' | 'deletion' | 'rename'
+  /** Whether a later sync would have committed the journal of ext4. */
+  readonly isCommitted: boolean
+  /** A rename has its target first. */
+  readonly entries: readonly FormerEntry[]
+}
+
+const keyOf = ({ folder, name }: FormerEntry): string => `${folder}/${name}`
+
+/**
+ * Returns how many of the changes a journal has committed in the most harmful case. A name that is on the disk before
+ * its data leaves an empty file, and a synced file that has not got its name is lost.
+ */
+function worstCommit(changes: readonly FolderChange[], unsyncedFiles: ReadonlySet<bigint>): number {
+  if (unsyncedFiles.size === 0) return 0
+  const first = changes.findIndex(({ entries: [, source] }) => source && !unsyncedFiles.has(source.inode))
+  return first < 0 ? changes.length : first
+}
+
+/** Returns the changes that the disk lacks, oldest first: the most harmful choice, or with `rng` a random one. */
+export function chooseLostChanges(
+  changes: readonly FolderChange[],
+  unsyncedFiles: ReadonlySet<bigint>,
+  model: FolderModel,
+  rng?: Rng,
+): FolderChange[] {
+  if (model === 'ordered') {
+    const open = changes.filter(({ isCommitted }) => !isCommitted)
+    return open.slice(rng ? Math.floor(rng() * (open.length + 1)) : worstCommit(open, unsyncedFiles))
+  }
+  // A change that is on the disk includes the earlier ones of the same names.
+  const stored = new Set<string>()
+  const lost: FolderChange[] = []
+  for (const change of changes.toReversed()) {
+    const keys = change.entries.map(keyOf)
+    if (keys.some(key => stored.has(key)) || (rng && rng() < 0.5)) for (const key of keys) stored.add(key)
+    else lost.push(change)
+  }
+  return lost.reverse()
+}
+
+/** Returns what each name meant before the first of these changes to it, with the kind of the last. */
+export const entriesBefore = (lost: readonly FolderChange[]): (FormerEntry & Pick<FolderChange, 'kind'>)[] =>
+  Array.from(
+    Map.groupBy(
+      lost.flatMap(({ entries, kind }) => entries.map(entry => ({ ...entry, kind }))),
+      keyOf,
+    ).values(),
+    entries => ({ ...entries[0]!, kind: entries.at(-1)!.kind }),
+  )
+
+/**
+ * Returns the size of a torn file, from its size at the last sync, its smallest since then, and its present one.
+ * The bytes from `newFrom` on are the present ones.
+ */
+export function chooseTornSize(synced: number, shortest: number, present: number, rng: Rng) {
+  const newFrom = shortest < synced && rng() < 0.5 ? shortest : synced
+  // What follows a truncation is on the disk only together with that.
+  if (newFrom > shortest) return { size: synced, newFrom }
+  const end = newFrom + rng() * (present - newFrom)
+  const boundary = Math.ceil(end / SECTOR_BYTES) * SECTOR_BYTES
+  return { size: boundary < present ? boundary : newFrom, newFrom }
+}
+
+/** Returns a page in which each sector is either the old one or the present one. */
+export function tearPage(old: Buffer, present: Buffer, rng: Rng): Buffer {
+  const page = Buffer.from(old)
+  for (let at = 0; at < present.length; at += SECTOR_BYTES)
+    if (rng() < 0.5) present.copy(page, at, at, at + SECTOR_BYTES)
+  return page
+}
