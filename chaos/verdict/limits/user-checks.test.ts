@@ -4,6 +4,7 @@ import {
   all,
   anotherFault,
   changedAt,
+  lastWindow,
   lateTimers,
   type RecordChange,
   runWith,
@@ -73,6 +74,13 @@ const step = anotherFault({ kind: 'run', command: ['send'], timeoutMs: 9_000 }, 
 
 testFinding('check-p', [
   ['its node is down, and then starts', 'passed', 'while b ran', acrossKill([refused(25_100), refused(30_000)])],
+  [
+    'it is refused before the kill is confirmed',
+    'passed',
+    'while b ran',
+    acrossKill([refused(25_100)]),
+    lastWindow({ injectedAt: 25_200 }),
+  ],
   ['it times out or cannot tell meanwhile', 'passed', 'while b ran', acrossKill([miss(26_000, 125), miss(30_000)])],
   ['the first answer after the start is wrong', 'promise', 'code 1', acrossKill([refused(25_100), miss(29_500, 1)])],
   ['it is refused when the node is back', 'promise', 'code 1', acrossKill([refused(25_100), refused(34_000)])],

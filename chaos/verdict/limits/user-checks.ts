@@ -133,7 +133,8 @@ function unmetFaults(
 ): Answer[] {
   const isMet = (window: Window): boolean =>
     // A fault that stops the node is tested by the answers before and after it.
-    (window.record.targets.includes(node!) && skipped.some(({ from, to }) => to >= window.from && from < window.to)) ||
+    (window.record.targets.includes(node!) &&
+      skipped.some(({ from, to }) => to >= window.record.plannedStart && from < window.to)) ||
     passes.some(pass =>
       isMomentary(window.compiled.traits)
         ? pass.to > window.from
