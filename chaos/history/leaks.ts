@@ -14,9 +14,12 @@ export const MIN_LEAK_REPETITIONS = 4
 /** A sample may come just before or after a step, so not every repetition has to show one. */
 const RISING_SHARE = 0.75
 const MAX_LEAKS = 5
-/** The words in the names of gauges that follow the chain, the clock or the garbage collector. */
-const GROWS_BY_NATURE =
-  /(^|_)(height|head|slot|epoch|index|revision|term|finalized|time|timestamp|uptime|seconds|total|memstats|heap)(_|$)/
+/** The words in the names of gauges that follow the chain, the clock or the memory of a young process. */
+const GROWS_BY_NATURE = [
+  ...['height', 'head', 'slot', 'epoch', 'index', 'revision', 'term', 'finalized', 'total'],
+  ...['time', 'timestamp', 'uptime', 'seconds'],
+  ...['memory', 'memstats', 'heap'],
+]
 
 type UsagePoint = Pick<UsageSample, 'at' | 'node'> & { readonly value: number }
 
@@ -47,7 +50,7 @@ export function findLeaks(history: RunHistory): { title: string; text: string }[
     .map(([fault, windows]) => ({ fault, periods: periodsOf(windows) }))
   if (repeated.length === 0) return []
   const leaks = usageSeries(history.record).flatMap(({ title, isMetric, points }) => {
-    if (isMetric && GROWS_BY_NATURE.test(title)) return []
+    if (isMetric && title.split('_').some(word => GROWS_BY_NATURE.includes(word))) return []
     const found = [...Map.groupBy(points, ({ node }) => node)].flatMap(([node, own]) =>
       repeated.flatMap(({ fault, periods }) => {
         const growth = steadyGrowth(own, periods)

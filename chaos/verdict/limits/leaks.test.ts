@@ -32,6 +32,7 @@ test.each<[string, RecordChange, string[]]>([
   ['sockets that come and go', churn(count => ({ sockets: count % 3 })), []],
   ['a gauge that also grows without faults', churn((_, at) => ({ metrics: { blocks: at } })), []],
   ['the height of a chain', churn(count => ({ metrics: { consensus_height: count } })), []],
+  ['memory', churn(count => ({ metrics: { process_resident_memory_bytes: count } })), []],
   ['many gauges', manyGauges, Array(5).fill('of a')],
 ])('the remarks on %s', (_, change, texts) => {
   const remarks = judge(runWith(change)).remarks.filter(({ text }) => text.startsWith('possible leak'))
