@@ -5,6 +5,8 @@ apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata: { name: attached }
 spec:
+  # A node that restarts alone may sync before Trellis can see what it has kept. A kill of all nodes does test that.
+  chain: { promises: { acceptGaps: [durability] } }
   groups:
     - name: validators
       role: validator

@@ -76,7 +76,10 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
   }
 
   const testnetWith = (group: object): string =>
-    cli.file('net.yaml', JSON.stringify({ ...example, spec: { groups: [{ ...example.spec.groups[0], ...group }] } }))
+    cli.file(
+      'net.yaml',
+      JSON.stringify({ ...example, spec: { ...example.spec, groups: [{ ...example.spec.groups[0], ...group }] } }),
+    )
   const experiment = (...faults: object[]): string =>
     cli.file('run.yaml', JSON.stringify({ ...parse(cli.read('watch.yaml')), spec: { testnet: 'attached', faults } }))
   const onNode3 = { name: 'hit', duration: '8s', select: { names: ['node3'] } }
@@ -141,10 +144,17 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     const verdict = await verdictOn('faults.yaml')
     expectResult(verdict, 'passed')
     expect(verdict.findings.map(({ id }) => id)).toEqual(expect.arrayContaining(['transactions', 'validators']))
+    expect(verdict.reason).toContain('accepted as untested: durability')
     const grep = (text: string) =>
       shell(`grep -rlE '${text}' '${dirname(cli.home)}' --exclude=net.yaml --exclude-dir=files || true`)
     expect(await grep('https://me:')).not.toBe('')
     expect(await grep(`${PASSWORD}|${PATH_KEY}`)).toBe('')
+  })
+
+  test('have their durability tested when all are killed', async () => {
+    const verdict = await verdictOn(experiment({ ...onNode3, select: { groups: ['validators'] }, kill: {} }))
+    expectResult(verdict, 'passed')
+    expect(verdict.findings).toContainEqual(expect.objectContaining({ id: 'durability', passed: true }))
   })
 
   test('survive partitions with and without a quorum', async () => {

@@ -84,7 +84,8 @@ export async function scheduleOf(wanted: Half, count: number, say: (line: string
       )
       // The name is the seed of the testnet, so each run has other keys.
       const testnetName = `${name}-${half}-${number}`
-      const testnet = testnetText(testnetName, spec)
+      const chaos = experiment === 'power-loss' ? { watchWrites: true } : undefined
+      const testnet = testnetText(testnetName, { ...spec, chaos })
       runs.push({ client: name, experiment: experiment!, number, half, testnet, testnetName })
     }
   }
