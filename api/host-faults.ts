@@ -5,6 +5,8 @@ import { z } from 'zod'
 const MAX_SKEW_MS = 24 * 3_600_000
 /** The most files that a report names among those that a kill changed. */
 export const MAX_NAMED_FILES = 8
+/** The most files with lost writes that the record of a power loss has, and the most with a lost name. */
+export const MAX_UNSYNCED_FILES = 32
 /** The folder in a node's data with the faults in force and the files of the tracer. No fault acts on it, and a wipe keeps it. */
 export const HOST_FOLDER = '.trellis-host'
 
@@ -118,7 +120,7 @@ export const lostDataSchema = z.object({
   /** The first things that it took: the `writes` to a file, or a change of its name. */
   unsynced: z
     .array(z.object({ file: z.string().max(4_096), what: z.enum(['writes', 'creation', 'deletion', 'rename']) }))
-    .max(2 * MAX_NAMED_FILES)
+    .max(2 * MAX_UNSYNCED_FILES)
     .optional(),
   /** Present when the node has also run without a watch, so that it kept all that it wrote then. */
   ranUnwatched: z.literal(true).optional(),

@@ -8,7 +8,7 @@ import type { RunHistory } from '../history/history.ts'
 const FILES_IN_SENTENCE = 3
 
 /** Returns a phrase for each kind of loss, such as "the rename of db/state (no fsync of the folder db)". */
-export function describeMissingSyncs({ unsynced = [] }: LostData, most = Infinity): string[] {
+export function describeMissingSyncs({ unsynced = [] }: Pick<LostData, 'unsynced'>, most = Infinity): string[] {
   return Array.from(
     Map.groupBy(unsynced, ({ what }) => what),
     ([what, losses]) => {
@@ -20,16 +20,21 @@ export function describeMissingSyncs({ unsynced = [] }: LostData, most = Infinit
   )
 }
 
+const lettersIn = (text: string): string => text.toLowerCase().replace(/[^a-z\d]/g, '')
+
 /** Returns the end of the sentence of a failure that followed a power loss of real processes; otherwise it is empty. */
-export function powerLossClause({ windows }: RunHistory, { at = Infinity, nodes = [] }: Finding): string {
+export function powerLossClause({ windows }: RunHistory, { at = Infinity, nodes = [], value }: Finding): string {
   const earlier = windows
     .flatMap(({ record }) => record.hits ?? [])
     .filter(hit => hit.lost?.folders && hit.at <= at)
     .sort((one, other) => other.at - one.at)
-  const own = earlier.filter(({ node }) => nodes.includes(node))
+  const own = nodes.flatMap(name => earlier.filter(({ node }) => node === name))
   const suspects = own.length > 0 ? own : earlier
   const { node, lost } = suspects.find(hit => hit.lost?.unsynced?.length) ?? suspects[0] ?? {}
   if (!lost) return ''
-  const taken = describeMissingSyncs(lost, FILES_IN_SENTENCE).join(' and ') || 'nothing'
+  // A file that the client's error mentions comes first.
+  const isMentioned = (file: string): boolean => lettersIn(value).includes(lettersIn(file.split('/').at(-1)!))
+  const unsynced = lost.unsynced?.toSorted((a, b) => Number(isMentioned(b.file)) - Number(isMentioned(a.file)))
+  const taken = describeMissingSyncs({ unsynced }, FILES_IN_SENTENCE).join(' and ') || 'nothing'
   return `; the power loss of ${node} (\`folders: ${lost.folders}\`) took ${taken}`
 }

@@ -1,7 +1,7 @@
 // Asks an execution client of Ethereum over its JSON-RPC port, and over the engine port, which only consensus clients may use.
 
 import { createHmac } from 'node:crypto'
-import { readFileSync } from 'node:fs'
+import { readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
@@ -58,6 +58,12 @@ export class EthereumRpc {
       const isRefusal = error instanceof RpcError && !(isEngine && OWN_FAILURES.has(error.code))
       throw isRefusal ? new EthereumError(error.message) : error
     }
+  }
+
+  /** Lets geth make a new secret if a power loss has emptied the file. It never syncs that, and would not start. */
+  removeEmptySecret(): void {
+    const file = join(this.#config.dataDir, SECRET_FILE)
+    if (statSync(file, { throwIfNoEntry: false })?.size === 0) rmSync(file)
   }
 
   /** A JSON Web Token that is valid for a minute (execution-apis, engine/authentication.md). */

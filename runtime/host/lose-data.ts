@@ -21,6 +21,7 @@ import {
   HOST_FOLDER,
   type LostData,
   MAX_NAMED_FILES,
+  MAX_UNSYNCED_FILES,
 } from '../../api/host-faults.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { type Rng, seededRng } from '../../foundation/random.ts'
@@ -63,10 +64,10 @@ function losePower(dataDir: string, model: FolderModel, rng: Rng | undefined): L
     bytes += dropped
     written.add(path.startsWith(`${HOST_FOLDER}/`) ? pathOf(formerNames.get(stats.ino)!) : path)
   }
-  const undone = restoreEntries(dataDir, entries, paths).slice(0, MAX_NAMED_FILES)
+  const undone = restoreEntries(dataDir, entries, paths).slice(0, MAX_UNSYNCED_FILES)
   const files = [...written].slice(0, MAX_NAMED_FILES)
   const unsynced = [
-    ...files.map(file => ({ file, what: 'writes' as const })),
+    ...[...written].slice(0, MAX_UNSYNCED_FILES).map(file => ({ file, what: 'writes' as const })),
     ...undone.map(entry => ({ file: pathOf(entry), what: entry.kind })),
   ]
   return { bytes, files, folders: model, unsynced, ...(hasOverflowed && { hasOverflowed }) }

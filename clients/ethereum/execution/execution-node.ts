@@ -114,6 +114,7 @@ export class ExecutionNode {
   /** Throws as `Node.start` does. */
   async start(): Promise<void> {
     await this.#life.host.startWatch()
+    this.#rpc.removeEmptySecret()
     this.#passOnWipe()
     await this.#life.connections.start()
     await this.#life.startClient()
