@@ -20,8 +20,8 @@ const ownFailures: readonly OwnFailure[] = [
   {
     client: 'btcd',
     experiment: 'power-loss',
-    reason: /^every node lost \d+ blocks/,
-    what: 'the same after a power loss',
+    reason: /^\S+ crashed .* after its restart: it ended with exit code 1: .*BTCD: /,
+    what: 'btcd never syncs the TLS certificate that it makes, and cannot start with the empty file',
   },
   {
     client: 'litecoin',
