@@ -13,7 +13,7 @@ export const isTestedBy = (id: Finding['id'], faults: Faults): boolean =>
   !findingIds.includes(id as FindingId) || faults.some(({ tests }) => tests?.includes(id as FindingId))
 
 /** Returns the gap with what it means for the result. */
-function judgeGap(id: Finding['id'], gap: Gap, { acceptGaps = [] }: TestnetFacts, faults: Faults): JudgedGap {
+export function judgeGap(id: Finding['id'], gap: Gap, { acceptGaps = [] }: TestnetFacts, faults: Faults): JudgedGap {
   const { reason, fix, isPromised = true } = gap
   if (!isPromised || !isTestedBy(id, faults))
     return { id, reason, fix, status: isPromised ? 'no-fault' : 'not-promised' }

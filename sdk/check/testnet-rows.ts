@@ -4,8 +4,9 @@
 import { shortHash } from '../../api/hash.ts'
 import { isCrash, stopSignalOf } from '../../api/node-exit.ts'
 import type { NodeStatus } from '../../api/observation.ts'
-import type { Finding, FindingId, JudgedGap, Verdict } from '../../api/verdict.ts'
+import type { Finding, FindingId, Gap, JudgedGap, Verdict } from '../../api/verdict.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
+import { unseenWrites } from '../../chaos/faults/unseen-writes.ts'
 import { blockTimeLagMs } from '../../chaos/history/block-interval.ts'
 import { INCLUDING_BLOCKS } from '../../chaos/history/constants.ts'
 import type { RunHistory } from '../../chaos/history/history.ts'
@@ -13,8 +14,10 @@ import { highestFinalized, problemTexts } from '../../chaos/history/rounds.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { isOneHead } from '../../chaos/model/convergence.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
-import { ADD_STORED } from '../../chaos/verdict/durability/coverage.ts'
+import { restartPromises } from '../../chaos/model/traits.ts'
+import { ADD_STORED, foreseeHiddenLoss } from '../../chaos/verdict/durability/coverage.ts'
 import { lostStretches } from '../../chaos/verdict/durability/lost-blocks.ts'
+import { judgeGap } from '../../chaos/verdict/gaps.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
@@ -117,6 +120,13 @@ const unmeasured = (name: string, why: string, fix: string): CheckRow => without
 const gapRow = (name: string, { reason, fix, status }: JudgedGap): CheckRow =>
   without(name, `not tested${status === 'accepted' ? ' (accepted)' : ''}: ${reason}`, fix)
 
+/** Returns a line for a gap in durability that another fault than those of the check would have. */
+const laterGapRows = (name: string, { testnet }: RunRecord, gap: Gap | undefined): CheckRow[] =>
+  gap ? [gapRow(name, judgeGap('durability', gap, testnet, [{ tests: restartPromises }]))] : []
+
+export const powerLossRows = (record: RunRecord): CheckRow[] =>
+  laterGapRows('power loss', record, unseenWrites(historyOf(record))[0])
+
 /** Returns a line for each point that the run has reached. */
 export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
   const seen = historyOf(record)
@@ -151,6 +161,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...loading,
     ...(record.testnet.isAttached && !hasLost ? [] : restate('crash', 'durability', fixes.crash)),
     ...storedRow(seen),
+    ...laterGapRows('crash of one', record, foreseeHiddenLoss(seen)),
     ...gaps.flatMap(gap => (shown.has(gap.id) ? [] : gapRow(gap.id, gap))),
   ]
   // A failed shutdown, a height of 0 and lost blocks explain what else goes wrong after a restart.

@@ -1,10 +1,12 @@
-// `trellis check FILE`: starts a testnet for one run, and finds out whether its adapter keeps the contract and its chain its promises.
+// `trellis check FILE`: starts a testnet for a short trial, and finds out whether its adapter keeps the contract and its chain its promises.
+
 import type { Result } from '../../api/verdict.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { listed } from '../../foundation/listed.ts'
 import { LocalError } from '../../local/errors.ts'
+import { unsupportedHere } from '../../local/program.ts'
 import { canarySource } from '../../testnet/canary.ts'
 import { expand } from '../../testnet/expand.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
@@ -12,10 +14,11 @@ import { experimentOn } from '../../testnet/heal-time.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { InterruptedError } from '../errors.ts'
 import { run } from '../run.ts'
+import { withWriteWatch } from '../write-watch.ts'
 import { NodeQuestions, watchFirstBlocks } from './first-blocks.ts'
-import { type CheckRow, isFit } from './row.ts'
-import { nodeMistake, refusalRow, testnetRows } from './testnet-rows.ts'
-import { trialExperiment } from './trial.ts'
+import { type CheckRow, isFit, without } from './row.ts'
+import { nodeMistake, powerLossRows, refusalRow, testnetRows } from './testnet-rows.ts'
+import { trialExperiment, trialPowerLoss } from './trial.ts'
 
 export interface TestnetCheck {
   readonly rows: readonly CheckRow[]
@@ -35,11 +38,17 @@ export async function tryTestnet(
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<TestnetCheck> {
-  const started = await driver.up({ ...request, lifetime: 'private' }, progress, signal)
+  const powerLoss = unsupportedHere(true).powerLoss ? undefined : trialPowerLoss(request.testnet)
+  const testnet = withWriteWatch(request.testnet, powerLoss ? [powerLoss] : [])
+  const started = await driver.up({ ...request, testnet, lifetime: 'private' }, progress, signal)
   try {
-    const checked = await checkStarted(driver, started, request, progress, signal)
+    const checked = await checkStarted(driver, started, { ...request, testnet }, progress, signal)
+    const more =
+      powerLoss && checked.result === 'passed'
+        ? await tryPowerLoss(driver, { ...request, testnet, experiment: powerLoss }, progress, signal)
+        : []
     if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
-    return checked
+    return { ...checked, rows: [...checked.rows, ...more] }
   } catch (error) {
     if (error instanceof PreflightFailed) return stoppedAt(refusalRow(error.problems[0]!))
     if (!(error instanceof LocalError) || (error.code !== 'node-failed' && error.code !== 'not-ready')) throw error
@@ -47,6 +56,33 @@ export async function tryTestnet(
   } finally {
     progress.update(`taking ${request.testnet.metadata.name} down`)
     await started.stop()
+  }
+}
+
+/** Cuts the power, and returns a line for a gap. Whether the client survives that is left to an experiment. */
+async function tryPowerLoss(
+  driver: RunDriver,
+  request: RunRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<CheckRow[]> {
+  const enough = new AbortController()
+  const onProgress = ({ phase }: RunProgress): void => {
+    if (phase === 'heal' || phase === 'observe') enough.abort(new Error('the check needs only the power loss itself'))
+  }
+  progress.update('trying a power loss')
+  try {
+    const stop = AbortSignal.any([signal, enough.signal])
+    const { record } = await run(
+      driver,
+      { ...request, recordFile: undefined, needsFolder: () => false, onProgress },
+      progress,
+      stop,
+    )
+    return powerLossRows(record!)
+  } catch (error) {
+    if (!(error instanceof PreflightFailed)) throw error
+    return [without('power loss', error.problems[0]!, 'see what `trellis check` says about this machine')]
   }
 }
 

@@ -103,3 +103,9 @@ test('what the judge could not measure has a line with its fix', () => {
     fix: 'report `stateRoot`',
   })
 })
+
+test('the check of attached nodes foresees that a restart of one would hide a loss', () => {
+  const run = healthyRun()
+  expect(rowOf(run, 'crash of one')).toBeUndefined()
+  expect(rowOf({ ...run, testnet: { ...run.testnet, isAttached: true } }, 'crash of one')?.fix).toContain('all nodes')
+})

@@ -1,11 +1,11 @@
-// What `trellis check FILE` runs: the smallest form of a testnet, and one experiment on it. Pure.
+// What `trellis check FILE` runs: the smallest form of a testnet, and the experiments on it. Pure.
 
 import { isAttached } from '../../api/attached.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain } from '../../api/parse.ts'
 import { isProducer } from '../../api/roles.ts'
-import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
+import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
 import { type ChaosExperiment, experimentSchema } from '../../chaos/experiment/schema.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { whyUnfit } from '../../testnet/portable.ts'
@@ -29,11 +29,23 @@ export function trialExperiment(testnet: Testnet): ChaosExperiment {
     { name: 'restart', ...common, restart: {} },
     { name: 'kill', when: { after: 'restart', event: 'restarted', delay: '5s' }, ...common, kill: {} },
   ]
+  return experimentWith(testnet, isAttached(testnet.spec) ? [] : faults)
+}
+
+/** Returns a power loss that shows whether Trellis sees the client's writes; undefined where no run needs that. */
+export function trialPowerLoss(testnet: Testnet): ChaosExperiment | undefined {
+  if (isAttached(testnet.spec) || !runsClients(testnet.spec)) return undefined
+  const groups = testnet.spec.groups.filter(isThereFromTheStart).map(({ name }) => name)
+  const experiment = experimentWith(testnet, [{ name: 'power', duration: '1s', select: { groups }, powerLoss: {} }])
+  return whyUnfit(experimentOn(experiment, testnet), testnet) ? undefined : experiment
+}
+
+function experimentWith(testnet: Testnet, faults: readonly object[]): ChaosExperiment {
   return experimentSchema.parse({
     apiVersion: API_VERSION,
     kind: 'ChaosExperiment',
     metadata: { name: 'check' },
-    spec: { testnet: testnet.metadata.name, portable: true, faults: isAttached(testnet.spec) ? [] : faults },
+    spec: { testnet: testnet.metadata.name, portable: true, faults },
   })
 }
 

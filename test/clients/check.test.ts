@@ -50,11 +50,15 @@ async function check({ onTestFinished }: TestContext, exec: object, promises: ob
 }
 
 describe.concurrent('trellis check', () => {
-  test('passes a sound client, and says what will not be measured', async context => {
+  test('passes a sound client, and says what will not be tested', async context => {
     const submit = { post: '/transactions', body: '{transaction}' }
-    const { code, ok, failed, limited } = await check(context, { api, submit })
+    const command = ['sh', '-c', 'mkdir -p "$0" && cd "$0" && exec "$@"', '{home}-data', ...chain()]
+    const { code, ok, failed, limited } = await check(context, { command, api, submit })
     expect(failed).toEqual({})
-    expect(limited).toEqual({ state: expect.stringContaining('`stateRoot`') })
+    expect(limited).toEqual({
+      state: expect.stringContaining('`stateRoot`'),
+      'power loss': expect.stringMatching(/-data.*acceptGaps: \[durability\]/),
+    })
     expect(Object.keys(ok)).toEqual(expect.arrayContaining(['old blocks', 'transactions', 'stop', 'loading', 'crash']))
     expect(code).toBe(0)
   })

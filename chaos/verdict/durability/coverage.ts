@@ -6,9 +6,10 @@ import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { unseenWrites } from '../../faults/unseen-writes.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { highestFinalized } from '../../history/rounds.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { hasEndedProcess } from './lost-blocks.ts'
-import { isSettledByDepth, judgeRestart, type NodeRestart, type RestartOutcome } from './restarts.ts'
+import { findRestarts, isSettledByDepth, judgeRestart, type NodeRestart, type RestartOutcome } from './restarts.ts'
 
 const HIT_ALL = 'let the fault hit all nodes together'
 export const ADD_STORED = "add `client.exec.stored`, a command that prints the height in a stopped node's data"
@@ -79,10 +80,21 @@ function explainUnchecked(
       reason: 'came back too far ahead to compare the old blocks',
       fix: isAttached ? 'let the nodes make blocks more slowly' : ADD_STORED,
     }
-  return {
-    reason: 'may have synced before the first answer after a start, which would hide a loss',
-    fix: isAttached ? HIT_ALL : `${HIT_ALL}, or ${ADD_STORED}`,
-  }
+  return hiddenLoss(history.record.testnet)
+}
+
+const hiddenLoss = ({ isAttached }: TestnetFacts): Gap => ({
+  reason: 'may have synced before the first answer after a start, which would hide a loss',
+  fix: isAttached ? HIT_ALL : `${HIT_ALL}, or ${ADD_STORED}`,
+})
+
+/** Returns the gap that a restart of a single node would have, by a run that restarted all nodes together or none. */
+export function foreseeHiddenLoss(history: RunHistory): Gap | undefined {
+  const { testnet } = history.record
+  if (findMissingCrashPromise(testnet) || highestFinalized(history.rounds) === 0) return undefined
+  const isHidden = findRestarts(history).some((restart, _, all) => judgeRestart(history, restart, all) === 'together')
+  const { reason, fix } = hiddenLoss(testnet)
+  return testnet.isAttached || isHidden ? { reason: `a node ${reason}`, fix } : undefined
 }
 
 /** Returns a gap for each fault that ended only the main process: nothing keeps the peers from it when it starts. */

@@ -43,6 +43,8 @@ export function checkHalt(history: RunHistory): CheckResult {
     ...cores.flatMap(core => crawl(history, core, partsInside(all, core))),
     ...neverResumed(history),
   ]
+  const during = pauses.filter(({ nextAt }) => nextAt < history.faults!.to)
+  const resumed = history.blocksBetween(heightAt(history.rounds, history.faults.to), heightAt(history.rounds, Infinity))
   // The chain may just have stopped.
   const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
   const isWaiting = pauses.some(({ from, to, nextAt }) => nextAt === Infinity && to - from > usualMs)
@@ -50,7 +52,7 @@ export function checkHalt(history: RunHistory): CheckResult {
     answers:
       answers.length > 0 ? answers : [passes(`healthy nodes waited at most ${span(longestMs)} for a block`, isWaiting)],
     limit: `a block within ${span(blockWithinMs(history))} while healthy nodes hold the quorum`,
-    checked: { count: pauses.filter(({ nextAt }) => nextAt < Infinity).length, unit: 'block' },
+    checked: { count: during.length + Math.max(0, resumed), unit: 'block' },
     passTitle: history.windows.some(({ from, to }) => !isWithin(cores, (from + to) / 2)) && 'No halt while healthy',
     figures: { longestMs },
   }
