@@ -9,20 +9,20 @@ import { ContractError } from '../observer/contract-error.ts'
 import { shownJson } from '../observer/json-request.ts'
 
 /** Where a request goes. `client` is that of the node there, whose certificates and cookie apply. */
-export interface RequestServer {
+export interface CheckedServer {
   readonly url: string
   readonly client?: ApiClient | undefined
 }
 
 /** Returns the sender for a server. It keeps no connection, which could be closed just when the next request begins. */
-export function requestsTo({ url, client = {} }: RequestServer, { headers }: ValueRequest): ApiRequests {
+export function requestsTo({ url, client = {} }: CheckedServer, { headers }: ValueRequest): ApiRequests {
   const { host, speaks: { tls, cookieFile } = {} } = client
   const speaks = { url, tls, cookieFile, headers: { connection: 'close', ...headers } }
   return new ApiRequests({ ...(host !== undefined && { host }), speaks })
 }
 
 /** Sends the request at `field`, and returns its `value`. @throws as `ApiRequests.send` does */
-export async function requestValue(to: RequestServer, field: string, request: ValueRequest, options: SendOptions = {}) {
+export async function requestValue(to: CheckedServer, field: string, request: ValueRequest, options: SendOptions = {}) {
   const [requests, { variables = {} }] = [requestsTo(to, request), options]
   const { value: input } = await requests.send(field, request, options)
   const text = request.value?.replaceAll('{height}', String(variables.height))

@@ -39,10 +39,14 @@ export async function judgeLostRun(
 
 async function judgeInThread(workerData: Buffer, signal: AbortSignal): Promise<RunnerStatus> {
   const script = join(import.meta.dirname, `judge-worker${extname(import.meta.filename)}`)
-  await using worker = new Worker(script, { workerData, resourceLimits })
+  const worker = new Worker(script, { workerData, resourceLimits })
   const late = AbortSignal.timeout(JUDGE_WITHIN_MS)
-  const [status] = await once(worker, 'message', { signal: AbortSignal.any([signal, late]) }).catch(error => {
+  try {
+    const [status] = await once(worker, 'message', { signal: AbortSignal.any([signal, late]) })
+    return status
+  } catch (error) {
     throw late.aborted ? new Error(`that takes more than ${JUDGE_WITHIN_MS / 1_000} s`) : error
-  })
-  return status
+  } finally {
+    await worker.terminate()
+  }
 }

@@ -12,7 +12,7 @@ import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.t
 import { requestText } from '../../../foundation/http-request.ts'
 import { tryParseJson } from '../../../foundation/json.ts'
 import { truncated } from '../../../foundation/truncated.ts'
-import { type RequestServer, requestErrorText, requestsTo, requestValue } from '../../checks/user-requests.ts'
+import { type CheckedServer, requestErrorText, requestsTo, requestValue } from '../../checks/user-requests.ts'
 import { commandRunner } from '../../generic/exec-commands.ts'
 import { wrongExpression } from '../../generic/expressions.ts'
 import { wholeNumberOf } from '../../generic/mapped-api.ts'
@@ -43,7 +43,7 @@ const from = <T>(side: Side, field: string, answer: Promise<T>): Promise<T> =>
 export class ServiceReader {
   readonly #config: SidecarConfig
   readonly #settings: Pick<ServiceConfig, 'progress' | 'compare'>
-  readonly #server: RequestServer
+  readonly #server: CheckedServer
   readonly #run: ReturnType<typeof commandRunner>
 
   constructor(
@@ -84,7 +84,7 @@ export class ServiceReader {
     if (!node || !compare || (isPinned(compare) && height === undefined)) return reading
     try {
       const variables = height === undefined ? {} : { height }
-      const ask = (side: Side, to: RequestServer) =>
+      const ask = (side: Side, to: CheckedServer) =>
         from(side, `compare.${side}`, requestValue(to, `compare.${side}`, compare[side], { variables }))
       // The node is asked last, so that it has all that the service can know of.
       const [own, theirs] = [await ask('service', this.#server), await ask('node', serverOf(node))]
@@ -144,4 +144,4 @@ export class ServiceReader {
   }
 }
 
-const serverOf = ({ endpoints }: UsedNode): RequestServer => ({ url: endpoints.rpc ?? Object.values(endpoints)[0]! })
+const serverOf = ({ endpoints }: UsedNode): CheckedServer => ({ url: endpoints.rpc ?? Object.values(endpoints)[0]! })
