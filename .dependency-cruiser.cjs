@@ -16,7 +16,7 @@ const layers = {
   // It knows no chain, so it gets only the parts of api/ and runtime/ that are about processes.
   'runtime/supervisor': [
     'foundation',
-    'runtime/(config|host|node-child|node-process|readiness|http/(app|authorization|errors)|observe/(events|log))',
+    'runtime/(config|host|node-child|node-process|readiness|http/(app|authorization|errors|upgrade)|observe/(events|log))',
     'api/(node-exit|host-faults|maintenance|wipe|json-log|log-line)',
     'api/(pod-supervisor|pod-layout|quantity|scripts)',
   ],
@@ -50,7 +50,7 @@ const layers = {
   'clients/families': [...reading, family, 'clients/setup/recipe'],
   'clients/families/specs': ['clients/spec', `${family}/spec`],
   'clients/families/(presets|with-exec)': [...base, 'clients/presets', `${family}/preset`],
-  'clients/sidecar': [...reading, 'runtime', 'testnet', 'clients/(families|setup)'],
+  'clients/sidecar': [...reading, 'runtime', 'testnet', 'clients/(checks|families|setup)'],
   'clients/ethereum/execution': [...reading, 'runtime', 'testnet', 'node', 'clients/(ethereum|sidecar)'],
 
   testnet: [...base, ...presets, 'chaos', 'node/chain'],

@@ -3,7 +3,7 @@ import type { FolderModel } from '../../api/host-faults.ts'
 import type { Rng } from '../../foundation/random.ts'
 
 /** A disk writes this many bytes completely or not at all. */
-export const SECTOR_BYTES = 512
+const SECTOR_BYTES = 512
 
 /** What a name in a folder meant before a change. Folders and files are known by their inodes. */
 export interface FormerEntry {
