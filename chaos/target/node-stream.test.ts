@@ -1,7 +1,11 @@
 // A status on the stream must say what GET /status would say at that moment, and be silent when that would be.
+
+import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
+import { connect } from 'node:net'
 import { Registry } from 'prom-client'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { WATCH_PROTOCOL } from '../../api/status-change.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { startPublicServer } from '../../runtime/http/public.ts'
@@ -127,4 +131,14 @@ test.each([
 ])('an upgrade to %s on %s gets the usual answer', async (upgrade, path, status) => {
   const request = { headers: { connection: 'upgrade', upgrade }, withinMs: 5_000, maxBytes: 65_536 }
   expect(await requestText((await startNode()).url + path, request)).toMatchObject({ status })
+})
+
+test('a refused upgrade ends its connection, although the client keeps it open', async () => {
+  const { server, requests } = await startNode()
+  const socket = connect({ host: '127.0.0.1', port: server.port, allowHalfOpen: true }).resume()
+  onTestFinished(() => void socket.destroy())
+  socket.write(`GET /none HTTP/1.1\r\nhost: node\r\nconnection: upgrade\r\nupgrade: ${WATCH_PROTOCOL}\r\n\r\n`)
+  await once(socket, 'end')
+  // The idle limit would end it after 30 s, but the supervisor of a pod has none.
+  await expect.poll(() => requests[0]!.socket.destroyed, { timeout: 15_000 }).toBe(true)
 })

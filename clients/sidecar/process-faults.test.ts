@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'vitest'
@@ -12,9 +12,9 @@ import { ClientProcess } from './client-process.ts'
 const idle = ['sleep', '600']
 const wait = { timeout: 20_000 }
 
-async function started({ onTestFinished, expect }: TestContext) {
+async function started({ onTestFinished, expect }: TestContext, appCommand = idle) {
   const dataDir = mkdtempSync(join(tmpdir(), 'trellis-client-'))
-  const processes = ['app', 'signer'].map(name => ({ name, command: idle }))
+  const processes = ['app', 'signer'].map(name => ({ name, command: name === 'app' ? appCommand : idle }))
   const empty = { env: {}, files: {}, initial: {}, keep: [], prepare: [], ports: {}, udp: [] }
   const config = { ...empty, processes, command: idle, stopTimeoutMs: 20_000 } as unknown as ClientConfig
   const [changes, ends] = [[] as string[], [] as ClientEnd[]]
@@ -90,4 +90,14 @@ test.concurrent('either end of a cut may give up', async context => {
   apply()
   await until('app followed', 'app started')
   context.expect(ends).toEqual([])
+})
+
+test.concurrent('a kill does not hide a crash whose last words are still being read', async context => {
+  const script = 'sleep 5 & trap "exit 7" USR1; touch trapped; wait'
+  const { client, ends, pids, apply } = await started(context, ['sh', '-c', script])
+  await context.expect.poll(() => existsSync(join(client.home, 'trapped')), wait).toBe(true)
+  process.kill(pids.app, 'SIGUSR1')
+  await context.expect.poll(() => client.pids, wait).not.toContain(pids.app)
+  apply('kill')
+  await context.expect.poll(() => ends, wait).toMatchObject([{ process: 'app', code: 7 }])
 })

@@ -3,14 +3,13 @@ import type { ChildProcess, SendHandle } from 'node:child_process'
 import { EventEmitter } from 'node:events'
 import type { Duplex } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
-import { serialize } from 'node:v8'
 import type { MessagePort, Worker } from 'node:worker_threads'
 import { tryParseJson } from '../json.ts'
 import { ConnectionLost, type RpcChannel, type RpcMessage } from './connection.ts'
 
 /** A reader that falls behind by so many messages of the largest size loses its connection. */
 const MAX_UNSENT_MESSAGES = 4
-/** The largest messages are the records of simulations. V8 cannot make a string of twice this size. */
+/** V8 cannot make a string of twice this size. */
 const MAX_IPC_BYTES = 256 * 1_024 * 1_024
 
 /**
@@ -31,7 +30,7 @@ export function ipcChannel(
       const last = message.a?.at(-1)
       const handle = last instanceof EventEmitter ? (last as SendHandle) : undefined
       const body = handle ? { ...message, a: message.a?.slice(0, -1) } : message
-      const bytes = sizeOf(body)
+      const bytes = Buffer.byteLength(JSON.stringify(body))
       if (bytes > maxBytes) throw new Error(`a message has more than ${maxBytes} bytes`)
       if (unsentBytes > MAX_UNSENT_MESSAGES * maxBytes) throw new Error('the peer does not read')
       unsentBytes += bytes
@@ -50,15 +49,6 @@ export function ipcChannel(
       else onClose()
     },
     close: () => void (ipc.connected && ipc.disconnect()),
-  }
-}
-
-/** Returns the bytes of a message as JSON, or in V8's format if it has values that only that format can carry. */
-function sizeOf(message: object): number {
-  try {
-    return Buffer.byteLength(JSON.stringify(message))
-  } catch {
-    return serialize(message).length
   }
 }
 

@@ -21,7 +21,7 @@ export function routeUpgrades(server: RunningServer, protocol: string): RunningS
     const response = new ServerResponse(request)
     response.shouldKeepAlive = false
     try {
-      response.once('finish', () => socket.end()).assignSocket(socket)
+      response.once('finish', () => socket.destroySoon()).assignSocket(socket)
     } catch {
       // The client did not wait for the answer to its previous request.
       return void socket.destroy()

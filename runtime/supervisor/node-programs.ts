@@ -142,11 +142,15 @@ export class NodePrograms {
     const restarts = this.#on(name, 'restart').filter(({ id }) => !this.#restarted.has(id))
     for (const { id } of restarts) this.#restarted.add(id)
     const [kills, pauses] = [this.#on(name, 'kill').length > 0, this.#on(name, 'pause').length > 0]
-    if (!program.life || !(kills || pauses || restarts.length > 0)) return
+    const { life } = program
+    if (!life || !(kills || pauses || restarts.length > 0)) return
     this.#backAt.set(name, Infinity)
     if (kills || restarts.length > 0) {
       await program.act(kills ? 'kill' : 'halt', { graceMs: this.#parts.stopTimeoutMs })
-      for (const exit of program.exits) this.#reportExit(name, { ...exit, askedBy: 'experiment' })
+      const exit = program.exits[0]!
+      // It had ended before, and only its output was still open.
+      if (!exit.sent) return this.#takeCrash(name, exit, life, true)
+      this.#reportExit(name, { ...exit, askedBy: 'experiment' })
       return this.#report(name, kills ? 'killed' : 'stopped')
     }
     const { pid, runningThreads } = await program.act('pause')
