@@ -40,7 +40,12 @@ test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
     })
     const groups = [group('sound', 2, []), group('unsafe', 1, ['--unsafe-no-fsync'])]
     await cli.up(
-      JSON.stringify({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'net' }, spec: { groups } }),
+      JSON.stringify({
+        apiVersion: API_VERSION,
+        kind: 'Testnet',
+        metadata: { name: 'net' },
+        spec: { groups, chaos: { watchWrites: true } },
+      }),
     )
     const outage = (node: string) => ({ faults: [faultOn(node, 'outage', { duration: '1s', powerLoss: {} })] })
     const sound = await expectVerdict(cli, 'passed', outage('sound-0'))

@@ -98,7 +98,7 @@ export const writeClientTestnet = async (
   client: string,
   more: MoreSettings,
   say: (line: string) => void,
-) => testnetText(name, await specOf(soundClients[client]!, say, more))
+) => testnetText(name, { ...(await specOf(soundClients[client]!, say, more)), chaos: { watchWrites: true } })
 
 async function specOf(
   { program, nodes, chain, settings }: SoundClient,
