@@ -9,10 +9,10 @@ import type { RunHistory } from '../../history/history.ts'
 import { highestFinalized } from '../../history/rounds.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { hasEndedProcess } from './lost-blocks.ts'
-import { findRestarts, isSettledByDepth, judgeRestart, type NodeRestart, type RestartOutcome } from './restarts.ts'
+import { findRestarts, isSettledByDepth, judgeRestart, type RestartOnData, type RestartOutcome } from './restarts.ts'
 
 const HIT_ALL = 'let the fault hit all nodes together'
-export const ADD_STORED = "add `client.exec.stored`, a command that prints the height in a stopped node's data"
+const ADD_STORED = "add `client.exec.stored`, a command that prints the height in a stopped node's data"
 const START_LATER = 'start the fault later with `at`'
 
 /** Returns the gap of a chain that promises nothing about a crash; undefined for any other. */
@@ -23,7 +23,7 @@ function findMissingCrashPromise({ survivesCrash, finality }: TestnetFacts): Gap
 }
 
 /** Returns the count for the tick, the clauses that explain it, and the gaps. */
-export function measureCoverage(history: RunHistory, restarts: readonly NodeRestart[]) {
+export function measureCoverage(history: RunHistory, restarts: readonly RestartOnData[]) {
   const unpromised = findMissingCrashPromise(history.record.testnet)
   const partial = findPartialRestarts(history)
   if (unpromised && (hasEndedProcess(history) || partial.length > 0)) return { basis: [], gaps: [unpromised] }
@@ -52,7 +52,7 @@ export function measureCoverage(history: RunHistory, restarts: readonly NodeRest
 /** Returns the gap that a restart leaves, with a reason that follows the node's name. */
 function explainUnchecked(
   history: RunHistory,
-  { outcome, last, after, start }: NodeRestart & { readonly outcome: RestartOutcome },
+  { outcome, last, after, start }: RestartOnData & { readonly outcome: RestartOutcome },
   hasCheckedOthers: boolean,
 ): Gap | undefined {
   if (outcome === 'kept' || outcome === 'together') return undefined

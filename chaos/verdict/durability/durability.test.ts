@@ -71,6 +71,8 @@ describe('a restart counts only if a loss would have shown', () => {
     )
   const firstLostItsLog: RecordChange = ({ windows }) =>
     void Object.assign(windows.at(-1)!.hits![0]!, { lost: { ...lost, bytes: 900, files: ['log'] } })
+  const mute = (height: number) =>
+    all(late(['b'], { launchedAt: 56_000, stored: { height } }), silent(54_800, Infinity, ['b']))
   const held = (nodes: string[]) => late(nodes, { ranOut: false })
   const read = (stored: NonNullable<ClientStart['stored']>, nodes = ['b']) => late(nodes, { stored })
   const neverFinal = finalizedAt(0, Infinity, names, 'm0', 0)
@@ -88,6 +90,8 @@ describe('a restart counts only if a loss would have shown', () => {
     ['that one was only killed', 'untested', 'may have synced', late(['a', 'b', 'c']), late(['d'], {}, 'kill')],
     ['its data has the block', 'passed', '1 of 1 restart checked', read({ height: 36, hash: 'm36' })],
     ['its data ends below it', 'proof', 'b lost its final block 36 in a power loss', read({ height: 35 })],
+    ['also if it never answers again', 'proof', 'only up to height 0', mute(0)],
+    ['which alone is no loss', 'passed', '', mute(40)],
     ['also when all were down', 'proof', 'only up to height 35', read({ height: 35 }), late(['a', 'c', 'd'])],
     ['its data has another block', 'proof', 'another chain', read({ height: 36, hash: 'x' })],
     ['the command fails', 'untested', 'no such file; correct that command', read({ problem: 'no such file' })],

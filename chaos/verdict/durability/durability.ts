@@ -12,7 +12,7 @@ import { type CheckResult, passes, proofsOf, type Violation } from '../answer.ts
 import { setbacksOf } from '../setbacks.ts'
 import { measureCoverage } from './coverage.ts'
 import { hasEndedProcess, type LostStretch, losesDataAfter, lostStretches } from './lost-blocks.ts'
-import { findRestarts, isInStoredData, isSettledByDepth, type NodeRestart } from './restarts.ts'
+import { findRestarts, findSilentRestarts, isInStoredData, isSettledByDepth, type RestartOnData } from './restarts.ts'
 
 export function checkDurability(history: RunHistory): CheckResult {
   const { record, rounds } = history
@@ -46,7 +46,8 @@ export function checkDurability(history: RunHistory): CheckResult {
     count > 0 && lostBlocks > allowed ? 'broken' : 'kept',
   )
   const mayForget = survivesCrash === 'nothing'
-  const forgetting = [...setbacks, ...restarts.flatMap(restart => findLoss(history, restart) ?? [])]
+  const onDisk = [...restarts, ...findSilentRestarts(history)].flatMap(restart => findLoss(history, restart) ?? [])
+  const forgetting = [...setbacks, ...onDisk]
   const failures = [...(mayForget ? [] : proofsOf(forgetting)), ...proofsOf(broken)]
   const { basis, ...coverage } = measureCoverage(history, restarts)
   const excused = stretches.reduce((sum, { heights }) => sum + heights.length, 0)
@@ -65,9 +66,9 @@ export function checkDurability(history: RunHistory): CheckResult {
 }
 
 /** Returns a loss that is no setback: of a final block on the disk, or without finality of a chain in a shutdown. */
-function findLoss(history: RunHistory, restart: NodeRestart): Violation | undefined {
+function findLoss(history: RunHistory, restart: RestartOnData): Violation | undefined {
   const { node, last, answers, after, start, stake, mayLackBlocks } = restart
-  const { at, chain } = answers[0]!
+  const { at, chain } = answers[0] ?? { ...last, at: start!.launchedAt! }
   const { survivesCrash, finality } = history.record.testnet
   const stored = start?.stored?.height ?? Infinity
   if (finality !== 'none' && last.status.finalized.height > 0 && isInStoredData(history, restart) === false) {

@@ -12,7 +12,7 @@ import type { ProcessStop } from '../../history/stops.ts'
 import { type NodeAnswer, timelineOf } from '../../history/timeline.ts'
 import { heightBelow } from '../../model/convergence.ts'
 
-export interface NodeRestart {
+export interface RestartOnData {
   readonly node: string
   /** The last answer before it, and the answers of the next process. */
   readonly last: NodeAnswer
@@ -39,7 +39,7 @@ export const isSettledByDepth = oncePerHistory(
 )
 
 /** Returns the restarts in which no fault had deleted or damaged the node's data. */
-export function findRestarts(history: RunHistory): NodeRestart[] {
+export function findRestarts(history: RunHistory): RestartOnData[] {
   const starts = Map.groupBy(history.events('start'), ({ node }) => node)
   return history.names.flatMap(node => {
     const { processes, damagedAt, mayHaveLostWrites, stops: all } = timelineOf(history, node)
@@ -47,13 +47,29 @@ export function findRestarts(history: RunHistory): NodeRestart[] {
       const [first, last] = [answers[0]!, processes[before]!.answers.at(-1)!]
       if (mayHaveLostData || first.at > damagedAt) return []
       const stops = all.filter(({ how, from, to }) => how !== 'pause' && from <= first.at && to >= last.at - POLL_MS)
-      const isClean = stops.length > 0 && stops.every(({ how }) => how === 'restart') && !mayHaveLostWrites
-      const after = stops.some(({ data }) => data === 'synced') ? 'power loss' : isClean ? 'shutdown' : 'kill'
+      const after = nameEnd(stops, mayHaveLostWrites)
       const until = processes[before + 2]?.startedAt ?? Infinity
       const start = starts.get(node)?.find(({ event: { at } }) => at >= startedAt && at < until)?.event
       return { node, last, answers, stops, after, start, mayLackBlocks, stake: findStake(history, last, mayLackBlocks) }
     })
   })
+}
+
+/** Returns the starts on intact data after which a node never answered again. Only `exec.stored` shows their loss. */
+export const findSilentRestarts = (history: RunHistory): RestartOnData[] =>
+  history.events('start').flatMap(({ node, event: start }) => {
+    const timeline = start.stored && history.names.includes(node) ? timelineOf(history, node) : undefined
+    const last = timeline?.answers.at(-1)
+    if (!timeline || !last || (start.launchedAt ?? 0) < last.at + POLL_MS || start.at > timeline.damagedAt) return []
+    const stops = timeline.stops.filter(({ how, to }) => how !== 'pause' && to >= last.at - POLL_MS)
+    if (stops.length === 0 || stops.some(({ data, losesBlocks }) => data === 'lost' || losesBlocks)) return []
+    const after = nameEnd(stops, timeline.mayHaveLostWrites)
+    return { node, last, answers: [], stops, after, start, mayLackBlocks: 0, stake: findStake(history, last, 0) }
+  })
+
+function nameEnd(stops: readonly ProcessStop[], mayHaveLostWrites: boolean): RestartOnData['after'] {
+  if (stops.some(({ data }) => data === 'synced')) return 'power loss'
+  return stops.length > 0 && stops.every(({ how }) => how === 'restart') && !mayHaveLostWrites ? 'shutdown' : 'kill'
 }
 
 /** Returns the final block of an answer. Without one it is the newest deep block, or on a short chain the first. */
@@ -69,7 +85,11 @@ function findStake(history: RunHistory, { chain, status }: NodeAnswer, mayLack: 
 }
 
 /** Returns what a restart has shown. `all`: the restarts of the run. */
-export function judgeRestart(history: RunHistory, restart: NodeRestart, all: readonly NodeRestart[]): RestartOutcome {
+export function judgeRestart(
+  history: RunHistory,
+  restart: RestartOnData,
+  all: readonly RestartOnData[],
+): RestartOutcome {
   const { stake, start, answers } = restart
   if (!stake) return 'no-stake'
   const isStored = isInStoredData(history, restart)
@@ -93,27 +113,27 @@ export function judgeRestart(history: RunHistory, restart: NodeRestart, all: rea
 }
 
 /** Returns whether a power loss took writes from more files of a node with final blocks than of one of its peers. */
-function hasLostMoreFiles({ record }: RunHistory, { node, stops, last }: NodeRestart): boolean {
+function hasLostMoreFiles({ record }: RunHistory, { node, stops, last }: RestartOnData): boolean {
   const hits = record.windows.flatMap(({ fault, hits = [] }) => (stops.some(stop => stop.fault === fault) ? hits : []))
   const own = hits.find(hit => hit.node === node)?.lost?.files.length ?? 0
   return last.status.finalized.height > 0 && hits.some(({ lost }) => lost && lost.files.length < own)
 }
 
 /** Returns whether `exec.stored` found the block at stake; undefined without its answer. */
-export function isInStoredData(history: RunHistory, { start, stake }: NodeRestart): boolean | undefined {
+export function isInStoredData(history: RunHistory, { start, stake }: RestartOnData): boolean | undefined {
   const { height, hash } = start?.stored ?? {}
   if (height === undefined || !stake) return undefined
   return height >= stake.height && (hash === undefined || areOnOneChain(history, stake, { hash, height }) !== false)
 }
 
 /** Returns whether the first answer came before any traffic with peers. The built-in node has no event of a start. */
-function wasHeld({ record, events }: RunHistory, { node, start }: NodeRestart): boolean {
+function wasHeld({ record, events }: RunHistory, { node, start }: RestartOnData): boolean {
   if (record.testnet.isAttached) return false
   return start ? start.data === 'kept' && !start.ranOut : !events('start').some(each => each.node === node)
 }
 
 /** Returns whether the first chain of the new process has the block. Only a later answer may reach down to it. */
-function startsWith(history: RunHistory, { answers }: NodeRestart, block: BlockRef): boolean | undefined {
+function startsWith(history: RunHistory, { answers }: RestartOnData, block: BlockRef): boolean | undefined {
   return answers
     .values()
     .map(
