@@ -229,7 +229,11 @@ export class ClientLife {
       ...(this.#stored && { stored: this.#stored }),
       ...(trusted && { trusted }),
     } as const
-    void hold.then(held => signal.aborted || this.#events.emit({ ...start, ...held, ...this.#client.priority }))
+    // Trellis' own node reports what its store had, however late its execution client answers.
+    const ofOwnNode = consensus && { ranOut: false }
+    void hold.then(
+      held => signal.aborted || this.#events.emit({ ...start, ...held, ...ofOwnNode, ...this.#client.priority }),
+    )
     void this.#observer.start().then(isStarted => {
       if (!isStarted) return
       isSetUp = true

@@ -15,7 +15,7 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import { isOneHead } from '../../chaos/model/convergence.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { restartPromises } from '../../chaos/model/traits.ts'
-import { ADD_STORED, foreseeHiddenLoss } from '../../chaos/verdict/durability/coverage.ts'
+import { foreseeHiddenLoss } from '../../chaos/verdict/durability/coverage.ts'
 import { lostStretches } from '../../chaos/verdict/durability/lost-blocks.ts'
 import { judgeGap } from '../../chaos/verdict/gaps.ts'
 import { plural, span } from '../../foundation/format.ts'
@@ -251,16 +251,10 @@ function stopRow({ exits = [] }: RunRecord): CheckRow[] {
   return stops.length > 0 ? [ok('stop', `a clean end within ${span(slowestMs)} of ${stopSignalOf(stops[0]!)}`)] : []
 }
 
-/** The trial stops all nodes together, so it does not have the gap that a fault on only some of them would leave. */
-function storedRow({ record, events }: RunHistory): CheckRow[] {
-  const late = events('start').find(
-    ({ event }) => event.data === 'kept' && event.ranOut && event.stored?.height === undefined,
-  )
-  if (!late || record.testnet.survivesCrash === 'nothing') return []
-  const problem = late.event.stored?.problem
-  if (problem) return [missing('stored', `\`exec.stored\` failed in ${late.node}: ${problem}`, 'correct that command')]
-  const why = `${late.node} answers only after its peers could sync it, so only a fault on all nodes tests durability`
-  return [unmeasured('stored', why, ADD_STORED)]
+/** Returns a row if `exec.stored` has failed. The trial stops all nodes together, so its verdict may not show that. */
+function storedRow({ events }: RunHistory): CheckRow[] {
+  const problem = events('start').find(({ event }) => event.stored?.problem)?.event.stored?.problem
+  return problem ? [missing('stored', `\`exec.stored\` failed: ${problem}`, 'correct that command')] : []
 }
 
 /** All nodes were down together. So if the blocks are back, a node that began at height 0 had them all the time. */
