@@ -63,6 +63,8 @@ const absent = expression(
 
 const file = (description: string) =>
   text
+    // Messages about a missing file would repeat a pasted key.
+    .regex(/^[^-][^\n]*$/, 'expected the path of a file, not its content')
     .optional()
     .describe(
       `${description} The path is relative to the node's folder; if it begins with \`./\`, or the node is attached, to this file.`,

@@ -112,7 +112,7 @@ export const execSettings = z.strictObject({
     .max(128)
     .optional()
     .describe(
-      "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. With this field those ports carry only JSON-RPC, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter.",
+      "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. With this field those ports carry only JSON-RPC, without TLS unless the preset sets it up, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter.",
     ),
   accounts: z
     .array(
@@ -202,7 +202,7 @@ export const execSettings = z.strictObject({
     .enum(['all', 'once'])
     .optional()
     .describe(
-      'Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer; pods with direct connections ignore that. Default: `all` with `protocol: exec`, otherwise `once`.',
+      'Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer; pods with direct connections ignore that. Default: `once` with the presets cometbft, cosmos, btcd and geth, otherwise `all`.',
     ),
   member: clientText
     .optional()

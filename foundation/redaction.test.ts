@@ -72,6 +72,7 @@ test.each<[string, string]>([
   ['short words stay', 'short words stay'],
   ['says a phrase with \\"blanks\\" in it', `says ${REDACTED}`],
   ['authorization: Bearer abcdefgh.ijkl', `authorization: Bearer ${REDACTED}`],
+  ['wrote __cookie__:5e1f07', `wrote __cookie__:${REDACTED}`],
   ['the bearer of news', 'the bearer of news'],
   ['basic validation failed', 'basic validation failed'],
   ['Basic dXNlcjpwYXNz', `Basic ${REDACTED}`],

@@ -11,6 +11,8 @@ const MAX_SEARCHED_CHARS = 4_096
 /** A sentence may have such a word or number by chance, unlike `hunter2`. */
 const COMMON_WORD = /^(.{0,5}|[A-Z]?[a-z]{0,12}|[A-Z]{0,12}|[\d.]{0,9})$/
 const BEARER = /\b(Bearer|Basic)[ \t]+[A-Za-z0-9._~+/=-]{8,}/gi
+/** A cookie file as Bitcoin Core writes it. It changes at every start, so it cannot be learnt. */
+const COOKIE = /(?<=__cookie__:)[\w+/=-]+/g
 const PEM = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|$)/g
 
 export class Redactor {
@@ -43,6 +45,7 @@ export class Redactor {
     this.#phrasePattern ??= anyOf(this.#phrases)
     const rest = replaceUrlPasswords(text, () => REDACTED)
       .replace(PEM, REDACTED)
+      .replace(COOKIE, REDACTED)
       // The exception is for sentences such as "basic validation failed".
       .replace(BEARER, (all, scheme) => (/^[Bb]asic [A-Z]?[a-z]+\.?$/.test(all) ? all : `${scheme} ${REDACTED}`))
       .replace(KEY_RUN, run => this.#withoutKeys(run))

@@ -8,7 +8,7 @@ import { fill, placeholdersIn, setupPlaceholders } from '../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../api/sidecar-config.ts'
 import { describeApi } from '../clients/families/specs.ts'
 import type { ClientNode, Fields, Launch } from '../clients/presets/client.ts'
-import { endpointPorts, metricsEndpoint, portsIn } from '../clients/presets/endpoints.ts'
+import { endpointPorts, hasTlsRpc, metricsEndpoint, portsIn } from '../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
 import { renderFile, renderFiles } from '../clients/presets/files.ts'
 import { formsOf } from './direct.ts'
@@ -56,6 +56,8 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const fileAt = (path: string): string =>
     /^\.{0,2}\//.test(path) ? absolute([program, path]).at(-1)! : `${place.home}/${path}`
   const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
+  // Even a filter that closes nothing would break TLS.
+  const closedMethods = client.closedMethods?.length === 0 && hasTlsRpc(client) ? undefined : client.closedMethods
   const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn(settings).includes('genesis')
   const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
   const metrics = metricsEndpoint(client)
@@ -97,10 +99,10 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     endpointPorts: Object.keys(endpointPorts(client)),
     ...(metrics && { metricsUrl: `http://${host}:${(ports as Record<string, number>)[metrics.port]}${metrics.path}` }),
     ...(client.portConditions && { portConditions: client.portConditions }),
-    ...(client.closedMethods && {
+    ...(closedMethods && {
       filter: {
         ports: [client.endpoints.rpc, client.endpoints.websocket].flatMap(url => portsIn(url ?? '')),
-        closedMethods: [...client.closedMethods],
+        closedMethods: [...closedMethods],
         ...(launch.tls && { tls: launch.tls }),
       },
     }),

@@ -30,7 +30,6 @@ spec:
         rpcpassword: '{password}'
     exec:
       command: [bitcoind, -regtest, '-datadir={home}', '-conf={home}/bitcoin.conf']
-      dials: once
       ports: { p2p: 18444, api: 18443 }
       endpoints: { rpc: 'http://trellis:{password}@{host}:{port.api}' }
       api: { standard: bitcoin, url: 'http://trellis:{password}@{host}:{port.api}', startingBlocks: true }

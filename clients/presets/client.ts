@@ -41,7 +41,7 @@ export interface ClientNode<Port extends string = never> {
   readonly peerHost?: string
   /** The names of the seeds, if the testnet has any, and the `host:port` at which all others reach this node. */
   readonly discovery?: { readonly seeds: readonly string[]; readonly announce: string }
-  /** Peers to dial. Each pair of peers has one that dials; with `discovery` these are all other nodes. */
+  /** Peers to dial. Each pair has at least one that dials; with `discovery` these are all other nodes. */
   readonly peers: readonly {
     readonly name: string
     readonly peerId: string

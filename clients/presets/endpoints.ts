@@ -12,6 +12,10 @@ export const apiPassword = (testnetSeed: string): string => bytesToHex(sha256(ut
 export const portsIn = (template: string): string[] =>
   placeholdersIn(template).flatMap(name => /^port\.(.+)/.exec(name)?.[1] ?? [])
 
+/** Whether an endpoint to which `closedMethods` apply uses TLS. */
+export const hasTlsRpc = ({ endpoints: { rpc, websocket } }: Pick<Client, 'endpoints'>): boolean =>
+  [rpc, websocket].some((url = '') => /^(https|wss):/.test(url))
+
 /** Returns the endpoint of a port that a file names without a URL. */
 export function usualEndpoint(port: string): string {
   const address = `{host}:{port.${port}}`

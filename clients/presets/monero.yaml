@@ -25,7 +25,6 @@ spec:
         --max-connections-per-ip=64,
         '--rpc-bind-ip={host}', '--rpc-bind-port={port.api}', --confirm-external-bind, --rpc-ssl=disabled, --disable-rpc-ban,
         --no-zmq, --no-igd, --disable-dns-checkpoints, --check-updates=disabled]
-      dials: once
       ports: { p2p: 18080, api: 18081 }
       api:
         url: http://{host}:{port.api}/json_rpc

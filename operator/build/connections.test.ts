@@ -39,6 +39,7 @@ const exec = (more: object) => ({
   ],
 })
 const udp = { ports: { p2p: '9000/udp' } }
+const tls = { status: undefined, api: { standard: 'bitcoin', url: 'https://{host}:{port.api}' } }
 const slow = { network: { links: [{ delay: '20ms' }] } }
 const problemOf = (input: BuildInput): string => problemLines(checkConnections(input)).join()
 
@@ -75,6 +76,7 @@ test.each<[string, BuildInput, RegExp]>([
   ['the kernel without agents', inputOf({ ...cometbft, chaos: { kernel: true } }, false), /chaos\.kernel is true, but/],
   ['UDP with permanent delays', inputOf({ ...exec(udp), ...slow }), /needs UDP.*remove `network.regions`/],
   ['UDP with closed methods', inputOf(exec({ ...udp, closedMethods: ['a'] })), /needs UDP.*closedMethods: \[\]/],
+  ['closed methods behind TLS', inputOf(exec({ ...tls, closedMethods: ['a'] })), /closedMethods cannot filter.*TLS/],
   ['UDP after a start with relays', { ...inputOf(exec(udp)), direct: false }, /was started with them.*create it again/],
   [
     'delays after a direct start',
@@ -116,4 +118,9 @@ test('the network policy opens all ports between peers only for direct connectio
   }
   expect(portsOf(inputOf(cometbft))).toEqual([undefined, undefined])
   expect(portsOf(inputOf(cometbft, false))).toEqual([2, 2])
+})
+
+test('an API with TLS and `closedMethods: []` is accepted, and gets no filter', () => {
+  const spec = exec({ ...tls, closedMethods: [] })
+  expect([problemOf(inputOf(spec)), clientsOf(spec)[0]!.filter]).toEqual(['', undefined])
 })

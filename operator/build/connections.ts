@@ -3,7 +3,9 @@
 import { apiSettingsOf } from '../../api/client-api.ts'
 import type { RuleViolation } from '../../api/errors.ts'
 import { runsClients } from '../../api/testnet.ts'
+import { clients } from '../../clients/families/presets.ts'
 import { describeApi } from '../../clients/families/specs.ts'
+import { hasTlsRpc } from '../../clients/presets/endpoints.ts'
 import { keepsApiOnLoopback, whyDirect } from '../../testnet/direct.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { ConfigMap } from '../runtime/resource.ts'
@@ -64,6 +66,15 @@ function relayReasonOf({ spec, expanded }: Input): RelayReason | undefined {
 /** Checks that the testnet can work with the connections that it has. */
 export function checkConnections(input: Input & Pick<BuildInput, 'direct'>): RuleViolation[] {
   const { spec, direct } = input
+  for (const [index, group] of spec.groups.entries()) {
+    const { client } = clientOf({ spec }, group) ?? {}
+    // The filter has the server's key only where the preset itself sets up TLS.
+    const hasKey = client && client.name !== 'exec' && hasTlsRpc(clients[client.name])
+    if (!client?.closedMethods?.length || !hasTlsRpc(client) || hasKey) continue
+    const path = ['spec', 'groups', index, 'client', 'exec', 'closedMethods']
+    const fix = 'serve it without TLS, or open all methods with `client.exec.closedMethods: []`'
+    return [{ path, message: 'cannot filter an API that uses TLS', fix }]
+  }
   const [relays, need] = [relayReasonOf(input), whyDirect({ spec })]
   const again = 'delete the Testnet and create it again'
   if (direct) {

@@ -5,6 +5,7 @@ import { OutputTail } from '../../foundation/output-tail.ts'
 import { tailLog } from '../../local/log-file.ts'
 import type { NodeRecord } from '../../local/record.ts'
 import { ListedRuns } from '../../local/runs.ts'
+import { readSetupAccounts } from '../../local/setup.ts'
 import { controlFile, experimentFile, nodeConfigFile, readJson, supervisorLog } from '../../local/state-folder.ts'
 import type { LocalTestnet } from '../../local/testnets.ts'
 import type { DumpSource } from '../driver.ts'
@@ -20,6 +21,8 @@ export function localDumpSource({ name, folder, record }: LocalTestnet): DumpSou
     'record.json': () => record && { ...record, testnet: undefined },
     'control.json': () => readJson(controlFile(folder)),
     'experiment.json': () => readJson(experimentFile(folder)),
+    // From this file the dump learns to redact their keys in the logs.
+    'accounts.json': () => record && readSetupAccounts(folder, record.nodes[0]!.name),
     'last-run.json': () => localExperiments(new ListedRuns(folder), name)[0],
     'supervisor.log': () => tailLog(supervisorLog(folder), MAX_LOG_LINES).join('\n'),
   }

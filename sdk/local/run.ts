@@ -14,6 +14,7 @@ import { chaosTarget } from '../../local/chaos-target.ts'
 import { claimTestnet, type ExperimentClaim, queueForTestnet } from '../../local/experiment-claim.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { listRun } from '../../local/runs.ts'
+import { readSetupAccounts } from '../../local/setup.ts'
 import { controlFile, nodeConfigFile, readJson, rootOfStateFolders } from '../../local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
@@ -116,7 +117,8 @@ export async function recordHere(
     signal.throwIfAborted()
     // It may have changed while the run waited for its turn.
     const { folder, record } = requireRunning(root, name)
-    const secrets = [...tokensOf(folder, record), ...secretsIn({ env: process.env })]
+    const accounts = readSetupAccounts(folder, record.nodes[0]!.name)
+    const secrets = [...tokensOf(folder, record), ...secretsIn({ env: process.env, accounts })]
     const resolve = (faults: FaultSpec[]) =>
       experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
     const values = resolve(experiment.spec.faults)

@@ -28,9 +28,11 @@ const call = async <T>(...args: string[]): Promise<T> =>
 
 test('an interrupted run leaves the logs of its nodes, without the secrets that they have printed', async () => {
   const state = join(cli.home, 'leaky')
-  const leaks = `echo leak {key} {validator.key} {key.secp256k1} {password} $API_TOKEN $CI_TOKEN; grep -ioh 'token":"[0-9a-f]*' ${controlFile(state)} ${nodeConfigFile(state, '{name}')}`
+  const leaks = `echo leak {key} {validator.key} {key.secp256k1} {password} $(cat account) $API_TOKEN $CI_TOKEN; grep -ioh 'token":"[0-9a-f]*' ${controlFile(state)} ${nodeConfigFile(state, '{name}')}`
   const start = `exec ${process.execPath} ${client} {name} {genesis} {host} {port.p2p} '{peers}'`
   const script = `(while sleep 1; do ${leaks}; done) & ${start}`
+  const identities = `'{"accounts": [{"address": "a", "privateKey": "%s"} ] }'`
+  const generate = `mktemp -u ${'X'.repeat(32)} > account; printf ${identities} $(cat account) > trellis-identities.json`
   const spec = {
     seed: SEED,
     chain: { protocol: 'exec', blockInterval: '1s', promises: { blocks: 'slots', finality: 'none' } },
@@ -39,7 +41,7 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
         ...{ name: 'node', role: 'validator', count: 2 },
         client: {
           env: { API_TOKEN: WRITTEN },
-          exec: { command: ['sh', '-c', script], status: ['cat', 'status.json'] },
+          exec: { setup: [['sh', '-c', generate]], command: ['sh', '-c', script], status: ['cat', 'status.json'] },
         },
       },
     ],
@@ -61,10 +63,10 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
   expect(stdout + stderr).toContain(folder)
   expect((await call<Verdict>('judge', name)).reason).toBe(message)
   expect(readdirSync(join(folder!, 'logs'))).toEqual(['node-0.log', 'node-1.log'])
-  expect(readFileSync(join(folder!, 'logs/node-0.log'), 'utf8')).toMatch(/^\d{4}-\S+Z client leak( \(redacted\)){6}$/m)
+  expect(readFileSync(join(folder!, 'logs/node-0.log'), 'utf8')).toMatch(/^\d{4}-\S+Z client leak( \(redacted\)){7}$/m)
 
   const log = readFileSync(join(state, 'nodes/node-0/node.log'), 'utf8')
-  const printed = /client leak(( \S+){6})/.exec(log)![1]!.trim().split(' ')
+  const printed = /client leak(( \S+){7})/.exec(log)![1]!.trim().split(' ')
   const { token } = readJson(controlFile(state)) as { token: string }
   // Without network namespaces a node has no token.
   const { adminToken = token } = readJson(nodeConfigFile(state, 'node-0')) as SidecarConfig

@@ -43,7 +43,7 @@ export function measureCoverage(history: RunHistory, restarts: readonly RestartO
   ]
   if (restarts.length === 0) return { basis: [], gaps, checked: { count: history.finalChain.size, unit: 'block' } }
   const basis = [`${kept.length} of ${plural(restarts.length, 'restart')} checked`]
-  if (together.length > 0) basis.push(`${together.length} more only for the chain as a whole, with all nodes down`)
+  if (together.length > 0) basis.push(`${together.length} only for the chain as a whole, with all nodes down`)
   const outages = new Set(together.map(({ stops }) => stops.at(-1)!.fault)).size
   const checked = kept.length > 0 ? { count: kept.length, unit: 'restart' } : { count: outages, unit: 'total outage' }
   return { basis, gaps, checked }

@@ -84,7 +84,7 @@ describe('a restart counts only if a loss would have shown', () => {
     ['they came first', 'untested', 'or add `client.exec.stored`', late(['b'])],
     ['at one of two nodes', 'untested', ': b may have synced', held(['a']), late(['b'])],
     ['an empty folder gets no hold', 'untested', 'may have synced', late(['b'], { data: 'none', ranOut: false })],
-    ['all lost power together', 'passed', '0 of 4 restarts checked; 4 more only for the chain', late(names)],
+    ['all lost power together', 'passed', '0 of 4 restarts checked; 4 only for the chain', late(names)],
     ['one of them lost more than the others', 'untested', ': a lost more than a peer', late(names), firstLostItsLog],
     ['all but one', 'untested', 'may have synced', late(['a', 'b', 'c'])],
     ['that one was only killed', 'untested', 'may have synced', late(['a', 'b', 'c']), late(['d'], {}, 'kill')],
