@@ -94,6 +94,9 @@ void folders_sync(ino_t folder) {
     // A file that has moved to another folder is safe only when that one is synced.
     if (folder != ALL_FILES && change->target.folder != folder) change->source.folder = 0;
     else release(change);
+    // Nobody can sync a folder that is gone for good.
+    if (!change->number && S_ISDIR(change->target.mode) && change->target.inode & DELETED)
+      folders_sync(change->target.inode);
   }
   if (folder == ALL_FILES) table->forgotten = 0;
 }
@@ -117,7 +120,7 @@ static struct change *take_slot(void) {
 /** A name that a call has as an argument. Outside of the data, its entry has no folder and it has no path. */
 struct place {
   struct entry entry;
-  uint64_t bytes;
+  uint64_t bytes, links;
   char path[PATH_MAX + NAME_MAX + 1];
 };
 
@@ -140,11 +143,15 @@ static struct place find_place(const struct tracee *tracee, int base, uint64_t a
   place.entry.inode = file.st_ino;
   place.entry.mode = file.st_mode;
   place.bytes = file.st_blocks * 512;
+  place.links = file.st_nlink;
   return place;
 }
 
 static void record(struct tracee *tracee, enum kind kind, const struct place *target, struct entry source) {
-  if (!target->entry.folder) return;
+  if (!target->entry.folder) {
+    if (target->links == 1) tracee->deleted_outside = target->entry.inode;
+    return;
+  }
   struct change *change = take_slot();
   uint64_t number = ++table->latest;
   bool keeps_file = target->entry.inode && !S_ISDIR(target->entry.mode);
@@ -162,22 +169,27 @@ void folders_before_creation(struct tracee *tracee, int base, uint64_t path) {
 
 void folders_before_deletion(struct tracee *tracee, int base, uint64_t path) {
   struct place place = find_place(tracee, base, path);
-  if (!place.entry.inode) return;
-  if (place.entry.folder) record(tracee, DELETION, &place, (struct entry){0});
-  else unsynced_forget_outside(place.entry.inode);
+  if (place.entry.inode) record(tracee, DELETION, &place, (struct entry){0});
+}
+
+static bool is_exchange(const struct tracee *tracee) {
+  return tracee->call == SYS_renameat2 && tracee->arguments[4] & RENAME_EXCHANGE;
 }
 
 void folders_before_rename(struct tracee *tracee, int from_base, uint64_t from, int to_base, uint64_t to) {
   struct place source = find_place(tracee, from_base, from), target = find_place(tracee, to_base, to);
-  if (target.entry.folder) record(tracee, RENAME, &target, source.entry);
-  else record(tracee, DELETION, &source, (struct entry){0});
+  if (source.entry.inode == target.entry.inode) return;
+  if (target.entry.folder || !is_exchange(tracee)) record(tracee, RENAME, &target, source.entry);
+  if (source.entry.folder && !target.entry.folder) record(tracee, DELETION, &source, (struct entry){0});
 }
 
 void folders_after_call(const struct tracee *tracee, int64_t result) {
   forget_outside_files();
   if (!running) return;
-  bool is_exchange = tracee->call == SYS_renameat2 && tracee->arguments[4] & RENAME_EXCHANGE;
+  bool is_folder = S_ISDIR(running->target.mode), is_rmdir = tracee->call == SYS_rmdir || tracee->call == SYS_unlinkat;
   if (result < 0) release(running);
-  else if (S_ISDIR(running->target.mode) && !is_exchange) mark_deleted(running->target.inode, running->number);
+  // An undo would bring it back without its files.
+  else if (is_folder && running->kind == DELETION && !is_rmdir) shadow_problem = "has moved a folder out of its data";
+  else if (is_folder && !is_exchange(tracee)) mark_deleted(running->target.inode, running->number);
   running = NULL;
 }

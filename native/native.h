@@ -135,6 +135,8 @@ struct tracee {
   int error;
   /** The call has a record in folders.c. */
   bool is_changing_folder;
+  /** The file outside of the data whose last name the call removes, or 0. */
+  ino_t deleted_outside;
   /** What counts as synced when the call returns. Unless it is exact, that is all from `from` on. The inode is 0 for other calls. */
   struct synced_write {
     ino_t inode;
@@ -222,6 +224,8 @@ int open_as(const struct tracee *tracee, int folder, const char *path, char link
 void each_data_file(bool (*visit)(const char *path, const struct stat *file));
 /** Returns the path in the data folder of what a link in /proc leads to, or NULL. It is valid until the next call. */
 const char *path_in_data(const char *link, const struct stat *file);
+/** Whether the file is on the file system of the data folder. */
+bool is_beside_data(const struct stat *file);
 /** Forgets which inodes were not found in the data folder. */
 void forget_outside_files(void);
 
@@ -245,8 +249,6 @@ void unsynced_before_call(struct tracee *tracee);
 void unsynced_after_call(const struct tracee *tracee, int64_t result);
 /** Returns the path of a file in the folder of the watch. It is valid until the next call. */
 const char *unsynced_path(const char *name);
-/** Removes the note about a file outside of the data, which is about to be deleted. */
-void unsynced_forget_outside(ino_t inode);
 
 // folders.c
 

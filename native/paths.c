@@ -72,9 +72,13 @@ static uint64_t mount_of(const char *path) {
   return statx(AT_FDCWD, path, 0, STATX_MNT_ID, &file) == 0 && file.stx_mask & STATX_MNT_ID ? file.stx_mnt_id : 0;
 }
 
-static bool may_have_other_path(const char *link, const struct stat *file) {
+bool is_beside_data(const struct stat *file) {
   struct stat data;
-  if (stat(data_folder, &data) < 0 || data.st_dev != file->st_dev) return false;
+  return stat(data_folder, &data) == 0 && data.st_dev == file->st_dev;
+}
+
+static bool may_have_other_path(const char *link, const struct stat *file) {
+  if (!is_beside_data(file)) return false;
   uint64_t mount = mount_of(link);
   return mount == 0 || mount != mount_of(data_folder) || (S_ISREG(file->st_mode) && file->st_nlink > 1);
 }

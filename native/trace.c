@@ -196,7 +196,7 @@ static void on_exit_from_call(struct tracee *tracee, int64_t result) {
   unsynced_after_call(tracee, result);
   tracee->call = -1;
   tracee->error = 0;
-  tracee->synced.inode = 0;
+  tracee->synced.inode = tracee->deleted_outside = 0;
   tracee->is_changing_folder = false;
 }
 
@@ -274,7 +274,8 @@ static void resume(struct tracee *tracee) {
   if (tracee->is_entering && tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(orig_rax), (long)SYS_getpid);
   else if (tracee->is_entering) unsynced_before_call(tracee);
   bool needs_exit = tracee->error || tracee->shortened || tracee->synced.inode || tracee->setup.is_in_call ||
-                    tracee->is_changing_folder || (users & FOR_FILTER && may_open_file(tracee));
+                    tracee->is_changing_folder || tracee->deleted_outside ||
+                    (users & FOR_FILTER && may_open_file(tracee));
   bool sees_next = needs_exit || stops_at_every_call(tracee);
   int request = sees_next ? PTRACE_SYSCALL : users ? PTRACE_CONT : PTRACE_DETACH;
   if (tracee->is_in_group_stop && request != PTRACE_DETACH) request = PTRACE_LISTEN;

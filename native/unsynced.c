@@ -85,8 +85,6 @@ static const char *outside_note(ino_t inode) {
   return name;
 }
 
-void unsynced_forget_outside(ino_t inode) { outside_notes -= unlink(unsynced_path(outside_note(inode))) == 0; }
-
 /** Notes that the tracee writes to a file, and returns whether a power loss acts on that. */
 static bool note_write(const struct tracee *tracee, const char *link, const struct stat *file) {
   if (is_data(link, file)) {
@@ -168,6 +166,8 @@ static void on_write(struct tracee *tracee, const char *link) {
 
 void unsynced_after_call(const struct tracee *tracee, int64_t result) {
   if (tracee->is_changing_folder) folders_after_call(tracee, result);
+  if (tracee->deleted_outside && result == 0)
+    outside_notes -= unlink(unsynced_path(outside_note(tracee->deleted_outside))) == 0;
   const struct synced_write *write = &tracee->synced;
   if (write->inode && result >= 0) shadow_sync(write->inode, write->from, write->is_exact ? write->from + result : TO_THE_END);
   if (shadow_problem) go_blind(shadow_problem);
@@ -199,7 +199,17 @@ static void on_map(const struct tracee *tracee, const char *link, bool is_writab
   else if (note_write(tracee, link, &file)) shadow_before_mapping(link, &file);
 }
 
+/** Whether a sync of this descriptor is for another file system, or fails because it was opened with O_PATH. */
+static bool is_futile_sync(const char *link) {
+  struct stat file;
+  if (lstat(link, &file) == 0 && !(file.st_mode & (S_IRUSR | S_IWUSR))) return true;
+  return stat(link, &file) == 0 && !has_shadow(&file) && !is_beside_data(&file) && !path_in_data(link, &file);
+}
+
 static void on_sync(const struct tracee *tracee, const char *link) {
+  // The descriptor may have come through a socket.
+  filter_add_file(tracee, (int)tracee->arguments[0]);
+  if (is_futile_sync(link)) return;
   struct stat file = {0};
   if (is_file(tracee, link, &file)) {
     // ext4 commits its journal if the inode has changed. For `fdatasync`, the times of the file do not count.
@@ -207,8 +217,6 @@ static void on_sync(const struct tracee *tracee, const char *link) {
     if (state == UNCHANGED ? has_changed_since_commit(&file) : state == REALLOCATED || tracee->call == SYS_fsync)
       folders_commit();
     shadow_sync(file.st_ino, 0, TO_THE_END);
-    // The descriptor may have come through a socket.
-    filter_add_file(tracee, (int)tracee->arguments[0]);
   } else if (S_ISDIR(file.st_mode)) folders_sync(file.st_ino);
 }
 
@@ -287,10 +295,13 @@ static void on_other_call(struct tracee *tracee) {
   switch (tracee->call) {
   case SYS_sync:
   case SYS_syncfs:
-    sync_all();
+    snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, (int)arguments[0]);
+    if (tracee->call == SYS_sync || !is_futile_sync(link)) sync_all();
     break;
   case SYS_msync:
-    if (arguments[2] & MS_SYNC) each_mapping(tracee, arguments[0], arguments[1], sync_mapping);
+    // The kernel refuses an address within a page.
+    if (arguments[2] & MS_SYNC && arguments[0] % PAGE_BYTES == 0)
+      each_mapping(tracee, arguments[0], arguments[1], sync_mapping);
     break;
   case SYS_mmap:
     snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, (int)arguments[4]);

@@ -10,10 +10,11 @@ import {
   mkdtempSync,
   openSync,
   readFileSync,
+  realpathSync,
   renameSync,
   unlinkSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import type { FolderModel } from '../../api/host-faults.ts'
 import type { FolderChange, FormerEntry } from './crash-model.ts'
 import { watchFolderOf } from './shadows.ts'
@@ -58,7 +59,7 @@ const statsOf = (path: string): BigIntStats | undefined => lstatSync(path, { big
 
 /**
  * Gives each name its former meaning, and returns the entries that this changes. `paths` has a path for each inode,
- * relative to the data folder. What is no longer needed stays in the folder of the watch.
+ * relative to `dataDir`, which has no symbolic links. What is no longer needed stays in the folder of the watch.
  */
 export function restoreEntries<Entry extends FormerEntry>(
   dataDir: string,
@@ -92,7 +93,9 @@ export function restoreEntries<Entry extends FormerEntry>(
     }
     for (const entry of changed.filter(({ inode }) => statsOf(staged(inode)))) {
       const restore = isFolder(entry) ? renameSync : linkSync
-      restore(staged(entry.inode), placeOf(entry))
+      // In the strict model, a folder may have lost its name and kept its former parent as a child.
+      const isWithinItself = `${realpathSync(dirname(placeOf(entry)))}/`.startsWith(`${staged(entry.inode)}/`)
+      if (!isWithinItself) restore(staged(entry.inode), placeOf(entry))
     }
     return changed
   } finally {

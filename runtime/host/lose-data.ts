@@ -10,6 +10,7 @@ import {
   openSync,
   readdirSync,
   readSync,
+  realpathSync,
   statSync,
   writeSync,
 } from 'node:fs'
@@ -47,27 +48,33 @@ export function applyFileLoss(dataDir: string, loss: FileLoss, now: number): Los
 
 function losePower(dataDir: string, model: FolderModel, rng: Rng | undefined): LostData {
   const { changes, hasOverflowed } = readFolderChanges(dataDir, model)
-  const present = [...filesBelow(dataDir)]
   const deleted = [...filesBelow(dataDir, relative(dataDir, watchFolderOf(dataDir)))]
-  const unsyncedFiles = [...present, ...deleted].flatMap(([, stats]) => (shadowOf(dataDir, stats) ? stats.ino : []))
-  const entries = entriesBefore(chooseLostChanges(changes, new Set(unsyncedFiles), model, rng))
-  const formerNames = new Map(entries.map(entry => [entry.inode, entry]))
   const paths = new Map([[statSync(dataDir, { bigint: true }).ino, '.']])
-  const pathOf = ({ folder, name }: FormerEntry): string => join(paths.get(folder) ?? '(deleted)', name)
-  const written = new Set<string>()
+  const written = new Map<bigint, string>()
   let bytes = 0
-  for (const [path, stats] of [...present, ...deleted.filter(([, { ino }]) => formerNames.has(ino))]) {
-    if (paths.has(stats.ino)) continue
+  function drop(path: string, stats: BigIntStats, name = path): void {
+    if (paths.has(stats.ino)) return
     paths.set(stats.ino, path)
     const dropped = stats.isFile() ? dropUnsynced(dataDir, join(dataDir, path), stats, rng) : undefined
-    if (dropped === undefined) continue
-    bytes += dropped
-    written.add(path.startsWith(`${HOST_FOLDER}/`) ? pathOf(formerNames.get(stats.ino)!) : path)
+    bytes += dropped ?? 0
+    if (dropped !== undefined) written.set(stats.ino, name)
   }
-  const undone = restoreEntries(dataDir, entries, paths).slice(0, MAX_UNSYNCED_FILES)
-  const files = [...written].slice(0, MAX_NAMED_FILES)
+  for (const [path, stats] of filesBelow(dataDir)) drop(path, stats)
+  // A mapped file has a shadow even when all of it is synced.
+  const deletedUnsynced = deleted.flatMap(([, stats]) =>
+    shadowOf(dataDir, stats)?.isMapped === false ? stats.ino : [],
+  )
+  const entries = entriesBefore(
+    chooseLostChanges(changes, new Set([...written.keys(), ...deletedUnsynced]), model, rng),
+  )
+  const pathOf = ({ folder, name }: FormerEntry): string => join(paths.get(folder) ?? '(deleted)', name)
+  const formerNames = new Map(entries.map(entry => [entry.inode, pathOf(entry)]))
+  for (const [path, stats] of deleted) if (formerNames.has(stats.ino)) drop(path, stats, formerNames.get(stats.ino))
+  const names = [...new Set(written.values())]
+  const undone = restoreEntries(realpathSync(dataDir), entries, paths).slice(0, MAX_UNSYNCED_FILES)
+  const files = names.slice(0, MAX_NAMED_FILES)
   const unsynced = [
-    ...[...written].slice(0, MAX_UNSYNCED_FILES).map(file => ({ file, what: 'writes' as const })),
+    ...names.slice(0, MAX_UNSYNCED_FILES).map(file => ({ file, what: 'writes' as const })),
     ...undone.map(entry => ({ file: pathOf(entry), what: entry.kind })),
   ]
   return { bytes, files, folders: model, unsynced, ...(hasOverflowed && { hasOverflowed }) }

@@ -27,8 +27,8 @@ const COUNTED_PAGES = 16_384
 const SETTLED = 'settled'
 /** The notes that stay true when nothing is unsynced. */
 const LASTING = /^(since|settled|written|outside-\d+)$/
-/** What the kernel offers as files, and the caches that Python, Java and Node.js write by themselves. */
-const NO_DATA = /^\/(proc|sys)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.so$/
+/** What the kernel offers as files, the caches that Python, Java and Node.js write by themselves, and locks. */
+const NO_DATA = /^\/(proc|sys)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.(so|pid|lock)$/
 
 /** The folder exists while the node is watched. */
 export const watchFolderOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'unsynced')

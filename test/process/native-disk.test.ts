@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { type FolderModel, HOST_FOLDER } from '../../api/host-faults.ts'
+import { readFolderChanges } from '../../runtime/host/folder-changes.ts'
 import { applyFileLoss } from '../../runtime/host/lose-data.ts'
 import { NativeTracer } from '../../runtime/host/native.ts'
 import { lettersOf, modelPages, pageSteps } from '../fixtures/page-model.ts'
@@ -152,6 +153,38 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     }
   })
 
+  test('counts no sync that the kernel refuses, or that is for another file system', async () => {
+    // The flag is O_PATH.
+    const { result, folder, losePower } = await run(`${ATTEMPT}; ${SETUP}
+      sh('${pageUser} m truncate 1 fdatasync 0; ${REPLACE}; printf 1 >> g; sync -f /proc; sync /dev/shm')
+      sh('! ${pageUser} m map 0 store 0 msync-unaligned 0')
+      return ['d', 'g'].map(path => attempt(() => fs.fsyncSync(fs.openSync(path, 0o10000000))))`)
+    losePower()
+    expect([result, treeOf(folder)]).toEqual([['EBADF', 'EBADF'], { ...BEFORE, 'd/t': 'new', m: '\0'.repeat(4_096) }])
+  })
+
+  test('undoes the rename of a file that was synced through a mapping, in a folder behind a link', async () => {
+    const { folder, read } = await run(`${SETUP}; sh('${pageUser} t truncate 1 map 0 store 0 msync 0; mv t g')`)
+    symlinkSync(folder, `${folder}-link`)
+    applyFileLoss(`${folder}-link`, { kind: 'powerLoss' }, 0)
+    expect([read('g'), lettersOf(read('t'))]).toEqual(['old', 'c'])
+  })
+
+  test.each([
+    ['onto itself', "fs.renameSync('d', 'd')", undefined],
+    ['out and back', "sh('mv d ..; mv ../d .')", expect.stringContaining('moved a folder out')],
+    ['into its former child', "sh('mkdir -p a/b; sync a .; mv a/b b; mv a b; sync b')", undefined],
+  ])('keeps the synced files when a folder has moved %s', { tags: ['full'] }, async (_, script, blind) => {
+    const { folder } = await run(`${SETUP}; ${script}`)
+    const lost = applyFileLoss(folder, { kind: 'powerLoss', folders: 'strict' }, 0)
+    expect([treeOf(folder), lost?.blind]).toEqual([BEFORE, blind])
+  })
+
+  test('needs no room for the changes in a folder whose deletion is synced', { tags: ['full'] }, async () => {
+    const { folder } = await run(`${SETUP}; sh('mkdir d/e; printf 1 > d/e/f; rm -r d; sync .')`)
+    expect(readFolderChanges(folder, 'strict').changes).toEqual([])
+  })
+
   test('can undo any series of changes to folders, across a kill', async () => {
     const path = fc.constantFrom('d', 'e', 'g', 'd/f', 'd/e', 'e/f', 'e/e', 'e/e/f').map(name => `r + '/${name}'`)
     const step = fc.oneof(
@@ -162,9 +195,11 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
       fc.tuple(fc.constantFrom('write', 'append'), path).map(([call, a]) => `${call}FileSync(${a}, '1')`),
     )
     const roots = Array.from({ length: 40 }, (_, root) => root)
+    // Each call of `sample` begins with the same seed.
+    const calls = fc.sample(step, 2 * 15 * roots.length)
     const steps = () =>
-      fc
-        .sample(step, 15)
+      calls
+        .splice(0, 15)
         .map(call => `try { fs.${call} } catch {}`)
         .join(' ')
     const script = () => `${WATCH}; ${roots.map(root => `{ const r = ${root}; ${steps()} }`).join('\n')}`
@@ -293,6 +328,16 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
       wroteNothing: true,
       wroteOutside: expect.stringMatching(/\/db$/),
     })
+  })
+
+  test.each([
+    ['printf 1 > t; ln t db; rm t', true],
+    ['printf 1 > db; ! rmdir db', true],
+    ['printf 1 > t; mv t db; printf 2 > t; mv t db; rm db', false],
+    ['printf 1 > node.pid; printf 1 > node.lock', false],
+  ])('knows whether `%s` leaves data outside', { tags: ['full'] }, async (line, isOutside) => {
+    const { losePower } = await run(`${WATCH}; sh('cd ..; ${line}')`)
+    expect('wroteOutside' in losePower()!).toBe(isOutside)
   })
 
   test('drops the content of a file that got its name after it was written', async () => {
