@@ -109,7 +109,7 @@ export function noteTried(state: SearchState, record: RunRecord, verdict: Verdic
   return kinds.length
 }
 
-function noteGaps(state: SearchState, { windows }: RunHistory, { findings, gaps = [] }: Verdict): void {
+function noteGaps(state: SearchState, history: RunHistory, { findings, gaps = [] }: Verdict): void {
   // A failure or another doubt may have ended the run before it could test everything.
   if (findings.some(({ id, passed, cause }) => !passed && cause !== 'untested' && id !== 'effect')) return
   state.gaps ??= []
@@ -121,7 +121,8 @@ function noteGaps(state: SearchState, { windows }: RunHistory, { findings, gaps 
   }
   for (const { id, passed } of findings) {
     const byKind = state.tested[id] ?? {}
-    for (const { compiled } of windows)
+    // A tick says nothing about a fault that had no effect.
+    for (const { compiled } of effectsOf(history).flatMap(({ holds, window }) => (holds || !passed ? window : [])))
       if (isTestedBy(id, [compiled.traits])) byKind[searchKindOf(compiled)] ||= passed === true
     state.tested[id] = byKind
   }

@@ -6,6 +6,7 @@ import {
   finding,
   headAt,
   judgeWith,
+  lastWindow,
   type RecordChange,
   reporting,
   restarted,
@@ -15,6 +16,7 @@ import {
   stoppedBy,
   testnet,
   withEvent,
+  withoutBlocksOf,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
@@ -30,8 +32,10 @@ const unread: RecordChange = run => void run.history.splice(0)
 const killed = all(
   stoppedBy({ kind: 'kill' }, ['b'], 25_000, 2_000),
   silent(25_000, 27_000, ['b']),
+  withoutBlocksOf('b', 25_000, 27_000),
   restarted(['b'], 27_000),
 )
+const killedNobody = all(stoppedBy({ kind: 'kill' }, ['b'], 25_000, 2_000), lastWindow({ hits: [] }))
 const signedTwice = all(
   run => void Object.assign(run.testnet.nodes[0]!, { validator: 'key' }),
   withEvent('b', { at: 41_000, kind: 'equivocation', producer: 'key', height: 24 }),
@@ -88,6 +92,7 @@ test.each<[string, RecordChange[], string, RegExp]>([
   ['accepted one', [all(unproven, accepting('signing'))], 'passed', /accepted as untested: signing$/],
   ['had one with every kill', [all(), all(), all(killed, unread)], 'inconclusive', /but `history` is not tested/],
   ['made up for one', [killed, all(), all(killed, unread)], 'passed', /1 run did not test `history`$/],
+  ['had none where the kill missed', [killedNobody, all(), all(), all(killed, unread)], 'inconclusive', /but `hi/],
 ])('a search whose runs %s', (_, runs, result, reason) => {
   const state = newSearch('seed')
   for (const record of runs.map(change => runWith(change))) {

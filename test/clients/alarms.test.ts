@@ -12,7 +12,7 @@ import { thisProcess } from '../../runtime/node-process.ts'
 import { Events } from '../../runtime/observe/events.ts'
 import { commandLine } from '../local/command-line.ts'
 import { assertingPrograms } from './asserting/programs.ts'
-import { expectVerdict, faultOn, injectFaults, withoutWaiting } from './experiment.ts'
+import { expectVerdict, faultOn, runExperiment, withoutWaiting } from './experiment.ts'
 import { clientYaml, settingsOf } from './testnet.ts'
 
 function folder(): string {
@@ -111,6 +111,6 @@ test('a run fails by an assertion that is violated on a full disk, and a later r
   expect(assertions).toHaveLength(3)
 
   expect(await cli.run('restart', 'net', 'a-0', '--wipe')).toMatchObject({ code: 0 })
-  const later = await injectFaults(cli)
+  const later = await runExperiment(cli, { ...withoutWaiting, faults: [] })
   expect(later.record.events.filter(({ event }) => event.kind === 'alarm')).toHaveLength(3)
 })

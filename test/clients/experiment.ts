@@ -18,7 +18,8 @@ export const experimentFile = (cli: CommandLine, spec: object): string =>
     }),
   )
 
-async function runExperiment(cli: CommandLine, experiment: object | string, options: readonly string[]) {
+/** Runs the experiment of a spec or a file. Returns its verdict with its record. */
+export async function runExperiment(cli: CommandLine, experiment: object | string, options: readonly string[] = []) {
   const file = typeof experiment === 'string' ? experiment : experimentFile(cli, experiment)
   const { stdout, stderr } = await cli.start(['chaos', 'run', file, ...options, '--record', 'run.json', '-o', 'json'])
     .ended
@@ -48,7 +49,7 @@ export const withoutWaiting = {
 
 /** Injects the faults without waiting for a heal, and returns the record and what the judge says of their effect. */
 export async function injectFaults(cli: CommandLine, ...faults: object[]) {
-  const { record, finding, reason } = await runExperiment(cli, { ...withoutWaiting, faults }, [])
+  const { record, finding, reason } = await runExperiment(cli, { ...withoutWaiting, faults })
   if (record.windows.length < faults.length) throw new Error(`not all faults were injected: ${reason}`)
   return { record, effect: finding('effect') }
 }

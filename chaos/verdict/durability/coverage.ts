@@ -7,6 +7,7 @@ import { listed } from '../../../foundation/listed.ts'
 import { unseenWrites } from '../../faults/unseen-writes.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { highestFinalized } from '../../history/rounds.ts'
+import { startedAgain } from '../../history/stops.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { hasEndedProcess } from './lost-blocks.ts'
 import { findRestarts, isSettledByDepth, judgeRestart, type RestartOnData, type RestartOutcome } from './restarts.ts'
@@ -14,6 +15,8 @@ import { findRestarts, isSettledByDepth, judgeRestart, type RestartOnData, type 
 const HIT_ALL = 'let the fault hit all nodes together'
 const ADD_STORED = "add `client.exec.stored`, a command that prints the height in a stopped node's data"
 const START_LATER = 'start the fault later with `at`'
+/** A node that comes through one of these ends would also come through the milder ones. */
+const severity = { shutdown: 0, kill: 1, 'power loss': 2 }
 
 /** Returns the gap of a chain that promises nothing about a crash; undefined for any other. */
 function findMissingCrashPromise({ survivesCrash, finality }: TestnetFacts): Gap | undefined {
@@ -30,7 +33,8 @@ export function measureCoverage(history: RunHistory, restarts: readonly RestartO
   const judged = restarts.map(restart => ({ ...restart, outcome: judgeRestart(history, restart, restarts) }))
   const { kept = [], together = [] } = Object.groupBy(judged, ({ outcome }) => outcome)
   const open = judged.flatMap(restart => {
-    const gap = explainUnchecked(history, restart, kept.length + together.length > 0)
+    const hasCheckedOthers = [...kept, ...together].some(({ after }) => severity[after] >= severity[restart.after])
+    const gap = explainUnchecked(history, restart, hasCheckedOthers)
     return gap ? { ...gap, node: restart.node } : []
   })
   const gaps: Gap[] = [
@@ -41,6 +45,11 @@ export function measureCoverage(history: RunHistory, restarts: readonly RestartO
       reason: `${listed([...new Set(same.map(({ node }) => node))], 3)} ${reason}`,
     })),
   ]
+  const isBackFromPowerLoss = history.stops.some(
+    ({ node, data, from }) => data === 'synced' && startedAgain(history.record, node, from),
+  )
+  if (isBackFromPowerLoss && restarts.every(({ after }) => after !== 'power loss'))
+    gaps.push({ reason: 'no node started from what a power loss had left', fix: 'keep other faults off its targets' })
   if (restarts.length === 0) return { basis: [], gaps, checked: { count: history.finalChain.size, unit: 'block' } }
   const basis = [`${kept.length} of ${plural(restarts.length, 'restart')} checked`]
   if (together.length > 0) basis.push(`${together.length} only for the chain as a whole, with all nodes down`)

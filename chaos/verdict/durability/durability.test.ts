@@ -79,6 +79,10 @@ describe('a restart counts only if a loss would have shown', () => {
   const unfinal = all(neverFinal, testnet({ finality: 'none' }))
   const empty = (nodes: string[]) => headAt(55_000, 55_600, nodes, 'm0', 0)
   const farAhead = all(headAt(55_000, Infinity, ['b'], 'x', 900), finalizedAt(55_000, Infinity, ['b'], 'x', 900))
+  const allEmpty = all(held(names), unfinal, empty(names))
+  const tooEarly = all(held(['b']), finalizedAt(0, 55_000, ['b'], 'm0', 0), testnet({ survivesCrash: 'finalized' }))
+  const heldAfterKill = late(['a'], { ranOut: false }, 'kill')
+  const wiped = stoppedBy({ kind: 'kill', wipe: true }, ['b'], 54_900)
   testFinding('durability', [
     ['the peers were held back', 'passed', '1 of 1 restart checked', held(['b'])],
     ['they came first', 'untested', 'or add `client.exec.stored`', late(['b'])],
@@ -114,7 +118,12 @@ describe('a restart counts only if a loss would have shown', () => {
     ],
     ['without finality, it has its chain', 'passed', '1 of 1 restart checked', held(['b']), unfinal],
     ['it is empty, and its peers are not', 'untested', 'hit all nodes', held(['b']), unfinal, empty(['b'])],
-    ['all are empty, and make the same blocks again', 'untested', 'lost blocks', held(names), unfinal, empty(names)],
+    ['all are empty, and make the same blocks again', 'untested', 'lost blocks', allEmpty],
+    ['that is more than a limit allows', 'untested', 'lost blocks', allEmpty, heal({ lostBlocks: 1 })],
+    ['it is within the limit', 'passed', '', allEmpty, heal({ lostBlocks: 50 })],
+    ['another power loss makes up for one that came too early', 'passed', '1 of 2', tooEarly, held(['a'])],
+    ['a kill does not', 'untested', 'no block at stake before the power loss', tooEarly, heldAfterKill],
+    ['a wipe took what the power loss had left', 'untested', 'no node started from', held(['b']), wiped],
   ])
 
   test('the tick counts only what was checked', () => {
@@ -189,7 +198,7 @@ describe('the chain keeps its blocks', () => {
       recent: recent!.map((hash, depth) => (19 - depth >= height ? `old-${hash}` : hash)),
     }))
   const shorter = all(neverFinal, restarted(names, 58_000), headAt(58_000, Infinity, names, 'm40', 40))
-  const powerLoss = (nodes = names) => anotherFault({ kind: 'powerLoss' }, nodes, 30_000, 32_000)
+  const powerLoss = (nodes = names) => anotherFault({ kind: 'powerLoss' }, nodes, 49_800, 49_900)
   const unfinal = all(neverFinal, testnet({ finality: 'none' }))
   const killedAt = (at: number) => stoppedBy({ kind: 'kill' }, names, at)
   const onlyFinal = testnet({ survivesCrash: 'finalized' })

@@ -105,9 +105,11 @@ export function judgeRestart(
     (restart.after === 'shutdown' || to === Infinity || (restart.after === 'kill' ? how === 'kill' : data !== 'kept'))
   const wereAllDown = history.full.every(node => timelineOf(history, node).stops.some(isShared))
   if (wereAllDown && !isLost && hasLostMoreFiles(history, restart)) return 'uneven'
-  const isWithAny = (): boolean => all.some(other => other.stops.some(isShared) && startsWith(history, other, stake))
-  // Where `heal.lostBlocks` allows a loss, the finding compares it with that limit.
-  if (wereAllDown && ((isLost && history.record.experiment.heal.lostBlocks > 0) || isWithAny())) return 'together'
+  const { lostBlocks } = history.record.experiment.heal
+  const leastHeight = isLost && lostBlocks > 0 ? heightBelow(restart.last.chain, stake.height, lostBlocks) : Infinity
+  const hasEnough = (other: RestartOnData): boolean =>
+    startsWith(history, other, stake) || other.answers[0]!.chain.height >= leastHeight
+  if (wereAllDown && all.some(other => other.stops.some(isShared) && hasEnough(other))) return 'together'
   if (isLost) return wereAllDown ? 'gone' : 'lost'
   return wereAllDown ? 'unlinked' : 'hidden'
 }
