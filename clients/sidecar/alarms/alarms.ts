@@ -111,23 +111,14 @@ export class Alarms {
     const file = new AssertionFile(path)
     const closed = new AbortController()
     const read = (): void => this.#tolerate(() => this.#readAssertions(file, process, startedAt))
-    // Most clients never touch the file, so the polls begin with the watch's first event or its failure.
-    let timer: NodeJS.Timeout | undefined
-    const onTouch = (): void => {
-      timer ??= setInterval(read, POLL_MS).unref()
-      read()
-    }
     this.#tolerate(() => {
       writeFileSync(path, '')
-      try {
-        watch(path, { persistent: false, signal: closed.signal }, onTouch).on('error', onTouch)
-      } catch {
-        onTouch()
-      }
+      const timer = setInterval(read, POLL_MS).unref()
+      closed.signal.addEventListener('abort', () => clearInterval(timer))
+      watch(path, { persistent: false, signal: closed.signal }, read).on('error', () => {})
     })
     const close = (): void => {
       closed.abort()
-      clearInterval(timer)
       read()
       this.#tolerate(() => rmSync(path, { force: true }))
     }
