@@ -2,12 +2,12 @@
 
 import pLimit from 'p-limit'
 import type { Testnet } from '../api/testnet.ts'
+import { withWriteWatch } from '../chaos/faults/write-watch.ts'
 import { fellBehind, firstFactor, loweredText, lowerFactor } from './chosen-lapse.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from './driver.ts'
 import { UsageError } from './errors.ts'
 import { describeFailure } from './failure.ts'
 import { type RunResult, run, verdictWithoutRecord } from './run.ts'
-import { withWriteWatch } from './write-watch.ts'
 
 export interface RunAllOptions<Request> {
   /** When it is given, each testnet of the runs is started for them, and deleted afterwards. With `timeLapse: true` it is started again with a lower factor when the machine falls behind. */

@@ -1,6 +1,7 @@
 // `trellis check FILE`: starts a testnet for a short trial, and finds out whether its adapter keeps the contract and its chain its promises.
 
 import type { Result } from '../../api/verdict.ts'
+import { withWriteWatch } from '../../chaos/faults/write-watch.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
@@ -14,7 +15,6 @@ import { experimentOn } from '../../testnet/heal-time.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { InterruptedError } from '../errors.ts'
 import { run } from '../run.ts'
-import { withWriteWatch } from '../write-watch.ts'
 import { NodeQuestions, watchFirstBlocks } from './first-blocks.ts'
 import { type CheckRow, isFit, without } from './row.ts'
 import { nodeMistake, powerLossRows, refusalRow, testnetRows } from './testnet-rows.ts'

@@ -1,4 +1,6 @@
-import type { Testnet } from '../api/testnet.ts'
+// A power loss covers a node's whole life only if its testnet was started for that.
+
+import type { Testnet } from '../../api/testnet.ts'
 
 type Experiments = readonly { readonly spec: { readonly faults?: readonly object[] | undefined } }[]
 
