@@ -13,6 +13,8 @@ import type { Processes } from '../target/processes.ts'
 import type { ChaosTarget, FaultStore, NodeControls, ProcessAct } from '../target/target.ts'
 export interface FaultActuator {
   readonly targets: readonly string[]
+  /** Runs right before these nodes get the fault together. Never rejects. */
+  readonly beforeInject?: ((nodes: readonly string[]) => Promise<unknown>) | undefined
   /**
    * Injects the fault into a node, where it ends at `until` unless it is lifted before. Resolves with what was done to the
    * process, for faults on processes. Rejects with the reason when the node did not apply it.

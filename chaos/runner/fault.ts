@@ -162,6 +162,7 @@ async function inject(
   until: number,
   { report, now, flush }: FaultContext,
 ): Promise<boolean> {
+  if (act.beforeInject) await act.beforeInject(nodes)
   if (!act.renew) {
     report({ hits: nodes.map(node => ({ node, at: now(), until: null })) })
     await flush()

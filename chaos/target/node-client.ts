@@ -90,6 +90,8 @@ export type TransactionState = z.infer<typeof transactionSchema>
 export class NodeClient {
   readonly endpoint: NodeEndpoint
   #stream: NodeStream | undefined
+  /** Whether a status had an age, as that of a polled client has. */
+  #isPolled = false
 
   constructor(endpoint: NodeEndpoint) {
     this.endpoint = endpoint
@@ -113,7 +115,14 @@ export class NodeClient {
     if (reply && 'message' in reply) throw new NodeRefused(reply.status, reply.message)
     const rest = { signal, timeoutMs: this.#stream ? Math.max(1, Math.round(endsAt - performance.now())) : timeoutMs }
     const value = reply?.value ?? tryParseJson(await this.#public('GET', '/status', rest))
-    return await (this.endpoint.checkStatus ?? checkedNodeStatus)(value, options)
+    const status = await (this.endpoint.checkStatus ?? checkedNodeStatus)(value, options)
+    this.#isPolled ||= status.ageMs !== undefined
+    return status
+  }
+
+  /** Has a sidecar that polls its client do so now, so that its events have the newest blocks. */
+  async refresh(options: NodeCallOptions): Promise<void> {
+    if (this.#isPolled) await this.#public('GET', '/status?fresh=true', options)
   }
 
   /** Rows in force. */

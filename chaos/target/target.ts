@@ -188,6 +188,7 @@ export interface CanarySource {
 export type NodeControls = Pick<
   NodeClient,
   | 'status'
+  | 'refresh'
   | 'faults'
   | 'wakeTwin'
   | 'putAttack'

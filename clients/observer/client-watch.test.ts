@@ -89,6 +89,16 @@ async function watched(first = {}) {
   return { client, seen, watch, moveTo, pollUntil, startedWith, headsWhenFinal, api, events }
 }
 
+test('a refresh shows the newest final block, and the one that follows before a usual poll', async () => {
+  const { client, watch } = await watched()
+  Object.assign(client, { chain: named('a', 2), finalHeight: 2 })
+  await watch.refresh()
+  expect(watch.finalized?.height).toBe(2)
+  Object.assign(client, { chain: named('a', 3), finalHeight: 3 })
+  await new Promise(resolve => setTimeout(resolve, 200))
+  expect(watch.finalized?.height).toBe(3)
+})
+
 test('a query that fails at its time limit is an event, and one that fails at once is not', async () => {
   const { client, api, events, pollUntil } = await watched()
   const durations = [0, 3_000]

@@ -21,6 +21,8 @@ const FIRST_ANSWER_MS = workLimitMs(5_000)
 const FIRST_POLL_EVERY_MS = 200
 /** After a reported block the next one usually causes the next poll, also when it is a little late. */
 const POLL_AFTER_BLOCK_MS = 1_500
+/** For so long after a `refresh`, a client is asked so often. */
+const CLOSE_WATCH = { lastsMs: workLimitMs(1_000), everyMs: workLimitMs(40) }
 /** The list of peers is the longest answer. While it agrees with the carried connections, it is requested only so often. */
 const PEERS_EVERY_MS = 5_000
 /** Blocks that the status lists. */
@@ -81,6 +83,9 @@ export class ClientWatch {
   readonly #firstAnswer = Promise.withResolvers<void>()
   /** Ends the wait for the next poll. Not a signal: each abort would build two errors with their stacks. */
   #wake = (): void => {}
+  /** Resolves at the end of the next poll that begins. */
+  #nextPoll = Promise.withResolvers<void>()
+  #watchesCloselyUntil = 0
   #answeredAt: number | undefined
   /** When the client answered with the head that is shown. */
   #headAt: number | undefined
@@ -131,6 +136,7 @@ export class ClientWatch {
 
   stop(): void {
     this.#ended.abort()
+    this.#nextPoll.resolve()
     this.pollNow()
   }
 
@@ -144,6 +150,14 @@ export class ClientWatch {
   pollNow(): void {
     this.#isDue = true
     this.#wake()
+  }
+
+  /** Resolves after a new poll, and keeps polling quickly for a moment, in which the client is going to be killed. */
+  async refresh(): Promise<void> {
+    if (this.silence !== undefined) return
+    this.#watchesCloselyUntil = this.#parts.now() + CLOSE_WATCH.lastsMs
+    this.pollNow()
+    await this.#nextPoll.promise
   }
 
   /** Undefined before the first block. */
@@ -212,6 +226,8 @@ export class ClientWatch {
     const { signal } = this.#ended
     while (!signal.aborted) {
       this.#isDue = false
+      const polled = this.#nextPoll
+      this.#nextPoll = Promise.withResolvers()
       const [before, from] = [this.head, this.#parts.now()]
       try {
         await this.#poll()
@@ -231,13 +247,13 @@ export class ClientWatch {
         if (!signal.aborted && this.#parts.now() - from >= QUERY_WITHIN_MS)
           this.#parts.observer.events.emit({ kind: 'timeout', reason: this.#error })
       }
+      polled.resolve()
       if (this.#isDue) continue
       const wasReported = this.#parts.api.reportsBlocks && this.head !== before
       const { promise, resolve } = Promise.withResolvers<void>()
-      const timer = setTimeout(
-        resolve,
-        wasReported ? POLL_AFTER_BLOCK_MS : POLL_EVERY_MS - Math.random() * POLL_JITTER_MS,
-      )
+      const usualMs = wasReported ? POLL_AFTER_BLOCK_MS : POLL_EVERY_MS - Math.random() * POLL_JITTER_MS
+      const isClose = this.#failedPolls === 0 && this.#parts.now() < this.#watchesCloselyUntil
+      const timer = setTimeout(resolve, isClose ? CLOSE_WATCH.everyMs : usualMs)
       this.#wake = resolve
       await promise
       clearTimeout(timer)

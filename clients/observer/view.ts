@@ -69,6 +69,10 @@ export class ClientView implements NodeReader {
     return process.isListening() ? process.explainSilence(watch.silence) : undefined
   }
 
+  refresh(): Promise<void> {
+    return this.#parts.watch.refresh()
+  }
+
   /** @throws HttpError while the client does not answer: old figures would look like a chain that stands still */
   status(): NodeStatus {
     const { config, watch, startedAt, process, lagMs } = this.#parts

@@ -64,7 +64,8 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
   })
   const compact = new CompactStatus()
   const status = (request: Request) => (wantsCompact(request) ? compact.shorten(view.status()) : view.status())
-  get('/status', (request, response) => {
+  get('/status', async (request, response) => {
+    if (textQuery(request, 'fresh') === 'true') await view.refresh?.()
     if (wantsCompact(request)) response.end(packText(JSON.stringify(status(request))))
     else response.json(status(request))
   })

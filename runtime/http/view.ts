@@ -76,6 +76,8 @@ export interface NodeReader {
   problem?(): string | undefined
   /** What keeps its client from being ready, where that may be a mistake but may also pass. */
   waitsFor?(): string | undefined
+  /** Brings the status and the events up to date, where they come from polling a client. */
+  refresh?(): Promise<void>
   status(): NodeStatus
   peers(): readonly PeerStatus[]
   /** Main-chain blocks of heights `from` .. `from + limit - 1`, lowest first; fewer where the chain ends. */

@@ -48,6 +48,16 @@ export function holdProcesses(
   })
 }
 
+const REFRESH_WITHIN_MS = 500
+
+/** Records what the nodes call final right before a crash. A sync that comes one block late shows only in that block. */
+const refreshNodes = ({ net, signal }: FaultRun, nodes: readonly string[]) =>
+  Promise.allSettled(
+    net.testnet.nodes
+      .filter(({ name }) => nodes.includes(name) && !net.isStopped(name))
+      .map(({ name }) => net.clientOf(name).refresh({ signal, timeoutMs: REFRESH_WITHIN_MS })),
+  )
+
 /** Runs a fault that keeps its targets killed or paused. A killed node may lose data or its pod, as `options` say. */
 export function holdDown(
   compiled: CompiledFault,
@@ -58,7 +68,10 @@ export function holdDown(
   const kills = compiled.traits.process === 'kill'
   /** The end tells this fault from others on the same node. */
   const ends = new Map<string, number>()
+  const { when } = compiled.fault
+  const isUrgent = when?.event !== undefined && when.delayMs === 0
   return holdProcesses(compiled, run, {
+    beforeInject: kills && !isUrgent ? nodes => refreshNodes(run, nodes) : undefined,
     inject: (node, until) => {
       ends.set(node, until)
       return kills ? processes.kill(node, until, options) : processes.pause(node, until)

@@ -78,6 +78,7 @@ describe('a restart counts only if a loss would have shown', () => {
   const neverFinal = finalizedAt(0, Infinity, names, 'm0', 0)
   const unfinal = all(neverFinal, testnet({ finality: 'none' }))
   const empty = (nodes: string[]) => headAt(55_000, 55_600, nodes, 'm0', 0)
+  const finalAt = (at: number, node = 'b') => withEvent(node, { kind: 'finalized', at, hash: 'm41', height: 41 })
   const farAhead = all(headAt(55_000, Infinity, ['b'], 'x', 900), finalizedAt(55_000, Infinity, ['b'], 'x', 900))
   const allEmpty = all(held(names), unfinal, empty(names))
   const tooEarly = all(held(['b']), finalizedAt(0, 55_000, ['b'], 'm0', 0), testnet({ survivesCrash: 'finalized' }))
@@ -85,6 +86,9 @@ describe('a restart counts only if a loss would have shown', () => {
   const wiped = stoppedBy({ kind: 'kill', wipe: true }, ['b'], 54_900)
   testFinding('durability', [
     ['the peers were held back', 'passed', '1 of 1 restart checked', held(['b'])],
+    ['a block that became final after the last sample is gone', 'proof', 'instead of 41', held(['b']), finalAt(54_790)],
+    ['it became final at a peer', 'passed', '', held(['b']), finalAt(54_790, 'a')],
+    ['it became final in the next process', 'passed', '', held(['b']), finalAt(55_001)],
     ['they came first', 'untested', 'or add `client.exec.stored`', late(['b'])],
     ['at one of two nodes', 'untested', ': b may have synced', held(['a']), late(['b'])],
     ['an empty folder gets no hold', 'untested', 'may have synced', late(['b'], { data: 'none', ranOut: false })],

@@ -47,7 +47,8 @@ export function checkDurability(history: RunHistory): CheckResult {
   )
   const mayForget = survivesCrash === 'nothing'
   const onDisk = [...restarts, ...findSilentRestarts(history)].flatMap(restart => findLoss(history, restart) ?? [])
-  const forgetting = [...setbacks, ...onDisk]
+  const newest = restarts.flatMap(restart => findNewestLoss(history, restart) ?? [])
+  const forgetting = [...setbacks, ...onDisk, ...newest]
   const failures = [...(mayForget ? [] : proofsOf(forgetting)), ...proofsOf(broken)]
   const { basis, ...coverage } = measureCoverage(history, restarts)
   const excused = stretches.reduce((sum, { heights }) => sum + heights.length, 0)
@@ -82,6 +83,24 @@ function findLoss(history: RunHistory, restart: RestartOnData): Violation | unde
   const text = `${node} came back from a shutdown with the height ${height}, after ${last.chain.height}, ${moment(history, at)}`
   const limit = 'if it rebuilds its chain after a start, set `promises.survivesCrash: nothing`'
   return { at, nodes: [node], text, limit }
+}
+
+/** Returns the loss of blocks that became final after the node's last sample, and are known only from its events. */
+function findNewestLoss(history: RunHistory, restart: RestartOnData): Violation | undefined {
+  const { node, last, answers, stops, after, start, mayLackBlocks } = restart
+  const { finality } = history.record.testnet
+  if (finality === 'none' || mayLackBlocks > 0 || stops.length === 0) return undefined
+  const { at, status } = answers[0]!
+  const endedAt = Math.min(stops.at(-1)!.from, status.startedAt)
+  const newest = history
+    .events('finalized')
+    .findLast(each => each.node === node && each.event.at >= last.at && each.event.at < endedAt)?.event
+  // Without instant finality a node may know of a final block that it has not got.
+  const stored = finality === 'instant' ? start?.stored?.height : undefined
+  const height = Math.min(status.finalized.height, stored ?? Infinity)
+  if (!newest || height >= newest.height || height < last.status.finalized.height) return undefined
+  const what = `came back from a ${after} with the final height ${height} instead of ${newest.height}`
+  return { at, nodes: [node], text: `${node} ${what}, ${moment(history, at)}` }
 }
 
 /** A client need not sync a block before it is final. But a node that was only killed still has what it wrote. */
