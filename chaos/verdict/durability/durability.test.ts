@@ -73,6 +73,13 @@ describe('a restart counts only if a loss would have shown', () => {
     void Object.assign(windows.at(-1)!.hits![0]!, { lost: { ...lost, bytes: 900, files: ['log'] } })
   const mute = (height: number) =>
     all(late(['b'], { launchedAt: 56_000, stored: { height } }), silent(54_800, Infinity, ['b']))
+  const losing =
+    (first: object, others: object): RecordChange =>
+    ({ windows }) => {
+      for (const hit of windows.at(-1)!.hits!)
+        Object.assign(hit, { lost: { ...lost, ...(hit.node === 'a' ? first : others) } })
+    }
+  const lostRename = losing({ unsynced: [{ file: 'chain', what: 'rename' }] }, {})
   const held = (nodes: string[]) => late(nodes, { ranOut: false })
   const read = (stored: NonNullable<ClientStart['stored']>, nodes = ['b']) => late(nodes, { stored })
   const neverFinal = finalizedAt(0, Infinity, names, 'm0', 0)
@@ -94,6 +101,9 @@ describe('a restart counts only if a loss would have shown', () => {
     ['an empty folder gets no hold', 'untested', 'may have synced', late(['b'], { data: 'none', ranOut: false })],
     ['all lost power together', 'passed', '0 of 4 restarts checked; 4 only for the chain', late(names)],
     ['one of them lost more than the others', 'untested', ': a lost more than a peer', late(names), firstLostItsLog],
+    ['it lost another file', 'untested', 'than a peer', late(names), losing({ files: ['db'] }, { files: ['notes'] })],
+    ['it alone lost a rename', 'untested', ': a lost more than a peer', late(names), lostRename],
+    ['only the numbers differ', 'passed', '', late(names), losing({ files: ['7.log'] }, { files: ['12.log'] })],
     ['all but one', 'untested', 'may have synced', late(['a', 'b', 'c'])],
     ['that one was only killed', 'untested', 'may have synced', late(['a', 'b', 'c']), late(['d'], {}, 'kill')],
     ['its data has the block', 'passed', '1 of 1 restart checked', read({ height: 36, hash: 'm36' })],

@@ -1,5 +1,6 @@
 // What each restart of a node on its data shows about durability (ADR 106).
 
+import { type LostData, MAX_NAMED_FILES } from '../../../api/host-faults.ts'
 import type { BlockRef, ClientStart } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
 import { ancestorAt, headOfChain } from '../../history/blocks.ts'
@@ -114,12 +115,21 @@ export function judgeRestart(
   return wereAllDown ? 'unlinked' : 'hidden'
 }
 
-/** Returns whether a power loss took writes from more files of a node with final blocks than of one of its peers. */
+/** Returns whether a power loss took something from a node with final blocks that it left to one of its peers. */
 function hasLostMoreFiles({ record }: RunHistory, { node, stops, last }: RestartOnData): boolean {
   const hits = record.windows.flatMap(({ fault, hits = [] }) => (stops.some(stop => stop.fault === fault) ? hits : []))
-  const own = hits.find(hit => hit.node === node)?.lost?.files.length ?? 0
-  return last.status.finalized.height > 0 && hits.some(({ lost }) => lost && lost.files.length < own)
+  const own = hits.find(hit => hit.node === node)?.lost
+  if (!own || last.status.finalized.height === 0) return false
+  // A full list may leave out the very file.
+  const wasSpared = (peer: LostData): boolean =>
+    peer.files.length < own.files.length ||
+    (peer.files.length < MAX_NAMED_FILES && !lostNames(own).isSubsetOf(lostNames(peer)))
+  return hits.some(({ lost }) => lost && wasSpared(lost))
 }
+
+/** Returns the files that lost writes or their name, without the numbers and hashes in which nodes differ. */
+const lostNames = ({ files, unsynced = [] }: LostData): Set<string> =>
+  new Set([...files, ...unsynced.map(({ file }) => file)].map(file => file.replace(/[\da-f]{8,}|\d+/gi, '0')))
 
 /** Returns whether `exec.stored` found the block at stake; undefined without its answer. */
 export function isInStoredData(history: RunHistory, { start, stake }: RestartOnData): boolean | undefined {
