@@ -79,6 +79,8 @@ export interface LiveTestnet {
   readonly elapse: (ms: number, signal?: AbortSignal) => Promise<void>
   readonly asChainMs: (trueMs: number) => number
   clientOf(node: string): NodeControls
+  /** Brings the events of a running node up to date. Rejects if it does not answer in time. */
+  refresh(node: string, timeoutMs: number): Promise<void>
   isStopped(node: string): boolean
   showWait<T>(message: string, until: number, wait: Promise<T>): Promise<T>
   /** Returns how a fault began, as far as it has. */

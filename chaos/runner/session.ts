@@ -162,6 +162,10 @@ export class Session implements LiveTestnet {
     return new NodeClient(endpoint)
   }
 
+  async refresh(node: string, timeoutMs: number): Promise<void> {
+    if (!this.isStopped(node)) await this.clients.get(node)?.refresh({ signal: this.signal, timeoutMs })
+  }
+
   /** Clients of the nodes that have a complete pool: no light nodes, and none that are still joining or have halted. */
   get fullClients(): ReadonlyMap<string, NodeClient> {
     const full = this.testnet.nodes.filter(

@@ -188,7 +188,6 @@ export interface CanarySource {
 export type NodeControls = Pick<
   NodeClient,
   | 'status'
-  | 'refresh'
   | 'faults'
   | 'wakeTwin'
   | 'putAttack'

@@ -50,13 +50,9 @@ export function holdProcesses(
 
 const REFRESH_WITHIN_MS = 500
 
-/** Records what the nodes call final right before a crash. A sync that comes one block late shows only in that block. */
-const refreshNodes = ({ net, signal }: FaultRun, nodes: readonly string[]) =>
-  Promise.allSettled(
-    net.testnet.nodes
-      .filter(({ name }) => nodes.includes(name) && !net.isStopped(name))
-      .map(({ name }) => net.clientOf(name).refresh({ signal, timeoutMs: REFRESH_WITHIN_MS })),
-  )
+/** Records what the nodes call final right before a crash. A sync that is one block late shows only in that block. */
+const refreshNodes = ({ net }: FaultRun, nodes: readonly string[]) =>
+  Promise.allSettled(nodes.map(node => net.refresh(node, REFRESH_WITHIN_MS)))
 
 /** Runs a fault that keeps its targets killed or paused. A killed node may lose data or its pod, as `options` say. */
 export function holdDown(
