@@ -38,6 +38,16 @@ test('a pass says that bitcoind promised nothing about its crashes', () =>
 test('a power loss whose tracer came late has not tested durability', () =>
   expect(judge(recordOf('monero-crashes')).cause).toEqual({ finding: 'durability', kind: 'untested' }))
 
+test('a rename without a sync of its folder loses the newest final block, and the summary says so once', () => {
+  const verdict = judge(recordOf('rename-not-synced'))
+  expect(verdict.result).toBe('failed')
+  expect(verdict.reason).toMatch(/^rpc-0 came back .* 18 instead of 19.*no fsync of the folder/)
+  expect(expectOneScreen(verdict).match(/rpc-0 came back/g)).toHaveLength(1)
+})
+
+test('a leader that loses an unrelated file does not hide that its followers never sync', () =>
+  expect(judge(recordOf('followers-never-sync')).cause).toEqual({ finding: 'durability', kind: 'untested' }))
+
 // A sample of `npm run bench -- verdicts`, recorded while both cores were busy. A former judge failed these two, and ended their runs early.
 const cutShort = ['btcd.restart-all', 'litecoin.one-link']
 const tooLate = ['etcd.pause-half', 'monero.back-without-data']
