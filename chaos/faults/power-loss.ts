@@ -69,7 +69,8 @@ export const powerLossFault: FaultType<typeof schema, Stagger & PowerLoss> = {
   effect: (history, window) => {
     const effect = lostDataEffect(history, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' })
     const blind = window.record.hits?.map(whyNothingDropped).find(Boolean)
-    return blind && effect.holds !== false
+    // It has then been a kill, which is enough for a user who accepts that durability is not tested.
+    return blind && effect.holds !== false && !history.record.testnet.acceptGaps?.includes('durability')
       ? { ...effect, holds: null, text: `the power loss could take nothing: ${blind}` }
       : effect
   },

@@ -17,6 +17,7 @@ import {
   restarted,
   silent,
   stoppedBy,
+  testnet,
   unsampled,
   withEvent,
 } from '../../test/fixtures/chaos/record-changes.ts'
@@ -71,6 +72,13 @@ testResult([
   ['a node is silent under a CPU limit', 'passed', '', cpuLimit, silent(26_000, 40_000, ['b'])],
   ['a node loses power', 'passed', '', powerLoss(lost(0))],
   ['it hides its syncs', 'inconclusive', 'b uses io_uring', watched({ blind: 'uses io_uring' })],
+  [
+    'that is accepted',
+    'passed',
+    'accepted',
+    watched({ blind: 'uses io_uring' }),
+    testnet({ acceptGaps: ['durability'] }),
+  ],
   ['it loses final blocks', 'failed', cameBack, powerLoss(lost(9)), forgets(27_000)],
   [
     'it loses them with a rename',

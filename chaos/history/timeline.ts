@@ -59,8 +59,8 @@ export interface NodeTimeline {
   readonly crashes: readonly NodeExit[]
   /** When a fault first damaged its files; Infinity when none did. */
   readonly damagedAt: number
-  /** Whether a fault may have taken writes from it that a crash alone would have left. */
-  readonly mayHaveLostWrites: boolean
+  /** When a start may lack writes that a crash alone would have left. A failed write or damage may show at any later one. */
+  readonly lossOfWrites: readonly TimeSpan[]
   readonly silences: readonly Silence[]
   /** When its events may be missing although its process ran. */
   readonly eventGaps: readonly TimeSpan[]
@@ -126,11 +126,19 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     partlyEnded: [...spans(endsOneProcess, ENDING_MS), ...consequences],
     crashes,
     damagedAt: Math.min(...hits(losing('integrity'))),
-    mayHaveLostWrites:
-      [...windows(losing('failed-writes')), ...windows(losing('unsynced-writes')), ...damages].length > 0,
+    lossOfWrites: [
+      ...spans(losing('unsynced-writes'), ENDING_MS),
+      ...[...spans(losing('failed-writes')), ...damages].map(({ from }) => ({ from, to: Infinity })),
+    ],
     silences: silencesOf(history, answers, away),
     eventGaps: own(record.gaps).filter(({ to }) => to > joinedAt && !isWithin(reconnects, to)),
   }
+}
+
+/** Tells whether a fault may have taken writes from a node between `from` and its first start after `to`. */
+export function mayHaveLostWrites({ answers, lossOfWrites }: NodeTimeline, { from, to }: TimeSpan): boolean {
+  const backAt = answers.find(({ status }) => status.startedAt > to)?.at ?? Infinity
+  return lossOfWrites.some(loss => loss.from <= backAt && loss.to >= from)
 }
 
 /**

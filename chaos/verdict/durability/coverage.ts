@@ -68,9 +68,11 @@ function explainUnchecked(
   const isOwed = last.status.finalized.height > 0 || (after === 'kill' ? outcome === 'gone' : isSettledByDepth(history))
   if (outcome === 'no-stake' || !isOwed) {
     if (hasCheckedOthers) return undefined
+    const lacksFinality = !isSettledByDepth(history) && highestFinalized(history.rounds) === 0
+    const fix = lacksFinality ? `let the client report final blocks, or ${START_LATER}` : START_LATER
     return outcome !== 'no-stake' && after === 'kill'
       ? { reason: 'had no final block, and a single node may lose the others', fix: HIT_ALL, isPromised: false }
-      : { reason: `had no block at stake before the ${after}`, fix: START_LATER }
+      : { reason: `had no block at stake before the ${after}`, fix }
   }
   if (outcome === 'lost')
     return { reason: `lost blocks in a ${after}, which without finality counts only if all nodes do`, fix: HIT_ALL }

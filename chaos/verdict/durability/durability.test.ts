@@ -212,7 +212,7 @@ describe('the chain keeps its blocks', () => {
       recent: recent!.map((hash, depth) => (19 - depth >= height ? `old-${hash}` : hash)),
     }))
   const shorter = all(neverFinal, restarted(names, 58_000), headAt(58_000, Infinity, names, 'm40', 40))
-  const powerLoss = (nodes = names) => anotherFault({ kind: 'powerLoss' }, nodes, 49_800, 49_900)
+  const powerLoss = (nodes = names, at = 49_800) => anotherFault({ kind: 'powerLoss' }, nodes, at, at + 100)
   const unfinal = all(neverFinal, testnet({ finality: 'none' }))
   const killedAt = (at: number) => stoppedBy({ kind: 'kill' }, names, at)
   const onlyFinal = testnet({ survivesCrash: 'finalized' })
@@ -225,6 +225,8 @@ describe('the chain keeps its blocks', () => {
     ['blocks that all nodes lost', 'proof', gone, rebuilt()],
     ['a chain that is older than the record begins again', 'proof', 'height 1001 to 1039', anew()],
     ['the same while one node keeps its process', 'unmeasured', 'a single node may lose', anew(['a', 'b', 'c'])],
+    ['an earlier power loss is no excuse', 'proof', gone, rebuilt(), powerLoss(names, 30_000)],
+    ['nor is a later one', 'proof', gone, rebuilt(), powerLoss(names, 56_000)],
     ['within the limit', 'passed', gone, rebuilt(), heal({ lostBlocks: 9 })],
     ['beyond the limit', 'proof', gone, rebuilt(), heal({ lostBlocks: 8 })],
     ['a reorg, as a node kept running', 'passed', none, rebuilt(['a', 'b', 'c'])],

@@ -5,7 +5,7 @@ import { listed } from '../../../foundation/listed.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { highestFinalized } from '../../history/rounds.ts'
-import { timelineOf } from '../../history/timeline.ts'
+import { mayHaveLostWrites, timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import { blocksAbove } from '../../model/convergence.ts'
 import { type CheckResult, passes, proofsOf, type Violation } from '../answer.ts'
@@ -104,7 +104,7 @@ function findNewestLoss(history: RunHistory, restart: RestartOnData): Violation 
 }
 
 /** A client need not sync a block before it is final. But a node that was only killed still has what it wrote. */
-function mayBeUnsynced(history: RunHistory, { nodes, at }: LostStretch): boolean {
-  const others = nodes.filter(node => !timelineOf(history, node).mayHaveLostWrites)
+function mayBeUnsynced(history: RunHistory, { nodes, at, since = 0 }: LostStretch): boolean {
+  const others = nodes.filter(node => !mayHaveLostWrites(timelineOf(history, node), { from: since, to: at }))
   return others.length < nodes.length && others.every(node => losesDataAfter(history, node, at))
 }

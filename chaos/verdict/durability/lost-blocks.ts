@@ -17,6 +17,8 @@ export interface LostStretch {
   /** When the last node was seen with them; after a reorg, when all were. */
   readonly at: number
   /** The nodes that had them. */
+  /** When the node that lost them first last had them, if that is known. */
+  readonly since?: number
   readonly nodes: readonly string[]
 }
 
@@ -103,7 +105,8 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
       ends.every(({ startedAt }) => startedAt > at) &&
       (replacement?.seenAt ?? Infinity) > at &&
       !isFromOutside
-    const stretch = { fromHeight: root.height, toHeight: heights[0]!, heights, at, nodes: ends.map(({ node }) => node) }
+    const [since, nodes] = [Math.min(...ends.map(end => end.at)), ends.map(({ node }) => node)]
+    const stretch = { fromHeight: root.height, toHeight: heights[0]!, heights, at, since, nodes }
     return (isForgotten || isRegrown) && ends.every(({ how }) => how !== 'kept') ? [stretch] : []
   })
 }

@@ -10,7 +10,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { highestFinalized } from '../../history/rounds.ts'
 import type { ProcessStop } from '../../history/stops.ts'
-import { type NodeAnswer, timelineOf } from '../../history/timeline.ts'
+import { mayHaveLostWrites, type NodeAnswer, type NodeTimeline, timelineOf } from '../../history/timeline.ts'
 import { heightBelow } from '../../model/convergence.ts'
 
 export interface RestartOnData {
@@ -43,12 +43,13 @@ export const isSettledByDepth = oncePerHistory(
 export function findRestarts(history: RunHistory): RestartOnData[] {
   const starts = Map.groupBy(history.events('start'), ({ node }) => node)
   return history.names.flatMap(node => {
-    const { processes, damagedAt, mayHaveLostWrites, stops: all } = timelineOf(history, node)
+    const timeline = timelineOf(history, node)
+    const { processes, damagedAt, stops: all } = timeline
     return processes.slice(1).flatMap(({ answers, startedAt, mayHaveLostData, mayLackBlocks }, before) => {
       const [first, last] = [answers[0]!, processes[before]!.answers.at(-1)!]
       if (mayHaveLostData || first.at > damagedAt) return []
       const stops = all.filter(({ how, from, to }) => how !== 'pause' && from <= first.at && to >= last.at - POLL_MS)
-      const after = nameEnd(stops, mayHaveLostWrites)
+      const after = nameEnd(stops, timeline, last)
       const until = processes[before + 2]?.startedAt ?? Infinity
       const start = starts.get(node)?.find(({ event: { at } }) => at >= startedAt && at < until)?.event
       return { node, last, answers, stops, after, start, mayLackBlocks, stake: findStake(history, last, mayLackBlocks) }
@@ -64,13 +65,14 @@ export const findSilentRestarts = (history: RunHistory): RestartOnData[] =>
     if (!timeline || !last || (start.launchedAt ?? 0) < last.at + POLL_MS || start.at > timeline.damagedAt) return []
     const stops = timeline.stops.filter(({ how, to }) => how !== 'pause' && to >= last.at - POLL_MS)
     if (stops.length === 0 || stops.some(({ data, losesBlocks }) => data === 'lost' || losesBlocks)) return []
-    const after = nameEnd(stops, timeline.mayHaveLostWrites)
+    const after = nameEnd(stops, timeline, last)
     return { node, last, answers: [], stops, after, start, mayLackBlocks: 0, stake: findStake(history, last, 0) }
   })
 
-function nameEnd(stops: readonly ProcessStop[], mayHaveLostWrites: boolean): RestartOnData['after'] {
+function nameEnd(stops: readonly ProcessStop[], timeline: NodeTimeline, { at }: NodeAnswer): RestartOnData['after'] {
   if (stops.some(({ data }) => data === 'synced')) return 'power loss'
-  return stops.length > 0 && stops.every(({ how }) => how === 'restart') && !mayHaveLostWrites ? 'shutdown' : 'kill'
+  const isClean = stops.length > 0 && stops.every(({ how }) => how === 'restart')
+  return isClean && !mayHaveLostWrites(timeline, { from: at, to: at }) ? 'shutdown' : 'kill'
 }
 
 /** Returns the final block of an answer. Without one it is the newest deep block, or on a short chain the first. */
