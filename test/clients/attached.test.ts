@@ -135,7 +135,9 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     const group = { nodes: example.spec.groups[0].nodes.slice(0, 2), client: { exec: { api: 'cometbft' } } }
     const verdict = await verdictOn(experiment({ ...onNode3, select: { names: ['node1'] }, pause: {} }), group)
     expectResult(verdict, 'passed')
-    expect(unmeasured(verdict)).toEqual(expect.arrayContaining(['transactions', 'crash', 'validators']))
+    expect(unmeasured(verdict)).toEqual(expect.arrayContaining(['transactions', 'crash']))
+    expect(verdict.findings.find(({ id }) => id === 'validators')?.checked).toEqual({ count: 2, unit: 'validator' })
+    expect(JSON.stringify(verdict.remarks)).toContain('2 validators that the file does not list')
     const found = await (await fetch(`http://${host}:26617/tx_search?query="tx.height>0"`)).json()
     expect(found).toMatchObject({ result: { total_count: '0' } })
   })
