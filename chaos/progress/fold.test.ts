@@ -8,19 +8,19 @@ const begun: JournalEntry[] = [
   { kind: 'phase', phase: 'inject', at: 1_000 },
   { kind: 'window', window: { ...healthyRun().windows[0]!, ...open } },
 ]
-const told = (evidence: FaultEvidence): JournalEntry => ({ kind: 'evidence', fault: 'cut', evidence })
-const active = [...begun, told({ injectedAt: 1_000 })]
-const lifted = [...active, told({ liftedAt: 9_000 })]
-const stuck = told({ failures: [{ node: 'a', message: 'no' }] })
+const reported = (evidence: FaultEvidence): JournalEntry => ({ kind: 'evidence', fault: 'cut', evidence })
+const active = [...begun, reported({ injectedAt: 1_000 })]
+const lifted = [...active, reported({ liftedAt: 9_000 })]
+const stuck = reported({ failures: [{ node: 'a', message: 'no' }] })
 
 test.each<[string, JournalEntry[], string, number, number]>([
   ['has not begun', [], 'waiting', 0, 0],
   ['has begun', begun, 'injecting', 0, 0],
   ['is in force', active, 'active', 4, 0],
   ['is being lifted', lifted, 'lifting', 4, 0],
-  ['was lifted', [...lifted, told({ endedAt: 9_100 })], 'over', 4, 4],
+  ['was lifted', [...lifted, reported({ endedAt: 9_100 })], 'over', 4, 4],
   ['one node refused', [...begun, stuck], 'failed', 0, 0],
-  ['stayed on one node', [...lifted, stuck, told({ endedAt: 9_100 })], 'failed', 4, 3],
+  ['stayed on one node', [...lifted, stuck, reported({ endedAt: 9_100 })], 'failed', 4, 3],
   ['lasted until the end', [...active, { kind: 'end' }], 'over', 4, 4],
 ])('shows a fault that %s', (_, entries, state, injected, recovered) => {
   const { fold, apply } = beginRun()
@@ -33,7 +33,7 @@ test.each<[string, JournalEntry[], string, number, number]>([
 
 test('lists a fault inside its phase, also when both begin and end in the same millisecond', () => {
   const { fold, apply } = beginRun()
-  apply(...lifted, told({ endedAt: 9_100 }), { kind: 'phase', phase: 'heal', at: 9_100 })
+  apply(...lifted, reported({ endedAt: 9_100 }), { kind: 'phase', phase: 'heal', at: 9_100 })
   expect(fold.timeline().map(({ text }) => text)).toEqual([
     'the faults begin',
     'cut begins',
