@@ -75,6 +75,14 @@ export class RecordFold {
       case 'canary':
         merge(record.canaries, entry.canary, 'index')
         break
+      case 'operations':
+        record.operations ??= []
+        for (const operation of entry.operations) record.operations.push(operation)
+        break
+      case 'block-reading':
+        record.blockReadings ??= []
+        record.blockReadings.push(entry.reading)
+        break
       case 'interruption':
         record.interruptions = (record.interruptions ?? []).toSpliced(entry.position, 1, entry.interruption)
         break

@@ -36,7 +36,8 @@ export function parseJournal(text: string): RunRecord {
 }
 
 /** The lines with what the nodes have shown, which are nearly all of a journal. */
-const OBSERVED = /^\{"line":\d+,"kind":"(round|recent|members|missing|event|usage|contention|reading)"/
+const OBSERVED =
+  /^\{"line":\d+,"kind":"(round|recent|members|missing|event|usage|contention|reading|operations|block-reading)"/
 
 interface ReaderOptions {
   /** Called after each entry has changed the record. */

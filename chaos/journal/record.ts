@@ -7,6 +7,7 @@ import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
 import { exitSchema } from '../../api/node-exit.ts'
 import type { NodeEvent } from '../../api/observation.ts'
+import { blockReadingSchema, MAX_OPERATIONS, operationSchema } from '../../api/operations.ts'
 import { ranImagesSchema } from '../../api/ran-images.ts'
 import {
   consensusRoundSchema,
@@ -298,6 +299,10 @@ const nodeRecordSchema = z.object({
   /** Accounts for canary transactions; without any, none can be sent. */
   canaryAccounts: z.int().min(0),
   canaries: z.array(canarySchema).max(MAX_CANARIES),
+  /** What the workloads did, in the order in which the operations ended. */
+  operations: z.array(operationSchema).max(MAX_OPERATIONS).optional(),
+  /** The results of the blocks of all branches since the workload began. */
+  blockReadings: z.array(blockReadingSchema).max(MAX_OPERATIONS).optional(),
   history: z.array(historySchema).max(MAX_HISTORY_NODES),
   /** The same from one node, before the faults. */
   historyBefore: historySchema.optional(),

@@ -17,6 +17,7 @@ import type { MaintenanceOrder, MaintenanceReport } from '../../api/maintenance.
 import type { FaultStatus } from '../../api/observation.ts'
 import type { RanImage } from '../../api/ran-images.ts'
 import type { CheckTry, UserRequest } from '../../api/user-checks.ts'
+import type { Wallet } from '../../api/wallet.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
 import type { Interruption, NodeExit } from '../journal/record.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
@@ -39,6 +40,8 @@ export interface ChaosTarget {
   readonly commands?: Commands | undefined
   /** Absent when the target cannot run commands in stopped nodes. */
   readonly maintenance?: MaintenanceOrders | undefined
+  /** Returns the wallet through which the workload uses a node; undefined for a node that has none. */
+  readonly wallet?: ((node: string) => Wallet | undefined) | undefined
   readonly canaries?: CanarySource | undefined
   /** How long a node may need to start, where the testnet's file allows more than usual. */
   readonly startsWithinMs?: number

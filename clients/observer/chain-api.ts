@@ -4,6 +4,7 @@
 import type { ChainParameters } from '../../api/access.ts'
 import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/governance.ts'
 import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
+import type { Wallet } from '../../api/wallet.ts'
 import type { Submission, TransactionView } from '../../runtime/http/view.ts'
 import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { Log } from '../../runtime/observe/log.ts'
@@ -89,6 +90,8 @@ export interface ChainApi {
   peers(): Promise<readonly ClientPeer[] | undefined>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   submit(bytes: Uint8Array): Promise<Submission>
+  /** Returns a wallet with the accounts of the runs, or with those of this node's share of `spec.load`. */
+  wallet?(load?: ClientLoad): Wallet
   /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
   load?(load: ClientLoad): LoadSender
   /**

@@ -1,0 +1,140 @@
+// What a workload did and saw, in the same form for every chain: its operations, and the results of blocks.
+//
+// The state of a chain is a map from keys to texts. A key may stand for a balance, a coin, a slot of a contract or a key
+// of a store. A transaction changes some keys, and the chain publishes the order, so the judge can replay it.
+
+import { z } from 'zod'
+import { truncated } from '../foundation/truncated.ts'
+import { MAX_HASH_CHARS } from './hash.ts'
+
+export const MAX_OPERATIONS = 2_000_000
+export const MAX_BLOCK_TRANSACTIONS = 100_000
+const MAX_CHANGES = 256
+const MAX_WORD_CHARS = 512
+
+/** Hashes and ids are compared by their `hashKey`. */
+const hash = z.string().max(MAX_HASH_CHARS)
+const word = z.string().max(MAX_WORD_CHARS)
+const reason = z.string().overwrite(all => truncated(all, MAX_WORD_CHARS))
+const height = z.int().min(0)
+
+/** Adds a whole number to the value of a key, or replaces the value. Null means that the key does not exist. */
+const changeSchema = z.union([
+  z.object({ key: word, add: word.regex(/^-?\d+$/) }),
+  z.object({ key: word, set: word.nullable() }),
+])
+
+/** What follows from the content of a transaction. It is never taken from the state that a node reports. */
+const effects = {
+  /** What it uses up, such as an account's nonce or a coin. Two transactions that spend the same are in conflict. */
+  spends: word.optional(),
+  changes: z.array(changeSchema).max(MAX_CHANGES).optional(),
+  /** The events that it emits, in order, each as a text. */
+  events: z.array(word).max(MAX_CHANGES).optional(),
+}
+
+const outcome = {
+  /**
+   * `ok`: the node accepted the transaction, or answered the question. `failed`: it definitely refused this attempt.
+   * `unknown`: anything else, such as a timeout, an error that has two meanings, or "cannot tell".
+   */
+  outcome: z.enum(['ok', 'failed', 'unknown']),
+  reason: reason.optional(),
+}
+
+/** A transaction was sent. Its effects are those of a successful execution, for chains whose blocks do not show them. */
+export const sendResultSchema = z.object({
+  kind: z.literal('send'),
+  ...outcome,
+  /** Absent where only the node's answer would have given it. Two operations with one id sent the same bytes. */
+  id: hash.optional(),
+  ...effects,
+  /** The node said that its mempool is full. */
+  isPoolFull: z.literal(true).optional(),
+  /** The answer says that it was executed at this height, and not only accepted. */
+  height: height.optional(),
+  /** The id of the transaction without which it cannot be executed. */
+  follows: hash.optional(),
+  /** It takes the place of one that was given up for lost. Unlike a deliberate conflict, it does not excuse that loss. */
+  isReplacement: z.literal(true).optional(),
+})
+
+/** A transaction was looked up by its id. */
+const lookupResultSchema = z.object({
+  kind: z.literal('lookup'),
+  ...outcome,
+  id: hash,
+  found: z.enum(['nowhere', 'pool', 'block']).optional(),
+  height: height.optional(),
+  block: hash.optional(),
+  succeeded: z.boolean().optional(),
+})
+
+/** The value of a key was read. */
+const readResultSchema = z.object({
+  kind: z.literal('read'),
+  ...outcome,
+  key: word,
+  value: word.nullable().optional(),
+  /** Present only if the value must be that of exactly this height. */
+  height: height.optional(),
+})
+
+/** The workload's events in a range of blocks were read. The range includes both ends. */
+const eventsResultSchema = z.object({
+  kind: z.literal('events'),
+  ...outcome,
+  fromHeight: height,
+  toHeight: height,
+  events: z
+    .array(z.object({ id: hash, height, event: word }))
+    .max(MAX_BLOCK_TRANSACTIONS)
+    .optional(),
+})
+
+export const queryResultSchema = z.discriminatedUnion('kind', [
+  lookupResultSchema,
+  readResultSchema,
+  eventsResultSchema,
+])
+
+/** The node, and when the request began and ended, in milliseconds since the epoch on the runner's clock. */
+const placed = { node: word, start: z.number(), end: z.number() }
+
+export const operationSchema = z.discriminatedUnion('kind', [
+  sendResultSchema.extend(placed),
+  lookupResultSchema.extend(placed),
+  readResultSchema.extend(placed),
+  eventsResultSchema.extend(placed),
+  /** Stands for `count` lookups whose answers agreed with the results of this block. Every other answer is a `lookup`. */
+  z.object({ kind: z.literal('lookups'), ...outcome, ...placed, block: hash, height, count: z.int().min(1) }),
+])
+
+/** A transaction in a block. Its effects are those that took place, so a failed one may still have paid its fee. */
+const executionSchema = z.object({
+  id: hash,
+  /** Why it failed. Absent when it succeeded. */
+  failure: reason.optional(),
+  /** The rest of its receipt that all nodes must agree on, such as the gas used, or a digest of it. */
+  receipt: word.optional(),
+  ...effects,
+})
+
+/** All transactions that a block executed, in order, whoever sent them. */
+export const blockResultsSchema = z.object({
+  hash,
+  parent: hash,
+  height,
+  transactions: z.array(executionSchema).max(MAX_BLOCK_TRANSACTIONS),
+})
+
+/** A node's answer for the results of a block. Without `transactions`, they equal those of the block's first reading. */
+export const blockReadingSchema = blockResultsSchema.partial({ transactions: true }).extend(placed)
+
+export type StateChange = z.infer<typeof changeSchema>
+export type SendResult = z.infer<typeof sendResultSchema>
+export type QueryResult = z.infer<typeof queryResultSchema>
+export type Operation = z.infer<typeof operationSchema>
+export type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { kind: Kind }>
+export type BlockResults = z.infer<typeof blockResultsSchema>
+export type BlockReading = z.infer<typeof blockReadingSchema>
