@@ -103,6 +103,33 @@ export const promiseFields = {
     .describe(
       'Time that the clients need to reconnect and catch up after a fault. Set it if they wait long before they dial again. The default of `heal.within` is then at least this time, plus the time that TCP may wait before it retransmits. Default: an estimate from the length of the faults.',
     ),
+  readLag: z
+    .int()
+    .min(0)
+    .max(100_000)
+    .optional()
+    .describe(
+      'Number of blocks by which the state that a node serves may be behind its own head. A read of an older state fails a run. Default: `1`, because many clients store a block before they execute it.',
+    ),
+  freshReads: z
+    .boolean()
+    .optional()
+    .describe(
+      'Set `true` if a read at any node sees every write that was acknowledged as executed before the read began. Default: `false`.',
+    ),
+  indexWithin: duration({ min: '100ms' })
+    .optional()
+    .describe(
+      'Longest time that a running node may need, once it has a block, until it finds the transactions of that block by their ids and serves their events. Default: `respondsWithin`.',
+    ),
+  indexDepth: z
+    .int()
+    .min(0)
+    .max(1_000_000_000)
+    .optional()
+    .describe(
+      'Number of newest blocks whose transactions a node finds by their ids. Set `0` for a client without an index. Default: all blocks that the node has.',
+    ),
   haltMessage: z
     .string()
     .min(1)

@@ -194,6 +194,22 @@ export interface TestnetDocument {
          */
         healsWithin?: string
         /**
+         * Number of blocks by which the state that a node serves may be behind its own head. A read of an older state fails a run. Default: `1`, because many clients store a block before they execute it. From 0 to 100000.
+         */
+        readLag?: number
+        /**
+         * Set `true` if a read at any node sees every write that was acknowledged as executed before the read began. Default: `false`.
+         */
+        freshReads?: boolean
+        /**
+         * Longest time that a running node may need, once it has a block, until it finds the transactions of that block by their ids and serves their events. Default: `respondsWithin`. A duration, from `100ms` to `168h`.
+         */
+        indexWithin?: string
+        /**
+         * Number of newest blocks whose transactions a node finds by their ids. Set `0` for a client without an index. Default: all blocks that the node has. From 0 to 1000000000.
+         */
+        indexDepth?: number
+        /**
          * A regular expression for the message with which a release halts at the height of an upgrade. Case is ignored, and the message must also name the height. Default: `\b(halt|upgrade)`. At most 200 characters.
          */
         haltMessage?: string

@@ -336,6 +336,29 @@ spec:
                               message: must be at least 1s
                             - rule: duration(self) <= duration('2h')
                               message: must be at most 2h
+                        readLag:
+                          description: "Number of blocks by which the state that a node serves may be behind its own head. A read of an older state fails a run. Default: `1`, because many clients store a block before they execute it. From 0 to 100000."
+                          type: integer
+                          minimum: 0
+                          maximum: 100000
+                        freshReads:
+                          description: "Set `true` if a read at any node sees every write that was acknowledged as executed before the read began. Default: `false`."
+                          type: boolean
+                        indexWithin:
+                          description: "Longest time that a running node may need, once it has a block, until it finds the transactions of that block by their ids and serves their events. Default: `respondsWithin`. A duration, from `100ms` to `168h`."
+                          type: string
+                          maxLength: 32
+                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                          x-kubernetes-validations:
+                            - rule: duration(self) >= duration('100ms')
+                              message: must be at least 100ms
+                            - rule: duration(self) <= duration('168h')
+                              message: must be at most 168h
+                        indexDepth:
+                          description: "Number of newest blocks whose transactions a node finds by their ids. Set `0` for a client without an index. Default: all blocks that the node has. From 0 to 1000000000."
+                          type: integer
+                          minimum: 0
+                          maximum: 1000000000
                         haltMessage:
                           description: "A regular expression for the message with which a release halts at the height of an upgrade. Case is ignored, and the message must also name the height. Default: `\\b(halt|upgrade)`. At most 200 characters."
                           type: string
