@@ -28,6 +28,7 @@ const factsSchema = runRecordSchema
     images: true,
     history: true,
     historyBefore: true,
+    workload: true,
   })
   .partial()
 

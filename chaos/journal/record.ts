@@ -185,6 +185,30 @@ const canarySchema = z.object({
   blocks: z.array(ref).max(16),
 })
 
+const count = z.int().min(0)
+
+/** What the operations of Trellis' own workload do not show. The counts are brought up to date now and then. */
+const workloadSchema = z.object({
+  /** The planned transactions per second at all nodes together; 0 when it is off. */
+  rate: z.number().min(0),
+  /** Why nothing is sent, with the fix. */
+  whyNoSending: message.optional(),
+  /** The kinds of query that any wallet can make. */
+  queries: z.array(z.enum(['lookup', 'read', 'events'])).max(3),
+  /** The results of blocks are read from this height on. No lower block had to be, unless a reorg went below it. */
+  fromHeight: height.optional(),
+  /** Transactions that were due and not sent, because no node, account or request was free. */
+  skipped: count,
+  /** The last reason for which a wallet did not send an order. */
+  whyUnsent: message.optional(),
+  /** When and why a limit ended the sending before the run did. */
+  stopped: z.object({ at: millis, reason: message }).optional(),
+  /** Transactions that were sent but are not among the operations, because the journal has no room for them. */
+  unchecked: count,
+  /** The pairs of a node and a transaction in its blocks, and how many of them were looked up. */
+  lookups: z.object({ due: count, made: count }),
+})
+
 const phaseNames = ['preflight', 'steady-state', 'inject', 'heal', 'observe', 'done'] as const
 export type PhaseName = (typeof phaseNames)[number]
 
@@ -299,6 +323,7 @@ const nodeRecordSchema = z.object({
   /** Accounts for canary transactions; without any, none can be sent. */
   canaryAccounts: z.int().min(0),
   canaries: z.array(canarySchema).max(MAX_CANARIES),
+  workload: workloadSchema.optional(),
   /** What the workloads did, in the order in which the operations ended. */
   operations: z.array(operationSchema).max(MAX_OPERATIONS).optional(),
   /** The results of the blocks of all branches since the workload began. */
@@ -379,6 +404,7 @@ export type FaultWindow = z.infer<typeof windowSchema>
 export type FaultStart = z.infer<typeof startSchema>
 export type OldBlock = z.infer<typeof oldBlockSchema>
 export type Canary = z.infer<typeof canarySchema>
+export type WorkloadFacts = z.infer<typeof workloadSchema>
 export type Interruption = z.infer<typeof interruptionSchema>
 export type RunRecord = z.infer<typeof runRecordSchema>
 export type NodeExit = NonNullable<RunRecord['exits']>[number]
