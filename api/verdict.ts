@@ -1,5 +1,7 @@
 // The verdict on a recorded run.
 
+import type { Operation } from './operations.ts'
+
 /** In the order of the report. */
 export const findingIds = [
   'fork',
@@ -78,6 +80,8 @@ export interface Finding {
   readonly figures: Readonly<Record<string, number>>
   /** At most MAX_EVIDENCE lines: the observations that decided. */
   readonly evidence: readonly string[]
+  /** At most MAX_SHOWN_OPERATIONS operations that prove it, the earliest first. Absent when it has passed. */
+  readonly operations?: readonly Operation[]
   /** The end of what the command of a step or a check printed, if anything. */
   readonly output?: string
 }
@@ -110,6 +114,7 @@ export interface JudgedGap extends Omit<Gap, 'isPromised'> {
 }
 
 export const MAX_EVIDENCE = 16
+export const MAX_SHOWN_OPERATIONS = 8
 /** The most lines in `Verdict.processes`. The record has the others. */
 export const MAX_PROCESS_LINES = 64
 

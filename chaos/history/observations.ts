@@ -5,16 +5,18 @@ import type { RecordedEvent, RunRecord } from '../journal/record.ts'
 import { type BlockHistory, BlockLog } from './blocks.ts'
 import { type EventOf, RoundLog } from './rounds.ts'
 import { EraLog, type ValidatorEra } from './validator-sets.ts'
+import { WorkloadLog } from './workload-log.ts'
 
-type Observed = Pick<RunRecord, 'samples' | 'events'>
+type Observed = Pick<RunRecord, 'samples' | 'events' | 'operations' | 'blockReadings'>
 
-export type ObservedPart = Pick<Observations, 'readAll' | 'events'>
+export type ObservedPart = Pick<Observations, 'readAll' | 'events' | 'readWorkload'>
 
 export class Observations {
   readonly #observed: Observed
   readonly #rounds: RoundLog
   readonly #eras: EraLog
   readonly #blocks: BlockLog
+  readonly #workload = new WorkloadLog()
   readonly #byKind = new Map<NodeEventKind, RecordedEvent[]>()
   /** How many of each have been read. */
   readonly #read = { samples: 0, events: 0, rounds: 0 }
@@ -49,14 +51,21 @@ export class Observations {
     return { rounds: [...rounds], newcomers, blocks: this.#blocks.history, eras: this.#eras.list() }
   }
 
-  /** Reads all that is new, and returns the rounds and events from this time on, with all blocks and validator sets. */
+  /** Reads the new operations and results of blocks. The next call changes the index in place. */
+  readonly readWorkload = (): WorkloadLog => this.#workload.extend(this.#observed)
+
+  /** Reads all that is new, and returns the rounds and events from this time on, with everything else in full. */
   since(from: number): ObservedPart {
     const all = this.readAll()
     const rounds = all.rounds.slice(all.rounds.findLastIndex(({ at }) => at < from) + 1)
     const byKind = new Map<NodeEventKind, unknown[]>()
     const events = (kind: NodeEventKind) =>
       byKind.getOrInsertComputed(kind, () => this.events(kind).filter(({ event }) => event.at >= from))
-    return { readAll: () => ({ ...all, rounds }), events: events as ObservedPart['events'] }
+    return {
+      readAll: () => ({ ...all, rounds }),
+      events: events as ObservedPart['events'],
+      readWorkload: this.readWorkload,
+    }
   }
 
   /** The blocks that `readAll` has read. */

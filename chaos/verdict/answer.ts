@@ -9,7 +9,8 @@ import type { TimeSpan } from '../model/connectivity.ts'
 import { type Excuse, excusedTime, findExcuse, othersSuffice, type Premise } from './excuses.ts'
 
 /** What happened. `limit` replaces that of the check, and names the field that changes it. */
-export interface Statement extends Partial<Pick<Finding, 'at' | 'causedAt' | 'nodes' | 'limit' | 'evidence'>> {
+export interface Statement
+  extends Partial<Pick<Finding, 'at' | 'causedAt' | 'nodes' | 'limit' | 'evidence' | 'operations'>> {
   /** One plain sentence that stands by itself, because it may become the reason of the verdict. */
   readonly text: string
   /** The time in which the cause of a failure lies. By default that is `at`, or else the whole run. */

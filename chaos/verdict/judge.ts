@@ -7,6 +7,7 @@ import {
   findingIds,
   type JudgedGap,
   MAX_EVIDENCE,
+  MAX_SHOWN_OPERATIONS,
   type Verdict,
 } from '../../api/verdict.ts'
 import { historyOf, serviceHistoryOf } from '../faults/history-of.ts'
@@ -190,6 +191,7 @@ function findingOf(result: NamedResult) {
   const shown = worst.holds ? [...new Set(deciding.map(({ text }) => text))].slice(0, MAX_EVIDENCE) : [worst.text]
   const others = [...deciding, ...answers].filter(({ text }) => !shown.includes(text)).map(lineOf)
   const nodes = [...new Set(deciding.flatMap(({ nodes = [] }) => nodes))]
+  const operations = [...new Set(deciding.flatMap(({ operations = [] }) => operations))].slice(0, MAX_SHOWN_OPERATIONS)
   const different = unlike(deciding.map(lineOf)).filter(line => others.includes(line))
   return {
     id,
@@ -202,6 +204,7 @@ function findingOf(result: NamedResult) {
     ...(!worst.holds && worst.at !== undefined && { at: worst.at }),
     ...(!worst.holds && worst.causedAt !== undefined && { causedAt: worst.causedAt }),
     ...(!worst.holds && nodes.length > 0 && { nodes }),
+    ...(!worst.holds && operations.length > 0 && { operations: operations.sort((a, b) => a.start - b.start) }),
     ...(worst.cause && { cause: worst.cause }),
     figures,
     evidence: firstLines([...new Set([...(worst.evidence ?? []), ...different, ...others, ...evidence])], MAX_EVIDENCE),
