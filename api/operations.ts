@@ -117,6 +117,8 @@ const executionSchema = z.object({
   failure: reason.optional(),
   /** The rest of its receipt that all nodes must agree on, such as the gas used, or a digest of it. */
   receipt: word.optional(),
+  /** How its receipt contradicts its content, such as a log that the call cannot have emitted. */
+  contradiction: reason.optional(),
   ...effects,
 })
 

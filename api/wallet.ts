@@ -63,7 +63,22 @@ export type WalletQuery =
   | { readonly kind: 'read'; readonly key: string; readonly height?: number | undefined }
   | { readonly kind: 'events'; readonly fromHeight: number; readonly toHeight: number }
 
+/** How far a wallet has come with what must be on the chain before its first order. */
+export interface WalletPreparation {
+  /** `waiting`: call the same node again soon. `unable`: another node may be able to. */
+  readonly state: 'ready' | 'waiting' | 'unable'
+  /** Why it is unable, with the fix. */
+  readonly reason?: string | undefined
+  /** What this call has taken from the user's account, in the chain's smallest unit. */
+  readonly cost?: string | undefined
+}
+
 export interface Wallet {
+  /**
+   * Takes the next step to fund the accounts or to deploy a contract, for at most `budget`. It does not wait for a block.
+   * Once one node is ready, the wallets of all nodes are.
+   */
+  prepare?(request: Pick<SendRequest, 'budget'>): Promise<WalletPreparation>
   terms(): Promise<WalletTerms>
   /** Returns the cursor of each account at the node's head, without its mempool; null for an account that cannot pay. */
   cursors(accounts: readonly number[]): Promise<readonly (string | null)[]>
