@@ -14,6 +14,7 @@ import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { longestStartMs, longestStopMs } from '../testnet/start-timeout.ts'
+import { walletsOf } from '../testnet/wallets.ts'
 import { commandFaults } from './attached/faults.ts'
 import { controlNode } from './control-client.ts'
 import { ordersInFiles } from './maintenance-orders.ts'
@@ -97,6 +98,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
         return await controlNode(folder, node, 'restart', { build: other, until: until + stopsWithinMs })
       },
     },
+    wallet: walletsOf(expanded, nodes),
     canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),
     interruptions: () => listManualRestarts(readLatest()),

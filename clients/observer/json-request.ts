@@ -1,5 +1,6 @@
 // Requests to a client's API.
 
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { agentsByProtocol, requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { ownTimeLapse, workLimitMs } from '../../foundation/time-lapse.ts'
@@ -10,14 +11,13 @@ import { ContractError } from './contract-error.ts'
 
 /** An idle connection is closed before the client would close it, which could cross a request (CometBFT: after 10 s). */
 const IDLE_MS = 4_000
-/** Further requests wait: Bitcoin Core refuses them when more than 16 are open. */
-const MAX_CONNECTIONS = 12
+/** For the observer, and as many for the wallet. Further requests wait: Bitcoin Core refuses more than 16 open ones. */
+const MAX_CONNECTIONS = 8
 // The client counts that time in its time lapse, and a socket in true time.
-const agentFor = agentsByProtocol({
-  keepAlive: true,
-  maxSockets: MAX_CONNECTIONS,
-  timeout: IDLE_MS / (ownTimeLapse?.factor ?? 1),
-})
+const pooling = { keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS / (ownTimeLapse?.factor ?? 1) }
+const [observerAgents, walletAgents] = [agentsByProtocol(pooling), agentsByProtocol(pooling)]
+const chosenAgents = new AsyncLocalStorage<typeof walletAgents>()
+const agentFor = (url: string) => (chosenAgents.getStore() ?? observerAgents)(url)
 const MAX_SHOWN_CHARS = 300
 
 export interface JsonRequestOptions {
@@ -25,10 +25,14 @@ export interface JsonRequestOptions {
   readonly maxBytes: number
 }
 
+/** Runs `work` so that its requests use other connections than those on which the verdict's samples depend. */
+export const onWalletConnections = async <T>(work: () => Promise<T>): Promise<T> =>
+  await chosenAgents.run(walletAgents, work)
+
 /** Counts the connections that these requests have open to a client. */
 export function countConnections(url: string, host: string, ports: readonly number[]): number {
-  const { sockets, freeSockets } = agentFor(url)
-  const all = [...Object.values(sockets), ...Object.values(freeSockets)].flat()
+  const pools = [observerAgents(url), walletAgents(url)].flatMap(({ sockets, freeSockets }) => [sockets, freeSockets])
+  const all = pools.flatMap(pool => Object.values(pool).flat())
   return all.filter(socket => socket?.remoteAddress === host && ports.includes(socket.remotePort!)).length
 }
 

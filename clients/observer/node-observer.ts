@@ -1,11 +1,13 @@
 // Observes one node through its API, and sends its transactions. It starts no client, and outlives any number of them.
 import { validatorPositions } from '../../api/signers.ts'
+import type { Wallet } from '../../api/wallet.ts'
 import type { Events } from '../../runtime/observe/events.ts'
 import { createSharedMetrics, type Metrics } from '../../runtime/observe/metrics.ts'
 import { Observer } from '../../runtime/observe/observer.ts'
-import { type LoadSender, runLoad } from '../workload/load.ts'
+import { type ClientLoad, type LoadSender, runLoad } from '../workload/load.ts'
 import type { ChainApi, ChainApiFactory, ChainApiParts } from './chain-api.ts'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
+import { lastingWallet } from './lasting-wallet.ts'
 import type { ObservedNode, ObservedProcess } from './observed-node.ts'
 import { ClientProblem } from './problem.ts'
 import { Production } from './production.ts'
@@ -77,6 +79,12 @@ export class NodeObserver {
 
   get startedAt(): number {
     return this.#reading.startedAt
+  }
+
+  /** Returns the wallet of the runs, or that of a load. It outlives `reset`. */
+  wallet(load?: ClientLoad): Wallet {
+    const create = (api: ChainApi) => api.wallet?.(load)
+    return lastingWallet(() => this.api, create, this.#parts.config.client.isReadOnly)
   }
 
   /** Begins to ask the client. Resolves with true when it is set up, and with false after a `reset` or a `stop`. */

@@ -22,6 +22,7 @@ import { StateSync } from '../families/state-sync.ts'
 import type { ChainApiFactory } from '../observer/chain-api.ts'
 import type { NodeObserver, NodeObserverParts } from '../observer/node-observer.ts'
 import type { ObservedProcess } from '../observer/observed-node.ts'
+import { walletRoutes } from '../observer/wallet-routes.ts'
 import { Alarms } from './alarms/alarms.ts'
 import { ClientClock } from './client-clock.ts'
 import { ClientFolder } from './client-folder.ts'
@@ -174,6 +175,8 @@ export class ClientLife {
     return this.#observer.view
   }
 
+  readonly wallet: NodeObserver['wallet'] = load => this.#observer.wallet(load)
+
   /** How far the faults have moved the client's clock. */
   get clockOffsetMs(): number {
     return this.#clock.offsetMs
@@ -304,7 +307,7 @@ export class ClientLife {
   async #createHandlers(): Promise<PortHandlers> {
     const { node, config, log } = this.#parts
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
-    const routes = maintenanceRoutes(config)
+    const routes = maintenanceRoutes(config).use(walletRoutes(this.wallet()))
     if (config.client.setup) routes.use((await import('./setup-exchange.ts')).setupRoutes(config.dataDir))
     if (this.#parts.service) routes.use(this.#parts.service.routes())
     if (this.#observer.api.governance)

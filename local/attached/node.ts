@@ -4,6 +4,7 @@ import { UNKNOWN_PID } from '../../api/observation.ts'
 import type { ProcessAct } from '../../chaos/target/target.ts'
 import type { AttachedObserver } from '../../clients/observer/attached-observer.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
+import type { RunningServer } from '../../foundation/http-listener.ts'
 import { pause } from '../../foundation/pause.ts'
 import { Log } from '../../runtime/observe/log.ts'
 import type { NodeAction } from '../../runtime/supervisor/supervised-process.ts'
@@ -64,6 +65,8 @@ export class AttachedNode {
     const { AttachedObserver } = await import('../../clients/observer/attached-observer.ts')
     const { loadApi } = await import('../../clients/families/readers.ts')
     const { startPublicServer } = await import('../../runtime/http/public.ts')
+    const { startAdminServer } = await import('../../runtime/http/admin.ts')
+    const { walletRoutes } = await import('../../clients/observer/wallet-routes.ts')
     const { commandsUntil } = await import('./configs.ts')
     const [{ name, address }, { signal }] = [this.record, this.#stopped]
     const config = readJson(nodeConfigFile(this.#options.folder, name)) as ObservedNode
@@ -71,16 +74,14 @@ export class AttachedNode {
     const createApi = await loadApi(config.client)
     this.#attached = new AttachedObserver({ config, log, createApi, node: commandsUntil(signal) })
     const { view, metrics, events } = this.#attached.observer
+    const routes = walletRoutes(this.#attached.observer.wallet())
+    // A request that the node fails to answer is reported to its sender.
+    const place = { host: address.host, onDefect: () => {} }
+    const servers: RunningServer[] = []
     try {
-      const server = await startPublicServer({
-        host: address.host,
-        port: address.http,
-        view,
-        metrics,
-        events: { events, startedAt: Date.now() },
-        // A request that the node fails to answer is reported to its sender.
-        onDefect: () => {},
-      })
+      const shown = { view, metrics, events: { events, startedAt: Date.now() } }
+      servers.push(await startPublicServer({ ...place, ...shown, port: address.http }))
+      servers.push(await startAdminServer({ ...place, routes, port: address.admin }))
       for (; !signal.aborted; await pause(STATE_EVERY_MS, signal)) {
         const problem = view.problem()
         if (view.ready()) this.#setState('ready')
@@ -88,8 +89,8 @@ export class AttachedNode {
         else if (this.record.state !== 'starting') this.#setState('silent', view.waitsFor())
         else if (view.storeFailure()) this.#setState('unable', view.storeFailure())
       }
-      await server.close()
     } finally {
+      await Promise.all(servers.map(server => server.close()))
       this.#attached.stop()
     }
   }

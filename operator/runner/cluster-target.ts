@@ -26,6 +26,7 @@ import { canarySource } from '../../testnet/canary.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { processesIn } from '../../testnet/services.ts'
 import { longestStartMs, longestStopMs } from '../../testnet/start-timeout.ts'
+import { walletsOf } from '../../testnet/wallets.ts'
 import { INSTALL_AGENTS } from '../build/connections.ts'
 import { OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
@@ -173,6 +174,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     machines: heldUntil(holders.machines, endsBy),
     maintenance: holders.maintenance,
     lifecycle: doneUntil(lifecycle, endsBy, Date.now),
+    wallet: walletsOf(expanded, nodes),
     canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),
     stopsWithinMs: longestStopMs(expanded),

@@ -29,7 +29,8 @@ export interface AdminOptions {
   readonly port: number
   /** When present, every request must carry it, also on loopback. */
   readonly token?: string | undefined
-  readonly control: NodeControl
+  /** Absent for a node that Trellis only observes, which has only `routes`. */
+  readonly control?: NodeControl
   /** Further routes, behind the same authorization. */
   readonly routes?: Router | undefined
   readonly onDefect: (error: unknown, path: string) => void
@@ -68,6 +69,7 @@ export function adminApp({ token, control, routes, onDefect }: Omit<AdminOptions
     next()
   })
   if (routes) app.use(routes)
+  if (!control) return answerErrors(app, { onDefect })
 
   app.get('/v1/faults', (request, response) => {
     onlyQuery(request, 'ended')

@@ -13,6 +13,7 @@ import { clientReportFile } from '../../../runtime/supervisor/container.ts'
 import { podProcess } from '../../../runtime/supervisor/containers/spawn.ts'
 import type { ClientEnd } from '../../../runtime/supervisor/node-programs.ts'
 import { NodeObserver, type NodeObserverParts } from '../../observer/node-observer.ts'
+import { walletRoutes } from '../../observer/wallet-routes.ts'
 import { ClientLife } from '../../sidecar/client-life.ts'
 import { maintenanceRoutes } from '../../sidecar/maintenance-routes.ts'
 import { runLoad } from '../../workload/load.ts'
@@ -80,6 +81,7 @@ export class ExecutionNode {
       const reason = this.#refusal.reason ?? patient.silence(client.startTimeoutMs) ?? engine.failure
       return reason && `${client.name} ${reason}`
     }
+    const adminRoutes = maintenanceRoutes(config)
     this.#node = new Node(config, log, {
       port: engine,
       metricsUrl: config.client.metricsUrl,
@@ -90,7 +92,7 @@ export class ExecutionNode {
         counters: () => host().counters(),
         handOver: atExit => host().handOver!(atExit),
       },
-      adminRoutes: maintenanceRoutes(config),
+      adminRoutes,
       view: own => {
         this.#own = own
         return executionView(own, { client: this.#life.view, failure, snapSync: this.#snapSync })
@@ -109,6 +111,7 @@ export class ExecutionNode {
       createApi: apiParts => executionApi(apiParts, patient, engine),
       observe: observeQuietly,
     })
+    adminRoutes.use(walletRoutes(this.#life.wallet()))
   }
 
   /** Throws as `Node.start` does. */

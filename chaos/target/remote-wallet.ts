@@ -1,0 +1,41 @@
+// The wallet beside a client's observer, as the runner reaches it.
+import type { z } from 'zod'
+import type { Wallet } from '../../api/wallet.ts'
+import { WALLET_PATH, walletCalls } from '../../api/wallet-calls.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { callNode, type NodeEndpoint, NodeRefused } from './node-client.ts'
+import { reasonOf } from './reason.ts'
+
+/** A call may take several requests to the client. Their own limits should end first, because those keep the ids. */
+const CALL_WITHIN_MS = workLimitMs(15_000)
+const BUSY = 503
+
+/** Whether the call has surely not reached the wallet. */
+const wasNotDelivered = (error: unknown): boolean =>
+  error instanceof NodeRefused
+    ? error.status < 500 || error.status === BUSY
+    : (error as NodeJS.ErrnoException).syscall === 'connect'
+
+/** Returns the wallet behind the node's administration port. */
+export function remoteWallet(endpoint: NodeEndpoint): Wallet {
+  async function call<T>(method: keyof Wallet, schema: z.ZodType<T>, body: object, count?: number): Promise<T> {
+    const { adminUrl: base, adminToken: token } = endpoint
+    const options = { signal: new AbortController().signal, timeoutMs: CALL_WITHIN_MS }
+    const answer = await callNode({ base, token, method: 'POST', path: `${WALLET_PATH}/${method}`, body }, options)
+    const result = schema.parse(JSON.parse(answer))
+    if (Array.isArray(result) && result.length !== count)
+      throw new Error(`the wallet gave ${result.length} results for ${count} requests`)
+    return result
+  }
+  return {
+    terms: () => call('terms', walletCalls.terms.result, {}),
+    cursors: accounts => call('cursors', walletCalls.cursors.result, accounts, accounts.length),
+    send: request =>
+      call('send', walletCalls.send.result, request, request.orders.length).catch(error => {
+        if (!wasNotDelivered(error)) throw error
+        return request.orders.map(() => ({ kind: 'unsent' as const, reason: reasonOf(error) }))
+      }),
+    query: queries => call('query', walletCalls.query.result, queries, queries.length),
+    results: ({ hash, height }) => call('results', walletCalls.results.result, { hash, height }),
+  }
+}
