@@ -1,5 +1,6 @@
 // What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
 
+import type { Symptom } from '../../api/known-bugs.ts'
 import type { Doubt, Finding, FindingCause, Gap, Ground } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { longestWithoutPeers } from '../history/heal.ts'
@@ -19,6 +20,8 @@ export interface Statement
   readonly premises?: readonly Premise[]
   /** The nodes that can have caused a failure, if not `nodes`. Empty for any node. */
   readonly suspects?: readonly string[]
+  /** Lets a known bug of the release that `nodes` ran at `causedAt` or `at` explain it. It must fit all that failed. */
+  readonly symptom?: Symptom
 }
 
 export interface Answer extends Statement {
