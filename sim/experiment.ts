@@ -15,6 +15,7 @@ import { pause } from '../foundation/pause.ts'
 import { canarySigner } from '../testnet/canary.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
+import { walletsOf } from '../testnet/wallets.ts'
 import { simulatedRequest } from './stubs/http-listener.ts'
 import type { World } from './world.ts'
 
@@ -86,6 +87,7 @@ function targetOf(world: World): ChaosTarget {
     nodes,
     fidelity: 'userspace',
     ...nodeFaultStores(nodes),
+    wallet: walletsOf(testnet, nodes),
     lifecycle: lifecycleOf(world),
     canaries: canarySigner(testnet),
   }

@@ -3,6 +3,15 @@
 import { z } from 'zod'
 import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/attack.ts'
 import {
+  type BatchKind,
+  type BatchResult,
+  type BlockTransfers,
+  batchResultSchemas,
+  blockTransfersSchema,
+  MAX_BATCH_BYTES,
+  MAX_BATCH_ITEMS,
+} from '../../api/batches.ts'
+import {
   type Ballot,
   type ProposalState,
   proposalStateSchema,
@@ -256,6 +265,23 @@ export class NodeClient {
       .map(({ parents: [parent = ''], ...block }) => ({ ...block, parent }))
   }
 
+  /** Returns the result for each item, with as few requests as their limits allow. All items have the same length. */
+  async batch<Kind extends BatchKind>(kind: Kind, items: readonly string[], options: NodeCallOptions) {
+    const fitting = Math.floor(MAX_BATCH_BYTES / JSON.stringify(items.slice(0, 1)).length)
+    const results: BatchResult<Kind>[] = []
+    while (results.length < items.length) {
+      const part = items.slice(results.length, results.length + Math.min(fitting, MAX_BATCH_ITEMS))
+      const answer = JSON.parse(await this.#public('POST', `/v1/batch/${kind}`, options, part)) as unknown[]
+      results.push(...part.map((_, index) => batchResultSchemas[kind].parse(answer[index]) as BatchResult<Kind>))
+    }
+    return results
+  }
+
+  /** Returns what a block of the built-in chain executed; undefined when the node does not know. */
+  async transfers(hash: string, options: NodeCallOptions): Promise<BlockTransfers | undefined> {
+    return await unlessMissing(blockTransfersSchema, this.#public('GET', `/v1/blocks/${hash}/transfers`, options))
+  }
+
   /** undefined when the node cannot measure it. */
   async usage({ selectors, withGauges }: MetricsQuery, options: NodeCallOptions): Promise<NodeUsage | undefined> {
     const query = new URLSearchParams({ metrics: selectors.join('\n'), gauges: String(withGauges) })
@@ -268,7 +294,7 @@ export class NodeClient {
     return callNode({ base, request, token, method, path, body }, options)
   }
 
-  #public(method: string, path: string, options: NodeCallOptions, body?: Uint8Array): Promise<string> {
+  #public(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {
     const { statusUrl: base, request } = this.endpoint
     return callNode({ base, request, method, path, body }, options)
   }

@@ -1,4 +1,5 @@
 // What a full node shows over HTTP, read from its parts at each request.
+import type { BlockTransfers } from '../../api/batches.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type {
@@ -11,6 +12,7 @@ import type {
 } from '../../runtime/http/view.ts'
 import { DecodeError, decodeBody, decodeTransaction, fromHex, type Hash, toHex, transactionId } from '../chain/index.ts'
 import type { Ledger } from '../ledger.ts'
+import { storedExecutions } from '../store/replay.ts'
 import { BaseView, type BaseViewParts } from './base-view.ts'
 import { readHeader, summaryOf } from './block-view.ts'
 
@@ -60,6 +62,8 @@ export class FullView extends BaseView implements NodeReader {
   async account(address: string): Promise<AccountView | undefined> {
     const { chain, pool } = this.#parts.ledger
     const { head } = chain
+    // Until then the chain answers from the state of an earlier head.
+    if (!chain.stateAt(head.hash)) throw new HttpError('busy', 'the state of a new head is being computed: try again')
     const bytes = fromHex(address)
     const { balance, nonce } = chain.account(bytes)
     if (balance === 0 && nonce === 0) return undefined
@@ -70,10 +74,28 @@ export class FullView extends BaseView implements NodeReader {
   async transaction(id: string): Promise<TransactionView | undefined> {
     const { pool, store } = this.#parts.ledger
     const hash = await store.blockOf(id)
-    const block = hash === undefined ? undefined : await this.#detail(hash)
+    const block = hash === undefined ? undefined : (await readHeader(this.#parts.ledger, hash))?.view
     if (block?.canonical)
       return { id, state: 'included', block: block.hash, height: block.height, finalized: block.finalized }
     return pool.has(id) ? { id, state: 'pending' } : undefined
+  }
+
+  hasFullIndex(): boolean {
+    return this.#parts.ledger.store.base === 0
+  }
+
+  async transfers(hash: Hash): Promise<BlockTransfers | undefined> {
+    const { ledger } = this.#parts
+    const { domain } = ledger.chain
+    const block = (await readHeader(ledger, hash))?.view
+    const executed = block && (await storedExecutions(ledger.store, hash, domain, block.parents.length > 1))
+    if (!block || !executed) return undefined
+    const transfers = executed.map(signed => {
+      const { sender, recipient, amount, fee, nonce } = signed.message
+      const id = transactionId(signed, domain)
+      return { id, sender: toHex(sender), recipient: toHex(recipient), amount, fee, nonce }
+    })
+    return { parent: block.parents[0] ?? '', height: block.height, transfers }
   }
 
   async submit(bytes: Uint8Array): Promise<Submission> {

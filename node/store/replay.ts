@@ -52,18 +52,25 @@ export async function executedBy(chain: Chain, store: Store, hash: Hash): Promis
   return [...result.transactions, ...own]
 }
 
-/** The same for a block that has just left the main chain, read from the index: finality may have removed it from memory. */
-export async function revertedWith(store: Store, hash: Hash, domain: Uint8Array): Promise<SignedTransaction[]> {
-  const merged = await store.mergedBy(hash)
-  if (merged.length === 0) return [...(await bodyOf(store, hash))]
+/** Returns the same for a block that has just left the main chain: finality may have removed it from memory. */
+export async function revertedWith(store: Store, hash: Hash, domain: Uint8Array) {
+  return (await storedExecutions(store, hash, domain, true)) ?? (await bodyOf(store, hash))
+}
+
+/** Reads what a block executed. Returns undefined when a body is missing, or it `merges` and was never on the main chain. */
+export async function storedExecutions(
+  store: Store,
+  hash: Hash,
+  domain: Uint8Array,
+  merges: boolean,
+): Promise<readonly SignedTransaction[] | undefined> {
+  if (!merges) return await store.body(hash).then(body => body && decodeBody(body))
+  const ids = await store.executedBy(hash)
+  if (ids === undefined) return undefined
   const found = new Map<Hash, SignedTransaction>()
-  for (const block of [...merged, hash]) {
-    for (const signed of await bodyOf(store, block)) {
-      const id = transactionId(signed, domain)
-      if ((await store.blockOf(id)) === hash) found.set(id, signed)
-    }
-  }
-  return [...found.values()]
+  for (const block of [...(await store.mergedBy(hash)), hash])
+    for (const signed of await bodyOf(store, block)) found.set(transactionId(signed, domain), signed)
+  return ids.every(id => found.has(id)) ? ids.map(id => found.get(id)!) : undefined
 }
 
 async function bodyOf(store: Store, hash: Hash): Promise<readonly SignedTransaction[]> {

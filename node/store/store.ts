@@ -217,7 +217,10 @@ export class Store {
     const operations: Operation[] = []
     for (const [index, { hash, transactions, merged = [] }] of blocks.entries()) {
       const value = fromHex(hash)
-      if (merged.length > 0) operations.push({ type: 'put', key: `g:${hash}`, value: fromHex(merged.join('')) })
+      if (merged.length > 0) {
+        operations.push({ type: 'put', key: `g:${hash}`, value: fromHex(merged.join('')) })
+        operations.push({ type: 'put', key: `r:${hash}`, value: fromHex(transactions.join('')) })
+      }
       operations.push({ type: 'put', key: `m:${heightKey(fromHeight + index)}`, value })
       for (const id of transactions) operations.push({ type: 'put', key: `i:${id}`, value })
     }
@@ -228,8 +231,17 @@ export class Store {
 
   /** The blocks that a present or former main-chain block merged. */
   async mergedBy(block: Hash): Promise<Hash[]> {
-    const value = await this.#get(`g:${block}`)
-    return value === undefined ? [] : (toHex(value).match(/.{64}/g) ?? [])
+    return (await this.#hashes(`g:${block}`)) ?? []
+  }
+
+  /** Returns the ids of the transactions that such a block executed, in order; undefined when it merged nothing. */
+  async executedBy(block: Hash): Promise<Hash[] | undefined> {
+    return await this.#hashes(`r:${block}`)
+  }
+
+  async #hashes(key: string): Promise<Hash[] | undefined> {
+    const value = await this.#get(key)
+    return value && (toHex(value).match(/.{64}/g) ?? [])
   }
 
   /**
@@ -289,7 +301,7 @@ export class Store {
     const [headers, bodies, index, state, evidence] = await Promise.all([
       of('b'),
       of('t'),
-      of('x', 'm', 'i', 'g'),
+      of('x', 'm', 'i', 'g', 'r'),
       of('s'),
       of('e'),
     ])

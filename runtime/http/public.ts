@@ -2,6 +2,7 @@
 
 import express, { type Express, type Request, type RequestHandler } from 'express'
 import type { Registry } from 'prom-client'
+import { MAX_BATCH_BYTES } from '../../api/batches.ts'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import { WATCH_PROTOCOL } from '../../api/status-change.ts'
 import { MAX_NAMED_METRICS, type MetricsQuery, type NodeUsage } from '../../api/usage.ts'
@@ -9,6 +10,7 @@ import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { packText } from '../../foundation/packed-text.ts'
 import { readinessIn } from '../readiness.ts'
 import { answerErrors, createApp } from './app.ts'
+import { batchHandlers } from './batch.ts'
 import { CompactStatus, wantsCompact } from './compact.ts'
 import { HttpError, onlyMethods } from './errors.ts'
 import { type EventStreamOptions, eventStream, type StatusSource } from './event-stream.ts'
@@ -98,6 +100,15 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
     const id = hashOrHeight(request, 'block', view.hasOwnNotation)
     return found(await view.block(id), `this node does not have block ${id}`)
   })
+  getJson('/v1/blocks/:block/transfers', async request => {
+    const hash = hexParameter(request, 'block')
+    return found(await view.transfers?.(hash), `this node does not have the transfers of block ${hash}`)
+  })
+  for (const [kind, handler] of Object.entries(batchHandlers(view)))
+    app
+      .route(`/v1/batch/${kind}`)
+      .post(express.json({ limit: MAX_BATCH_BYTES }), handler)
+      .all(onlyMethods('POST'))
   getJson('/v1/accounts/:address', async request => {
     const address = hexParameter(request, 'address')
     return found(await view.account(address), `no account ${address} in the head's state`)

@@ -1,4 +1,5 @@
 // What the HTTP servers use of the node. They know nothing else of the chain.
+import type { BlockTransfers } from '../../api/batches.ts'
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observation.ts'
 import type { HostLeases } from '../host/leases.ts'
@@ -88,6 +89,10 @@ export interface NodeReader {
   /** undefined when the account never had a balance. */
   account(address: string): Promise<AccountView | undefined>
   transaction(id: string): Promise<TransactionView | undefined>
+  /** Whether a transaction that it does not find is in none of its blocks. */
+  hasFullIndex?(): boolean
+  /** Returns what a block of the built-in chain executed; undefined when the node does not know all of it. */
+  transfers?(hash: string): Promise<BlockTransfers | undefined>
   /** `bytes` is one SSZ-encoded signed transaction, or one in the format of the client that the node runs. */
   submit(bytes: Uint8Array): Promise<Submission>
 }

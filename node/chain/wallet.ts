@@ -1,0 +1,157 @@
+// The wallet of the built-in chain: transfers between funded accounts. A cursor is a nonce, and a key is a balance.
+import { type BatchResult, type BlockTransfers, MAX_BATCH_ITEMS } from '../../api/batches.ts'
+import type { BlockRef } from '../../api/observation.ts'
+import type { BlockResults, QueryResult } from '../../api/operations.ts'
+import type { SendRequest, SentTransaction, Wallet, WalletQuery, WalletTerms } from '../../api/wallet.ts'
+import type { SigningKey } from '../../foundation/ed25519.ts'
+import { toHex } from './hex.ts'
+import { transactionId, transactionRoot } from './roots.ts'
+import type { SignedTransaction } from './types.ts'
+
+/** So many transfers of all accounts may wait for a block. With the usual payload, no mempool drops any of them. */
+const MAX_BACKLOG = 20_000
+/** A pool takes no more of one sender. */
+const MAX_PENDING = 8_192
+const MAX_AMOUNT = 97
+/** Different fees give the pool an order to keep. */
+const MAX_FEE = 10
+/** A light node sends a request to a peer for each item. */
+const LIGHT_BATCH = 8
+/** The journal names an account by so many digits of its address. */
+const NAME_DIGITS = 16
+
+/** The node behind a wallet. Each list of results has the order of its items. */
+export interface WalletNode {
+  readonly isLight: boolean
+  submit(transactions: readonly SignedTransaction[]): Promise<readonly BatchResult<'submissions'>[]>
+  accounts(addresses: readonly string[]): Promise<readonly BatchResult<'accounts'>[]>
+  transactions(ids: readonly string[]): Promise<readonly BatchResult<'transactions'>[]>
+  transfers(block: string): Promise<BlockTransfers | undefined>
+}
+
+const balanceKey = (address: string): string => `balance/${address.slice(0, NAME_DIGITS)}`
+const nonceName = (address: string, nonce: number): string => `${address.slice(0, NAME_DIGITS)}/${nonce}`
+
+export class BuiltInWallet implements Wallet {
+  readonly #node: WalletNode
+  readonly #signers: readonly SigningKey[]
+  readonly #domain: Uint8Array
+  readonly #addresses: readonly string[]
+  readonly #addressOfKey: ReadonlyMap<string, string>
+  readonly #maxPending: number
+
+  /** `domain` is the hash of the genesis. */
+  constructor(node: WalletNode, signers: readonly SigningKey[], domain: Uint8Array) {
+    this.#node = node
+    this.#signers = signers
+    this.#domain = domain
+    this.#addresses = signers.map(({ publicKey }) => toHex(publicKey))
+    this.#addressOfKey = new Map(this.#addresses.map(address => [balanceKey(address), address]))
+    this.#maxPending = Math.min(MAX_PENDING, Math.ceil(MAX_BACKLOG / signers.length))
+  }
+
+  async terms(): Promise<WalletTerms> {
+    return {
+      accounts: this.#signers.length,
+      keys: [...this.#addressOfKey.keys()],
+      queries: ['lookup', 'read'],
+      batch: this.#node.isLight ? LIGHT_BATCH : MAX_BATCH_ITEMS,
+      maxPending: this.#maxPending,
+    }
+  }
+
+  async cursors(accounts: readonly number[]): Promise<(string | null)[]> {
+    const found = await this.#node.accounts(accounts.map(index => this.#addresses[index]!))
+    return found.map(account => {
+      if (account && 'reason' in account) throw new Error(account.reason)
+      // A pool accepts each transfer that the account could pay for alone, also if the earlier ones leave nothing.
+      return account && account.balance >= this.#maxPending * (MAX_AMOUNT + MAX_FEE) ? String(account.nonce) : null
+    })
+  }
+
+  /** Ignores the budget, because Trellis has funded these accounts itself. */
+  async send({ run, orders, payloadBytes }: SendRequest): Promise<SentTransaction[]> {
+    const nonces = new Map<number, number>()
+    const payload = new TextEncoder().encode(''.padEnd(payloadBytes, `${run} `))
+    const transactions = orders.map(({ serial, account = 0, cursor }) => {
+      const nonce = cursor === undefined ? nonces.get(account)! + 1 : Number(cursor)
+      nonces.set(account, nonce)
+      return this.#sign(account, nonce, serial, payload)
+    })
+    const answers = await this.#node.submit(transactions).catch((error: Error) => error)
+    return transactions.map((signed, index) => ({
+      kind: 'send',
+      id: transactionId(signed, this.#domain),
+      spends: nonceName(this.#addresses[orders[index]!.account ?? 0]!, signed.message.nonce),
+      next: String(signed.message.nonce + 1),
+      ...(answers instanceof Error
+        ? { outcome: 'unknown', reason: answers.message }
+        : this.#outcomeOf(answers[index]!)),
+    }))
+  }
+
+  async query(queries: readonly WalletQuery[]): Promise<QueryResult[]> {
+    const ids = queries.flatMap(query => (query.kind === 'lookup' ? query.id : []))
+    const addresses = queries.flatMap(query => (query.kind === 'read' ? this.#addressOfKey.get(query.key)! : []))
+    const answers = await Promise.all([this.#node.transactions(ids), this.#node.accounts(addresses)])
+    const [transactions, accounts] = [answers[0].values(), answers[1].values()]
+    return queries.map(query => {
+      if (query.kind === 'lookup') return lookupResult(query.id, transactions.next().value!)
+      if (query.kind === 'read') return readResult(query.key, accounts.next().value!)
+      return { ...query, outcome: 'unknown', reason: 'this chain has no events' }
+    })
+  }
+
+  /** Lists only the changes of the wallet's own accounts. None of them makes blocks, so none receives fees. */
+  async results({ hash }: BlockRef): Promise<BlockResults | null> {
+    const block = await this.#node.transfers(hash)
+    if (!block) return null
+    const change = (address: string, add: number) => {
+      const key = balanceKey(address)
+      return this.#addressOfKey.get(key) === address ? [{ key, add: String(add) }] : []
+    }
+    const transactions = block.transfers.map(({ id, sender, recipient, amount, fee, nonce }) => ({
+      id,
+      spends: nonceName(sender, nonce),
+      changes: [...change(sender, -amount - fee), ...change(recipient, amount)],
+    }))
+    return { hash, parent: block.parent, height: block.height, transactions }
+  }
+
+  #sign(account: number, nonce: number, serial: number, payload: Uint8Array): SignedTransaction {
+    const { length } = this.#signers
+    const sender = this.#signers[account]!
+    const message = {
+      sender: sender.publicKey,
+      recipient: this.#signers[(account + 1 + (serial % Math.max(1, length - 1))) % length]!.publicKey,
+      amount: 1 + (serial % MAX_AMOUNT),
+      fee: 1 + (serial % MAX_FEE),
+      nonce,
+      payload,
+    }
+    return { message, signature: sender.sign(transactionRoot(message, this.#domain)) }
+  }
+
+  #outcomeOf(answer: BatchResult<'submissions'>): Pick<SentTransaction, 'outcome' | 'reason' | 'isPoolFull'> {
+    if (answer.kind === 'busy') return { outcome: 'unknown', reason: answer.reason }
+    if ('reason' in answer)
+      return { outcome: 'failed', reason: answer.reason, ...(answer.reason === 'pool-full' && { isPoolFull: true }) }
+    if (this.#node.isLight) return { outcome: 'unknown', reason: 'a light node forwards it once, and has no mempool' }
+    return { outcome: 'ok' }
+  }
+}
+
+function lookupResult(id: string, answer: BatchResult<'transactions'>): QueryResult {
+  const lookup = { kind: 'lookup', id, outcome: 'ok' } as const
+  if (answer === null) return { ...lookup, found: 'nowhere' }
+  if ('reason' in answer) return { ...lookup, outcome: 'unknown', reason: answer.reason }
+  if (answer.state === 'pending') return { ...lookup, found: 'pool' }
+  return { ...lookup, found: 'block', block: answer.block, height: answer.height, succeeded: true }
+}
+
+function readResult(key: string, answer: BatchResult<'accounts'>): QueryResult {
+  const read = { kind: 'read', key, outcome: 'ok' } as const
+  if (answer === null) return { ...read, value: '0' }
+  if ('reason' in answer) return { ...read, outcome: 'unknown', reason: answer.reason }
+  return { ...read, value: String(answer.balance), height: answer.head.height }
+}
