@@ -19,11 +19,13 @@ import { findPeer, validatorFinder } from '../observer/known-nodes.ts'
 import { isTextCanary } from '../presets/exec.ts'
 import type { LoadSender } from '../workload/load.ts'
 import { BlockBatch } from './block-batch.ts'
+import { CometbftCalls } from './calls.ts'
 import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './load.ts'
 import { cometbft } from './preset/cometbft.ts'
 import { heightOfRound, roundOf } from './round.ts'
 import { askCometbft, type CometbftMethod, failedTransactions, limits, parseCometbftAnswer } from './rpc.ts'
 import { nextTurn, type RankedValidator } from './turns.ts'
+import { keyValueWallet } from './wallet.ts'
 
 /** Blocks that `blockchain` returns at most. */
 const BLOCKS_PER_REQUEST = 20
@@ -53,6 +55,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const findValidator = (text: string) => byAddress.get(text) ?? findNamed(text)
   const claimed = config.client.identities?.[config.name]?.validator
 
+  const calls = new CometbftCalls(target)
   const batch = new BlockBatch(target)
   /** The height of the last block that the client has announced, until the next poll. */
   let announced: number | undefined
@@ -220,6 +223,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const reason = `write \`exec.submit\`, because \`key=value\` is no transaction here (${answer.reason})`
       return { kind: 'refused', isUnsendable: true, reason }
     },
+    wallet: load => keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key'),
     load(load) {
       const next = keyValueWrites(config.name, load)
       return { batch: BROADCAST_BATCH, send: accounts => broadcast(target, accounts.map(next)), results: readResults }

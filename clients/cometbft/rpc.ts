@@ -28,6 +28,10 @@ const integer = z
   .regex(/^-?\d+$/)
   .transform(BigInt)
 const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
+const checked = z.object({ code: z.int(), log: z.string() })
+/** Events are most of an answer, and few readers need them, so they are parsed where they are used. */
+const events = z.unknown().optional()
+const executed = z.object({ code: z.int(), gas_used: z.string().optional(), data: z.string().nullish(), events })
 
 const schemas = {
   status: z.object({
@@ -64,7 +68,9 @@ const schemas = {
     }),
   }),
   block: z.object({
+    block_id: z.object({ hash }),
     block: z.object({
+      header: z.object({ last_block_id: z.object({ hash }) }),
       data: z.object({ txs: z.array(base64).nullable() }),
       evidence: z.object({
         // The other kind, an attack on a light client, has no votes.
@@ -80,7 +86,13 @@ const schemas = {
   }),
   // The application leaves out what is zero or empty.
   abci_info: z.object({
-    response: z.object({ last_block_height: count.optional(), last_block_app_hash: base64.optional() }),
+    response: z.object({
+      data: z.string().optional(),
+      version: z.string().optional(),
+      app_version: z.string().optional(),
+      last_block_height: count.optional(),
+      last_block_app_hash: base64.optional(),
+    }),
   }),
   validators: z.object({
     total: count,
@@ -102,16 +114,26 @@ const schemas = {
   }),
   num_unconfirmed_txs: z.object({ total: count, total_bytes: count }),
   unconfirmed_txs: z.object({ total: count, txs: z.array(base64).nullable() }),
-  block_results: z.object({ txs_results: z.array(z.object({ code: z.int() })).nullable() }),
-  tx: z.object({ height: count, tx_result: z.object({ code: z.int(), log: z.string(), data: base64.nullish() }) }),
-  abci_query: z.object({ response: z.object({ code: z.int(), log: z.string(), value: base64.nullable() }) }),
+  block_results: z.object({
+    txs_results: z.array(executed).nullable(),
+    finalize_block_events: events,
+    // Releases before v0.38 have these instead.
+    begin_block_events: events,
+    end_block_events: events,
+  }),
+  broadcast_tx_sync: checked,
+  check_tx: checked,
+  tx: z.object({ height: count, tx_result: checked.extend({ data: base64.nullish() }) }),
+  abci_query: z.object({
+    response: checked.extend({ key: z.string().nullish(), value: base64.nullable(), height: count.optional() }),
+  }),
 }
 export type CometbftMethod = keyof typeof schemas
-type Answer<M extends CometbftMethod> = z.infer<(typeof schemas)[M]>
+export type CometbftAnswer<M extends CometbftMethod> = z.infer<(typeof schemas)[M]>
 
 const compiled = new Map<CometbftMethod, z.ZodType>()
 
-export type CometbftRoundState = Answer<'consensus_state'>['round_state']
+export type CometbftRoundState = CometbftAnswer<'consensus_state'>['round_state']
 
 /** @throws RpcError, or Error when the node does not answer or answers something else */
 export async function askCometbft<M extends CometbftMethod>(
@@ -119,17 +141,17 @@ export async function askCometbft<M extends CometbftMethod>(
   method: M,
   params: object = {},
   ownLimits = limits,
-): Promise<Answer<M>> {
+): Promise<CometbftAnswer<M>> {
   return parseCometbftAnswer(method, await callRpc(target, { jsonrpc: '2.0', method, params }, ownLimits))
 }
 
 /** Returns the checked result of a call. @throws ContractError */
-export const parseCometbftAnswer = <M extends CometbftMethod>(method: M, result: unknown): Answer<M> =>
+export const parseCometbftAnswer = <M extends CometbftMethod>(method: M, result: unknown): CometbftAnswer<M> =>
   parseResult(
     compiled.getOrInsertComputed(method, () => z.compile(schemas[method])),
     method,
     result,
-  ) as Answer<M>
+  ) as CometbftAnswer<M>
 
 /**
  * Returns the positions of the transactions that failed, in a block that has `count` of them.

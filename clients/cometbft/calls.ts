@@ -1,0 +1,51 @@
+// Sends many calls to a CometBFT node in JSON-RPC batches. An HTTP request costs both ends more than the calls in it.
+
+import { z } from 'zod'
+import type { ApiTarget } from '../observer/api-target.ts'
+import { postJson } from '../observer/json-request.ts'
+import { RpcError, rpcAnswerSchema } from '../observer/json-rpc.ts'
+import { type CometbftAnswer, type CometbftMethod, limits, parseCometbftAnswer } from './rpc.ts'
+
+/** The default of `rpc.max_request_batch_size`. */
+const USUAL_BATCH = 10
+/** With this code a node refuses a batch that has too many calls or bytes, before it runs any of them. */
+const INVALID_REQUEST = -32600
+
+const answersSchema = z.compile(z.array(rpcAnswerSchema.extend({ id: z.int().nullish() })))
+
+export class CometbftCalls {
+  readonly target: ApiTarget
+  /** The most calls of one request. It shrinks to what the node allows. */
+  batch: number
+
+  constructor(target: ApiTarget, batch = USUAL_BATCH) {
+    this.target = target
+    this.batch = batch
+  }
+
+  /** Calls a method once for each of the parameters, in order. Returns a result or an error for each, and never rejects. */
+  async each<M extends CometbftMethod>(method: M, all: readonly object[]): Promise<(CometbftAnswer<M> | Error)[]> {
+    const results: (CometbftAnswer<M> | Error)[] = []
+    while (results.length < all.length) {
+      const some = all.slice(results.length, results.length + this.batch)
+      results.push(...(await this.#request(method, some).catch((error: Error) => some.map(() => error))))
+    }
+    return results
+  }
+
+  /** Sends one batch. Returns no results if it was too large. */
+  async #request<M extends CometbftMethod>(method: M, all: readonly object[]) {
+    const calls = all.map((params, id) => ({ jsonrpc: '2.0', id, method, params }))
+    const answers = answersSchema.parse([await postJson(this.target, calls[1] ? calls : calls[0], limits)].flat())
+    const refusal = answers.find(({ id }) => !calls[id ?? -1])?.error
+    if (refusal?.code === INVALID_REQUEST && calls.length > 1) {
+      this.batch = Math.floor(calls.length / 2)
+      return []
+    }
+    const byId = new Map(answers.map(answer => [answer.id, answer]))
+    return calls.map(({ id }) => {
+      const { result, error = refusal } = byId.get(id) ?? {}
+      return error ? new RpcError(error) : parseCometbftAnswer(method, result)
+    })
+  }
+}

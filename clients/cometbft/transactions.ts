@@ -1,0 +1,105 @@
+// Sends, finds and lists the transactions of a CometBFT node, whatever its application is.
+
+import { hash } from 'node:crypto'
+import { hashKey } from '../../api/hash.ts'
+import type { BlockRef } from '../../api/observation.ts'
+import type { BlockResults, QueryResult, SendResult } from '../../api/operations.ts'
+import type { WalletQuery } from '../../api/wallet.ts'
+import { RpcError } from '../observer/json-rpc.ts'
+import type { CometbftCalls } from './calls.ts'
+import type { CometbftAnswer } from './rpc.ts'
+
+const POOL_FULL = /mempool is full|considered as full|pool reached max tx capacity/
+const TOO_LARGE = /tx too large|tx size is too big/i
+
+export const cometbftTransactionId = (transaction: Uint8Array): string => hash('sha256', transaction)
+
+/** Sends each transaction once, in order. */
+export async function broadcast(calls: CometbftCalls, transactions: readonly Uint8Array[]) {
+  const params = transactions.map(tx => ({ tx: tx.toBase64() }))
+  return (await calls.each('broadcast_tx_sync', params)).map((answer, index) => ({
+    kind: 'send' as const,
+    id: cometbftTransactionId(transactions[index]!),
+    ...outcomeOfBroadcast(answer),
+  }))
+}
+
+function outcomeOfBroadcast(
+  answer: CometbftAnswer<'broadcast_tx_sync'> | Error,
+): Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull'> {
+  const isError = answer instanceof Error
+  if (!isError && answer.code === 0) return { outcome: 'ok' }
+  const reason = isError ? answer.message : applicationRefusal(answer)
+  if (POOL_FULL.test(reason)) return { outcome: 'failed', reason, isPoolFull: true }
+  // After any other error, such as "tx already exists in cache", it may be pending or committed.
+  return { outcome: !isError || TOO_LARGE.test(reason) ? 'failed' : 'unknown', reason }
+}
+
+export const applicationRefusal = ({ code, log }: { readonly code: number; readonly log: string }): string =>
+  `the application answered code ${code}${log && `: ${log}`}`
+
+type Read = Extract<WalletQuery, { kind: 'read' }>
+
+/** How an application is asked for the value of a key. */
+export interface StateReader {
+  /** Returns the parameters of `abci_query`. */
+  request(read: Read): object
+  /** Returns what an answer with the code 0 says. */
+  decode(response: CometbftAnswer<'abci_query'>['response']): { value: string | null; height?: number }
+}
+
+/** Answers lookups from the node's index, and reads from its application. */
+export async function answerQueries(
+  calls: CometbftCalls,
+  queries: readonly WalletQuery[],
+  reader: StateReader | undefined,
+): Promise<QueryResult[]> {
+  const hashes = queries.flatMap(query =>
+    query.kind === 'lookup' ? { hash: Buffer.from(hashKey(query.id), 'hex').toBase64() } : [],
+  )
+  const requests = queries.flatMap(query => (query.kind === 'read' && reader ? reader.request(query) : []))
+  const [found, values] = await Promise.all([calls.each('tx', hashes), calls.each('abci_query', requests)])
+  return queries.map((query): QueryResult => {
+    const unknown = (reason: string) => ({ ...query, outcome: 'unknown' as const, reason })
+    if (query.kind === 'lookup') {
+      const answer = found.shift()!
+      if (isNotIndexed(answer)) return { ...query, outcome: 'ok', found: 'nowhere' }
+      if (answer instanceof Error) return unknown(answer.message)
+      return { ...query, outcome: 'ok', found: 'block', height: answer.height, succeeded: answer.tx_result.code === 0 }
+    }
+    if (query.kind === 'events' || !reader) return unknown('Trellis cannot ask this application')
+    const answer = values.shift()!
+    if (answer instanceof Error) return unknown(answer.message)
+    if (answer.response.code !== 0) return unknown(applicationRefusal(answer.response))
+    if (!answer.response.height) return unknown('the application has no state yet')
+    return { kind: 'read', key: query.key, outcome: 'ok', ...reader.decode(answer.response) }
+  })
+}
+
+/** Returns whether `tx` said that the index lacks the transaction. "Method not found" does not say that. */
+export const isNotIndexed = (answer: unknown): boolean =>
+  answer instanceof RpcError && /tx \(\w+\) not found/i.test(answer.message)
+
+/** Reads a block, and its results or the reason why it has none. Returns null if the node does not serve the block. */
+export async function readExecutedBlock(calls: CometbftCalls, wanted: BlockRef, genesisHash: string) {
+  const at = [{ height: String(wanted.height) }]
+  const [[stored], [results]] = await Promise.all([calls.each('block', at), calls.each('block_results', at)])
+  if (stored instanceof Error || stored?.block_id.hash !== hashKey(wanted.hash)) return null
+  const { header, data } = stored.block
+  const block = { hash: wanted.hash, height: wanted.height, parent: header.last_block_id.hash || genesisHash }
+  return { block, transactions: data.txs ?? [], results: results! }
+}
+
+export type CometbftTxResult = NonNullable<CometbftAnswer<'block_results'>['txs_results']>[number]
+
+/** Returns the parts of a result that consensus covers. Its log may differ between sound nodes. */
+export function cometbftExecution(
+  transaction: Uint8Array,
+  { code, gas_used: gas = '0', data }: CometbftTxResult,
+): BlockResults['transactions'][number] {
+  return {
+    id: cometbftTransactionId(transaction),
+    ...(code !== 0 && { failure: `code ${code}` }),
+    ...((gas !== '0' || data) && { receipt: `gas ${gas}, data ${hash('sha256', data ?? '').slice(0, 8)}` }),
+  }
+}

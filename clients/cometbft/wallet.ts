@@ -1,0 +1,105 @@
+// The wallet of a CometBFT node. It writes keys of the built-in applications. Another application gets the same
+// transactions if it accepts them, but Trellis assumes nothing about its state.
+
+import { hash } from 'node:crypto'
+import type { StateChange } from '../../api/operations.ts'
+import type { Wallet } from '../../api/wallet.ts'
+import { RpcError } from '../observer/json-rpc.ts'
+import type { CometbftCalls } from './calls.ts'
+import { askCometbft } from './rpc.ts'
+import {
+  answerQueries,
+  applicationRefusal,
+  broadcast,
+  cometbftExecution,
+  readExecutedBlock,
+  type StateReader,
+} from './transactions.ts'
+
+/** The state does not grow beyond this number of keys. */
+const KEYS = 32
+const MAX_VALUE_BYTES = 32
+
+/** Returns a value as the journal has it: a long one as its beginning and a digest. */
+const shortValue = (value: Buffer): string =>
+  value.length > MAX_VALUE_BYTES
+    ? `${value.toString('latin1', 0, 20)}#${hash('sha256', value).slice(0, 12)}`
+    : value.toString('latin1')
+
+/** These applications ignore the height of a request, and may answer with the state before the height that they name. */
+const storeReader: StateReader = {
+  request: ({ key }) => ({ data: Buffer.from(key).toHex() }),
+  decode: ({ value }) => ({ value: value?.length ? shortValue(value) : null }),
+}
+
+/** Returns a wallet whose keys begin with `prefix`. */
+export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix: string): Wallet {
+  const keys = Array.from({ length: KEYS }, (_, index) => `${prefix}-${index}`)
+
+  function changesOf(transaction: Buffer): StateChange[] {
+    const end = transaction.indexOf('=')
+    const key = transaction.toString('latin1', 0, end)
+    return keys.includes(key) ? [{ key, set: shortValue(transaction.subarray(end + 1)) }] : []
+  }
+
+  /** Recognizes kvstore and e2e by their answers. The result is not kept, because an upgrade can change it. */
+  async function readApplication() {
+    const { data, version = '', app_version } = (await askCometbft(calls.target, 'abci_info')).response
+    const isStore = app_version === '1' && (data ? /^\{"size":\d+\}$/.test(data) : await answersLikeE2e())
+    // Before ABCI 2.0 a query can run between two transactions of a block.
+    return { isStore, isReadable: isStore && version.startsWith('2.') }
+  }
+
+  async function answersLikeE2e(): Promise<boolean> {
+    const asked = Buffer.from(prefix)
+    const { code, log, key, value } = (await askCometbft(calls.target, 'abci_query', { data: asked.toHex() })).response
+    return code === 0 && !log && !value?.length && key === asked.toBase64()
+  }
+
+  /** Has the application check a write, which does not enter the mempool. */
+  async function whyNoSending(): Promise<string | undefined> {
+    const [answer] = await calls.each('check_tx', [{ tx: Buffer.from(`${prefix}-check=1`).toBase64() }])
+    if (answer instanceof Error || !answer?.code) return undefined
+    return `write \`exec.submit\`, because \`key=value\` is no transaction here (${applicationRefusal(answer)})`
+  }
+
+  return {
+    async terms() {
+      const { isStore, isReadable } = await readApplication()
+      return {
+        accounts: 0,
+        keys: isReadable ? keys : [],
+        queries: isReadable ? ['lookup', 'read'] : ['lookup'],
+        batch: calls.batch,
+        whyNoSending: isStore ? undefined : await whyNoSending(),
+      }
+    },
+    cursors: async accounts => accounts.map(() => null),
+    async send({ run, orders, payloadBytes }) {
+      // kvstore rewrites its other form, `key:value`, which then has another hash.
+      const writes = orders.map(({ serial }) =>
+        Buffer.from(`${keys[serial % KEYS]}=${`${run}-${serial}`.padEnd(payloadBytes, '.')}`),
+      )
+      return (await broadcast(calls, writes)).map((sent, index) => ({ ...sent, changes: changesOf(writes[index]!) }))
+    },
+    async query(queries) {
+      const reads = queries.some(({ kind }) => kind === 'read') && (await readApplication()).isReadable
+      return await answerQueries(calls, queries, reads ? storeReader : undefined)
+    },
+    async results(wanted) {
+      const executed = await readExecutedBlock(calls, wanted, genesisHash)
+      if (!executed) return null
+      const { block, transactions, results } = executed
+      let each = (results instanceof Error ? undefined : results.txs_results) ?? []
+      // A node may discard its results. In the built-in applications every transaction of a block succeeds.
+      if (results instanceof RpcError && results.message.includes('not persisting'))
+        each = (await readApplication()).isStore ? transactions.map(() => ({ code: 0 })) : []
+      if (each.length !== transactions.length) return null
+      const executions = each.map((result, index) => ({
+        ...cometbftExecution(transactions[index]!, result),
+        changes: result.code === 0 ? changesOf(transactions[index]!) : [],
+      }))
+      return { ...block, transactions: executions }
+    },
+  }
+}
