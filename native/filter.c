@@ -45,6 +45,8 @@ static const struct stopped_call {
     {.number = SYS_sendfile},
     {.number = SYS_splice},
     {.number = SYS_copy_file_range},
+    {SYS_ioctl, IF_VALUE, 1, CLONE_FILE},
+    {SYS_ioctl, IF_VALUE, 1, CLONE_RANGE},
     {.number = SYS_fallocate},
     {.number = SYS_ftruncate},
     {.number = SYS_truncate},

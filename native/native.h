@@ -25,6 +25,8 @@
 #define ERESTART_RESTARTBLOCK 516
 /** Older C libraries lack the names of these calls. */
 enum { IO_URING_SETUP = 425, IO_URING_ENTER = 426, OPENAT2 = 437, EPOLL_PWAIT2 = 441, FUTEX_WAITV = 449 };
+/** The requests FICLONE and FICLONERANGE of `ioctl`. */
+enum { CLONE_FILE = 0x40049409, CLONE_RANGE = 0x4020940d };
 
 // The instructions of a seccomp filter. A jump names how many it skips if its condition holds, and how many otherwise.
 #define LOAD(offset) (struct sock_filter) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset)

@@ -179,6 +179,18 @@ static void on_truncate(const struct tracee *tracee, const char *link, uint64_t 
     shadow_before_change(link, &file, size, TO_THE_END);
 }
 
+/** A clone gives a file the blocks of another one. Like a write, it needs a sync. */
+static void on_clone(const struct tracee *tracee) {
+  char link[MAX_LINK];
+  struct stat file;
+  struct { uint64_t source, source_offset, length, offset; } range = {0};
+  snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, (int)tracee->arguments[0]);
+  if ((uint32_t)tracee->arguments[1] == CLONE_RANGE) peek(tracee, tracee->arguments[2], &range, sizeof range);
+  bool has_end = range.length > 0 && range.length <= TO_THE_END - range.offset;
+  if (is_file(tracee, link, &file) && note_write(tracee, link, &file))
+    shadow_before_change(link, &file, range.offset, has_end ? range.offset + range.length : TO_THE_END);
+}
+
 static void on_truncate_path(const struct tracee *tracee, int folder, uint64_t address, uint64_t size) {
   char name[PATH_MAX] = "", link[MAX_LINK];
   peek(tracee, address, name, sizeof name - 1);
@@ -314,6 +326,9 @@ static void on_other_call(struct tracee *tracee) {
   case SYS_ftruncate:
     snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, (int)arguments[0]);
     on_truncate(tracee, link, arguments[1]);
+    break;
+  case SYS_ioctl:
+    if ((uint32_t)arguments[1] == CLONE_FILE || (uint32_t)arguments[1] == CLONE_RANGE) on_clone(tracee);
     break;
   case SYS_truncate:
     on_truncate_path(tracee, AT_FDCWD, arguments[0], arguments[1]);
