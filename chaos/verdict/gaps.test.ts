@@ -23,7 +23,8 @@ import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
 import { noteTried } from '../explore/reached.ts'
 import { countRun, newSearch } from '../explore/state.ts'
 import { reportOf } from '../explore/summary.ts'
-import { gapWarnings } from './gaps.ts'
+import { passes } from './answer.ts'
+import { gapWarnings, withGapsJudged } from './gaps.ts'
 import { judge } from './judge.ts'
 
 const unproven = testnet({ unreported: ['doubleSigners'] })
@@ -54,6 +55,14 @@ testResult([
 
 test('the warning before a run is the sentence of its verdict', () =>
   expect(gapWarnings(runWith(unproven).testnet)).toEqual([judgeWith(unproven).reason]))
+
+test('a check that had nothing to look at is a gap', () => {
+  const result = { id: 'fork', group: 'safety', title: 'No fork', checked: { count: 0, unit: 'final block' } } as const
+  const judged = withGapsJudged({ ...result, answers: [passes('no conflict')] }, runWith().testnet, [
+    { tests: ['fork'] },
+  ])
+  expect(judged.gaps).toMatchObject([{ status: 'blocking', reason: 'the run had no final block to check' }])
+})
 
 describe('a summary agrees with its figures', () => {
   test('a promise that failed is not listed as untested', () =>

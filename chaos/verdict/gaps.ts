@@ -56,8 +56,15 @@ export function withGapsJudged(
 ): Omit<NamedResult, 'gaps'> & { gaps: JudgedGap[] } {
   if (result.answers.some(({ holds }) => holds === false)) return { ...result, gaps: [] }
   const found = new Map([...knownGaps(testnet, result.id), ...(result.gaps ?? [])].map(gap => [gap.reason, gap]))
-  const gaps = [...found.values()].map(gap => judgeGap(result.id, gap, testnet, faults))
+  const all = found.size > 0 ? [...found.values()] : findEmptyPass(result)
+  const gaps = all.map(gap => judgeGap(result.id, gap, testnet, faults))
   if (gaps.length === 0 && result.checked?.count !== 0) return { ...result, gaps }
   const untested = gaps.flatMap(gap => (gap.status === 'blocking' ? doubts('untested', gapSentence(gap)) : []))
   return { ...result, gaps, answers: [...result.answers.filter(({ holds }) => !holds), ...untested] }
+}
+
+/** Returns the gap of a check that has no objection only because it had nothing to look at. */
+function findEmptyPass({ answers, checked }: NamedResult): Gap[] {
+  if (checked?.count !== 0 || answers.length === 0 || answers.some(({ holds }) => !holds)) return []
+  return [{ reason: `the run had no ${checked.unit} to check`, fix: 'observe it for longer with `heal.observe`' }]
 }
