@@ -47,3 +47,10 @@ test("the ends of a client's processes take the place of the node's, and a proce
     { at: 507, askedBy: 'trellis', process: 'signer' },
   ])
 })
+
+test('a kill does not claim a crash that came before it', () => {
+  const client = { error: 'it panicked', exits: [{ at: 7, code: 2, reason: 'panicked' }] }
+  expect(readExits({ at: 9, code: 1, signal: null, client }, [], { askedBy: 'experiment', at: 8 })).toEqual(
+    client.exits,
+  )
+})

@@ -122,7 +122,8 @@ export function readExits(
   request?: EndRequest,
   timeLapse = 1,
 ): ProcessExit[] {
-  const asked = request && { askedBy: request.askedBy }
+  // A client with an error had ended before the request came.
+  const asked = request && !client?.error && { askedBy: request.askedBy }
   if (client?.exits.length) return client.exits.map(exit => ({ ...asked, ...exit }))
   const logged = lines.flatMap(line => readJsonLogLine(line) ?? [])
   const output = lines.join('\n')

@@ -247,6 +247,10 @@ export class ClientLife {
     })
   }
 
+  reportEnds(): void {
+    this.#client.programs.reportEnds()
+  }
+
   restartClient(): Promise<void> {
     return this.#client.restart(({ at: _, ...exit }) => this.#events.emit({ kind: 'exit', ...exit }))
   }

@@ -101,3 +101,13 @@ test.concurrent('a kill does not hide a crash whose last words are still being r
   apply('kill')
   await context.expect.poll(() => ends, wait).toMatchObject([{ process: 'app', code: 7 }])
 })
+
+test.concurrent('such a crash is reported on demand, before the whole node is killed', async context => {
+  const script = 'sleep 5 & trap "exit 7" USR1; touch trapped; wait'
+  const { client, ends, pids } = await started(context, ['sh', '-c', script])
+  await context.expect.poll(() => existsSync(join(client.home, 'trapped')), wait).toBe(true)
+  process.kill(pids.app, 'SIGUSR1')
+  await context.expect.poll(() => client.pids, wait).not.toContain(pids.app)
+  client.programs.reportEnds()
+  context.expect(ends).toMatchObject([{ process: 'app', code: 7 }])
+})

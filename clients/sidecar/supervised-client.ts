@@ -137,6 +137,7 @@ export class SupervisedClient {
     const onChange = life.updateRoster.bind(life)
     const roster = new RosterWatch({ files, schema: sidecarRosterSchema, current: config, onChange, log })
     group.gone.addEventListener('abort', () => void life.stopClient().catch(fail))
+    group.beforeKill = () => life.reportEnds()
     group.terminate = () => {
       log.info('stopping')
       life.stopClient().then(exits => group.exit(0, { exits }), fail)

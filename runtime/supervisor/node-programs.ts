@@ -92,6 +92,11 @@ export class NodePrograms {
     return running.flatMap(({ exits }) => exits)
   }
 
+  /** Reports the crashes that have already happened, which a kill of the whole node would otherwise hide. */
+  reportEnds(): void {
+    for (const program of this.#programs.values()) program.reportEnd()
+  }
+
   /** Puts exactly these faults in force. Events report each change when it is done. @throws for an unknown name */
   apply(all: readonly HostFault[]): void {
     const faults = all.filter(fault => fault.kind === 'process')

@@ -49,6 +49,8 @@ export class ProgramGroup implements NodeLife, NodeProcess {
   readonly opened: Promise<unknown>
   /** The owner replaces this once it has something to shut down. */
   terminate = (): void => this.exit(0)
+  /** The owner's last chance to end this life in another way. */
+  beforeKill = (): void => {}
   readonly #place: GroupPlace
   readonly #leader: ChildProcess | undefined
   readonly #traced: TracerPrograms | undefined
@@ -132,6 +134,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
   }
 
   kill(): void {
+    this.beforeKill()
     this.#end({ code: null, signal: 'SIGKILL' })
   }
 

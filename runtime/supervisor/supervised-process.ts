@@ -91,6 +91,8 @@ export interface SupervisorAct {
 export class SupervisedProcess<Life extends NodeLife = NodeLife> {
   /** How its last life has ended. */
   exits: readonly ProcessExit[] = []
+  /** Reports an end whose last output is still being read, without waiting for that. */
+  reportEnd = (): void => {}
   readonly #site: Pick<ProcessSite<Life>, 'begin'> & Partial<ProcessSite<Life> & ProgramSite<Life>>
   #state: SupervisedState = 'stopped'
   #reason: string | undefined
@@ -322,9 +324,12 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     // A request that comes while the last output is read has not ended the process.
     const [request, hasCrashed] = [this.#request, this.#isWanted && !this.#site.isEnding?.()]
     this.#site.cleanUp?.()
-    await life.closed
-    this.#life = this.#request = undefined
-    if (hasCrashed || request) this.#report(life, end, request, hasCrashed)
+    this.reportEnd = () => {
+      if (this.#life !== life) return
+      this.#life = this.#request = undefined
+      if (hasCrashed || request) this.#report(life, end, request, hasCrashed)
+    }
+    await life.closed.then(this.reportEnd)
   }
 
   #report(life: Life, whole: LifeEnd, request: EndRequest | undefined, hasCrashed: boolean): void {
