@@ -24,6 +24,14 @@ const sent = z.discriminatedUnion('kind', [
 ])
 
 export const walletCalls = {
+  prepare: {
+    argument: z.looseObject({ budget: amount.optional() }),
+    result: z.looseObject({
+      state: z.enum(['ready', 'waiting', 'unable']),
+      reason: text.optional(),
+      cost: amount.optional(),
+    }),
+  },
   terms: {
     argument: z.unknown(),
     result: z.looseObject({

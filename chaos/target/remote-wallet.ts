@@ -28,6 +28,7 @@ export function remoteWallet(endpoint: NodeEndpoint): Wallet {
     return result
   }
   return {
+    prepare: request => call('prepare', walletCalls.prepare.result, request),
     terms: () => call('terms', walletCalls.terms.result, {}),
     cursors: accounts => call('cursors', walletCalls.cursors.result, accounts, accounts.length),
     send: request =>

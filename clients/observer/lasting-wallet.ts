@@ -7,6 +7,7 @@ const NO_SUBMIT = 'the file has no `exec.submit`'
 
 /** Returns a wallet that reads like the given one, and sends nothing. */
 const withoutSending = (wallet: Wallet | undefined): Wallet => ({
+  prepare: async () => ({ state: 'unable', reason: NO_SUBMIT }),
   async terms() {
     const terms = await wallet?.terms()
     return { accounts: 0, keys: [], queries: [], batch: 1, ...terms, whyNoSending: terms?.whyNoSending ?? NO_SUBMIT }
@@ -30,6 +31,7 @@ export function lastingWallet(
       return wallet && !isReadOnly ? wallet : withoutSending(wallet)
     })
   return {
+    prepare: request => onWalletConnections(async () => (await current().prepare?.(request)) ?? { state: 'ready' }),
     terms: () => onWalletConnections(() => current().terms()),
     cursors: accounts => onWalletConnections(() => current().cursors(accounts)),
     send: request => onWalletConnections(() => current().send(request)),

@@ -13,6 +13,7 @@ const MAX_OPEN_CALLS = 64
 export function walletRoutes(wallet: Wallet): Router {
   const routes = Router()
   for (const method of Object.keys(walletCalls) as (keyof Wallet)[]) {
+    if (!wallet[method]) continue
     let open = 0
     routes.post(`${WALLET_PATH}/${method}`, json({ limit: MAX_BODY_BYTES }), async ({ body }, response) => {
       const { data, error } = walletCalls[method].argument.safeParse(body)
@@ -20,7 +21,7 @@ export function walletRoutes(wallet: Wallet): Router {
       if (open >= MAX_OPEN_CALLS) throw new HttpError('busy', `${open} earlier calls are still open`)
       open++
       try {
-        response.json(await wallet[method](data as never))
+        response.json(await wallet[method]!(data as never))
       } catch (failure) {
         throw new HttpError('bad-answer', (failure as Error).message)
       } finally {
