@@ -1,4 +1,4 @@
-// `exec.api`, and the requests of `exec.submit` and `exec.produce`: how Trellis talks to a client over HTTP (docs/guides/json-apis.md).
+// `exec.api`, and the requests of `exec.submit` and the like: how Trellis talks to a client over HTTP (docs/guides/json-apis.md).
 
 import { z } from 'zod'
 import { namesIn, standardApiSpecs } from '../clients/families/specs.ts'
@@ -49,7 +49,9 @@ const blockFields = {
   parent: expression('The hash of its parent. Default: `parent`.'),
   time: expression('Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`.'),
   producer: expression('The name or public key of the validator that produced it.'),
-  transactions: expression('The ids of its transactions. `exec.submit` needs them.'),
+  transactions: expression(
+    'The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote.',
+  ),
   signers: expression('The validators that signed it.'),
   doubleSigners: expression('The validators against which it contains a proof of double signing.'),
   nextProposer: expression('The validator whose turn follows it.'),
@@ -132,9 +134,42 @@ export type ApiSettings = z.infer<typeof apiSettings>
 
 export const submitRequest = z.strictObject({
   ...requestFields,
-  id: expression('The id of the transaction, as blocks list it. Default: the answer.'),
+  id: expression(
+    'The id of the transaction, as blocks list it. Default: the answer. Computed from `$transaction` alone, it is also known after a timeout.',
+  ),
+  refused: expression(
+    'True for an answer which says that the transaction will never be executed. It also gets `$status` and the `$error` of JSON-RPC. Default: HTTP 400, 413, 422 or 429. After any other error the outcome is unknown.',
+  ),
+  full: expression(
+    'True for an answer which says that the mempool is full. Default: an error with the words `pool is full`.',
+  ),
+  height: expression(
+    'The height at which the transaction was executed, for a node that answers only then. `promises.freshReads` needs it.',
+  ),
+  rate: z
+    .number()
+    .min(0.1)
+    .max(1_000)
+    .optional()
+    .describe('Lowers the default rate of a run, in transactions a second. `spec.load.rate` overrides it.'),
 })
 export type SubmitRequest = z.infer<typeof submitRequest>
+
+export const lookupRequest = z.strictObject({
+  ...requestFields,
+  absent: expression('True for an answer which says that the node does not know it. Default: HTTP 404, or `null`.'),
+  height: expression('The height of its block, or `null` while it is pending. Default: `height`.'),
+  hash: expression('The hash of its block.'),
+  failed: expression('True if its execution failed, and false if it succeeded.'),
+})
+export type LookupRequest = z.infer<typeof lookupRequest>
+
+export const readRequest = z.strictObject({
+  ...requestFields,
+  absent: expression('True for an answer which says that the key does not exist. Default: HTTP 404, or `null`.'),
+  value: expression('The value as `exec.submit` got it in `$value`, or `null`. Default: the answer.'),
+})
+export type ReadRequest = z.infer<typeof readRequest>
 
 export const produceRequest = z.strictObject({
   ...requestFields,
@@ -148,9 +183,15 @@ export const requestVariables = {
   head: [],
   block: ['height'],
   blocks: ['from', 'to', 'limit'],
-  submit: ['transaction'],
   produce: ['height', 'mark'],
 } as const
+
+/** Returns the same for the requests of the workload. There, `{id}` and `{key}` hide the placeholders of the node. */
+export const walletVariables = ({ read }: { readonly read?: unknown }) => ({
+  submit: ['transaction', ...(read ? ['key', 'value'] : [])],
+  lookup: ['id'],
+  read: ['key'],
+})
 
 /** The functions that Trellis adds to those of JSONata. */
 export const ownFunctions = ['rpc', 'get', 'post', 'hex', 'sha256', 'recode', 'json'] as const

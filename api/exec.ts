@@ -4,9 +4,18 @@
 import { z } from 'zod'
 import { describeApi } from '../clients/families/specs.ts'
 import { alarmSettings } from './alarm.ts'
-import { apiSettings, apiSettingsOf, produceRequest, standardApis, submitRequest } from './client-api.ts'
+import {
+  apiSettings,
+  apiSettingsOf,
+  lookupRequest,
+  produceRequest,
+  readRequest,
+  standardApis,
+  submitRequest,
+  walletVariables,
+} from './client-api.ts'
 import { stopSignals, USUAL_STOP_TIMEOUT_MS } from './node-exit.ts'
-import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
+import { fill, listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
 import { image } from './pod-settings.ts'
 import { duration, milliseconds } from './units.ts'
 
@@ -185,8 +194,16 @@ export const execSettings = z.strictObject({
     .union([command, submitRequest], { error: 'expected a command as a list of words, or a request' })
     .optional()
     .describe(
-      'The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.',
+      'The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.',
     ),
+  lookup: lookupRequest
+    .optional()
+    .describe(
+      'The request that finds the transaction `$id`, and expressions for its answer (docs/guides/workload.md). Default: that of the standard API.',
+    ),
+  read: readRequest
+    .optional()
+    .describe('The request that reads the newest value of `$key`, which `submit` writes (docs/guides/workload.md).'),
   produce: z
     .union([command, produceRequest], { error: 'expected a command as a list of words, or a request' })
     .optional()
@@ -229,6 +246,21 @@ export const timeoutsOf = ({ startTimeout, stopTimeout }: ExecSettings = {}) => 
 /** Returns the words of `submit` or `produce`; undefined for a request. */
 export const commandIn = (action: ExecSettings['submit' | 'produce']): string[] | undefined =>
   Array.isArray(action) ? action : undefined
+
+/** Returns `submit`, `lookup` and `read` with the values of a node. `resolve` gives a command its absolute paths. */
+export function walletRequestsOf(
+  exec: ExecSettings,
+  values: Parameters<typeof fill>[1],
+  resolve: (command: string[]) => string[],
+): Pick<ExecSettings, 'submit' | 'lookup' | 'read'> {
+  const later = walletVariables(exec)
+  const submit = fill(exec.submit, values, later.submit)
+  return {
+    ...(submit && { submit: Array.isArray(submit) ? resolve(submit) : submit }),
+    ...(exec.lookup && { lookup: fill(exec.lookup, values, later.lookup) }),
+    ...(exec.read && { read: fill(exec.read, values, later.read) }),
+  }
+}
 
 /** Whether the file, and not a preset, says how the client is queried. */
 export const hasOwnQuery = (exec: ExecSettings = {}): boolean => Boolean(exec.status ?? exec.watch ?? exec.api)

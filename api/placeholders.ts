@@ -51,7 +51,7 @@ export type PlaceholderValues = (name: string) => string | readonly string[] | u
 /**
  * Replaces the placeholders in a text, or in all texts of a document. Those without a value stay as they are. An item of a list that
  * has a repeating placeholder becomes one for each value, or two if it has a space, as between a flag and its value.
- * @param later the placeholders that a second call replaces, for which `{{name}}` has to stay
+ * @param later the placeholders that a second call replaces, for which `{name}` and `{{name}}` have to stay
  */
 export function fill<T>(
   document: T,
@@ -62,7 +62,8 @@ export function fill<T>(
     typeof values === 'function' ? values(name) : Object.hasOwn(values, name) ? values[name] : undefined
   const inText = (text: string, repeated?: string): string =>
     text.replace(PLACEHOLDER, (whole, escaped: string | undefined, name: string) => {
-      if (escaped !== undefined) return later.includes(escaped) ? whole : `{${escaped}}`
+      if (later.includes(escaped ?? name)) return whole
+      if (escaped !== undefined) return `{${escaped}}`
       const value = isRepeating(name) ? repeated : valueOfName(name)
       return typeof value === 'string' ? value : whole
     })

@@ -115,7 +115,10 @@ function readingPart({ chain: { finality, promises }, client, problem }: PresetL
   const exec = given({ api: isFields(api) ? given({ ...api, url, startingBlocks: undefined }) : api, status, watch })
   // Such a lottery is the one that Trellis holds when it asks for the blocks.
   const isOurs = produce !== undefined && isFields(promises) && promises.blocks === 'lottery'
-  const kept = isOurs ? { ...promises, blocks: 'unknown' } : promises
+  // Fresh reads are a promise about its `exec.read`.
+  const kept = isFields(promises)
+    ? given({ ...promises, freshReads: undefined, ...(isOurs && { blocks: 'unknown' }) })
+    : promises
   return { chain: given({ finality, promises: kept }), client: { exec }, variations: {}, problem }
 }
 

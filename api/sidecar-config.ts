@@ -4,7 +4,7 @@
 import { z } from 'zod'
 import { apiSpecs, namesIn } from '../clients/families/specs.ts'
 import { alarmSettings } from './alarm.ts'
-import { apiSettings, produceRequest, submitRequest } from './client-api.ts'
+import { apiSettings, lookupRequest, produceRequest, readRequest, submitRequest } from './client-api.ts'
 import { execSettings } from './exec.ts'
 import { nodeIdentitiesSchema } from './identities.ts'
 import { logLevels } from './json-log.ts'
@@ -111,6 +111,8 @@ const clientSchema = z.strictObject({
   blockTimes: z.literal('other').optional(),
   /** Sends a transaction. */
   submit: z.union([command, submitRequest]).optional(),
+  lookup: lookupRequest.optional(),
+  read: readRequest.optional(),
   /** Makes a block. */
   produce: z.union([command, produceRequest]).optional(),
   /** Where it listens. */

@@ -18,6 +18,8 @@ export interface WalletTerms {
   readonly batch: number
   /** The most transactions of one account that may wait for a block. */
   readonly maxPending?: number | undefined
+  /** The rate of the whole testnet unless `spec.load` sets one, where transactions are unusually costly. */
+  readonly usualRate?: number | undefined
   /** Why it cannot send, with the fix. It may still read. */
   readonly whyNoSending?: string | undefined
 }
@@ -45,6 +47,8 @@ export interface SendRequest {
 }
 
 export interface SentTransaction extends SendResult {
+  /** The request or its answer does not fit the file, so waiting does not help. */
+  readonly isMistake?: true | undefined
   /** The account's cursor once this transaction has been executed. */
   readonly next?: string | undefined
   /** The most that it can cost, in the chain's smallest unit. */

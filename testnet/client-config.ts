@@ -3,7 +3,7 @@
 import { exceptPanic } from '../api/alarm.ts'
 import { apiSettingsOf, mapApiFiles, requestVariables } from '../api/client-api.ts'
 import { mergeLayers } from '../api/config-layers.ts'
-import { timeoutsOf } from '../api/exec.ts'
+import { timeoutsOf, walletRequestsOf } from '../api/exec.ts'
 import { fill, placeholdersIn, setupPlaceholders } from '../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../api/sidecar-config.ts'
 import { describeApi } from '../clients/families/specs.ts'
@@ -52,7 +52,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const program = programOf(node)
   const { host, ...ports } = place.listen
   const { watch, stored } = exec
-  const { status, api, submit, produce } = fill(written, values, Object.values(requestVariables).flat())
+  const { status, api, produce } = fill(written, values, Object.values(requestVariables).flat())
   const fileAt = (path: string): string =>
     /^\.{0,2}\//.test(path) ? absolute([program, path]).at(-1)! : `${place.home}/${path}`
   const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
@@ -89,7 +89,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ...(stored && { stored: absolute(stored) }),
     ...(speaks && { speaks }),
     ...(describeApi(speaks?.standard).paysFromAccounts && exec.accounts && { accounts: exec.accounts }),
-    ...(submit && { submit: Array.isArray(submit) ? absolute(submit) : submit }),
+    ...walletRequestsOf(written, values, absolute),
     ...(produce && { produce: Array.isArray(produce) ? absolute(produce) : produce }),
     host,
     p2p: ports.p2p,

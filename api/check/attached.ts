@@ -26,7 +26,9 @@ const honoured = [
   ...['seed', 'ttl', 'load.rate', 'load.payload', 'network.topology.shape'],
   ...['protocol', 'blockInterval', 'finality', 'promises'].map(field => `chain.${field}`),
   ...['name', 'role', 'count', 'weight', 'peers', 'nodes', 'commands'].map(field => `groups.${field}`),
-  ...['api', 'status', 'watch', 'submit', 'accounts', 'startTimeout'].map(field => `groups.client.exec.${field}`),
+  ...['api', 'status', 'watch', 'submit', 'lookup', 'read', 'accounts', 'startTimeout'].map(
+    field => `groups.client.exec.${field}`,
+  ),
 ]
 const NOT_HERE = 'does not apply to nodes that already run'
 const NAME_THE_API = 'say how the nodes are read, for example with `client: { exec: { api: cometbft } }` in each group'

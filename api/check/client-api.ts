@@ -1,4 +1,4 @@
-// Rules of `exec.api`, and of the requests in `exec.submit` and `exec.produce`.
+// Rules of `exec.api`, and of the requests beside it, such as `exec.submit`.
 import { describeApi } from '../../clients/families/specs.ts'
 import { loadJsonata } from '../../foundation/load-jsonata.cjs'
 import {
@@ -9,14 +9,13 @@ import {
   isExpression,
   requestFieldNames,
   requestVariables,
+  walletVariables,
 } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import type { ExecSettings } from '../exec.ts'
 import { fill } from '../placeholders.ts'
 import type { Testnet } from '../testnet.ts'
 import { checkTexts } from './placeholders.ts'
-
-type RequestKind = keyof typeof requestVariables
 
 /** The fields that every standard API takes. */
 const STANDARD_FIELDS = ['url', 'headers', 'tls', 'cookieFile', 'notReady', 'head', 'block']
@@ -29,9 +28,14 @@ const violation = (path: Path, message: string, fix: string): RuleViolation[] =>
 export function checkClientApi(exec: ExecSettings, known: readonly string[], spec: Testnet['spec']): RuleViolation[] {
   const api = apiSettingsOf(exec.api)
   const { head, block, blocks, notReady, url, headers, tls, cookieFile } = api
-  const { submit, produce } = exec
-  const checkAction = (kind: RequestKind, path: Path, action: ApiRequest | string[] | undefined): RuleViolation[] => {
-    const names = [...known, ...requestVariables[kind]]
+  const { submit, produce, lookup, read } = exec
+  const variables = { ...requestVariables, ...walletVariables(exec) }
+  const checkAction = (
+    kind: keyof typeof variables,
+    path: Path,
+    action: ApiRequest | string[] | undefined,
+  ): RuleViolation[] => {
+    const names = [...known, ...variables[kind]]
     if (!action) return []
     if (api.standard && (kind === 'head' || kind === 'block')) {
       const request = { ...(!hasRequest(action) && describeApi(api.standard).blockRequest), ...action }
@@ -48,9 +52,25 @@ export function checkClientApi(exec: ExecSettings, known: readonly string[], spe
     ...checkAction('block', ['api', 'block'], block),
     ...checkAction('blocks', ['api', 'blocks'], blocks),
     ...checkAction('submit', ['submit'], submit),
+    ...checkAction('lookup', ['lookup'], lookup),
+    ...checkAction('read', ['read'], read),
+    ...checkVariables(exec),
     ...checkAction('produce', ['produce'], produce),
     ...(produce ? checkSchedule(spec, api) : []),
   ]
+}
+
+/** Refuses a request that ignores what it is about, because its answers would be taken for those of a faulty client. */
+function checkVariables(exec: ExecSettings): RuleViolation[] {
+  const demand = (field: 'submit' | 'lookup' | 'read', name: string, fix: string): RuleViolation[] =>
+    new RegExp(String.raw`\$${name}\b|\{${name}\}`).test(JSON.stringify(exec[field] ?? ''))
+      ? []
+      : violation([field], `uses neither \`$${name}\` nor \`{${name}}\``, fix)
+  const unfound = exec.lookup ? demand('lookup', 'id', 'put the id of the transaction into the request') : []
+  if (!exec.read) return unfound
+  const fix = 'let it set `$key` to `$value`, or remove `read`'
+  const unwritten = [...demand('submit', 'value', fix), ...demand('submit', 'key', fix)].slice(0, 1)
+  return [...unfound, ...unwritten, ...demand('read', 'key', 'put the key into the request')]
 }
 
 function checkReader({ standard, ...api }: ApiSettings, { submit }: ExecSettings): RuleViolation[] {

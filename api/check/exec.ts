@@ -84,7 +84,7 @@ function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] 
 export function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
   const given = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])
   if (chain.execution)
-    return given('status', 'watch', 'stored', 'api', 'submit', 'produce', 'setup').map(field =>
+    return given('status', 'watch', 'stored', 'api', 'submit', 'lookup', 'read', 'produce', 'setup').map(field =>
       refused(
         ['exec', field],
         'execution',

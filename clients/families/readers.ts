@@ -33,6 +33,7 @@ export async function loadApi({
   status,
   watch,
   submit,
+  lookup,
   produce,
 }: ObservedClient): Promise<ChainApiFactory> {
   const reader = status || watch ? 'commands' : speaks && (speaks.standard ?? 'mapping')
@@ -45,6 +46,7 @@ export async function loadApi({
     (speaks.head ?? speaks.block ?? speaks.notReady) &&
     (await import('../generic/replaced-fields.ts'))
   const submitting = submit && (await import('../generic/exec-submit.ts'))
+  const mapping = (submit ?? lookup) && (await import('../generic/mapped-wallet.ts'))
   const producing = produce && (await import('../generic/exec-produce.ts'))
   return parts => {
     const api = replacing ? replacing.withReplacedFields(read(parts), parts) : read(parts)
@@ -58,6 +60,7 @@ export async function loadApi({
         untilProducing: built.untilProducing!,
       }),
       ...submitting?.execSubmit(parts, api),
+      ...(mapping && { wallet: load => mapping.mappedWallet(parts, load !== undefined, api.wallet?.(load)) }),
       ...(producing && { produce: producing.execProduce(parts) }),
     }
   }

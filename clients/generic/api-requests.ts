@@ -16,13 +16,23 @@ const WRONG_STATUSES: readonly number[] = [NOT_FOUND, 405, 415]
 const WRONG_CALLS: readonly unknown[] = [-32600, METHOD_NOT_FOUND, -32602]
 
 /** The client has answered with an error. */
-export class ClientRefusal extends Error {}
-/** The client has answered that it has no such block. */
-export class AbsentBlock extends Error {}
+export class ClientRefusal extends Error {
+  readonly reply: Reply
+
+  constructor(message: string, reply: Reply) {
+    super(message)
+    this.reply = reply
+  }
+}
+/** The client has answered that it has no such block, transaction or key. */
+export class AbsentItem extends Error {}
 
 export interface Reply {
   /** The body, or the `result` of a call. */
   readonly value: unknown
+  readonly status: number
+  /** The error of a call, or null. */
+  readonly error: unknown
   /** The `Date` header. */
   readonly date: string | undefined
 }
@@ -30,8 +40,8 @@ export interface Reply {
 export interface SendOptions {
   readonly variables?: Variables
   readonly withinMs?: number
-  /** For a request of blocks: the expression `absent`, if the file has one. It also applies to the requests inside this one. */
-  readonly blocks?: { readonly absent: string | undefined }
+  /** Where the item may be missing: the file's expression `absent`, if any. It also applies to inner requests. */
+  readonly missing?: { readonly absent: string | undefined }
 }
 
 export class ApiRequests {
@@ -48,7 +58,7 @@ export class ApiRequests {
 
   /**
    * Sends the request at `field`, a path below `exec`.
-   * @throws ContractError for a mistake in the file, ClientRefusal, AbsentBlock, or Error when the client is silent or not ready
+   * @throws ContractError for a mistake in the file, ClientRefusal, AbsentItem, or Error when the client is silent or not ready
    */
   async send(field: string, request: ApiRequest, options: SendOptions = {}): Promise<Reply> {
     const { variables = {} } = options
@@ -90,7 +100,7 @@ export class ApiRequests {
 
   async #exchange(field: string, request: ApiRequest, options: SendOptions): Promise<Reply> {
     const { rpc, params, get, post, body = {} } = request
-    const { blocks, variables, withinMs = QUERY_WITHIN_MS } = options
+    const { missing, variables, withinMs = QUERY_WITHIN_MS } = options
     const url = mappedUrl(this.#target.url, this.#pathPrefix, get ?? post ?? '')
     const sent = rpc === undefined ? body : { jsonrpc: '2.0', id: 1, method: rpc, params }
     const text = get !== undefined ? undefined : typeof sent === 'string' ? sent : JSON.stringify(sent)
@@ -110,14 +120,14 @@ export class ApiRequests {
       )) === true
 
     if (this.#notReady && (await holds('api.notReady', this.#notReady))) throw new Error(`not ready: ${answered()}`)
-    if (blocks) {
-      const { absent } = blocks
+    if (missing) {
+      const { absent } = missing
       const isAbsent = absent
         ? await holds(`${field}.absent`, absent)
         : hasFailed
           ? status === NOT_FOUND
           : value === null
-      if (isAbsent) throw new AbsentBlock(answered())
+      if (isAbsent) throw new AbsentItem(answered())
     }
     // A client may add its routes only when it has loaded its chain, so this is no ContractError.
     if (status === NOT_FOUND && field === 'api.head' && !WRONG_CALLS.includes(Object(error).code))
@@ -125,8 +135,9 @@ export class ApiRequests {
     const isNoCall = !hasFailed && value === undefined
     if (isNoCall || WRONG_STATUSES.includes(status) || WRONG_CALLS.includes(Object(error).code))
       throw new ContractError(`exec.${field}: ${answered()}; correct the request, or \`api.url\``, field)
-    if (hasFailed) throw new ClientRefusal(`exec.${field}: ${answered()}`)
-    return { value, date: answer.headers.date }
+    const reply = { value, status, error, date: answer.headers.date }
+    if (hasFailed) throw new ClientRefusal(`exec.${field}: ${answered()}`, reply)
+    return reply
   }
 }
 

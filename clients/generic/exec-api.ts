@@ -2,13 +2,15 @@
 
 import { fill } from '../../api/placeholders.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
 import { type ClientAnswer, parseAnswer } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { type ClientTime, stepOf } from '../observer/client-times.ts'
 import { ContractError } from '../observer/contract-error.ts'
+import { idleWallet } from '../observer/lasting-wallet.ts'
 import { AnswerFields } from './answer-fields.ts'
 import { commandRunner, lineRunner, MAX_SHOWN_CHARS } from './exec-commands.ts'
-import { ListedTransactions } from './listed-transactions.ts'
+import { ListedResults } from './listed-results.ts'
 
 /** Where the answers of docs/guides/own-client.md come from. */
 export interface AnswerSource {
@@ -17,7 +19,7 @@ export interface AnswerSource {
   /** Returns the answer with the first blocks from `from` on. It may leave out those above `to`. */
   ask(from: number, to?: number): Promise<unknown>
   /** Returns a reason while blocks without transactions may as well be a mistake of the source. */
-  whyNoTransactions?(): string | undefined
+  whyNoTransactions(): string | undefined
 }
 
 /** Returns the command `status` or `watch` as a source. */
@@ -26,13 +28,23 @@ export function commandSource(parts: ChainApiParts): AnswerSource {
   const name = `the command \`${watch ? 'watch' : 'status'}\``
   const run = commandRunner(parts)
   const query = watch ? lineRunner(parts, watch) : (from: string) => run(fill(status!, { from }))
-  return { name, ask: async from => jsonOf(await query(String(from)), name) }
+  let hasListedTransactions = false
+  return {
+    name,
+    whyNoTransactions: () => (hasListedTransactions ? undefined : `${name} has given no block with \`transactions\``),
+    async ask(from) {
+      const printed = await query(String(from))
+      hasListedTransactions ||= printed.includes('"transactions"')
+      return jsonOf(printed, name)
+    },
+  }
 }
 
 export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransactions }: AnswerSource): ChainApi {
   const { client, name } = parts.config
   const fields = new AnswerFields(parts)
-  const transactions = new ListedTransactions()
+  const results = new ListedResults(async ({ height }) => parseAnswer(await ask(height, height), source).blocks)
+  const mapping = client.speaks?.block ?? client.speaks?.blocks
   let latest: ClientAnswer = { height: 0, version: '', blocks: [] }
   const ownKey = fields.keyOf(name)
   /** When the command was started that printed `latest`. */
@@ -53,7 +65,7 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
   async function read(from: number, to?: number): Promise<ClientAnswer> {
     const askedAt = Date.now()
     const answer = parseAnswer(await ask(from, to), source)
-    transactions.add(answer.blocks)
+    results.add(answer.blocks)
     shownTime = timeIn(answer, askedAt) ?? shownTime
     latest = answer
     latestAt = askedAt
@@ -79,12 +91,20 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
         throw new ContractError(`${source} gave no block from height ${from} on: list the head in \`blocks\``, 'blocks')
       return blocksOf(answer, from, to)
     },
-    async transactions({ hash, height }) {
-      const ids =
-        transactions.of(hash) ?? (await read(height, height)).blocks.find(block => block.hash === hash)?.transactions
-      if (!ids) throw new Error(`${source} no longer gives the block ${hash}`)
-      return ids
+    async transactions(block) {
+      const found = await results.of(block)
+      if (!found) throw new Error(`${source} no longer gives the block ${block.hash}`)
+      return found.transactions.map(({ id }) => id)
     },
+    wallet: () => ({
+      ...idleWallet,
+      async results(block) {
+        if (mapping && !mapping.transactions) return null
+        const [found, doubt] = [await results.of(block), whyNoTransactions()]
+        if (doubt) throw new Error(doubt)
+        return found
+      },
+    }),
     peers: async () => fields.peers(latest),
     async pool() {
       return { count: 0, bytes: 0 }
@@ -95,9 +115,7 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
       return time
     },
     submit: async () => ({ kind: 'refused', reason: 'the testnet has no `exec.submit`' }),
-    transaction(id) {
-      return transactions.find(id, this, latest.finalized?.height ?? 0, whyNoTransactions?.())
-    },
+    transaction: () => Promise.reject(new HttpError('busy', 'this client does not report transactions')),
     async start() {},
   }
 }

@@ -56,6 +56,18 @@ function parse(text: string): Expression {
   return expression
 }
 
+/** Returns whether an expression reads its input or sends a request, and not only its variables. */
+export function needsAnswer(text: string): boolean {
+  const reads = (part: unknown): boolean => {
+    if (typeof part !== 'object' || part === null) return false
+    const { type, value, arguments: given } = part as { type?: string; value?: string; arguments?: unknown[] }
+    if (type === 'variable' && ['', '$', 'rpc', 'get', 'post'].includes(value!)) return true
+    // A function without arguments takes the input.
+    return given?.length === 0 || ['name', 'wildcard', 'descendant'].includes(type!) || Object.values(part).some(reads)
+  }
+  return reads(parsed.getOrInsertComputed(text, parse).ast())
+}
+
 /** Returns the value of an expression. @throws ContractError when it fails, or the error of a request that it sends */
 export async function evaluate(evaluation: Evaluation, requests: RequestFunctions): Promise<unknown> {
   const { text, input, variables } = evaluation

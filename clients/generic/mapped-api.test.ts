@@ -69,7 +69,7 @@ test.each<[string, ApiSettings]>([
     finalized: { height: 2, hash: 'B2' },
     now: expect.any(Number),
     blocks: [
-      { height: 2, hash: 'B2', parent: 'B1', time: (SECONDS + 2) * 1_000, transactions: ['T'] },
+      { height: 2, hash: 'B2', parent: 'B1', time: (SECONDS + 2) * 1_000, transactions: [{ id: 'T' }] },
       { height: 4, hash: 'B4', parent: 'B2', time: (SECONDS + 4) * 1_000, transactions: [] },
     ],
   })
@@ -123,7 +123,7 @@ test.each([
 ])('tells whether %s has ever given transactions', async (transactions, doubt) => {
   const ask = await serve({ block: { ...block, transactions } })
   await ask()
-  expect(ask.source.whyNoTransactions!()).toEqual(doubt)
+  expect(ask.source.whyNoTransactions()).toEqual(doubt)
 })
 
 const withHeight = (height: string): ApiSettings => ({ head: { get: '/tip', height }, block })
@@ -135,7 +135,7 @@ test.each<[string, ApiSettings, string]>([
     'exec.api.head.height: `result.slot` gave nothing, not a whole number; the client\'s answer is {"slot":"4"',
   ],
   ['a wrong path in an optional field', { block: { ...block, producer: 'maker' } }, 'add `?? null`'],
-  ['objects in the place of ids', { block: { ...block, transactions: 'txs' } }, 'not a list of texts'],
+  ['objects in the place of ids', { block: { ...block, transactions: "txs.{ 'hash': id }" } }, 'not a list of ids'],
   [
     'a wrong path of the list',
     { blocks: { rpc: 'range', params: { to: 9 }, each: 'all' } },

@@ -3,7 +3,7 @@ import { type ApiSettings, blockFieldNames, headFieldNames } from '../../api/cli
 import type { ApiClient } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { shownJson } from '../observer/json-request.ts'
-import { AbsentBlock, ApiRequests } from './api-requests.ts'
+import { AbsentItem, ApiRequests } from './api-requests.ts'
 import type { AnswerSource } from './exec-api.ts'
 import { type Evaluation, type Variables, wrongExpression } from './expressions.ts'
 
@@ -66,6 +66,11 @@ function textsOf(value: unknown): string[] | undefined {
   return texts.every(each => each !== undefined) ? texts : undefined
 }
 
+function transactionsOf(value: unknown): unknown[] | undefined {
+  const items = [value].flat().map(item => (objectOf(item)?.id === undefined ? textOf(item) : objectOf(item)))
+  return items.includes(undefined) ? undefined : items
+}
+
 function weightsOf(value: unknown): unknown {
   const weights = objectOf(value)
   return weights && Object.fromEntries(Object.entries(weights).map(([name, each]) => [name, numberOf(each) ?? each]))
@@ -91,8 +96,9 @@ const forms: Readonly<Record<FieldName, Form>> = {
   finalized: { expected: 'a height, or an object with `height` and `hash`', read: refOf },
   validators: { expected: 'an object with weights', read: weightsOf },
   consensus: { expected: 'an object with `round`', read: consensusOf },
+  transactions: { expected: 'a list of ids, or of objects with `id`', read: transactionsOf, isList: true },
   ...{ time, now: time },
-  ...{ peers: list, transactions: list, signers: list, doubleSigners: list },
+  ...{ peers: list, signers: list, doubleSigners: list },
   ...{ hash: text, parent: text, producer: text, nextProposer: text },
   ...{ version: text, chainId: text, stateRoot: text, problem: text },
 }
@@ -150,14 +156,14 @@ export function mappedSource(client: ApiClient): AnswerSource {
   /** Returns the client's objects for the blocks that one request asks for. */
   async function itemsOf(variables: Variables): Promise<unknown[]> {
     try {
-      const { value: input } = await requests.send(place, mapping, { variables, blocks: { absent: mapping.absent } })
+      const { value: input } = await requests.send(place, mapping, { variables, missing: { absent: mapping.absent } })
       if (api.block) return [input]
       const evaluation = { field: `${place}.each`, text: mapping.each ?? '$', input, variables }
       const items = [(await requests.evaluate(evaluation)) ?? []].flat()
       absence = `\`${evaluation.text}\` found no such block in ${shownJson(input)}`
       return items
     } catch (error) {
-      if (!(error instanceof AbsentBlock)) throw error
+      if (!(error instanceof AbsentItem)) throw error
       absence = error.message
       return []
     }

@@ -7,9 +7,9 @@ import { describeApi } from '../families/specs.ts'
 import { type ClientAnswer, parseAnswer } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { stepOf } from '../observer/client-times.ts'
+import { idleWallet, withParts } from '../observer/lasting-wallet.ts'
 import { AnswerFields } from './answer-fields.ts'
 import { ApiRequests } from './api-requests.ts'
-import { ListedTransactions } from './listed-transactions.ts'
 import { readMappedField } from './mapped-api.ts'
 
 const SOURCE = '`exec.api`'
@@ -20,9 +20,7 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
   const { standard, notReady, head = {}, block = {} } = client.speaks!
   const requests = new ApiRequests(client)
   const fields = new AnswerFields(parts, api.findValidator)
-  const transactions = new ListedTransactions()
   let latest: ClientAnswer | undefined
-  let finalHeight = 0
 
   /** Returns the values of the mapped fields for a block. */
   async function read(kind: 'head' | 'block', { height, hash }: BlockRef): Promise<Record<string, unknown>> {
@@ -42,10 +40,21 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
 
   async function readBlock({ height, hash }: BlockRef): Promise<ClientAnswer['blocks'][number]> {
     const blocks = [{ height, hash, parent: hash, ...(await read('block', { height, hash })) }]
-    const answer = parseAnswer({ height, hash, blocks }, SOURCE)
-    if (block.transactions) transactions.add(answer.blocks)
-    return answer.blocks[0]!
+    return parseAnswer({ height, hash, blocks }, SOURCE).blocks[0]!
   }
+
+  /** Returns the wallet with the file's list of transactions. Its lookups would expect other ids, and its reads receipts. */
+  const withListed = (usual = idleWallet) =>
+    withParts(usual, {
+      terms: async () => ({ ...(await usual.terms()), keys: [], queries: [] }),
+      async results({ hash, height }) {
+        const onChain = async () => (await api.blocks(height, height)).find(each => each.hash === hash)
+        // A request of the file may ask by height, so the block must be on the main chain before and after it.
+        const listed = (await onChain()) && (await readBlock({ hash, height }))
+        const found = listed && (await onChain())
+        return found ? { hash, height, parent: found.parent, transactions: listed.transactions } : null
+      },
+    })
 
   const replaceIn = async (usual: ClientBlock) => replace(usual, fields.block(await readBlock(usual)), block)
 
@@ -75,15 +84,13 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
         { ...values, ...(hasMoved && { stateRoot: undefined }), height, hash, finalized, blocks: [] },
         SOURCE,
       )
-      finalHeight = (head.finalized ? finalized : usual.finalized)?.height ?? 0
       return replace(usual, fields.head(latest), head)
     },
     blocks: async (from, to) => await Promise.all((await api.blocks(from, to)).map(replaceIn)),
     ...(api.reread && { reread: each => api.reread!(each).then(found => found && replaceIn(found)) }),
     ...(block.transactions && {
-      transactions: async each => (await readBlock(each)).transactions,
-      // The reader would look for another id, and take the transaction for lost.
-      transaction: id => transactions.find(id, api, finalHeight),
+      transactions: async each => (await readBlock(each)).transactions.map(({ id }) => id),
+      wallet: load => withListed(api.wallet?.(load)),
     }),
     ...(head.peers && { peers: async () => fields.peers(latest) }),
     ...(head.validators && { validators: () => fields.validators }),

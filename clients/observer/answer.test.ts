@@ -21,7 +21,10 @@ test.each<[string | number, string]>([
   [17, '17'],
 ])('keeps the hash %s as the client writes it', (hash, text) => {
   const answer = { height: 5, hash, blocks: [{ ...block, hash, transactions: [hash] }] }
-  expect(parseAnswer(answer, 'it')).toMatchObject({ hash: text, blocks: [{ hash: text, transactions: [text] }] })
+  expect(parseAnswer(answer, 'it')).toMatchObject({
+    hash: text,
+    blocks: [{ hash: text, transactions: [{ id: text }] }],
+  })
 })
 
 test('takes heights with gaps, and blocks without a time', () => {

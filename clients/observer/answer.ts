@@ -34,6 +34,21 @@ const time = z.union(
 )
 /** Its name or public key. */
 const validator = z.string().max(256)
+const word = z.string().max(512)
+/** An id, or an object that also says why it failed or what it wrote. */
+const transactionSchema = z.union(
+  [
+    hashSchema.transform(id => ({ id })),
+    z
+      .strictObject({ id: hashSchema, failure: z.string().nullish(), key: word.optional(), value: word.nullish() })
+      .transform(({ id, failure, key, value }) =>
+        failure
+          ? { id, failure, changes: [] }
+          : { id, ...(key && value !== undefined && { changes: [{ key, set: value }] }) },
+      ),
+  ],
+  { error: `${NO_HASH}; or an object with such an \`id\`, and the texts \`failure\`, \`key\` and \`value\`` },
+)
 const blockSchema = z.strictObject({
   /** Heights rise along the chain, but may have gaps. */
   height,
@@ -43,7 +58,7 @@ const blockSchema = z.strictObject({
   producer: validator.default(''),
   /** Whose turn it is after this block. */
   nextProposer: validator.optional(),
-  transactions: z.array(hashSchema).default([]),
+  transactions: z.array(transactionSchema).default([]),
   /** The validators that signed it, and those against which it contains a proof of double signing. */
   signers: z.array(validator).max(MAX_VALIDATORS).optional(),
   doubleSigners: z.array(validator).max(MAX_VALIDATORS).default([]),

@@ -5,17 +5,33 @@ import { onWalletConnections } from './json-request.ts'
 
 const NO_SUBMIT = 'the file has no `exec.submit`'
 
-/** Returns a wallet that reads like the given one, and sends nothing. */
-const withoutSending = (wallet: Wallet | undefined): Wallet => ({
+/** The wallet of a client about whose transactions Trellis knows nothing. */
+export const idleWallet: Wallet = {
   prepare: async () => ({ state: 'unable', reason: NO_SUBMIT }),
-  async terms() {
-    const terms = await wallet?.terms()
-    return { accounts: 0, keys: [], queries: [], batch: 1, ...terms, whyNoSending: terms?.whyNoSending ?? NO_SUBMIT }
-  },
+  terms: async () => ({ accounts: 0, keys: [], queries: [], batch: 1, whyNoSending: NO_SUBMIT }),
   cursors: async accounts => accounts.map(() => null),
   send: async ({ orders }) => orders.map(() => ({ kind: 'unsent', reason: NO_SUBMIT })),
-  query: async queries => (await wallet?.query(queries)) ?? [],
-  results: async block => (await wallet?.results(block)) ?? null,
+  query: async queries => queries.map(query => ({ ...query, outcome: 'unknown', reason: 'the file does not map it' })),
+  results: async () => null,
+}
+
+/** Returns the wallet with some of its methods replaced. */
+export const withParts = (wallet: Wallet, parts: Partial<Wallet>): Wallet => ({
+  ...(wallet.prepare && { prepare: request => wallet.prepare!(request) }),
+  terms: () => wallet.terms(),
+  cursors: accounts => wallet.cursors(accounts),
+  send: request => wallet.send(request),
+  query: queries => wallet.query(queries),
+  results: block => wallet.results(block),
+  ...parts,
+})
+
+/** Returns a wallet that reads like the given one, and sends nothing. */
+const withoutSending = (wallet: Wallet): Wallet => ({
+  ...idleWallet,
+  terms: () => wallet.terms().then(terms => ({ ...terms, whyNoSending: terms.whyNoSending ?? NO_SUBMIT })),
+  query: queries => wallet.query(queries),
+  results: block => wallet.results(block),
 })
 
 /** Returns a wallet that passes each call to that of the current API. Its requests never delay those of the observer. */
@@ -27,8 +43,8 @@ export function lastingWallet(
   const wallets = new WeakMap<ChainApi, Wallet>()
   const current = (): Wallet =>
     wallets.getOrInsertComputed(api(), each => {
-      const wallet = create(each)
-      return wallet && !isReadOnly ? wallet : withoutSending(wallet)
+      const wallet = create(each) ?? idleWallet
+      return isReadOnly ? withoutSending(wallet) : wallet
     })
   return {
     prepare: request => onWalletConnections(async () => (await current().prepare?.(request)) ?? { state: 'ready' }),

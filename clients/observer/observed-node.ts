@@ -6,7 +6,7 @@ import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 /** How a client is asked. Its address is `speaks.url`, or else `host` and `api`. */
 export interface ObservedClient
   extends Pick<ClientConfig, 'name' | 'speaks' | 'status' | 'watch' | 'finality' | 'blockTimes' | 'startTimeoutMs'>,
-    Pick<ClientConfig, 'accounts' | 'submit' | 'produce' | 'load' | 'password' | 'identities'>,
+    Pick<ClientConfig, 'accounts' | 'submit' | 'lookup' | 'read' | 'produce' | 'load' | 'password' | 'identities'>,
     Partial<Pick<ClientConfig, 'host' | 'api' | 'ports' | 'env' | 'command' | 'direct' | 'inPod'>> {
   /** Goes before the paths of a mapping, for a node that is served below a path. */
   readonly pathPrefix?: string

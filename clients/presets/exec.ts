@@ -25,8 +25,8 @@ const withApi: Client = {
 
 /** Returns the client of `protocol: exec`. It has no endpoint if its settings never mention the port of an API. */
 export function anyProgram(settings: { readonly exec?: ExecSettings | undefined }): Client {
-  const { api, ports, submit, produce } = settings.exec ?? {}
-  const hasRequests = api !== undefined || [submit, produce].some(each => each && !commandIn(each))
+  const { api, ports, submit, produce, lookup, read } = settings.exec ?? {}
+  const hasRequests = (api ?? lookup ?? read) !== undefined || [submit, produce].some(each => each && !commandIn(each))
   const hasApi = hasRequests || ports?.api !== undefined || placeholdersIn(settings).includes('port.api')
   return hasApi ? withApi : { ...withApi, endpoints: {} }
 }

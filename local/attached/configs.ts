@@ -6,7 +6,7 @@ import { homedir, tmpdir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 import { type ListedNode, maySend, pathPrefixOf } from '../../api/attached.ts'
 import { apiSettingsOf, mapApiFiles, mappedUrl, requestVariables } from '../../api/client-api.ts'
-import { timeoutsOf } from '../../api/exec.ts'
+import { timeoutsOf, walletRequestsOf } from '../../api/exec.ts'
 import { fill } from '../../api/placeholders.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { loadApi } from '../../clients/families/readers.ts'
@@ -69,7 +69,7 @@ function observerConfigs(expanded: ExpandedTestnet, { dataDirOf, commandOf }: Ob
       pathPrefix: pathPrefixOf(url),
       status: exec.status && commandOf(node, exec.status),
       watch: exec.watch && commandOf(node, exec.watch),
-      submit: Array.isArray(exec.submit) ? commandOf(node, exec.submit) : exec.submit,
+      ...walletRequestsOf(node.client!.settings.exec!, attachedValues(node), words => commandOf(node, words)),
       accounts: exec.accounts,
       isReadOnly: !maySend(exec),
       env: { HOME: homedir() },

@@ -999,7 +999,7 @@ export interface TestnetDocument {
                        */
                       producer?: string
                       /**
-                       * The ids of its transactions. `exec.submit` needs them. At most 4096 characters.
+                       * The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote. At most 4096 characters.
                        */
                       transactions?: string
                       /**
@@ -1068,7 +1068,7 @@ export interface TestnetDocument {
                        */
                       producer?: string
                       /**
-                       * The ids of its transactions. `exec.submit` needs them. At most 4096 characters.
+                       * The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote. At most 4096 characters.
                        */
                       transactions?: string
                       /**
@@ -1086,7 +1086,7 @@ export interface TestnetDocument {
                     }
                   }
               /**
-               * The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.
+               * The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.
                */
               submit?:
                 | string[]
@@ -1112,10 +1112,100 @@ export interface TestnetDocument {
                      */
                     body?: unknown
                     /**
-                     * The id of the transaction, as blocks list it. Default: the answer. At most 4096 characters.
+                     * The id of the transaction, as blocks list it. Default: the answer. Computed from `$transaction` alone, it is also known after a timeout. At most 4096 characters.
                      */
                     id?: string
+                    /**
+                     * True for an answer which says that the transaction will never be executed. It also gets `$status` and the `$error` of JSON-RPC. Default: HTTP 400, 413, 422 or 429. After any other error the outcome is unknown. At most 4096 characters.
+                     */
+                    refused?: string
+                    /**
+                     * True for an answer which says that the mempool is full. Default: an error with the words `pool is full`. At most 4096 characters.
+                     */
+                    full?: string
+                    /**
+                     * The height at which the transaction was executed, for a node that answers only then. `promises.freshReads` needs it. At most 4096 characters.
+                     */
+                    height?: string
+                    /**
+                     * Lowers the default rate of a run, in transactions a second. `spec.load.rate` overrides it. From 0.1 to 1000.
+                     */
+                    rate?: number
                   }
+              /**
+               * The request that finds the transaction `$id`, and expressions for its answer (docs/guides/workload.md). Default: that of the standard API.
+               */
+              lookup?: {
+                /**
+                 * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+                 */
+                rpc?: string
+                /**
+                 * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                 */
+                params?: unknown
+                /**
+                 * The path of a GET request. At most 4096 characters.
+                 */
+                get?: string
+                /**
+                 * The path of a POST request. At most 4096 characters.
+                 */
+                post?: string
+                /**
+                 * The body of `post`, which is sent as JSON. A text is sent as it is.
+                 */
+                body?: unknown
+                /**
+                 * True for an answer which says that the node does not know it. Default: HTTP 404, or `null`. At most 4096 characters.
+                 */
+                absent?: string
+                /**
+                 * The height of its block, or `null` while it is pending. Default: `height`. At most 4096 characters.
+                 */
+                height?: string
+                /**
+                 * The hash of its block. At most 4096 characters.
+                 */
+                hash?: string
+                /**
+                 * True if its execution failed, and false if it succeeded. At most 4096 characters.
+                 */
+                failed?: string
+              }
+              /**
+               * The request that reads the newest value of `$key`, which `submit` writes (docs/guides/workload.md).
+               */
+              read?: {
+                /**
+                 * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+                 */
+                rpc?: string
+                /**
+                 * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                 */
+                params?: unknown
+                /**
+                 * The path of a GET request. At most 4096 characters.
+                 */
+                get?: string
+                /**
+                 * The path of a POST request. At most 4096 characters.
+                 */
+                post?: string
+                /**
+                 * The body of `post`, which is sent as JSON. A text is sent as it is.
+                 */
+                body?: unknown
+                /**
+                 * True for an answer which says that the key does not exist. Default: HTTP 404, or `null`. At most 4096 characters.
+                 */
+                absent?: string
+                /**
+                 * The value as `exec.submit` got it in `$value`, or `null`. Default: the answer. At most 4096 characters.
+                 */
+                value?: string
+              }
               /**
                * The command or request that makes one block. Trellis calls it on the producers by their weight, and can then force a `reorg` (docs/guides/json-apis.md). Default: the client makes blocks by itself.
                */

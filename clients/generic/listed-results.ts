@@ -1,0 +1,47 @@
+// The results of blocks, for a client whose answers list the transactions (docs/guides/own-client.md).
+import pLimit from 'p-limit'
+import type { BlockRef } from '../../api/observation.ts'
+import type { BlockResults } from '../../api/operations.ts'
+import type { ClientAnswer } from '../observer/answer.ts'
+
+type ListedBlock = ClientAnswer['blocks'][number]
+
+const KEPT_BLOCKS = 2_000
+const KEPT_TRANSACTIONS = 100_000
+/** For so long, what the client has told the observer saves a second request, which may cost a process. */
+const FRESH_MS = 3_000
+
+export class ListedResults {
+  readonly #known = new Map<string, { readonly block: ListedBlock; readonly at: number }>()
+  readonly #ask: (block: BlockRef) => Promise<readonly ListedBlock[]>
+  /** The observer shares the command `watch`, and so waits for one of these questions at most. */
+  readonly #inTurn = pLimit(1)
+
+  /** `ask` reads the blocks of the main chain from that height on. */
+  constructor(ask: (block: BlockRef) => Promise<readonly ListedBlock[]>) {
+    this.#ask = ask
+  }
+
+  add(blocks: readonly ListedBlock[]): void {
+    for (const block of blocks) {
+      this.#known.delete(block.hash)
+      this.#known.set(block.hash, { block, at: Date.now() })
+    }
+    let count = this.#known.values().reduce((sum, { block }) => sum + block.transactions.length, 0)
+    for (const [hash, { block }] of this.#known) {
+      if (this.#known.size <= KEPT_BLOCKS && count <= KEPT_TRANSACTIONS) break
+      this.#known.delete(hash)
+      count -= block.transactions.length
+    }
+  }
+
+  /** Returns the results of a block. Those of a reverted one are from memory, because a client is asked by height. */
+  async of(wanted: BlockRef): Promise<BlockResults | null> {
+    const isFresh = (): boolean => Date.now() - (this.#known.get(wanted.hash)?.at ?? 0) < FRESH_MS
+    if (!isFresh()) await this.#inTurn(async () => isFresh() || this.add(await this.#ask(wanted)))
+    const { block } = this.#known.get(wanted.hash) ?? {}
+    return block
+      ? { hash: block.hash, parent: block.parent, height: block.height, transactions: block.transactions }
+      : null
+  }
+}

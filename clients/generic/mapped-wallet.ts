@@ -1,0 +1,118 @@
+// The parts of a wallet that the file describes: `exec.submit`, `exec.lookup` and `exec.read` (docs/guides/workload.md).
+import type { LookupRequest, ReadRequest } from '../../api/client-api.ts'
+import type { QueryResult } from '../../api/operations.ts'
+import type { Wallet, WalletQuery } from '../../api/wallet.ts'
+import type { ChainApiParts } from '../observer/chain-api.ts'
+import { shownJson } from '../observer/json-request.ts'
+import { idleWallet, withParts } from '../observer/lasting-wallet.ts'
+import { AbsentItem, ApiRequests } from './api-requests.ts'
+import { wrongExpression } from './expressions.ts'
+import { readMappedField } from './mapped-api.ts'
+import { transactionSender } from './transaction-sender.ts'
+
+/** Few enough that each is soon written again, which makes a stale value visible. */
+const KEYS = 7
+/** The requests of a call are sent together, so each must get a connection. */
+const BATCH = 4
+/** The usual rate where each transaction starts a process. */
+const COMMANDS_A_SECOND = 2
+/** A longer value cannot be one of the workload's, and its beginning shows that. */
+const MAX_VALUE_CHARS = 256
+
+/** Returns the wallet of the client's API with the parts that the file replaces. A load writes other keys than a run. */
+export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet = idleWallet): Wallet {
+  const { submit, lookup, read } = parts.config.client
+  const requests = new ApiRequests(parts.config.client)
+  const keys = Array.from({ length: KEYS }, (_, index) => `${isLoad ? 'load' : 'trellis'}-${index}`)
+  const send = submit && transactionSender(parts, submit)
+
+  async function answer(query: WalletQuery): Promise<QueryResult> {
+    try {
+      if (query.kind === 'lookup' && lookup) return await findTransaction(requests, lookup, query.id)
+      if (query.kind === 'read' && read) return await readKey(requests, read, query.key)
+      return (await base.query([query]))[0]!
+    } catch (error) {
+      return { ...query, outcome: 'unknown', reason: (error as Error).message }
+    }
+  }
+
+  const query: Wallet['query'] = queries => (lookup || read ? Promise.all(queries.map(answer)) : base.query(queries))
+  if (!send)
+    return withParts(base, {
+      terms: () => base.terms().then(terms => ({ ...terms, queries: [...new Set(terms.queries).add('lookup')] })),
+      query,
+    })
+  return {
+    async terms() {
+      const canFind = lookup || (await base.terms()).queries.includes('lookup')
+      return {
+        accounts: 0,
+        keys: read ? keys : [],
+        queries: [...(canFind ? ['lookup' as const] : []), ...(read ? ['read' as const] : [])],
+        batch: BATCH,
+        usualRate: Array.isArray(submit) ? COMMANDS_A_SECOND : submit.rate,
+      }
+    },
+    cursors: idleWallet.cursors,
+    send: ({ run, orders, payloadBytes }) =>
+      Promise.all(
+        orders.map(async ({ serial }) => {
+          const [key, value] = [keys[serial % KEYS]!, `trellis-${run}-${serial}`]
+          const sent = await send({ transaction: value.padEnd(payloadBytes, '.'), ...(read && { key, value }) })
+          return sent.kind === 'send' ? { ...sent, changes: read ? [{ key, set: value }] : [] } : sent
+        }),
+      ),
+    query,
+    async results(block) {
+      const found = await base.results(block)
+      const { standard, block: replaced } = parts.config.client.speaks ?? {}
+      if (!found || !standard || replaced?.transactions) return found
+      // The reader of a standard API does not know what the file's transactions change.
+      return { ...found, transactions: found.transactions.map(({ changes: _, ...execution }) => execution) }
+    },
+  }
+}
+
+/** Returns the answer, or undefined when it says that there is no such thing. */
+async function ask(
+  requests: ApiRequests,
+  field: string,
+  request: LookupRequest | ReadRequest,
+  variables: Record<string, string>,
+) {
+  try {
+    const { value: input } = await requests.send(field, request, { variables, missing: { absent: request.absent } })
+    return { input, variables }
+  } catch (error) {
+    if (error instanceof AbsentItem) return undefined
+    throw error
+  }
+}
+
+async function findTransaction(requests: ApiRequests, request: LookupRequest, id: string): Promise<QueryResult> {
+  const answered = { kind: 'lookup', outcome: 'ok', id } as const
+  const answer = await ask(requests, 'lookup', request, { id })
+  if (!answer) return { ...answered, found: 'nowhere' }
+  const readField = async (name: 'height' | 'hash', text: string) => {
+    const evaluation = { ...answer, field: `lookup.${name}`, text }
+    return readMappedField(name, evaluation, await requests.evaluate(evaluation))
+  }
+  const height = (await readField('height', request.height ?? 'height')) as number | undefined
+  if (height === undefined) return { ...answered, found: 'pool' }
+  const block = request.hash && ((await readField('hash', request.hash)) as string | undefined)
+  const failed =
+    request.failed && (await requests.evaluate({ ...answer, field: 'lookup.failed', text: request.failed }))
+  return { ...answered, found: 'block', height, block, ...(typeof failed === 'boolean' && { succeeded: !failed }) }
+}
+
+async function readKey(requests: ApiRequests, request: ReadRequest, key: string): Promise<QueryResult> {
+  const answered = { kind: 'read', outcome: 'ok', key } as const
+  const answer = await ask(requests, 'read', request, { key })
+  if (!answer) return { ...answered, value: null }
+  const evaluation = { ...answer, field: 'read.value', text: request.value ?? '$' }
+  const value = await requests.evaluate(evaluation)
+  if (value === null) return { ...answered, value }
+  if (typeof value === 'string' || typeof value === 'number')
+    return { ...answered, value: String(value).slice(0, MAX_VALUE_CHARS) }
+  throw wrongExpression(evaluation, `gave ${shownJson(value)}, not a text (if the key may be missing, add \`?? null\`)`)
+}
