@@ -27,7 +27,7 @@ import { scrapeClient } from '../runtime/observe/read-metrics.ts'
 import { createUsageMeter } from '../runtime/observe/usage.ts'
 import { BrowserPeers } from './browsers/browser-peers.ts'
 import type { Chain } from './chain/index.ts'
-import type { ExecutionPort } from './execution/port.ts'
+import type { ExecutionPort, Payload } from './execution/port.ts'
 import { Ledger } from './ledger.ts'
 import { LightLedger } from './light/light-ledger.ts'
 import { LightView } from './light/light-view.ts'
@@ -185,6 +185,12 @@ export class Node {
 
   get metrics(): Metrics {
     return this.#context.metrics
+  }
+
+  /** Returns what a stored block carries for the execution client. */
+  async payloadOf(hash: string): Promise<Payload | undefined> {
+    const { ledger } = this.#parts!
+    return 'payloads' in ledger ? await ledger.payloads?.payloadOf(hash) : undefined
   }
 
   /** Applies a changed roster: other nodes, or other links between regions. */

@@ -8,9 +8,11 @@ import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api
 import { askDateHeader } from '../observer/json-request.ts'
 import { validatorFinder } from '../observer/known-nodes.ts'
 import { nodeKey } from '../presets/secp256k1.ts'
-import { ethereumAddress, quantity } from './preset/ethereum.ts'
-import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber } from './rpc.ts'
-import { EthereumWallet } from './wallet.ts'
+import { quantity } from './preset/ethereum.ts'
+import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber, unlessRefused } from './rpc.ts'
+import { ethereumAddress } from './wallet/accounts.ts'
+import { EthereumWallet } from './wallet/wallet.ts'
+import { CanaryWallet } from './wallet.ts'
 
 const blockSchema = z.object({
   hash: ethereumHash,
@@ -31,7 +33,7 @@ const PUBLIC_KEY = /^[0-9a-f]{64}$/
 export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   const { client, genesisHash } = config
   const rpc = new EthereumRpc(config)
-  const wallet = new EthereumWallet(rpc, config)
+  const wallet = new CanaryWallet(rpc, config)
   /** Validators by the addresses of `{validator.key.secp256k1}` and `{key.secp256k1}`. */
   const findValidator = validatorFinder(config, (...keys) =>
     keys.filter(key => PUBLIC_KEY.test(key)).map(key => ethereumAddress(nodeKey(key))),
@@ -60,12 +62,12 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     async head() {
       // Before the head, so that it is one of its ancestors.
       const tagged =
-        client.finality === 'none' || client.finality === 'instant' ? null : await optional(blockAt('finalized'))
+        client.finality === 'none' || client.finality === 'instant' ? null : await unlessRefused(blockAt('finalized'))
       const latest = await blockAt('latest')
       if (!latest) throw new Error('it has no latest block')
       about ??= {
-        version: (await optional(rpc.ask(z.string(), 'web3_clientVersion')))?.slice(0, 256) ?? '',
-        chainId: (await optional(rpc.ask(ethereumNumber, 'eth_chainId')))?.toString(),
+        version: (await unlessRefused(rpc.ask(z.string(), 'web3_clientVersion')))?.slice(0, 256) ?? '',
+        chainId: (await unlessRefused(rpc.ask(ethereumNumber, 'eth_chainId')))?.toString(),
       }
       const final = client.finality === 'instant' ? latest : tagged
       return {
@@ -84,11 +86,12 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     transactions: async ({ hash }) => (await rpc.ask(schema, 'eth_getBlockByHash', hash, false)).transactions,
     peers: async () => connections(),
     async pool() {
-      const pool = showsPool ? await optional(rpc.ask(poolSchema, 'txpool_status')) : undefined
+      const pool = showsPool ? await unlessRefused(rpc.ask(poolSchema, 'txpool_status')) : undefined
       showsPool = pool !== undefined
       return { count: pool ? pool.pending + pool.queued : 0, bytes: 0 }
     },
     submit: bytes => wallet.submit(bytes),
+    wallet: load => new EthereumWallet(config, load?.accounts),
     load(load) {
       return wallet.load(load, this)
     },
@@ -118,13 +121,6 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     async start() {},
   }
 }
-
-/** Resolves with undefined when the client refuses the call, as one does that lacks the method or the tag. */
-const optional = <T>(call: Promise<T>): Promise<T | undefined> =>
-  call.catch(error => {
-    if (!(error instanceof EthereumError)) throw error
-    return undefined
-  })
 
 /** A client that has pruned a block answers with null, or with the error of EIP-4444. */
 function unlessPruned(error: unknown): null {

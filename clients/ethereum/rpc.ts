@@ -35,6 +35,13 @@ const OWN_FAILURES = new Set([-32000, -32002, -32603])
 /** The client answered with an error. */
 export class EthereumError extends Error {}
 
+/** Resolves with undefined when the client refuses the call, as one does that lacks the method or the tag. */
+export const unlessRefused = <T>(call: Promise<T>): Promise<T | undefined> =>
+  call.catch(error => {
+    if (!(error instanceof EthereumError)) throw error
+    return undefined
+  })
+
 export class EthereumRpc {
   readonly #config: Pick<ObservedNode, 'client' | 'dataDir'>
   readonly #clientTime: () => number

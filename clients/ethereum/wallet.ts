@@ -12,8 +12,9 @@ import type { ChainApi } from '../observer/chain-api.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
 import { isTextCanary } from '../presets/exec.ts'
 import { allSucceeded, type ClientLoad, type LoadSender } from '../workload/load.ts'
-import { canarySender, ethereumAddress, quantity } from './preset/ethereum.ts'
+import { canarySender, quantity } from './preset/ethereum.ts'
 import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './rpc.ts'
+import { ethereumAddress } from './wallet/accounts.ts'
 
 /** A hundred times the base fee with which a chain usually begins. */
 const LEAST_PRICE_WEI = 100n * 10n ** 9n
@@ -35,7 +36,7 @@ interface Account {
   readonly privateKey?: string
 }
 
-export class EthereumWallet {
+export class CanaryWallet {
   readonly #rpc: EthereumRpc
   readonly #given: readonly Account[] | undefined
   readonly #nodeIndex: number

@@ -54,6 +54,8 @@ export function writeObserverConfigs(
 function observerConfigs(expanded: ExpandedTestnet, { dataDirOf, commandOf }: ObserverPlaces): ObservedNode[] {
   const { name: testnet, genesis, promises } = expanded
   const nodes = expanded.nodes.map(({ name, peerId, validator }) => ({ name, peerId, validator }))
+  // The workload's accounts are derived from these, and must be the same at all nodes.
+  const accounts = expanded.nodes.map(({ client }) => client!.settings.exec!.accounts).find(given => given?.length)
   return expanded.nodes.map((node, index) => {
     const { name, group, role, region, peerId, load } = node
     const { url } = node.attached!
@@ -70,7 +72,7 @@ function observerConfigs(expanded: ExpandedTestnet, { dataDirOf, commandOf }: Ob
       status: exec.status && commandOf(node, exec.status),
       watch: exec.watch && commandOf(node, exec.watch),
       ...walletRequestsOf(node.client!.settings.exec!, attachedValues(node), words => commandOf(node, words)),
-      accounts: exec.accounts,
+      accounts,
       isReadOnly: !maySend(exec),
       env: { HOME: homedir() },
       finality: promises.finality,

@@ -92,12 +92,12 @@ export class Payloads {
   async #replayTo(newest: Hash): Promise<string | undefined> {
     const missing: Hash[] = []
     let known = newest
-    while (known !== this.#chain.genesisHash && !(await this.#client.has(await this.#payload(known)))) {
+    while (known !== this.#chain.genesisHash && !(await this.#client.has(await this.payloadOf(known)))) {
       missing.push(known)
       known = toHex(decodeHeader(await this.#stored('header', known)).message.parents[0]!)
     }
     for (const hash of missing.reverse()) {
-      const refusal = await this.#client.execute(await this.#payload(hash), await this.#payloadOrGenesis(known))
+      const refusal = await this.#client.execute(await this.payloadOf(hash), await this.#payloadOrGenesis(known))
       if (refusal !== undefined) return refusal
       known = hash
     }
@@ -105,10 +105,10 @@ export class Payloads {
   }
 
   async #payloadOrGenesis(hash: Hash): Promise<PayloadOrGenesis> {
-    return hash === this.#chain.genesisHash ? 'genesis' : await this.#payload(hash)
+    return hash === this.#chain.genesisHash ? 'genesis' : await this.payloadOf(hash)
   }
 
-  async #payload(hash: Hash): Promise<Payload> {
+  async payloadOf(hash: Hash): Promise<Payload> {
     return payloadIn(decodeBody(await this.#stored('body', hash)))
   }
 

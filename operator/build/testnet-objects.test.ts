@@ -8,7 +8,7 @@ import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
 import { sidecarConfigSchema } from '../../api/sidecar-config.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
-import { ethereumAddress } from '../../clients/ethereum/preset/ethereum.ts'
+import { deriveEthereumAccounts } from '../../clients/ethereum/wallet/accounts.ts'
 import { launchedLayer } from '../../testnet/client-launch.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'
@@ -242,7 +242,9 @@ describe('the objects of a testnet', () => {
         (launchedLayer({ ...podConfigs(input).find(({ name }) => name.endsWith('m-0')) }) as ExecutionConfig).client,
     )
     expect(after!.files['genesis.json']).toBe(before!.files['genesis.json'])
-    expect(after!.files['genesis.json']).toContain(ethereumAddress(Uint8Array.fromHex(after!.load!.accounts[0]!)))
+    expect(after!.files['genesis.json']).toContain(
+      deriveEthereumAccounts('', after!.load!.accounts).senders[0]!.address,
+    )
   })
 
   test('do not grow in number with the nodes of a group', () => {

@@ -55,6 +55,8 @@ export class Engine implements ExecutionPort {
   #hasLostClient = false
   /** The fork choice that the client has confirmed; undefined before the first, and while it changes. */
   chosen: TaggedBlocks | undefined
+  /** Open from a start of the client, or a move of its head to an old block, until the next fork choice. Each change replaces it. */
+  detour = { isOpen: true }
   /** Whether the client has taken a fork choice, or has answered and cannot get one yet because of its snap sync. */
   hasStarted = false
   /** Why the client did not build the last payload that it was asked for. */
@@ -104,6 +106,7 @@ export class Engine implements ExecutionPort {
 
   #forgetClient(): void {
     this.#executed.clear()
+    this.detour = { isOpen: true }
     this.#started = this.chosen = undefined
   }
 
@@ -180,6 +183,7 @@ export class Engine implements ExecutionPort {
     if (reason === undefined) this.chosen = blocks
     else this.#onRefusal(`refused ${blocks.latest} as its head: ${reason}`)
     this.hasStarted ||= reason === undefined
+    if (this.chosen && this.detour.isOpen) this.detour = { isOpen: false }
   }
 
   #start(): Promise<void> {
@@ -244,6 +248,7 @@ export class Engine implements ExecutionPort {
 
   /** Leaves the checkpoints as they are. */
   async #moveHead(latest: string): Promise<void> {
+    this.detour = { isOpen: true }
     await this.#forkchoiceUpdated({ latest, safe: ZERO_HASH, finalized: ZERO_HASH })
   }
 

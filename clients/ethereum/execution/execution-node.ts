@@ -22,9 +22,11 @@ import { executionApi } from './api.ts'
 import { Engine } from './engine.ts'
 import { ethereumLoad } from './load.ts'
 import { PatientRpc } from './patient-rpc.ts'
+import { decodePayload } from './payload.ts'
 import { KeptRefusal } from './refusal.ts'
 import { SnapSync } from './snap-sync.ts'
 import { executionView } from './view.ts'
+import { type CarryingBlock, executionWallet } from './wallet.ts'
 
 /** One shutdown stores the state of the client, unless a fault hits it. */
 const MAX_RESTARTS = 3
@@ -111,7 +113,15 @@ export class ExecutionNode {
       createApi: apiParts => executionApi(apiParts, patient, engine),
       observe: observeQuietly,
     })
-    adminRoutes.use(walletRoutes(this.#life.wallet()))
+    adminRoutes.use(walletRoutes(executionWallet(this.#life.wallet(), engine, id => this.#findBlock(id))))
+  }
+
+  async #findBlock(id: string | number): Promise<CarryingBlock | undefined> {
+    const block = await this.#own?.block(id)
+    if (!block || block.height === 0) return undefined
+    const bytes = await this.#node.payloadOf(block.hash)
+    const payload = bytes && decodePayload(bytes)
+    return payload ? { hash: block.hash, parent: block.parents[0]!, payloadHash: payload.blockHash } : undefined
   }
 
   /** Throws as `Node.start` does. */

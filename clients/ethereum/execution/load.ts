@@ -3,8 +3,9 @@ import { z } from 'zod'
 import type { Submission } from '../../../runtime/http/view.ts'
 import type { ClientLoad, LoadSender } from '../../workload/load.ts'
 import { prefixedHash } from '../beacon-requests.ts'
-import { ethereumAddress, quantity, signToSelf } from '../preset/ethereum.ts'
+import { quantity, signToSelf } from '../preset/ethereum.ts'
 import { EthereumError, type EthereumRpc, ethereumNumber } from '../rpc.ts'
+import { ethereumAddress } from '../wallet/accounts.ts'
 
 /** After so many transactions an account asks for its nonce again. A pool that has lost one would keep all later ones waiting. */
 const NONCE_EVERY = 16

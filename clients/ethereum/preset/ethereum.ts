@@ -1,11 +1,10 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
-import { addr, Transaction } from 'micro-eth-signer'
+import { Transaction } from 'micro-eth-signer'
 import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../../api/access.ts'
-import { MAX_GENESIS_ACCOUNTS } from '../../../api/genesis-limits.ts'
 import { CANARY_ACCOUNTS } from '../../../api/testnet.ts'
-import { dropOldest } from '../../../foundation/bounded-map.ts'
 import type { ClientNode } from '../../presets/client.ts'
+import { COUNTER_CODE, deriveEthereumAccounts, ethereumAddress } from '../wallet/accounts.ts'
 import { systemContracts } from './contracts.ts'
 import { developerKeys } from './keys.ts'
 
@@ -36,15 +35,6 @@ const blobSchedule = {
 
 const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`canary ${index}`))
 
-/** Addresses by key. Deriving one takes a millisecond, and each node of a testnet needs them all. */
-const addresses = new Map<string, string>()
-
-export function ethereumAddress(key: Uint8Array): string {
-  const address = addresses.getOrInsertComputed(bytesToHex(key), () => addr.fromPrivateKey(key))
-  dropOldest(addresses, MAX_GENESIS_ACCOUNTS)
-  return address
-}
-
 const keyBytes = (key: string): Uint8Array => hexToBytes(key.replace(/^0x/, ''))
 
 export const developerAccounts = (): ApplicationAccount[] =>
@@ -57,7 +47,10 @@ export const developerAccounts = (): ApplicationAccount[] =>
 
 export function ethereumGenesis(chain: ClientNode['chain']) {
   const canaries = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
-  const funded = [...[...developerKeys, ...chain.loadKeys].map(keyBytes), ...canaries]
+  const old = [...chain.loadKeys.map(keyBytes), ...canaries].map(key => ({ address: ethereumAddress(key) }))
+  const { senders, contract } = deriveEthereumAccounts()
+  const funded = [...old, ...developerAccounts(), ...senders, ...deriveEthereumAccounts('', chain.loadKeys).senders]
+  const contracts = { ...systemContracts, [contract]: COUNTER_CODE }
   return {
     config: {
       chainId: CHAIN_ID,
@@ -70,8 +63,8 @@ export function ethereumGenesis(chain: ClientNode['chain']) {
     gasLimit: quantity(BLOCK_GAS_LIMIT),
     timestamp: quantity(Math.floor(chain.genesisTime / 1_000)),
     alloc: Object.fromEntries([
-      ...Object.entries(systemContracts).map(([address, code]) => [address, { balance: '0x0', nonce: '0x1', code }]),
-      ...funded.map(key => [ethereumAddress(key), { balance: quantity(BALANCE_WEI) }]),
+      ...Object.entries(contracts).map(([address, code]) => [address, { balance: '0x0', nonce: '0x1', code }]),
+      ...funded.map(({ address }) => [address, { balance: quantity(BALANCE_WEI) }]),
     ]),
   }
 }

@@ -1,0 +1,42 @@
+// The wallet of a node with an execution client. It names blocks as the node does: a payload has the height of the block
+// that carries it, but another hash.
+
+import type { QueryResult } from '../../../api/operations.ts'
+import type { Wallet } from '../../../api/wallet.ts'
+import type { Engine } from './engine.ts'
+
+/** A block of the node, with the client's hash of its payload. */
+export interface CarryingBlock {
+  readonly hash: string
+  readonly parent: string
+  readonly payloadHash: string
+}
+
+/** `findBlock` takes a hash, or a height on the main chain. */
+export function executionWallet(
+  client: Wallet,
+  engine: Pick<Engine, 'detour'>,
+  findBlock: (id: string | number) => Promise<CarryingBlock | undefined>,
+): Wallet {
+  return {
+    ...client,
+    async query(queries) {
+      const { detour } = engine
+      const answers = await client.query(queries)
+      if (detour.isOpen || detour !== engine.detour)
+        return queries.map(query => ({ ...query, outcome: 'unknown', reason: "the client was not at its node's head" }))
+      const blocks = new Map<number, Promise<CarryingBlock | undefined>>()
+      async function renamed(answer: QueryResult): Promise<QueryResult> {
+        if (answer.kind !== 'lookup' || answer.height === undefined) return answer
+        const block = await blocks.getOrInsertComputed(answer.height, findBlock)
+        return { ...answer, block: block?.payloadHash === answer.block ? block?.hash : undefined }
+      }
+      return await Promise.all(answers.map(renamed))
+    },
+    async results({ hash, height }) {
+      const block = await findBlock(hash)
+      const results = block && (await client.results({ hash: block.payloadHash, height }))
+      return results ? { ...results, hash, parent: block.parent } : null
+    },
+  }
+}

@@ -1,0 +1,82 @@
+// Joins the JSON-RPC calls of one turn of the event loop into batches, as far as the client takes them.
+
+import { z } from 'zod'
+import { workLimitMs } from '../../../foundation/time-lapse.ts'
+import type { ApiTarget } from '../../observer/api-target.ts'
+import { postJson, shownJson } from '../../observer/json-request.ts'
+import { parseResult } from '../../observer/json-rpc.ts'
+import { EthereumError } from '../rpc.ts'
+
+const MAX_BATCH = 64
+/** A client that mines for each transaction answers only after that. */
+const limits = { withinMs: workLimitMs(5_000), maxBytes: 64 * 1_024 * 1_024 }
+
+const answerSchema = z.object({
+  id: z.unknown().optional(),
+  result: z.unknown().optional(),
+  error: z.object({ message: z.string() }).nullish(),
+})
+const answersSchema = z.array(answerSchema).catch([])
+
+/** A whole number of up to 256 bits. Some clients write an empty slot as `0x`. */
+export const ethereumAmount = z
+  .string()
+  .regex(/^0x[0-9a-f]{0,80}$/i)
+  .transform(text => BigInt(text === '0x' ? 0 : text))
+
+interface Call extends PromiseWithResolvers<z.infer<typeof answerSchema>> {
+  readonly method: string
+  readonly params: readonly unknown[]
+}
+
+const isWrite = ({ method }: Call): boolean => method.startsWith('eth_send')
+
+export class BatchingRpc {
+  readonly #target: ApiTarget
+  readonly #due: Call[] = []
+  /** Falls when the client refuses a batch. */
+  #readLimit = MAX_BATCH
+  /** The largest batch that the client has answered. A transaction is never sent twice, so it cannot try a larger one. */
+  #writeLimit = 1
+
+  constructor(target: ApiTarget) {
+    this.#target = target
+  }
+
+  /** The calls of a batch may run in any order. @throws EthereumError for the client's error, Error without an answer */
+  async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
+    const call: Call = { method, params, ...Promise.withResolvers() }
+    if (this.#due.push(call) === 1) setImmediate(() => this.#flush(this.#due.splice(0)))
+    const { result, error } = await call.promise
+    if (error) throw new EthereumError(error.message)
+    return parseResult(schema, method, result)
+  }
+
+  #flush(calls: readonly Call[]): void {
+    for (const [writes, group] of Map.groupBy(calls, isWrite))
+      while (group.length > 0) {
+        const batch = group.splice(0, writes ? this.#writeLimit : this.#readLimit)
+        this.#post(batch).catch(error => {
+          for (const { reject } of batch) reject(error)
+        })
+      }
+  }
+
+  async #post(calls: readonly Call[]): Promise<void> {
+    const requests = calls.map(({ method, params }, index) => ({ jsonrpc: '2.0', id: index + 1, method, params }))
+    if (calls.length === 1)
+      return calls[0]!.resolve(answerSchema.parse(await postJson(this.#target, requests[0], limits)))
+    const isTrial = calls.length > this.#writeLimit
+    const json = await postJson(this.#target, requests, limits).catch(error => {
+      if (!isTrial || error.name === 'TimeoutError' || error.code === 'ECONNREFUSED') throw error
+    })
+    const answers = new Map(answersSchema.parse(json).map(answer => [answer.id, answer]))
+    if (requests.every(({ id }) => answers.has(id) && !/batch/i.test(answers.get(id)!.error?.message ?? ''))) {
+      this.#writeLimit = Math.max(this.#writeLimit, calls.length)
+      for (const [index, { resolve }] of calls.entries()) resolve(answers.get(index + 1)!)
+    } else if (isTrial) {
+      this.#readLimit = Math.min(this.#readLimit, Math.ceil(calls.length / 2))
+      this.#flush(calls)
+    } else throw new Error(`it answered a batch with ${shownJson(json)}`)
+  }
+}

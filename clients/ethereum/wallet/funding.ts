@@ -1,0 +1,136 @@
+// Funds the workload's accounts and creates its contract, where the genesis has not. The user's account sends one
+// transaction, to the treasury. Each step follows from the state of the chain, so a later run uses what is left.
+
+import { z } from 'zod'
+import type { WalletPreparation } from '../../../api/wallet.ts'
+import { unlessRefused } from '../rpc.ts'
+import { COUNTER_CREATION, type EthereumAccount, type EthereumAccounts } from './accounts.ts'
+import type { BatchingRpc } from './batches.ts'
+import type { EthereumCall, EthereumSender, GasOffer } from './sender.ts'
+
+/** For how many transactions the user's account pays in advance. */
+const ADVANCE = { thrifty: 10_000n, generous: 1_000_000n }
+/** An account is funded for at least so many transactions. Small funds go to fewer accounts. */
+const LEAST_SHARE = 4n
+/** Stands for the cost of a transaction where gas is free, so that there is money to move. */
+const LEAST_COST_WEI = 10n ** 6n
+const BLOCK_WITHIN_MS = 60_000
+const MAX_PAYERS = 64
+const NO_PAYER = 'write a funded account in `exec.accounts`'
+
+type PricedCall = EthereumCall & { readonly gas: bigint }
+
+export class EthereumFunding {
+  readonly #rpc: BatchingRpc
+  readonly #sender: EthereumSender
+  readonly #accounts: EthereumAccounts
+  readonly #payers: readonly EthereumAccount[] | undefined
+  /** The last transaction of the previous step. */
+  #awaited: { readonly from: EthereumAccount; readonly nonce: bigint; readonly until: number } | undefined
+
+  /** Without `payers`, the accounts that the client has unlocked pay. */
+  constructor(
+    rpc: BatchingRpc,
+    sender: EthereumSender,
+    accounts: EthereumAccounts,
+    payers?: readonly EthereumAccount[],
+  ) {
+    this.#rpc = rpc
+    this.#sender = sender
+    this.#accounts = accounts
+    this.#payers = payers
+  }
+
+  /** Takes the next step. `gas`: the most that a transaction of the workload takes. */
+  async step(offer: GasOffer, gas: bigint, budget: bigint | undefined): Promise<WalletPreparation> {
+    const [sender, awaited, { senders, treasury }] = [this.#sender, this.#awaited, this.#accounts]
+    if (awaited && (await sender.nonceOf(awaited.from)) <= awaited.nonce) {
+      if (Date.now() < awaited.until) return { state: 'waiting' }
+      this.#awaited = undefined
+      return {
+        state: 'unable',
+        reason: `no block has the transaction of ${awaited.from.address} that funds the workload`,
+      }
+    }
+    this.#awaited = undefined
+    const [nonce, funds, ...balances] = await Promise.all([
+      sender.nonceOf(treasury),
+      sender.balanceOf(treasury),
+      ...senders.map(account => sender.balanceOf(account)),
+    ])
+    const cost = gas * offer.price + LEAST_COST_WEI
+    const poor = senders.filter((_, index) => balances[index]! < 2n * cost)
+    if (poor.length === 0) return { state: 'ready' }
+    const calls = await this.#plan(poor, { funds, cost, price: offer.price, isFirst: nonce === 0n })
+    if (calls.some(({ to }) => to)) return await this.#sendAll(treasury, nonce, calls, offer)
+    if (poor.length < senders.length) return { state: 'ready' }
+    const drawn = await this.#draw(offer, cost, budget)
+    if (drawn.state === 'waiting' || offer.price > 0n) return drawn
+    // On a free chain the workload can do without money.
+    const created = await this.#sendAll(treasury, nonce, calls, offer)
+    return created.state === 'waiting' ? created : { state: 'ready' }
+  }
+
+  /** Returns the transactions in which the treasury creates the contract and shares out its funds. */
+  async #plan(
+    poor: readonly EthereumAccount[],
+    { funds, cost, price, isFirst }: Record<'funds' | 'cost' | 'price', bigint> & { isFirst: boolean },
+  ): Promise<PricedCall[]> {
+    const estimate = (call: EthereumCall) => unlessRefused(this.#sender.gasFor(this.#accounts.treasury, call))
+    const creationGas = isFirst ? await estimate({ data: COUNTER_CREATION }) : undefined
+    const creation = creationGas ? [{ data: COUNTER_CREATION, gas: creationGas }] : []
+    // A payment to a new account may take the most gas, and the last one is the most likely to be new.
+    const gas = await estimate({ to: poor.at(-1)!.address, value: 1n })
+    if (!gas) return creation
+    // A tenth stays for the fees that a rollup adds to those of gas.
+    const rest = (funds * 9n) / 10n - (creationGas ?? 0n) * price
+    const funded = poor.slice(0, Math.max(0, Number(rest / (gas * price + LEAST_SHARE * cost))))
+    return [
+      ...creation,
+      ...funded.map(({ address: to }) => ({ to, gas, value: rest / BigInt(funded.length) - gas * price })),
+    ]
+  }
+
+  /** Moves at most a quarter of the richest payer's balance, and half of the budget, to the treasury. */
+  async #draw(offer: GasOffer, cost: bigint, budget: bigint | undefined): Promise<WalletPreparation> {
+    const sender = this.#sender
+    const unlocked = this.#payers ? [] : await unlessRefused(this.#rpc.ask(z.array(z.string()), 'eth_accounts'))
+    const payers = (this.#payers ?? unlocked?.map(address => ({ address })) ?? []).slice(0, MAX_PAYERS)
+    const known = await Promise.all(payers.map(async payer => ({ payer, balance: await sender.balanceOf(payer) })))
+    // Among equals this is the last one, because applications use the first.
+    const richest = known.sort((a, b) => Number(a.balance - b.balance)).at(-1)
+    if (!richest) return { state: 'unable', reason: `the client has no account; ${NO_PAYER}` }
+    const { payer, balance } = richest
+    const least = 4n * LEAST_SHARE * cost
+    if (balance / 4n < least)
+      return { state: 'unable', reason: `${payer.address} cannot pay with less than ${4n * least} wei; ${NO_PAYER}` }
+    const to = this.#accounts.treasury.address
+    const gas = await sender.gasFor(payer, { to, value: 1n })
+    const fee = gas * offer.price
+    const limits = budget === undefined ? [cost * ADVANCE.generous] : [cost * ADVANCE.thrifty, budget / 2n - fee]
+    const value = limits.reduce((lowest, limit) => (limit < lowest ? limit : lowest), balance / 4n)
+    if (value < least)
+      return { state: 'unable', reason: `funding takes a budget of ${2n * (least + fee)} wei; raise \`load.budget\`` }
+    const sent = await this.#sendAll(payer, await sender.nonceOf(payer, 'pending'), [{ to, value, gas }], offer)
+    return { ...sent, cost: String(value + fee), ...(sent.reason && { reason: `${sent.reason}; ${NO_PAYER}` }) }
+  }
+
+  /** Sends the calls up to the first payment that the node does not accept. It goes on without a refused contract. */
+  async #sendAll(
+    from: EthereumAccount,
+    first: bigint,
+    calls: readonly PricedCall[],
+    offer: GasOffer,
+  ): Promise<WalletPreparation> {
+    let nonce = first
+    for (const call of calls) {
+      const send = () => this.#sender.send(from, { ...call, nonce }, offer)
+      // The first attempt may have had a type that the chain does not know.
+      const { outcome, reason } = await send().then(sent => (sent.outcome === 'unknown' ? send() : sent))
+      if (outcome === 'ok') this.#awaited = { from, nonce: nonce++, until: Date.now() + BLOCK_WITHIN_MS }
+      else if (call.to && nonce > first) break
+      else if (call.to) return { state: 'unable', reason: `${from.address} could not fund the workload: ${reason}` }
+    }
+    return { state: nonce > first ? 'waiting' : 'ready' }
+  }
+}

@@ -1,0 +1,208 @@
+// Reads receipts, balances, storage and logs, and works out from the transactions of a block what they must have changed.
+
+import { hash as digest } from 'node:crypto'
+import { z } from 'zod'
+import { hashKey } from '../../../api/hash.ts'
+import type { BlockRef } from '../../../api/observation.ts'
+import type { BlockResults, QueryResult, StateChange } from '../../../api/operations.ts'
+import type { WalletQuery } from '../../../api/wallet.ts'
+import { truncated } from '../../../foundation/truncated.ts'
+import { quantity } from '../preset/ethereum.ts'
+import { ethereumHash, ethereumNumber, unlessRefused } from '../rpc.ts'
+import { COUNTER_SLOTS, COUNTER_TOPIC, type EthereumAccounts } from './accounts.ts'
+import { ethereumAmount as amount, type BatchingRpc } from './batches.ts'
+
+const SLOT = 'slot '
+const MAX_LOG_CHARS = 300
+const ZERO = /^0x0*$/
+
+const hex = z.string().toLowerCase()
+const logSchema = z.object({ address: hex, topics: z.array(hex), data: hex })
+const logsSchema = z.array(
+  logSchema.extend({ transactionHash: hex, blockNumber: ethereumNumber, removed: z.boolean().nullish() }),
+)
+/** Some clients have a receipt without a block for a pending transaction. */
+const placeSchema = z.object({
+  blockHash: hex.nullish(),
+  blockNumber: ethereumNumber.nullish(),
+  status: amount.nullish(),
+})
+const receiptSchema = placeSchema.extend({
+  transactionHash: hex,
+  gasUsed: amount,
+  effectiveGasPrice: amount.nullish(),
+  logs: z.array(logSchema).nullish(),
+  l1Fee: amount.nullish(),
+  operatorFeeScalar: amount.nullish(),
+  operatorFeeConstant: amount.nullish(),
+  daFootprintGasScalar: z.unknown().optional(),
+})
+const receiptsSchema = z.array(receiptSchema).nullish()
+/** The transactions that a chain adds by itself lack many fields. */
+const transactionSchema = z.object({
+  hash: hex,
+  from: hex.nullish(),
+  to: hex.nullish(),
+  nonce: amount.nullish(),
+  value: amount.nullish(),
+  input: hex.nullish(),
+  data: hex.nullish(),
+  r: hex.nullish(),
+  gasPrice: amount.nullish(),
+  maxFeePerGas: amount.nullish(),
+  maxPriorityFeePerGas: amount.nullish(),
+})
+const headerSchema = z.object({ hash: ethereumHash, parentHash: ethereumHash, baseFeePerGas: amount.nullish() })
+const blockSchema = headerSchema.extend({ transactions: z.array(transactionSchema) }).nullable()
+const [maybePlace, maybeReceipt] = [placeSchema.nullable(), receiptSchema.nullable()]
+type Transaction = z.infer<typeof transactionSchema>
+type Receipt = z.infer<typeof receiptSchema>
+
+export class EthereumReader {
+  /** The addresses of the senders, and the slots of the contract. */
+  readonly keys: readonly string[]
+  readonly #rpc: BatchingRpc
+  readonly #contract: string
+  readonly #senders: ReadonlySet<string | null | undefined>
+
+  constructor(rpc: BatchingRpc, { senders, contract }: EthereumAccounts) {
+    const addresses = senders.map(({ address }) => address)
+    this.keys = [...addresses, ...Array.from({ length: COUNTER_SLOTS }, (_, slot) => `${SLOT}${slot}`)]
+    this.#rpc = rpc
+    this.#contract = contract
+    this.#senders = new Set(addresses)
+  }
+
+  /** Answers a query. Every error means "cannot tell", as for a pruned state or an index that is being built. */
+  async answer(query: WalletQuery): Promise<QueryResult> {
+    try {
+      if (query.kind === 'lookup') return { ...query, outcome: 'ok', ...(await this.#find(`0x${hashKey(query.id)}`)) }
+      if (query.kind === 'events') return { ...query, outcome: 'ok', events: await this.#events(query) }
+      const { key, height } = query
+      const value = height === undefined ? this.#read(key, 'latest') : this.#at(height, tag => this.#read(key, tag))
+      return { ...query, outcome: 'ok', value: String(await value) }
+    } catch (error) {
+      return { ...query, outcome: 'unknown', reason: (error as Error).message }
+    }
+  }
+
+  async #find(id: string) {
+    const { blockHash, blockNumber, status } = (await this.#rpc.ask(maybePlace, 'eth_getTransactionReceipt', id)) ?? {}
+    if (blockNumber && blockHash && !ZERO.test(blockHash))
+      return { found: 'block', height: blockNumber, block: blockHash, succeeded: status !== 0n } as const
+    return { found: (await this.#rpc.ask(maybePlace, 'eth_getTransactionByHash', id)) ? 'pool' : 'nowhere' } as const
+  }
+
+  #read(key: string, tag: string): Promise<bigint> {
+    if (!key.startsWith(SLOT)) return this.#rpc.ask(amount, 'eth_getBalance', key, tag)
+    return this.#rpc.ask(amount, 'eth_getStorageAt', this.#contract, quantity(Number(key.slice(SLOT.length))), tag)
+  }
+
+  async #events({ fromHeight, toHeight }: Extract<WalletQuery, { kind: 'events' }>) {
+    const filter = { address: this.#contract, fromBlock: quantity(fromHeight) }
+    const logs = await this.#at(toHeight, toBlock => this.#rpc.ask(logsSchema, 'eth_getLogs', { ...filter, toBlock }))
+    return logs
+      .filter(({ removed }) => !removed)
+      .map(log => ({ id: log.transactionHash, height: log.blockNumber, event: describeLog(log) }))
+  }
+
+  /** Asks about a height while the node has one block there. Beyond its head, a client may silently answer for the head. */
+  async #at<T>(height: number, ask: (tag: string) => Promise<T>): Promise<T> {
+    const hashThere = async (): Promise<string> => {
+      const [head, block] = await Promise.all([
+        this.#rpc.ask(ethereumNumber, 'eth_blockNumber'),
+        this.#rpc.ask(headerSchema.nullable(), 'eth_getBlockByNumber', quantity(height), false),
+      ])
+      if (head < height || !block) throw new Error('the node does not have that block')
+      return block.hash
+    }
+    const before = await hashThere()
+    const answer = await ask(quantity(height))
+    if (before !== (await hashThere())) throw new Error('the node replaced that block during the request')
+    return answer
+  }
+
+  async results({ hash, height }: BlockRef): Promise<BlockResults | null> {
+    const block = await unlessRefused(this.#rpc.ask(blockSchema, 'eth_getBlockByHash', hash, true))
+    if (!block) return null
+    const listed = block.transactions.filter(each => !isUnsigned(each) || this.#concerns(each))
+    const receipts = listed.length === 0 ? [] : await this.#receipts(hash, listed)
+    // Asked by id, a client gives the receipts of its main chain.
+    if (receipts.some(receipt => receipt?.blockHash !== hash)) return null
+    const isSilentCall = ({ to }: Transaction, index: number) => to === this.#contract && !receipts[index]!.logs?.length
+    // Where gas is free, a reorg can put a call before the creation of the contract.
+    const isEarly =
+      listed.some(isSilentCall) &&
+      (await this.#at(height - 1, tag => this.#rpc.ask(hex, 'eth_getCode', this.#contract, tag)).catch(() => {})) ===
+        '0x'
+    const transactions = listed.map((each, index) =>
+      this.#execution(each, receipts[index]!, block.baseFeePerGas ?? 0n, !(isEarly && isSilentCall(each, index))),
+    )
+    return { hash, parent: block.parentHash, height, transactions }
+  }
+
+  #concerns({ from, to }: Transaction): boolean {
+    return this.#senders.has(from) || this.#senders.has(to) || to === this.#contract
+  }
+
+  async #receipts(block: string, transactions: readonly Transaction[]) {
+    const all = await unlessRefused(this.#rpc.ask(receiptsSchema, 'eth_getBlockReceipts', block))
+    const byId = new Map(all?.map(receipt => [receipt.transactionHash, receipt]))
+    const askSingly = (id: string) => unlessRefused(this.#rpc.ask(maybeReceipt, 'eth_getTransactionReceipt', id))
+    return await Promise.all(transactions.map(({ hash }) => byId.get(hash) ?? askSingly(hash)))
+  }
+
+  /** Returns the effects of a transaction. Only its success and its fee are taken from the receipt. */
+  #execution(transaction: Transaction, receipt: Receipt, baseFee: bigint, hasContract: boolean) {
+    const { hash: id, from, to, nonce, value, input, data } = transaction
+    const [succeeded, isOurs, logs] = [receipt.status !== 0n, this.#senders.has(from), receipt.logs ?? []]
+    const moved = succeeded ? (value ?? 0n) : 0n
+    const fee = isOurs ? feeOf(transaction, receipt, baseFee) : undefined
+    const call = succeeded && hasContract && to === this.#contract ? wordsOf(input ?? data ?? '') : undefined
+    const changes: StateChange[] = []
+    if (fee !== undefined) changes.push({ key: from!, add: String(-moved - fee) })
+    if (this.#senders.has(to)) changes.push({ key: to!, add: String(moved) })
+    if (call) changes.push({ key: `${SLOT}${call[0]}`, add: String(call[1]) })
+    const events = call ? [describeAddition(call)] : []
+    // A chain may add logs of its own, for a payment or a fee.
+    const logged = logs.filter(({ address }) => address === this.#contract).map(describeLog)
+    const isWrong = isOurs && logged.join() !== events.join()
+    const logsDigest = logs.length > 0 && `logs ${digest('sha256', JSON.stringify(logs)).slice(0, 12)}`
+    return {
+      id,
+      changes,
+      events,
+      receipt: [`gas ${receipt.gasUsed}`, fee && `fee ${fee}`, logsDigest].filter(Boolean).join(', '),
+      ...(isOurs && { spends: `${from}/${nonce}` }),
+      ...(!succeeded && { failure: 'its receipt has the status 0' }),
+      ...(isWrong && { contradiction: `its receipt has the logs [${logged}] instead of [${events}]` }),
+    }
+  }
+}
+
+/** Whether the chain has added it by itself. Such a transaction may lack a receipt, and its id may recur. */
+const isUnsigned = ({ from, r }: Transaction): boolean => !from || ZERO.test(from) || ZERO.test(r ?? '')
+
+/** Returns what the sender has paid, with the fees that rollups add (specs.optimism.io, "Execution Engine"). */
+function feeOf(
+  { gasPrice, maxFeePerGas, maxPriorityFeePerGas }: Transaction,
+  receipt: Receipt,
+  baseFee: bigint,
+): bigint {
+  const { gasUsed, effectiveGasPrice, l1Fee, operatorFeeScalar, operatorFeeConstant } = receipt
+  const offered = baseFee + (maxPriorityFeePerGas ?? 0n)
+  const price = effectiveGasPrice ?? (maxFeePerGas ? (offered < maxFeePerGas ? offered : maxFeePerGas) : gasPrice)
+  const scaled = gasUsed * (operatorFeeScalar ?? 0n)
+  // The fork Jovian, which added this field, changed the scale.
+  const operatorFee = receipt.daFootprintGasScalar ? scaled * 100n : scaled / 1_000_000n
+  return gasUsed * (price ?? 0n) + (l1Fee ?? 0n) + operatorFee + (operatorFeeConstant ?? 0n)
+}
+
+const wordsOf = (data: string): bigint[] => [2, 66].map(at => BigInt(`0x${data.slice(at, at + 64).padEnd(64, '0')}`))
+
+const describeAddition = ([slot, added]: readonly bigint[]): string => `Added(${slot}, ${added})`
+
+const describeLog = ({ topics, data }: z.infer<typeof logSchema>): string =>
+  topics.join() === COUNTER_TOPIC && /^0x[0-9a-f]{128}$/.test(data)
+    ? describeAddition(wordsOf(data))
+    : truncated(`topics ${topics}, data ${data}`, MAX_LOG_CHARS)

@@ -1,0 +1,174 @@
+// The wallet of any client with the API of Ethereum: transfers between the workload's accounts, and calls of its contract.
+
+import { crc32 } from 'node:zlib'
+import { z } from 'zod'
+import type { BlockRef } from '../../../api/observation.ts'
+import type { SendRequest, SentTransaction, UnsentOrder, Wallet, WalletQuery } from '../../../api/wallet.ts'
+import { apiTargetOf } from '../../observer/api-target.ts'
+import type { ObservedNode } from '../../observer/observed-node.ts'
+import { unlessRefused } from '../rpc.ts'
+import { COUNTER_SLOTS, deriveEthereumAccounts, type EthereumAccount, type EthereumAccounts } from './accounts.ts'
+import { BatchingRpc } from './batches.ts'
+import { EthereumFunding } from './funding.ts'
+import { EthereumReader } from './reader.ts'
+import { EthereumSender, type GasOffer } from './sender.ts'
+
+const BATCH = 64
+const MAX_PENDING = 32
+const QUOTE_LASTS_MS = 2_000
+/** Every third transaction calls the contract. */
+const CALL_EVERY = 3
+/** Stands in where a client estimates nothing, as some do for an account without funds. */
+const USUAL_GAS = { base: 100_000, perByte: 68 }
+/** An account that can pay for so many transactions is not read again while the quote lasts. */
+const PLENTY = 1_000n
+
+/** What transactions cost at one moment. */
+interface Quote {
+  readonly offer: GasOffer
+  readonly transferGas: bigint
+  /** Undefined while the node's chain lacks the contract. */
+  readonly callGas: bigint | undefined
+  readonly mostGas: bigint
+  /** The state of the accounts that have plenty. */
+  readonly rich: Map<EthereumAccount, { readonly balance: bigint; readonly nonce: bigint }>
+}
+
+const word = (value: number | bigint): string => value.toString(16).padStart(64, '0')
+const unsent = (reason: string): UnsentOrder => ({ kind: 'unsent', reason })
+
+export class EthereumWallet implements Wallet {
+  readonly #rpc: BatchingRpc
+  readonly #accounts: EthereumAccounts
+  readonly #sender: EthereumSender
+  readonly #reader: EthereumReader
+  readonly #funding: EthereumFunding
+  readonly #genesisHash: string
+  /** What the last request asked for. */
+  #wanted = { payloadBytes: 0, isThrifty: true }
+  #quoted: { readonly key: string; readonly quote: Quote; readonly until: number } | undefined
+
+  /** `names`: those of the accounts of a load. */
+  constructor({ client, genesisHash }: Pick<ObservedNode, 'client' | 'genesisHash'>, names?: readonly string[]) {
+    this.#rpc = new BatchingRpc(apiTargetOf(client))
+    // On somebody else's network, funds may have a value.
+    const secret = client.host === undefined ? client.accounts?.[0]?.privateKey : undefined
+    this.#accounts = deriveEthereumAccounts(secret, names)
+    this.#sender = new EthereumSender(this.#rpc)
+    this.#reader = new EthereumReader(this.#rpc, this.#accounts)
+    this.#funding = new EthereumFunding(this.#rpc, this.#sender, this.#accounts, client.accounts)
+    this.#genesisHash = genesisHash
+  }
+
+  async terms() {
+    const [accounts, queries] = [this.#accounts.senders.length, ['lookup', 'read', 'events'] as const]
+    return { accounts, keys: this.#reader.keys, queries, batch: BATCH, maxPending: MAX_PENDING }
+  }
+
+  async prepare({ budget }: Pick<SendRequest, 'budget'>) {
+    this.#wanted.isThrifty = budget !== undefined
+    this.#quoted = undefined
+    const { offer, mostGas } = await this.#quote()
+    if (offer.hasSoared) return { state: 'waiting' } as const
+    return await this.#funding.step(offer, mostGas, budget === undefined ? undefined : BigInt(budget))
+  }
+
+  async cursors(accounts: readonly number[]) {
+    const states = accounts.map(index => this.#stateOf(this.#accounts.senders[index]!))
+    const [{ offer, mostGas }, ...all] = await Promise.all([this.#quote(), ...states])
+    return all.map(({ balance, nonce }) => (balance < mostGas * offer.price ? null : String(nonce)))
+  }
+
+  async send(request: SendRequest) {
+    const { orders, payloadBytes, budget } = request
+    this.#wanted = { payloadBytes, isThrifty: budget !== undefined }
+    const quote = await this.#quote().catch((error: Error) => error)
+    if (quote instanceof Error) return orders.map(() => unsent(quote.message))
+    if (quote.offer.hasSoared) return orders.map(() => unsent('the price of gas has soared; lower `load.rate`'))
+    const results: (SentTransaction | UnsentOrder)[] = orders.map(() => unsent('the one before it was not accepted'))
+    const mostCost = quote.mostGas * quote.offer.price
+    let spent = 0n
+
+    /** Sends one after the other, because a client may run a batch in any order, and refuse a gap between nonces. */
+    const sendFrom = async (account: number, indexes: readonly number[]): Promise<void> => {
+      const from = this.#accounts.senders[account]!
+      const giveUp = (rest: readonly number[], reason: string): undefined => {
+        for (const index of rest) results[index] = unsent(reason)
+      }
+      const state = quote.rich.get(from) ?? (await this.#stateOf(from).catch(error => giveUp(indexes, error.message)))
+      if (!state) return
+      if (state.balance >= PLENTY * mostCost) quote.rich.set(from, state)
+      let next = String(state.nonce)
+      for (const [place, index] of indexes.entries()) {
+        const nonce = BigInt(orders[index]!.cursor ?? next)
+        // A client may accept a transaction for which the pending ones leave no funds, and then drop it.
+        const spare = state.balance / (nonce > state.nonce ? nonce - state.nonce + 1n : 1n) - mostCost
+        if (spare < 0n) return giveUp(indexes.slice(place), 'the account cannot pay the fee')
+        const call = this.#callOf(request, index, quote, spare)
+        const cost = call.gas * quote.offer.price
+        if (budget !== undefined && spent + cost > BigInt(budget))
+          return giveUp(indexes.slice(place), 'the budget is spent; raise `load.budget`')
+        spent += cost
+        next = String(nonce + 1n)
+        const result = await this.#sender.send(from, { ...call, nonce }, quote.offer)
+        results[index] = { ...result, spends: `${from.address}/${nonce}`, next, cost: String(cost) }
+        if (result.outcome !== 'ok') return
+      }
+    }
+    const byAccount = Map.groupBy(orders.keys(), index => orders[index]!.account!)
+    await Promise.all(byAccount.entries().map(entry => sendFrom(...entry)))
+    return results
+  }
+
+  query(queries: readonly WalletQuery[]) {
+    return Promise.all(queries.map(query => this.#reader.answer(query)))
+  }
+
+  async results(block: BlockRef) {
+    const results = await this.#reader.results(block)
+    return results && block.height === 1 ? { ...results, parent: this.#genesisHash } : results
+  }
+
+  /** Returns the content of an order. Its amount makes it unique, and is in the data where the account cannot spare it. */
+  #callOf({ run, orders, payloadBytes }: SendRequest, index: number, { transferGas, callGas }: Quote, spare: bigint) {
+    const [{ serial, account = 0 }, { senders, contract }] = [orders[index]!, this.#accounts]
+    const amount = BigInt(1 + (crc32(run) % 100_000) + serial)
+    const padded = (data: string): string => `0x${data.padEnd(2 * payloadBytes, '01')}`
+    if (callGas && serial % CALL_EVERY === 0)
+      return { to: contract, data: padded(word(serial % COUNTER_SLOTS) + word(amount)), gas: callGas }
+    const { address: to } = senders[(account + 1 + (serial % Math.max(1, senders.length - 1))) % senders.length]!
+    return {
+      to,
+      gas: transferGas,
+      ...(amount < spare ? { value: amount, data: padded('') } : { data: padded(word(amount)) }),
+    }
+  }
+
+  async #stateOf(account: EthereumAccount) {
+    const [balance, nonce] = await Promise.all([this.#sender.balanceOf(account), this.#sender.nonceOf(account)])
+    return { balance, nonce }
+  }
+
+  async #quote(): Promise<Quote> {
+    const { payloadBytes, isThrifty } = this.#wanted
+    const key = `${payloadBytes} ${isThrifty}`
+    if (this.#quoted?.key === key && Date.now() < this.#quoted.until) return this.#quoted.quote
+    const { senders, contract } = this.#accounts
+    // This is the dearest case: no byte is zero, the slot is unused, and the last account may be new.
+    const bytes = Math.max(64, payloadBytes)
+    const estimate = async (to: string, value: bigint): Promise<bigint> =>
+      (await unlessRefused(this.#sender.gasFor(senders[0]!, { to, value, data: `0x${'01'.repeat(bytes)}` }))) ??
+      BigInt(USUAL_GAS.base + USUAL_GAS.perByte * bytes)
+    const hasContract = async () =>
+      Boolean((await unlessRefused(this.#rpc.ask(z.string(), 'eth_getCode', contract, 'latest')))?.slice(3))
+    const [offer, transferGas, callGas] = await Promise.all([
+      this.#sender.offer(isThrifty),
+      estimate(senders.at(-1)!.address, 1n),
+      hasContract().then(has => (has ? estimate(contract, 0n) : undefined)),
+    ])
+    const mostGas = callGas && callGas > transferGas ? callGas : transferGas
+    const quote = { offer, transferGas, callGas, mostGas, rich: new Map() }
+    this.#quoted = { key, quote, until: Date.now() + QUOTE_LASTS_MS }
+    return quote
+  }
+}
