@@ -20,7 +20,7 @@ const HEAL_SAMPLE_MS = 250
 const ROUNDS_PER_LOOK = 2
 
 /** These findings need what the runner reads at the end, which takes many requests. */
-const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'history']
+const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'reads', 'lookups', 'history']
 
 /** What a stage can break for good. The other findings need the end of the run. */
 const judgedAfterStage: readonly FindingId[] = [

@@ -45,6 +45,9 @@ import { checkService } from './services/services.ts'
 import { datedByRestart } from './setbacks.ts'
 import { checkConditions } from './validity/conditions.ts'
 import { checkEffect } from './validity/effect.ts'
+import { checkLookups } from './workload/lookups.ts'
+import { checkReads } from './workload/reads.ts'
+import { checkResults } from './workload/results.ts'
 
 interface CheckEntry {
   readonly group: FindingGroup
@@ -57,6 +60,8 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   fork: { group: 'safety', title: 'No fork', check: checkFork },
   state: { group: 'safety', title: 'One state', check: checkState },
   signing: { group: 'safety', title: 'No double signing', check: checkSigning },
+  results: { group: 'safety', title: 'Same results', check: checkResults },
+  reads: { group: 'safety', title: 'Right reads', check: checkReads },
   durability: {
     group: 'durability',
     title: 'No lost blocks',
@@ -64,6 +69,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   },
   history: { group: 'durability', title: 'No lost history', check: onOneChain(checkOldBlocks) },
   transactions: { group: 'durability', title: 'No lost transactions', check: onOneChain(checkTransactions) },
+  lookups: { group: 'durability', title: 'Transactions found', check: checkLookups },
   crash: { group: 'liveness', title: 'No crash', check: checkCrash },
   alarms: { group: 'liveness', title: 'No alarm', check: checkAlarms },
   halt: { group: 'liveness', title: 'No halt', check: onEachSide(checkHalt) },
@@ -82,6 +88,8 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
 const proofPremises: Readonly<Partial<Record<Finding['id'], readonly Premise[]>>> = {
   fork: ['chain'],
   signing: ['disk'],
+  reads: ['start'],
+  lookups: ['start'],
   durability: ['start'],
   history: ['disk'],
   transactions: ['disk', 'chain'],

@@ -1817,8 +1817,8 @@ spec:
                     - finding
                     - kind
                 verdict:
-                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 144 items.
-                  maxItems: 144
+                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 147 items.
+                  maxItems: 147
                   type: array
                   items:
                     type: string

@@ -371,7 +371,7 @@ spec:
                           items:
                             type: string
                             maxLength: 80
-                            pattern: ^(fork|state|signing|durability|history|transactions|crash|alarms|halt|responsive|healed|finalizing|validators|pace|attack|limits|conditions|effect|(service|check)-.+)$
+                            pattern: ^(fork|state|signing|results|reads|durability|history|transactions|lookups|crash|alarms|halt|responsive|healed|finalizing|validators|pace|attack|limits|conditions|effect|(service|check)-.+)$
                           x-kubernetes-list-type: atomic
                       description: What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin`, `respondsWithin` and `acceptGaps`.
                     maxBlockBytes:

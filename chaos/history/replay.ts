@@ -1,0 +1,119 @@
+// The value of each key after each block of each branch, from the effects of the transactions (ADR 113).
+
+import type { StateChange } from '../../api/operations.ts'
+import { blockTreeOf, buildsOn, indexAtHeight, type TreeBlock } from './block-tree.ts'
+import type { RunHistory } from './history.ts'
+import { workloadOf } from './workload.ts'
+import type { Execution } from './workload-log.ts'
+
+type Result = Execution['result']
+
+/**
+ * The value to which later additions apply. It is absent at the beginning, and after an unread block or a transaction
+ * of unknown effect. Only reads can tell it then.
+ */
+export interface BaseValue {
+  readonly value?: string | null
+}
+
+export interface KeyState {
+  readonly base: BaseValue
+  readonly added: bigint
+  /** The id of the transaction that changed it last. */
+  readonly by?: string
+}
+
+/** A part of the tree in which all effects are known. It has the state with which each key began. */
+type Stretch = Map<string, KeyState>
+
+interface Version extends KeyState {
+  readonly block: TreeBlock
+  readonly height: number
+  readonly stretch: Stretch
+}
+
+/** Returns a value as a whole number; undefined if it is none. A key that does not exist counts as 0. */
+export const amountIn = (value: string | null): bigint | undefined =>
+  value === null || /^(-?\d+|0x[\da-f]+)$/i.test(value) ? BigInt(value ?? 0) : undefined
+
+/** Returns the effects that the sender of a transaction declared, as far as they hold for this execution. */
+export function declaredEffects(history: RunHistory, block: TreeBlock, result: Result): Partial<Result> | undefined {
+  const { sends, executions } = workloadOf(history).log.find(result.id)!
+  const send = sends.find(({ changes, events }) => changes || events)
+  // A failed transfer may have paid a fee, and a repeated transaction may have been skipped without a word.
+  if (result.failure !== undefined) return send?.changes?.every(it => 'set' in it) ? { changes: [] } : undefined
+  const isEarlier = (other: Execution): boolean =>
+    other.result !== result &&
+    other.result.failure === undefined &&
+    buildsOn(block, blockTreeOf(history).find(other.block.hash)!)
+  return executions.some(isEarlier) ? undefined : send
+}
+
+export class StateReplay {
+  /** The keys to which a transaction has added. */
+  readonly amounts = new Set<string>()
+  readonly #tree: ReturnType<typeof blockTreeOf>
+  /** The state of each key after the blocks that changed it, lowest first. */
+  readonly #versions = new Map<string, Version[]>()
+  readonly #stretches = new Map<TreeBlock | undefined, Stretch>()
+  /** The blocks in which a stretch begins, lowest first. */
+  readonly #breaks: TreeBlock[] = []
+
+  /** Replays all blocks for these keys. */
+  constructor(history: RunHistory, keys: Iterable<string>) {
+    this.#tree = blockTreeOf(history)
+    for (const key of keys) this.#versions.set(key, [])
+    for (const block of this.#tree.blocks) {
+      const before = this.#stretches.get(block.parent)
+      this.#stretches.set(block, (block.results && before) ?? new Map())
+      for (const result of block.results?.transactions ?? []) {
+        const [shown, declared] = [result.changes, declaredEffects(history, block, result)?.changes]
+        if (!shown && !declared) this.#stretches.set(block, new Map())
+        for (const change of shown ?? []) this.#apply(block, change, result.id)
+        // A wallet shows only the keys that it knows, and a team's program may have others.
+        for (const change of declared ?? [])
+          if (!shown?.some(({ key }) => key === change.key)) this.#apply(block, change, result.id)
+      }
+      if (this.#stretches.get(block) !== before) this.#breaks.push(block)
+    }
+  }
+
+  /** Returns the state of a key after a block. */
+  stateAt(key: string, block: TreeBlock): KeyState {
+    const [versions, stretch] = [this.#versions.get(key)!, this.#stretches.get(block)!]
+    let index = indexAtHeight(versions, block.height)
+    while (index >= 0 && !buildsOn(block, versions[index]!.block)) index--
+    if (index >= 0 && versions[index]!.stretch === stretch) return versions[index]!
+    return stretch.getOrInsertComputed(key, () => ({ base: {}, added: 0n }))
+  }
+
+  /** Yields all states that a key has on any branch from one height to another. */
+  *statesBetween(key: string, low: number, high: number): Generator<KeyState> {
+    for (const block of this.#tree.at(low)) yield this.stateAt(key, block)
+    yield* within(this.#versions.get(key)!, low, high)
+    for (const block of within(this.#breaks, low, high)) yield this.stateAt(key, block)
+  }
+
+  #apply(block: TreeBlock, change: StateChange, by: string): void {
+    const versions = this.#versions.get(change.key)
+    if (!versions) return
+    const { base, added } = 'set' in change ? { base: { value: change.set }, added: 0n } : this.#sum(block, change)
+    // No node may show the state in the middle of a block.
+    if (versions.at(-1)?.block === block) versions.pop()
+    versions.push({ base, added, by, block, height: block.height, stretch: this.#stretches.get(block)! })
+  }
+
+  #sum(block: TreeBlock, { key, add }: { key: string; add: string }): KeyState {
+    const { base, added } = this.stateAt(key, block)
+    this.amounts.add(key)
+    return base.value && amountIn(base.value) === undefined
+      ? { base: {}, added: 0n }
+      : { base, added: added + BigInt(add) }
+  }
+}
+
+/** Yields the entries above one height and up to another. */
+function* within<T extends { readonly height: number }>(all: readonly T[], low: number, high: number): Generator<T> {
+  for (let index = indexAtHeight(all, low) + 1; index < all.length && all[index]!.height <= high; index++)
+    yield all[index]!
+}

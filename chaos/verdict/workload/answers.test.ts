@@ -1,0 +1,188 @@
+// The block mN comes at N seconds. It has the transaction tN, which pays 10 to `account` and sets `slot` to vN.
+import { expect, test } from 'vitest'
+import type { BlockResults, Operation, OperationOf } from '../../../api/operations.ts'
+import { faultOn, grows, lateBy, staysOpen, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
+import {
+  all,
+  historyWith,
+  type RecordChange,
+  restarted,
+  stoppedBy,
+  testnet,
+  withEvent,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { checkLookups } from './lookups.ts'
+
+type Result = BlockResults['transactions'][number]
+
+const effectsOf = (height: number) => ({
+  changes: [
+    { key: 'account', add: '10' },
+    { key: 'slot', set: `v${height}` },
+  ],
+  events: [`paid ${height}`],
+})
+const at = (second: number, node = 'b') => ({ node, start: 1_000 * second + 900, end: 1_000 * second + 950 })
+const did =
+  (operation: Operation): RecordChange =>
+  run =>
+    void run.operations!.push(operation)
+const read = (second: number, key: string, value: string | null, more: Partial<OperationOf<'read'>> = {}) =>
+  did({ kind: 'read', outcome: 'ok', ...at(second), key, value, ...more })
+const sent = (second: number, more: Partial<OperationOf<'send'>>) =>
+  did({ kind: 'send', outcome: 'ok', ...at(second, 'a'), ...more })
+const lookup = (second: number, id: string, more: Partial<OperationOf<'lookup'>> = {}) =>
+  did({ kind: 'lookup', outcome: 'ok', ...at(second), id, found: more.height ? 'block' : 'nowhere', ...more })
+function events(second: number, fromHeight: number, toHeight: number, heights: number[]): RecordChange {
+  const events = heights.map(height => ({ id: `t${height}`, height, event: `paid ${height}` }))
+  return did({ kind: 'events', outcome: 'ok', ...at(second), fromHeight, toHeight, events })
+}
+const reading =
+  (second: number, node: string, height: number, result?: Partial<Result>): RecordChange =>
+  run => {
+    const transactions = result && [{ id: `t${height}`, ...effectsOf(height), ...result }]
+    run.blockReadings!.push({ ...at(second, node), hash: `m${height}`, parent: `m${height - 1}`, height, transactions })
+  }
+const blockHas =
+  (height: number, ...transactions: Result[]): RecordChange =>
+  run =>
+    void Object.assign(run.blockReadings!.find(it => it.height === height)!, { transactions })
+const unread =
+  (from: number, to = from): RecordChange =>
+  run => {
+    run.blockReadings = run.blockReadings!.filter(({ height }) => height < from || height > to)
+  }
+const killed = (second: number) =>
+  all(stoppedBy({ kind: 'kill', wipe: false }, ['b'], 1_000 * second + 600), restarted(['b'], 1_000 * second + 700))
+
+const chain = all(
+  grows(),
+  testnet({ finality: 'instant', blocks: 'turns' }),
+  run => void Object.assign(run, { operations: [], blockReadings: [] }),
+  ...Array.from({ length: 69 }, (_, below) => reading(below + 1, 'a', below + 1, {})),
+)
+const opened = all(
+  read(1, 'account', '1000', { height: 0 }),
+  read(1, 'slot', null, { height: 0 }),
+  read(5, 'slot', 'v5'),
+)
+const fresh = all(testnet({ freshReads: true }), sent(29.5, { id: 't30', height: 30, ...effectsOf(30) }))
+const declared = all(blockHas(30, { id: 't30' }), sent(28, { id: 't30', ...effectsOf(30) }))
+const untraced = (second: number) => sent(second, { outcome: 'unknown', changes: [{ key: 'slot', set: 'x' }] })
+
+testFindingAfter('reads', all(chain, opened), [
+  ['the state of the block before the head', 'passed', '2 reads agreed', read(30, 'account', '1290')],
+  [
+    'an older one',
+    'proof',
+    /b read 1280 for account .* only 1290, 1300.*starts from "1000"/,
+    read(30, 'account', '1280'),
+  ],
+  ['within a declared lag', 'passed', '', read(30, 'account', '1280'), testnet({ readLag: 2 })],
+  ['a state of the future', 'proof', '"v40"', read(30, 'slot', 'v40')],
+  ['another height than the one asked for', 'proof', 'block 9 gives only "v9"', read(30, 'slot', 'v8', { height: 9 })],
+  [
+    'all nodes agree on a wrong balance',
+    'proof',
+    '1301',
+    ...[...'abcd'].map(node => read(30, 'account', '1301', { node })),
+  ],
+  ['an attacker may say anything', 'passed', '', read(30, 'slot', 'x', { node: 'attacker-0' })],
+  ['a restart may go back', 'passed', 'cannot tell for 3', killed(30), read(30, 'slot', 'v3')],
+  ['but not to a value that nobody wrote', 'proof', '"x"', killed(30), read(30, 'slot', 'x')],
+  ['an unread block may have changed anything', 'passed', '', unread(20), read(30, 'account', '7')],
+  ['but only once', 'proof', 'starts from "7"', unread(20), read(30, 'account', '7'), read(40, 'account', '108')],
+  ['a transaction of unknown effect', 'passed', '', blockHas(30, { id: 't30' }), read(30, 'slot', 'x')],
+  ['whose send declares it', 'proof', '"v30"', declared, read(30, 'slot', 'x')],
+  [
+    'a repeat may be skipped',
+    'passed',
+    '',
+    declared,
+    blockHas(31, { id: 't30' }),
+    read(40, 'account', '1390', { height: 40 }),
+  ],
+  ['a write without an id may have happened', 'passed', '', untraced(20), read(30, 'slot', 'x')],
+  ['but not before it was sent', 'proof', '"x"', untraced(35), read(30, 'slot', 'x')],
+  ['no block was read', 'untested', 'no read could be compared', unread(0, 99)],
+  ['a fresh read', 'passed', '', fresh, read(30, 'slot', 'v30')],
+  ['a stale one', 'proof', '"v29", 450 ms after a had acknowledged the write of "v30"', fresh, read(30, 'slot', 'v29')],
+  ['a stale balance', 'proof', 'stale read of account', fresh, read(30, 'account', '1290')],
+  ['a stale one without any blocks', 'proof', 'stale read', fresh, unread(0, 99), read(30, 'slot', null)],
+  ['one beside the write', 'passed', '', fresh, read(29.5, 'slot', 'v29'), read(31, 'slot', 'v31')],
+  ['no read after a write', 'untested', 'no read followed an acknowledged write', fresh],
+  ['the events of a range', 'passed', '2 reads', events(30, 10, 12, [10, 11, 12])],
+  ['the newest are not indexed yet', 'passed', '', events(30, 28, 30, [28])],
+  ['an old block lacks its events', 'promise', 'block 11 is none instead of "paid 11"', events(30, 10, 12, [10, 12])],
+  ['an event outside of the range', 'proof', '"paid 12" of t12 instead of none', events(30, 10, 11, [10, 11, 12])],
+])
+
+const found = all(chain, lookup(6, 't5', { height: 5 }))
+const missed = lookup(50, 't30')
+const prunes = testnet({ prunes: true })
+const synced = withEvent('b', { kind: 'snapshot', at: 35_000, state: 'installed', height: 30, reason: '' })
+
+testFindingAfter('lookups', found, [
+  ['an index may take a while', 'passed', '1 lookup agreed', lookup(34, 't30')],
+  ['but not longer', 'promise', 'b did not find 1 of 1 transaction of its block 30', lookup(36, 't30')],
+  ['unless it says so', 'passed', '', missed, testnet({ indexWithin: '30s' })],
+  ['or the machine was late', 'late-machine', '', lookup(36, 't30'), lateBy(0.8)],
+  ['or the node was paused', 'passed', '', lookup(42, 't15'), faultOn({ kind: 'pause' }, ['b'])],
+  ['or it has just restarted', 'passed', '', missed, killed(47)],
+  ['beyond the depth of the index', 'passed', '', missed, testnet({ indexDepth: 20 })],
+  ['within it', 'promise', '', missed, testnet({ indexDepth: 30 })],
+  ['the block may be pruned', 'passed', '', missed, prunes, reading(55, 'b', 31)],
+  ['the node served an older one later', 'promise', '', missed, prunes, reading(55, 'b', 29)],
+  ['the node began with a snapshot', 'passed', '', missed, synced],
+  ['another block', 'proof', 'in block 31, but it was executed in block 30', lookup(50, 't30', { height: 31 })],
+  ['which has the same bytes', 'passed', '2 lookups', lookup(50, 't30', { height: 31 }), blockHas(31, { id: 't30' })],
+  ['which was not read', 'passed', 'cannot tell for 1', lookup(50, 't30', { height: 31 }), unread(31)],
+  ['a transaction of no block', 'proof', 'is in no block', lookup(50, 'other', { height: 31 })],
+  ['another result', 'proof', 't30 failed in block 30', lookup(50, 't30', { height: 30, succeeded: false })],
+  ['no block was read', 'untested', 'no lookup could be compared', unread(0, 99)],
+])
+
+const shutDown: RecordChange = run => {
+  run.exits = [{ node: 'b', at: 30_600, askedBy: 'experiment', sent: ['SIGTERM'], code: 0, reason: '' }]
+}
+
+test.each([
+  ['the last block before a kill', ['index-lost-at-crash'], killed(30)],
+  ['an older block', [undefined], killed(38)],
+  ['a block that was indexed before', [undefined], all(killed(31), lookup(30, 't30', { height: 30 }))],
+  ['the last block before a clean shutdown', [undefined], all(killed(30), shutDown)],
+  ['that and another block', ['index-lost-at-crash', undefined], all(killed(30), lookup(51, 't10'))],
+])('the symptom of misses in %s', (_, symptoms, change) => {
+  const { answers } = checkLookups(historyWith(found, missed, change))
+  expect(answers.filter(({ holds }) => !holds).map(({ symptom }) => symptom)).toEqual(symptoms)
+})
+
+test('the run goes on while its last answers look wrong and prove nothing yet', () => {
+  expect(staysOpen('reads', all(chain, opened, read(68, 'slot', 'x')))).toBe(true)
+  expect(staysOpen('reads', all(chain, opened, read(68, 'slot', 'v68')))).toBe(false)
+  expect(staysOpen('lookups', all(found, lookup(66, 't65')))).toBe(true)
+  expect(staysOpen('lookups', all(found, lookup(66, 't65'), lookup(67, 't65', { height: 65 })))).toBe(false)
+})
+
+const failed = (failure: string): Result => ({ id: 't30', ...effectsOf(30), failure })
+
+testFindingAfter('results', chain, [
+  ['the same at another node', 'passed', 'every reading of 1 block', reading(50, 'b', 30)],
+  ['no second reading', 'untested', 'was read twice'],
+  [
+    'another receipt',
+    'proof',
+    /b gave another result for t30 .* than a.*"gas 2"/,
+    reading(50, 'b', 30, { receipt: 'gas 2' }),
+  ],
+  ['a change at one node', 'proof', 'than before', reading(50, 'a', 30, failed('no gas'))],
+  [
+    'other words for a failure',
+    'passed',
+    '',
+    blockHas(30, failed('no gas')),
+    reading(50, 'b', 30, failed('out of gas')),
+  ],
+  ['a transaction more', 'proof', 'no such transaction', blockHas(30), reading(50, 'b', 30, {})],
+  ['a receipt that cannot be', 'proof', 'block 30: no log', blockHas(30, { id: 't30', contradiction: 'no log' })],
+])

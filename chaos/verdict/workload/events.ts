@@ -1,0 +1,101 @@
+// Compares the events that a node gave for a range of blocks with those of the transactions in these blocks.
+
+import { hashKey, shortHash } from '../../../api/hash.ts'
+import type { OperationOf } from '../../../api/operations.ts'
+import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
+import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { declaredEffects } from '../../history/replay.ts'
+import { moment } from '../../history/wording.ts'
+import { workloadOf } from '../../history/workload.ts'
+import { fails, type Statement } from '../answer.ts'
+import { indexWasLate, owesIndex } from './owed-index.ts'
+import type { AnswerTally } from './tally.ts'
+
+type Query = OperationOf<'events'>
+type Events = readonly { readonly id: string; readonly event: string }[]
+
+/**
+ * Returns a function that gives the lists of events that are right for a block; undefined if they are unknown. Trellis
+ * asks for the events that its wallet shows, and a team's program for those that only its sends declare.
+ */
+const expectedEventsOf = oncePerHistory(history => {
+  const known = new Map<TreeBlock, Record<'shown' | 'declared', Events>>()
+  const sources = new Set<'shown' | 'declared'>()
+  for (const block of blockTreeOf(history).blocks) {
+    const lists = { shown: [] as Events[number][], declared: [] as Events[number][] }
+    if (block.results) known.set(block, lists)
+    for (const result of block.results?.transactions ?? []) {
+      const source = result.events?.length ? 'shown' : 'declared'
+      const effects = source === 'shown' ? result : declaredEffects(history, block, result)
+      if (!effects && !result.events && !result.changes) known.delete(block)
+      for (const event of effects?.events ?? []) lists[source].push({ id: result.id, event })
+      if (effects?.events?.length) sources.add(source)
+    }
+  }
+  return (block: TreeBlock, height: number): Events[] | undefined => {
+    const lists = known.get(block)
+    if (block.height !== height) return [[]]
+    return lists && (sources.size > 0 ? [...sources].map(source => lists[source]) : [[]])
+  }
+})
+
+/** Returns the first place at which two lists differ, or -1. */
+function firstDifference(expected: Events, seen: Events): number {
+  const place = expected.findIndex(({ id, event }, index) => {
+    const other = seen[index]
+    return event !== other?.event || (id !== other.id && hashKey(id) !== hashKey(other.id))
+  })
+  return place < 0 && seen.length > expected.length ? expected.length : place
+}
+
+/** Judges each height by itself, because a reorg may come in the middle of an answer. */
+export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTally): void {
+  const { node, start, end, fromHeight, toHeight, outcome, events } = query
+  if (outcome !== 'ok' || !events || !history.full.includes(node)) return void tally.counts.cannotTell++
+  const [tree, expectedAt] = [blockTreeOf(history), expectedEventsOf(history)]
+  const range = headRangesOf(history)(node, start - indexWithinMs(history.record.testnet), end)
+  const reaching = range.isCertain && !range.wasSlowed ? range.low : 0
+  const outside = events.find(({ height }) => height < fromHeight || height > toHeight)
+  if (outside)
+    return void tally.wrong(query, 'events', () =>
+      fails('proof', differs(history, query, outside.height, [], [outside])),
+    )
+
+  const byHeight = Map.groupBy(events, ({ height }) => height)
+  const heights = new Set([...tree.between(fromHeight - 1, toHeight).map(it => it.height), ...byHeight.keys()])
+  let [hasAgreed, isSuspect] = [false, false]
+  for (const height of heights) {
+    const seen = byHeight.get(height) ?? []
+    const blocks = tree.at(height, reaching)
+    const lists = blocks.flatMap(block => expectedAt(block, height) ?? [undefined])
+    if (lists.some(list => list && firstDifference(list, seen) < 0)) hasAgreed = true
+    else if (lists.length === 0 || lists.includes(undefined)) continue
+    else if (seen.length > 0 && range.isCertain && !(range.mayHaveUnseen && height > reaching))
+      return void tally.wrong(query, 'events', () => fails('proof', differs(history, query, height, lists[0]!, seen)))
+    else {
+      const owed = seen.length === 0 && blocks.find(block => owesIndex(history, query, block))
+      const said = () => differs(history, query, height, lists[0]!, seen)
+      if (owed) return void tally.wrong(query, 'no events', () => indexWasLate(history, query, owed, said()))
+      isSuspect = true
+    }
+  }
+  if (isSuspect) tally.suspect(query)
+  else tally.counts[hasAgreed ? 'right' : 'cannotTell']++
+}
+
+function differs(history: RunHistory, query: Query, height: number, expected: Events, seen: Events): Statement {
+  const { node, end, fromHeight, toHeight, events = [] } = query
+  const place = firstDifference(expected, seen)
+  const pair = [expected[place], seen[place]]
+  const [right, wrong] = pair.map(it => (it ? `"${it.event}" of ${shortHash(it.id)}` : 'none'))
+  const sends = pair.flatMap(it => (it && workloadOf(history).log.find(it.id)?.sends[0]) ?? [])
+  const what = `wrong events for the blocks ${fromHeight} to ${toHeight} ${moment(history, end)}`
+  return {
+    text: `${node} gave ${what}: event ${place + 1} of block ${height} is ${wrong} instead of ${right}`,
+    at: end,
+    nodes: [node],
+    operations: [...sends, { ...query, events: events.filter(event => event === seen[place]) }],
+  }
+}

@@ -1,0 +1,150 @@
+// Finding: every node finds the transactions of its blocks by their ids, and names the right block and result.
+
+import { shortHash } from '../../../api/hash.ts'
+import { isCrash, stopSignalOf } from '../../../api/node-exit.ts'
+import type { OperationOf } from '../../../api/operations.ts'
+import { plural, span } from '../../../foundation/format.ts'
+import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
+import { POLL_MS } from '../../history/constants.ts'
+import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { timelineOf } from '../../history/timeline.ts'
+import { moment } from '../../history/wording.ts'
+import { workloadOf } from '../../history/workload.ts'
+import type { Execution, ReadBlock } from '../../history/workload-log.ts'
+import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
+import { type Answer, type CheckResult, fails } from '../answer.ts'
+import { indexWasLate, owesIndex } from './owed-index.ts'
+import { AnswerTally, operationsByKind } from './tally.ts'
+
+type Lookup = OperationOf<'lookup'>
+
+/** The answers of one node for the transactions of one block. */
+interface BlockAnswers {
+  /** When it was last asked for one that it found. */
+  foundAt: number
+  readonly misses: Lookup[]
+}
+
+export function checkLookups(history: RunHistory): CheckResult {
+  const { lookup: single = [], lookups: batches = [] } = operationsByKind(history)
+  if (single.length + batches.length === 0) return { answers: [] }
+  const [{ log, onChain }, tree, tally] = [workloadOf(history), blockTreeOf(history), new AnswerTally(history)]
+  const { testnet } = history.record
+  const byBlock = new Map<ReadBlock, Map<string, BlockAnswers>>()
+  const answersOf = (node: string, block: ReadBlock): BlockAnswers =>
+    byBlock.getOrInsertComputed(block, () => new Map()).getOrInsert(node, { foundAt: -Infinity, misses: [] })
+  const countFound = ({ node, start }: Pick<Lookup, 'node' | 'start'>, block: ReadBlock, count: number): void => {
+    const own = answersOf(node, block)
+    own.foundAt = Math.max(own.foundAt, start)
+    tally.counts.right += count
+  }
+
+  for (const batch of batches) {
+    const block = tree.find(batch.block)?.results
+    if (block && batch.outcome === 'ok') countFound(batch, block, batch.count)
+    else tally.counts.cannotTell += batch.count
+  }
+  for (const lookup of single) {
+    const executions = log.find(lookup.id)?.executions ?? []
+    if (lookup.outcome !== 'ok' || !lookup.found) tally.counts.cannotTell++
+    else if (lookup.found !== 'block')
+      for (const { block } of executions) answersOf(lookup.node, block).misses.push(lookup)
+    else {
+      const place = judgePlace(history, lookup, executions)
+      if (place === 'unknown') tally.suspect(lookup)
+      else if (place === 'wrong') tally.wrong(lookup, 'place', () => misplaced(history, lookup, executions))
+      else countFound(lookup, place, 1)
+    }
+  }
+  for (const [{ hash }, byNode] of byBlock)
+    for (const [node, { foundAt, misses }] of byNode) {
+      const block = tree.find(hash)!
+      const overdue = misses.filter(miss => owesIndex(history, miss, block))
+      const last = overdue.at(-1)
+      if (last) {
+        const count = new Set(overdue.map(({ id }) => id)).size
+        const crashedAt = foundAt === -Infinity ? findCrashAt(history, node, block) : undefined
+        const describe = () => notFound(history, last, block, count, crashedAt)
+        tally.wrong(last, `missing ${crashedAt} ${foundAt > last.end}`, describe, count)
+      } else if (onChain.has(hash) && testnet.indexDepth !== 0 && misses.some(({ end }) => end >= foundAt))
+        tally.suspect(firstSinceFaults(history, misses), 2 * indexWithinMs(testnet))
+    }
+  const limit = `found within ${span(indexWithinMs(testnet))} (\`promises.indexWithin\`, \`promises.indexDepth\`)`
+  return tally.result('lookup', limit, [...batches, ...single], testnet.indexDepth !== 0)
+}
+
+/** Returns the miss from which the wait for an index counts. Repeated questions must not keep a run going for ever. */
+const firstSinceFaults = ({ faults }: RunHistory, misses: readonly Lookup[]): Lookup =>
+  misses.find(({ start }) => faults && start > faults.to) ?? misses.at(-1)!
+
+/** Returns the block in which the node has rightly found the transaction. Of repeated bytes, it may name any copy. */
+function judgePlace(history: RunHistory, lookup: Lookup, executions: readonly Execution[]) {
+  const { node, start, end, block: hash, height, succeeded } = lookup
+  const tree = blockTreeOf(history)
+  // An index has as long to forget a reverted block as to learn a new one.
+  const range = headRangesOf(history)(node, start - indexWithinMs(history.record.testnet), end)
+  const reaching = range.isCertain && !range.wasSlowed ? range.low : 0
+  const named = hash === undefined ? undefined : tree.find(hash)
+  const right = executions.find(({ block, result: { failure, receipt, changes } }) => {
+    const isNamed = (hash === undefined || named?.results === block) && (height ?? block.height) === block.height
+    // A block that lists only ids does not say which of them failed.
+    const mayHaveFailed = failure !== undefined || (receipt === undefined && !changes)
+    const hasResult = succeeded === undefined || (succeeded ? failure === undefined : mayHaveFailed)
+    return isNamed && hasResult && tree.find(block.hash)!.tip.height >= reaching
+  })
+  if (right) return right.block
+  if (!history.full.includes(node)) return 'unknown'
+  if (named) return named.results ? 'wrong' : 'unknown'
+  if (!range.isCertain || height === undefined || (range.mayHaveUnseen && height > reaching)) return 'unknown'
+  const possible = tree.at(height, reaching)
+  const isRuledOut = height > range.high + 1 || (possible.length > 0 && possible.every(({ results }) => results))
+  return isRuledOut ? 'wrong' : 'unknown'
+}
+
+const withSend = (history: RunHistory, lookup: Lookup) => [
+  ...(workloadOf(history).log.find(lookup.id)?.sends.slice(0, 1) ?? []),
+  lookup,
+]
+
+function misplaced(history: RunHistory, lookup: Lookup, executions: readonly Execution[]): Answer {
+  const { node, id, end, height, block, succeeded } = lookup
+  const placeText = (succeeded = true, height?: number, hash?: string): string =>
+    [succeeded ? 'was executed' : 'failed', 'in block', height, hash && `(${shortHash(hash)})`]
+      .filter(Boolean)
+      .join(' ')
+  const kept = executions.findLast(({ block }) => workloadOf(history).onChain.has(block.hash))
+  const expected = kept
+    ? placeText(kept.result.failure === undefined, kept.block.height, kept.block.readings[0]!.hash)
+    : 'is in no block of the chain'
+  const seen = `${shortHash(id)} ${placeText(succeeded, height, block)}`
+  const text = `${node} said ${moment(history, end)} that ${seen}, but it ${expected}`
+  return fails('proof', { text, at: end, nodes: [node], operations: withSend(history, lookup) })
+}
+
+function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: number, crashedAt?: number): Answer {
+  const { node, id, end } = last
+  const what = `${count} of ${plural(block.results!.transactions.length, 'transaction')} of its block ${block.height}`
+  const cause = crashedAt === undefined ? '' : ', one of its last before a crash'
+  return indexWasLate(history, last, block, {
+    text: `${node} did not find ${what}${cause}, ${moment(history, end)}`,
+    evidence: [`expected ${id} in block ${block.height}, seen ${last.found === 'pool' ? 'in the mempool' : 'nowhere'}`],
+    operations: withSend(history, last),
+    ...(crashedAt !== undefined && { symptom: 'index-lost-at-crash', causedAt: crashedAt }),
+  })
+}
+
+/** Returns when a process of the node ended without a clean shutdown while this block was among its newest. */
+function findCrashAt(history: RunHistory, node: string, { height }: TreeBlock): number | undefined {
+  const { processes, stops } = timelineOf(history, node)
+  for (const [index, { answers, mayHaveLostData }] of processes.slice(1).entries()) {
+    const [before, after] = [processes[index]!.answers.at(-1)!, answers[0]!]
+    if (mayHaveLostData || height < before.chain.height - MAX_LAG_BLOCKS || height > after.chain.height + 1) continue
+    const isBetween = (at: number): boolean => at >= before.at - POLL_MS && at <= after.at
+    const exits = history.record.exits?.filter(exit => exit.node === node && isBetween(exit.at)) ?? []
+    if (exits.length === 0) return stops.find(({ from }) => isBetween(from))?.from ?? before.at
+    const crash = exits.find(exit => isCrash(exit) || !stopSignalOf(exit))
+    if (crash) return crash.at
+  }
+  return undefined
+}

@@ -1,0 +1,80 @@
+// Decides for which blocks a node must serve lookups and events.
+
+import type { Operation } from '../../../api/operations.ts'
+import { buildsOn, type TreeBlock } from '../../history/block-tree.ts'
+import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { lastIndexUpTo } from '../../history/spans.ts'
+import { timelineOf } from '../../history/timeline.ts'
+import { type Answer, missedLimit, type Statement } from '../answer.ts'
+import { operationsByKind } from './tally.ts'
+
+/** Tells whether the node had the block and was free to index it for `withinMs` before the query, and still kept it. */
+export function owesIndex(
+  history: RunHistory,
+  { node, start, end }: Operation,
+  block: TreeBlock,
+  withinMs = indexWithinMs(history.record.testnet),
+): boolean {
+  const { indexDepth = Infinity, prunes } = history.record.testnet
+  const { floor, low, high, isCertain, wasSlowed } = headRangesOf(history)(node, start - withinMs, end)
+  if (!isCertain || wasSlowed || !buildsOn(floor, block) || high - block.height >= indexDepth) return false
+  // A chain that executes blocks some heights later cannot index them before that.
+  if (block.height > low + 1) return false
+  const { excused, served, wipes } = holdingsOf(history)(node)
+  if (excused.some(({ at, height }) => at <= end && block.height <= height)) return false
+  if (!prunes) return true
+  // Only a later answer shows that a node which prunes still had the block.
+  const next = served[lastIndexUpTo(served, ({ start }) => start, end) + 1]
+  return next !== undefined && next.height <= block.height && !wipes.some(at => at > end && at < next.start)
+}
+
+/** Returns the answer on a query that missed a block although it was owed. A late machine may account for that. */
+export function indexWasLate(history: RunHistory, query: Operation, block: TreeBlock, said: Statement): Answer {
+  const { node, start, end } = query
+  const { answers } = timelineOf(history, node)
+  const withinMs = indexWithinMs(history.record.testnet)
+  const wasOwedSince = (at: number): boolean => at > start - withinMs || owesIndex(history, query, block, start - at)
+  const first = answers[lastIndexUpTo(answers, ({ at }) => Number(wasOwedSince(at)), 0) + 1]!
+  const from = Math.min(first.at, start - withinMs)
+  const miss = { node, from, to: start, missedMs: start - withinMs - from }
+  return missedLimit(history, miss, { ...said, at: end, premises: ['disk'] })
+}
+
+const holdingsOf = oncePerHistory(history => {
+  const known = new Map<string, ReturnType<typeof findHoldings>>()
+  return (node: string) => known.getOrInsertComputed(node, () => findHoldings(history, node))
+})
+
+/**
+ * Returns up to which heights a snapshot or damage has `excused` the node, and for each time the lowest block that it
+ * `served` from then until its next wipe.
+ */
+function findHoldings(history: RunHistory, node: string) {
+  const { record, events } = history
+  const { stops, damagedAt } = timelineOf(history, node)
+  const wipes = stops.flatMap(({ data, from }) => (data === 'lost' ? from : []))
+  const excused = [
+    ...events('snapshot').flatMap(it => (it.node === node && it.event.state === 'installed' ? it.event : [])),
+    ...[damagedAt, ...wipes.filter(at => at > damagedAt)].map(at => ({
+      at,
+      height: headRangesOf(history)(node, at, at).high,
+    })),
+  ]
+  const { lookup = [], lookups = [] } = operationsByKind(history)
+  const served = [
+    ...(record.blockReadings ?? []),
+    ...lookups,
+    ...lookup.filter(({ found }) => found === 'block'),
+    ...record.history.map(({ node, at, blocks }) => ({ node, start: at, height: blocks[0]?.height })),
+  ]
+    .filter(answer => answer.node === node)
+    .map(({ start, height = Infinity }) => ({ start, height }))
+    .sort((a, b) => a.start - b.start)
+  for (let index = served.length - 2; index >= 0; index--) {
+    const [own, next] = [served[index]!, served[index + 1]!]
+    if (!wipes.some(at => at >= own.start && at < next.start)) own.height = Math.min(own.height, next.height)
+  }
+  return { excused, served, wipes }
+}

@@ -1,0 +1,67 @@
+// Finding: a block of the final chain has the same results at every node and at every time.
+
+import { hashKey, shortHash } from '../../../api/hash.ts'
+import type { BlockReading } from '../../../api/operations.ts'
+import { plural } from '../../../foundation/format.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { moment, outsiders } from '../../history/wording.ts'
+import { workloadOf } from '../../history/workload.ts'
+import type { Execution, ReadBlock } from '../../history/workload-log.ts'
+import { type CheckResult, orPasses, proofsOf, type Violation } from '../answer.ts'
+
+export function checkResults(history: RunHistory): CheckResult {
+  const blocks = workloadOf(history).chain.flatMap(({ results }) => results ?? [])
+  const violations = blocks.flatMap(block => findContradiction(history, block) ?? findChange(history, block) ?? [])
+  const filled = blocks.filter(({ transactions }) => transactions.length > 0)
+  if (filled.length + violations.length === 0) return { answers: [] }
+  const count = filled.filter(({ readings }) => readings.length > 1).length
+  const gap = { reason: 'no block with transactions was read twice', fix: 'lengthen `heal.observe`' }
+  return {
+    answers: orPasses(proofsOf(violations), `the same in every reading of ${plural(count, 'block')}`),
+    limit: 'the results of a block are the same on all nodes, and never change',
+    checked: { count, unit: 'block' },
+    figures: { blocks: count, changed: violations.length },
+    gaps: count > 0 ? [] : [gap],
+  }
+}
+
+const sendsOf = (history: RunHistory, id: string) => workloadOf(history).log.find(id)?.sends.slice(0, 1) ?? []
+
+function findContradiction(history: RunHistory, { height, readings }: ReadBlock): Violation | undefined {
+  for (const { node, end, transactions } of readings) {
+    const wrong = transactions?.find(({ contradiction }) => contradiction !== undefined)
+    if (!wrong) continue
+    const text = `${node} has a wrong receipt for ${shortHash(wrong.id)} in block ${height}: ${wrong.contradiction}`
+    return { text, at: end, nodes: [node], operations: sendsOf(history, wrong.id) }
+  }
+  return undefined
+}
+
+/** Writes what must not change. The words of a failure may differ between releases. */
+function resultText({ id, failure, receipt, changes, events }: Execution['result']): string {
+  return JSON.stringify({ id: hashKey(id), succeeded: failure === undefined, receipt, changes, events })
+}
+
+function findChange(history: RunHistory, { height, readings, transactions }: ReadBlock): Violation | undefined {
+  if (readings.every((reading, index) => index === 0 || !reading.transactions)) return undefined
+  const expected = transactions.map(resultText)
+  const textsOf = (reading: BlockReading): string[] => reading.transactions?.map(resultText) ?? expected
+  const sides = [...Map.groupBy(readings, reading => textsOf(reading).join()).values()]
+  const other = sides[1]?.[0]
+  if (!other) return undefined
+  const seen = textsOf(other)
+  const place = [...expected, undefined].findIndex((text, index) => text !== seen[index])
+  const { id } = transactions[place] ?? other.transactions![place]!
+  const own = sides[0]!.find(({ node }) => node === other.node)
+  const first = own ?? readings[0]!
+  const what = `another result for ${shortHash(id)} in block ${height}`
+  return {
+    text: `${other.node} gave ${what} than ${own ? 'before' : first.node}, ${moment(history, other.end)}`,
+    at: other.end,
+    nodes: own ? [own.node] : outsiders(sides.map(side => [...new Set(side.map(({ node }) => node))])),
+    evidence: [first, other].map(
+      reading => `${reading.node} ${moment(history, reading.end)}: ${textsOf(reading)[place] ?? 'no such transaction'}`,
+    ),
+    operations: sendsOf(history, id),
+  }
+}

@@ -1,0 +1,60 @@
+// Counts the answers of one kind of query, and turns them into the result of a check.
+
+import type { Operation, OperationOf } from '../../../api/operations.ts'
+import { MAX_EVIDENCE } from '../../../api/verdict.ts'
+import { plural } from '../../../foundation/format.ts'
+import { RESPONDS_WITHIN_MS } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { type Answer, type CheckResult, passes } from '../answer.ts'
+
+type ByKind = { readonly [Kind in Operation['kind']]?: OperationOf<Kind>[] }
+
+/** Returns the operations by their kind. */
+export const operationsByKind = oncePerHistory(
+  ({ record }) => Object.groupBy(record.operations ?? [], ({ kind }) => kind) as ByKind,
+)
+
+export class AnswerTally {
+  readonly counts = { right: 0, wrong: 0, cannotTell: 0 }
+  readonly #history: RunHistory
+  readonly #failures = new Map<string, Answer[]>()
+  #waitsUntil = -Infinity
+
+  constructor(history: RunHistory) {
+    this.#history = history
+  }
+
+  /** Counts an answer that looks wrong but proves nothing yet. The run goes on for the samples that can decide it. */
+  suspect({ end }: Operation, moreMs = 0): void {
+    this.counts.cannotTell++
+    this.#waitsUntil = Math.max(this.#waitsUntil, end + RESPONDS_WITHIN_MS + moreMs)
+  }
+
+  /** Counts wrong answers. Only the first few of each `sort` at each node are described. */
+  wrong({ node }: Operation, sort: string, describe: () => Answer, count = 1): void {
+    this.counts.wrong += count
+    const described = this.#failures.getOrInsert(`${node} ${sort}`, [])
+    if (described.length < MAX_EVIDENCE) described.push(describe())
+  }
+
+  /** Returns the result. If none of the `queries` could be judged, that is a gap. */
+  result(unit: string, limit: string, queries: readonly Operation[], isPromised = true): CheckResult {
+    const { right, cannotTell } = this.counts
+    const failures = [...this.#failures.values()].flat().sort((a, b) => a.at! - b.at!)
+    const text = `${plural(right, unit)} agreed with the blocks${cannotTell > 0 ? `, cannot tell for ${cannotTell}` : ''}`
+    const gap = queries.some(({ outcome }) => outcome === 'ok')
+      ? {
+          reason: `no ${unit} could be compared with the blocks`,
+          fix: 'report the `transactions` of each block, and the id and the effects of each transaction',
+        }
+      : { reason: `no ${unit} was answered (${queries.at(-1)?.reason ?? 'no reason'})`, fix: 'enable that query' }
+    return {
+      answers: [...failures, passes(text, this.#history.lastRoundAt < this.#waitsUntil)],
+      limit,
+      checked: { count: right, unit },
+      figures: this.counts,
+      gaps: right > 0 ? [] : [{ ...gap, isPromised }],
+    }
+  }
+}
