@@ -12,6 +12,8 @@ const blockSchedules = ['lottery', 'turns', 'slots', 'duties', 'leader', 'unknow
 /** With `reported`, the clients may name final blocks, by rules that only they know. */
 const finalityKinds = ['checkpoints', 'instant', 'reported', 'none'] as const
 export type FinalityKind = (typeof finalityKinds)[number]
+const lossCauses = ['restart', 'full-mempool', 'reorg'] as const
+export type LossCause = (typeof lossCauses)[number]
 
 const MAX_PATTERN_CHARS = 200
 const GAP_NAME = new RegExp(`^(${findingIds.join('|')}|(service|check)-.+)$`)
@@ -82,11 +84,18 @@ export const promiseFields = {
     .describe(
       'Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft and cosmos, otherwise `false`.',
     ),
+  losesTransactionsOn: z
+    .array(z.enum(lossCauses))
+    .max(lossCauses.length)
+    .optional()
+    .describe(
+      'What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, otherwise `[restart]`.',
+    ),
   offersTransactionsOnce: z
     .boolean()
     .optional()
     .describe(
-      'Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that was sent during the faults then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`.',
+      'Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`.',
     ),
   blockWithin: duration({ min: '100ms' })
     .optional()
@@ -163,11 +172,21 @@ const usual = { emptyBlocks: true, validators: 'fixed', survivesCrash: 'blocks',
 const declared = {
   ...standardApiSpecs,
   ...protocolSpecs,
-  trellis: { promises: { blocks: 'lottery', finality: 'checkpoints', reportsDoubleSigning: true } },
+  trellis: {
+    promises: {
+      blocks: 'lottery',
+      finality: 'checkpoints',
+      reportsDoubleSigning: true,
+      losesTransactionsOn: ['restart', 'full-mempool'],
+    },
+  },
   exec: { promises: { blocks: 'unknown', finality: 'reported', repeatsTransactions: false } },
 } as const
 export const promisesOfProtocol = Object.fromEntries(
-  namesIn(declared).map((name): [string, ChainPromises] => [name, { ...usual, ...declared[name].promises }]),
+  namesIn(declared).map((name): [string, ChainPromises] => [
+    name,
+    promises.parse({ ...usual, ...declared[name].promises }),
+  ]),
 ) as Readonly<Record<Protocol | StandardApi, ChainPromises>>
 
 /** Whether votes of the quorum make blocks final, all the time in a healthy network. */

@@ -211,6 +211,15 @@ export function wasEndedSince(history: RunHistory, node: string, time: number): 
   )
 }
 
+/** Returns when a fault ended a process of the node, or allowed it to end. It may run until the next one has started. */
+export function processEnds({ stops, mayEnd, partlyEnded, processes }: NodeTimeline): TimeSpan[] {
+  const moments = [
+    ...stops.flatMap(({ how, from }) => (how === 'pause' ? [] : from)),
+    ...processes.flatMap(({ cause, startedAt }) => (cause === 'fault' ? startedAt : [])),
+  ]
+  return [...mayEnd, ...partlyEnded, ...moments.map(at => ({ from: at, to: at }))]
+}
+
 /** Whether a fault kept the node from running in all of these times, apart from their edges. */
 export function wasDown(history: RunHistory, node: string, spans: readonly TimeSpan[]): boolean {
   const { stops, answers } = timelineOf(history, node)

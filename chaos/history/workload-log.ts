@@ -22,6 +22,8 @@ export interface TransactionFacts {
   sends: readonly OperationOf<'send'>[]
   /** On all branches, failed ones too. */
   executions: readonly Execution[]
+  /** The last lookup at each node that found it in no block. */
+  absences?: Map<string, OperationOf<'lookup'>>
 }
 
 const NONE: readonly never[] = []
@@ -38,16 +40,23 @@ export class WorkloadLog {
   readonly transactions = new Map<string, TransactionFacts>()
   /** The transactions that a workload sent, in the order of their first answers. A send without an id is one too. */
   readonly sent: TransactionFacts[] = []
+  /** The transactions that spend the same, by what they spend. */
+  readonly conflicts = new Map<string, Set<TransactionFacts>>()
+  /** The nodes at which a lookup has found a transaction in the mempool. */
+  readonly nodesShowingPools = new Set<string>()
+  readonly #firstSpenders = new Map<string, TransactionFacts>()
   /** How many of each have been read. */
   readonly #read = { operations: 0, readings: 0 }
 
   /** Reads what is new at the ends of the two lists. */
   extend({ operations = [], blockReadings = [] }: Pick<RunRecord, 'operations' | 'blockReadings'>): this {
     for (const operation of operations.slice(this.#read.operations)) {
+      if (operation.kind === 'lookup') this.#addLookup(operation)
       if (operation.kind !== 'send') continue
       const facts = operation.id === undefined ? blank() : this.#factsOf(operation.id)
       if (facts.sends === NONE) this.sent.push(facts)
       facts.sends = appended(facts.sends, operation)
+      this.#addSpender(facts, operation.spends)
     }
     for (const reading of blockReadings.slice(this.#read.readings)) this.#addReading(reading)
     this.#read.operations = operations.length
@@ -64,6 +73,20 @@ export class WorkloadLog {
     return this.transactions.getOrInsertComputed(hashKey(id), blank)
   }
 
+  #addSpender(facts: TransactionFacts, spends: string | undefined): void {
+    if (spends === undefined) return
+    const first = this.#firstSpenders.getOrInsert(spends, facts)
+    if (first !== facts) this.conflicts.getOrInsert(spends, new Set([first])).add(facts)
+  }
+
+  #addLookup(lookup: OperationOf<'lookup'>): void {
+    const { outcome, found, node, id } = lookup
+    if (outcome !== 'ok' || (found !== 'pool' && found !== 'nowhere')) return
+    if (found === 'pool') this.nodesShowingPools.add(node)
+    const facts = this.#factsOf(id)
+    facts.absences = (facts.absences ?? new Map()).set(node, lookup)
+  }
+
   #addReading(reading: BlockReading): void {
     const { height, transactions } = reading
     const hash = hashKey(reading.hash)
@@ -75,6 +98,7 @@ export class WorkloadLog {
     for (const result of transactions) {
       const facts = this.#factsOf(result.id)
       facts.executions = appended(facts.executions, { block, result })
+      if (result.spends !== facts.sends[0]?.spends) this.#addSpender(facts, result.spends)
     }
   }
 }

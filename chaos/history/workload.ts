@@ -30,6 +30,8 @@ export interface WorkloadHistory {
   readonly onChain: ReadonlyMap<string, FinalChainBlock>
   /** Returns the executions on the final chain, failed ones too, the lowest first. */
   keptExecutions(transaction: TransactionFacts): readonly Execution[]
+  /** Returns those of them that succeeded. */
+  successes(transaction: TransactionFacts): readonly Execution[]
   /** Returns the first block of the final chain that has the transaction. */
   includedIn(transaction: TransactionFacts): FinalChainBlock | undefined
 }
@@ -43,11 +45,13 @@ export const workloadOf = oncePerHistory((history): WorkloadHistory => {
     executions.length === 1 && isKept(executions[0]!)
       ? executions
       : executions.filter(isKept).sort((a, b) => a.block.height - b.block.height)
+  const successes = (transaction: TransactionFacts): readonly Execution[] =>
+    keptExecutions(transaction).filter(({ result }) => result.failure === undefined)
   const includedIn = (transaction: TransactionFacts): FinalChainBlock | undefined => {
     const first = keptExecutions(transaction)[0]
     return first && onChain.get(first.block.hash)
   }
-  return { log, chain, onChain, keptExecutions, includedIn }
+  return { log, chain, onChain, keptExecutions, successes, includedIn }
 })
 
 /** Returns the heights of the final chain by hash, newest first. Readings bridge what samples and events leave out. */
@@ -90,7 +94,7 @@ function datedChain(history: RunHistory, log: WorkloadLog): FinalChainBlock[] {
   const newestFirst = [...linkChain(history, log)].map(([hash, height]) => {
     const results = log.blocks.get(hash)
     finalAt = Math.min(finalAt, final.get(hash) ?? Infinity)
-    seenAt = Math.min(seenAt, finalAt, seen.get(hash) ?? Infinity, results?.readings[0]!.end ?? Infinity)
+    seenAt = Math.min(seenAt, finalAt, seen.get(hash) ?? Infinity, results?.readings[0]?.end ?? Infinity)
     return { hash, height, results, seenAt, finalAt: isInstant ? seenAt : finalAt }
   })
   return newestFirst.reverse()

@@ -21,7 +21,7 @@ import type { NamedResult } from './answer.ts'
 import { type Answer, type CheckResult, doubts, fails, unlessExcused } from './answer.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
-import { checkTransactions } from './durability/transactions.ts'
+import { checkCanaries } from './durability/transactions.ts'
 import type { Premise } from './excuses.ts'
 import { acceptedClause, withGapsJudged } from './gaps.ts'
 import { checkOwnLimits } from './limits/limits.ts'
@@ -48,6 +48,7 @@ import { checkEffect } from './validity/effect.ts'
 import { checkLookups } from './workload/lookups.ts'
 import { checkReads } from './workload/reads.ts'
 import { checkResults } from './workload/results.ts'
+import { checkTransactions } from './workload/transactions.ts'
 
 interface CheckEntry {
   readonly group: FindingGroup
@@ -68,7 +69,13 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
     check: history => datedByRestart(history, checkDurability(history)),
   },
   history: { group: 'durability', title: 'No lost history', check: onOneChain(checkOldBlocks) },
-  transactions: { group: 'durability', title: 'No lost transactions', check: onOneChain(checkTransactions) },
+  transactions: {
+    group: 'durability',
+    title: 'No lost transactions',
+    check: onOneChain(history =>
+      (history.record.workload && history.record.canaries.length === 0 ? checkTransactions : checkCanaries)(history),
+    ),
+  },
   lookups: { group: 'durability', title: 'Transactions found', check: checkLookups },
   crash: { group: 'liveness', title: 'No crash', check: checkCrash },
   alarms: { group: 'liveness', title: 'No alarm', check: checkAlarms },

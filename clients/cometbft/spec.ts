@@ -16,6 +16,8 @@ export const cometbftConsensus = {
     reportsDoubleSigning: true,
     // Its specification leaves the protection against replays to the application.
     repeatsTransactions: true,
+    // A nearly full mempool answers with code 0 and drops the transaction (CometBFT's issue 1516).
+    losesTransactionsOn: ['restart', 'full-mempool'],
   },
   hasSeeds: true,
   // Three exchanges of messages for each block, each delayed by up to 100 ms.

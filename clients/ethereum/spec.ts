@@ -13,7 +13,13 @@ export const gethExecution: ExecutionSpec = {
 }
 
 export const ethereumApiSpec = {
-  promises: { blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing', blockTimes: 'other' },
+  promises: {
+    blocks: 'unknown',
+    finality: 'reported',
+    survivesCrash: 'nothing',
+    blockTimes: 'other',
+    losesTransactionsOn: ['restart', 'full-mempool'],
+  },
   blockRequest: { rpc: 'eth_getBlockByHash', params: ['$hash', false] },
   statusRequest: { rpc: 'eth_syncing', params: [] },
   paysFromAccounts: true,

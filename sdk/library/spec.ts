@@ -178,7 +178,13 @@ export interface TestnetDocument {
          */
         repeatsTransactions?: boolean
         /**
-         * Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that was sent during the faults then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`.
+         * What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, otherwise `[restart]`. At most 3 items.
+         *
+         * @maxItems 3
+         */
+        losesTransactionsOn?: ('restart' | 'full-mempool' | 'reorg')[]
+        /**
+         * Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`.
          */
         offersTransactionsOnce?: boolean
         /**

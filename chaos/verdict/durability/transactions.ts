@@ -12,7 +12,7 @@ import { moment } from '../../history/wording.ts'
 import type { Canary } from '../../journal/record.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, type Statement } from '../answer.ts'
 
-export function checkTransactions(history: RunHistory): CheckResult {
+export function checkCanaries(history: RunHistory): CheckResult {
   const { record, faults } = history
   if (!faults) return { answers: [] }
   const { lostTransactions, includedWithinMs } = record.experiment.heal

@@ -303,8 +303,19 @@ spec:
                         repeatsTransactions:
                           description: "Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft and cosmos, otherwise `false`."
                           type: boolean
+                        losesTransactionsOn:
+                          description: "What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, otherwise `[restart]`. At most 3 items."
+                          maxItems: 3
+                          type: array
+                          items:
+                            type: string
+                            enum:
+                              - restart
+                              - full-mempool
+                              - reorg
+                          x-kubernetes-list-type: atomic
                         offersTransactionsOnce:
-                          description: "Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that was sent during the faults then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`."
+                          description: "Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`."
                           type: boolean
                         blockWithin:
                           description: "Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With `blocks: turns`, or with instant finality and no leader, the limit is multiplied by the number of missing validators. If validators take turns and one is missing, all delays within one rotation count together. Unless `blocks` is `turns` or `leader`, the limit is at least 18 mean block intervals. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`."

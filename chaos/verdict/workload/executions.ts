@@ -1,0 +1,65 @@
+// Finds the executions that the final chain must not have. Only successful ones count, because a sound chain may list a
+// transaction again, or both of a conflict, and reject it when it executes the block.
+
+import { shortHash } from '../../../api/hash.ts'
+import type { OperationOf } from '../../../api/operations.ts'
+import { MAX_SHOWN_OPERATIONS } from '../../../api/verdict.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { CLOCK_MS } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { moment } from '../../history/wording.ts'
+import { workloadOf } from '../../history/workload.ts'
+import type { Execution, TransactionFacts } from '../../history/workload-log.ts'
+import type { Violation } from '../answer.ts'
+
+const verbs = { ok: 'took', failed: 'refused', unknown: 'was sent' } as const
+
+/** Returns the subject of a sentence about a transaction. */
+export const transactionName = (history: RunHistory, { id, node, start, outcome }: OperationOf<'send'>): string =>
+  `transaction ${id === undefined ? 'without an id' : shortHash(id)}, which ${node} ${verbs[outcome]} ${moment(history, start)},`
+
+/** Returns one violation of each kind, with the number of its like, and how many transactions were executed twice. */
+export function forbiddenExecutions(history: RunHistory): { violations: Violation[]; doubled: number } {
+  const { log, successes, onChain } = workloadOf(history)
+  const seenAt = ({ block }: Execution): number => onChain.get(block.hash)!.seenAt
+  const doubled = log.sent.filter(each => each.executions.length > 1 && successes(each).length > 1)
+  const conflicts = [...log.conflicts.values()]
+    .map(rivals => [...rivals].filter(each => successes(each).length > 0))
+    .filter(executed => executed.length > 1)
+  // A refusal speaks for one attempt. A block from before it shows that somebody had already sent these bytes.
+  const refused = log.sent.filter(each => {
+    const { outcome, start } = each.sends[0]!
+    const first = outcome === 'failed' && each.sends.length === 1 && successes(each)[0]
+    return first && seenAt(first) > start - CLOCK_MS
+  })
+
+  type Wording = (first: readonly TransactionFacts[], heights: string) => Pick<Violation, 'text' | 'limit'>
+  const violation = (cases: readonly (readonly TransactionFacts[])[], word: Wording): Violation[] => {
+    const [first] = cases
+    if (!first) return []
+    const executions = first.flatMap(successes)
+    const said = word(first, listed(executions.map(({ block }) => `${block.height}`)))
+    const operations = cases.slice(0, MAX_SHOWN_OPERATIONS).flatMap(all => all.flatMap(({ sends }) => sends[0] ?? []))
+    const text = said.text + (cases.length > 1 ? ` (the first of ${cases.length} such cases)` : '')
+    const at = Math.max(...executions.slice(0, 2).map(seenAt))
+    return [{ ...said, text, at, operations, nodes: [...new Set(operations.map(({ node }) => node))] }]
+  }
+  const alone = (all: readonly TransactionFacts[]) => all.map(each => [each])
+  const name = ({ sends: [send], executions }: TransactionFacts): string =>
+    send ? transactionName(history, send) : `transaction ${shortHash(executions[0]!.result.id)}`
+  const violations = [
+    ...violation(history.record.testnet.repeatsTransactions ? [] : alone(doubled), ([first], heights) => ({
+      text: `${name(first!)} was executed twice: it is in the blocks ${heights}`,
+      limit: 'a chain that allows that says `promises.repeatsTransactions: true`',
+    })),
+    ...violation(conflicts, ([one, other], heights) => ({
+      text: `${name(one!)} and ${name(other!)} spend the same, and both were executed, in the blocks ${heights}`,
+      limit: 'at most one of the transactions that spend the same nonce or coin succeeds',
+    })),
+    ...violation(alone(refused), ([first], heights) => ({
+      text: `${name(first!)} was executed in block ${heights}; the refusal was "${first!.sends[0]!.reason ?? ''}"`,
+      limit: 'a transaction that was sent once and refused is never executed',
+    })),
+  ]
+  return { violations, doubled: doubled.length }
+}

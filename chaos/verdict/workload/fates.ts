@@ -1,0 +1,140 @@
+// What became of each transaction that a node accepted and that the results of the final chain do not list.
+
+import { hashKey } from '../../../api/hash.ts'
+import type { OperationOf } from '../../../api/operations.ts'
+import { CLOCK_MS, INCLUDING_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { workloadOf } from '../../history/workload.ts'
+import type { TransactionFacts } from '../../history/workload-log.ts'
+import { observeMs } from '../../model/run-length.ts'
+import { countBlocksIn, hadRoom, isDraining, type LossExcuse, lossExcuses, wasOverdue } from './waiting.ts'
+
+/**
+ * - `outbid`: a transaction in conflict with it was executed.
+ * - `blocked`: it follows one that was not executed, which has a fate of its own.
+ * - `recent`: it was sent in the last moments of a run that had already been observed for long enough.
+ * - `unclear`: it has no id, or may be in a block that was not read.
+ * - `waiting`: it has not had its time. `overdue`: it has.
+ * - `lost`: there is more than its absence to show that it will not come.
+ */
+export type Fate = LossExcuse | 'outbid' | 'blocked' | 'recent' | 'unclear' | 'waiting' | 'overdue' | 'lost'
+
+export interface MissingTransaction {
+  readonly transaction: TransactionFacts
+  /** The acceptance by which it is judged. */
+  readonly send: OperationOf<'send'>
+  readonly fate: Fate
+  /** Whether a node's last answer after the faults had it in its mempool. */
+  readonly isPooled: boolean
+  /** The request that has taken its place. */
+  readonly replacement: OperationOf<'send'> | undefined
+}
+
+/** Returns the unread blocks that may have a transaction of the workload, and until when the chain was read. */
+export const unreadPart = oncePerHistory(history => {
+  const { chain, log } = workloadOf(history)
+  const firstAt = log.sent[0]?.sends[0]?.start ?? Infinity
+  const fromHeight = history.record.workload?.fromHeight ?? chain.find(({ results }) => results)?.height ?? 0
+  const last = chain.findLast(({ results }) => results)
+  // A reorg can replace the blocks below the first one that was read.
+  const unread = chain.filter(
+    ({ results, height, seenAt }) => !results && seenAt >= firstAt + (height < fromHeight ? SPELL_MS : -CLOCK_MS),
+  )
+  const holes = unread.filter(({ height }) => height < (last?.height ?? Infinity))
+  // The newest blocks are always still to be read.
+  const isBehind = (unread[holes.length]?.seenAt ?? Infinity) < history.lastRoundAt - RESPONDS_WITHIN_MS
+  return {
+    holes,
+    /** A transaction that was sent until then may be in an unread block. */
+    unclearUntil: isBehind || !last ? Infinity : (holes.at(-1)?.seenAt ?? -Infinity) + CLOCK_MS,
+    readUntil: last && last !== chain.at(-1) ? Math.min(last.seenAt, history.ended) : history.ended,
+  }
+})
+
+/** Returns the blocks that a node has shown as final, and that the chain has dropped all the same. */
+const droppedFinalBlocks = oncePerHistory((history): Set<string> => {
+  const { log, onChain } = workloadOf(history)
+  const shown = history.rounds.flatMap(({ digests }) => [...digests.values()].map(({ finalized }) => finalized.hash))
+  const dropped = new Set([...new Set(shown)].map(hashKey).filter(hash => !onChain.has(hash)))
+  for (const hash of dropped) {
+    const parent = log.blocks.get(hash)?.parent
+    if (parent !== undefined && !onChain.has(parent)) dropped.add(parent)
+  }
+  return dropped
+})
+
+/** Tells whether a node has shown the transaction as executed for good. What befalls a mempool cannot take it then. */
+function wasFinal(history: RunHistory, { sends, executions }: TransactionFacts): boolean {
+  const { finality, survivesCrash } = history.record.testnet
+  if (survivesCrash === 'nothing') return false
+  if (finality === 'instant') return executions.length > 0 || sends.some(({ height }) => height !== undefined)
+  return executions.some(({ block }) => droppedFinalBlocks(history).has(block.hash))
+}
+
+/** Returns from when the chain could execute it; Infinity if it follows one that was not executed. */
+function readyTime(history: RunHistory, { executions }: TransactionFacts, send: OperationOf<'send'>): number {
+  const { log, keptExecutions, onChain } = workloadOf(history)
+  const sentAt = executions.reduce((latest, { block }) => Math.max(latest, block.readings[0]!.end), send.end)
+  const parent = send.follows === undefined ? undefined : log.find(send.follows)
+  if (!parent || parent.sends.includes(send)) return sentAt
+  // A failed execution may still have used its nonce.
+  const used = keptExecutions(parent).find(({ result }) => result.failure === undefined || result.spends !== undefined)
+  return used ? Math.max(sentAt, onChain.get(used.block.hash)!.seenAt) : Infinity
+}
+
+/** Returns the fate of a transaction that was accepted and is in no block that was read. The run has had its faults. */
+export function findFate(history: RunHistory, transaction: TransactionFacts): MissingTransaction {
+  const { log, includedIn } = workloadOf(history)
+  const lookups = [...(transaction.absences?.values() ?? [])].filter(({ start }) => start >= history.faults!.to)
+  const isPooled = lookups.some(({ found }) => found === 'pool')
+  const isFinal = wasFinal(history, transaction)
+  const accepted = transaction.sends.filter(({ outcome }) => outcome === 'ok')
+  const excuseOf = (send: OperationOf<'send'>): LossExcuse | undefined =>
+    lossExcuses(history, send, readyTime(history, transaction, send)).find(excuse => excuse !== 'restart' || !isPooled)
+  // Each node that accepted it needs an excuse.
+  const unexcused = accepted.find(send => isFinal || !excuseOf(send))
+  const send = unexcused ?? accepted[0]!
+  const readyAt = isFinal ? send.end : readyTime(history, transaction, send)
+  const winner = send.spends === undefined ? undefined : winners(history).get(send.spends)
+  const replacement = winner?.sends.find(({ isReplacement, start }) => isReplacement && start > send.start)
+  const as = (fate: Fate): MissingTransaction => ({ transaction, send, fate, isPooled, replacement })
+
+  if (winner && !replacement && !isFinal) return as('outbid')
+  if (readyAt === Infinity) return as('blocked')
+  const excuse = unexcused ? undefined : excuseOf(send)
+  if (excuse && history.record.experiment.heal.lostTransactions === undefined) return as(excuse)
+  // A replacement that came too soon may have displaced one that was only slow.
+  if (replacement && !excuse && !wasOverdue(history, send.node, { from: readyAt, to: includedIn(winner!)!.seenAt }))
+    return as('unclear')
+  if (send.id === undefined || send.start <= unreadPart(history).unclearUntil) return as('unclear')
+  if (replacement) return as('lost')
+  // Many APIs do not look into the mempool.
+  const isForgotten = lookups.some(({ node }) => node === send.node && log.nodesShowingPools.has(node))
+  return as(fateByTime(history, send, readyAt, !isPooled && (isFinal || isForgotten || excuse === 'restart')))
+}
+
+/** Returns the transaction that the final chain executed, for each thing that several have tried to spend. */
+const winners = oncePerHistory(history => {
+  const { log, includedIn, successes } = workloadOf(history)
+  const winnerOf = (rivals: TransactionFacts[]) =>
+    rivals.find(it => successes(it).length > 0) ?? rivals.find(includedIn)
+  return new Map(log.conflicts.entries().map(([spent, rivals]) => [spent, winnerOf([...rivals])]))
+})
+
+function fateByTime(history: RunHistory, send: OperationOf<'send'>, readyAt: number, isGone: boolean): Fate {
+  const { record, faults, deadline, ended } = history
+  const { experiment, testnet, phases } = record
+  const { includedWithinMs } = experiment.heal
+  const wait = { from: Math.max(faults!.to, readyAt), to: unreadPart(history).readUntil }
+  if (wait.to - Math.max(faults!.to, send.end) >= (includedWithinMs ?? Infinity)) return 'overdue'
+  const observedAt = (phases.find(({ phase }) => phase === 'observe')?.at ?? Infinity) + observeMs(experiment, testnet)
+  const isYoung =
+    wait.to - send.end < RESPONDS_WITHIN_MS ||
+    (ended - send.end < INCLUDING_BLOCKS * testnet.blockIntervalMs &&
+      countBlocksIn(workloadOf(history).chain, wait) < INCLUDING_BLOCKS)
+  if (isYoung && send.start > observedAt) return 'recent'
+  if (ended < deadline || wait.to - wait.from < RESPONDS_WITHIN_MS) return 'waiting'
+  if (isGone && !isDraining(history, wait.to)) return 'lost'
+  return includedWithinMs === undefined && hadRoom(history, send.node, wait) ? 'overdue' : 'waiting'
+}

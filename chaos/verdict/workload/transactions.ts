@@ -1,0 +1,243 @@
+// Finding: the final chain executes each transaction that a node accepted, and none that it must not (ADR 112).
+
+import { hashKey } from '../../../api/hash.ts'
+import type { OperationOf } from '../../../api/operations.ts'
+import type { Gap } from '../../../api/verdict.ts'
+import { plural, span } from '../../../foundation/format.ts'
+import { REPEATS } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { moment } from '../../history/wording.ts'
+import { workloadOf } from '../../history/workload.ts'
+import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proofsOf } from '../answer.ts'
+import { forbiddenExecutions, transactionName } from './executions.ts'
+import { type Fate, findFate, type MissingTransaction, unreadPart } from './fates.ts'
+import { isDraining } from './waiting.ts'
+
+type Send = OperationOf<'send'>
+
+/** What the summary says after the number of transactions with each fate. */
+const fateTexts: Readonly<Record<Fate, string>> = {
+  restart: 'lost with a node that a fault stopped',
+  'full-mempool': 'lost to a full mempool',
+  reorg: 'lost in a reorg',
+  'offered-once': 'not offered again after a fault',
+  lost: 'lost',
+  overdue: 'in no block',
+  waiting: 'still waiting',
+  unclear: 'unclear',
+  outbid: 'beaten in a conflict',
+  blocked: 'behind one that was not executed',
+  recent: 'sent too late to judge',
+}
+const harmless: readonly Fate[] = ['outbid', 'blocked', 'recent']
+const failing: readonly Fate[] = ['lost', 'overdue']
+const undecided: readonly Fate[] = ['waiting', 'unclear']
+
+export function checkTransactions(history: RunHistory): CheckResult {
+  const { record, faults } = history
+  const { violations, doubled } = forbiddenExecutions(history)
+  const proofs = proofsOf(violations)
+  if (!faults) return { answers: proofs }
+  const { lostTransactions, includedWithinMs } = record.experiment.heal
+  const within = includedWithinMs === undefined ? '' : ` within ${span(includedWithinMs)}`
+  const once = record.testnet.repeatsTransactions ? '' : 'none twice, '
+  const fields = '(`heal.lostTransactions`, `heal.includedWithin`)'
+  const limit = `at most ${lostTransactions ?? 0} lost, ${once}the others included${within} ${fields}`
+  const counts = countTransactions(history)
+  const { included, failed, refused, unanswered, missing } = counts
+  const sent = included + missing.length
+  const byFate = Map.groupBy(missing, ({ fate }) => fate)
+  const count = (fates: readonly Fate[]) => fates.reduce((sum, fate) => sum + (byFate.get(fate)?.length ?? 0), 0)
+  const wasAnyFound = included > 0 || missing.some(({ transaction }) => transaction.executions.length > 0)
+  const isUseless = record.testnet.guessesTransactions && sent > 0 && included === failed
+  const losses = isUseless ? [] : judgeLosses(history, missing)
+  const answers = [...proofs, ...losses, ...lateInclusions(history), ...refusalsSinceHeal(history)]
+  const gap = answers.length === 0 && (isUseless ? uselessTransactions : findGap(history, counts))
+  if (gap) {
+    const isOpen = count(undecided) > 0
+    // A limit of the user must be measured for a pass.
+    if (lostTransactions === undefined && !isOpen) return { answers: [], gaps: [gap] }
+    return { answers: [doubts('missing-data', gap.reason, isOpen)], limit }
+  }
+  const parts: (readonly [number, string])[] = [
+    [failed, 'of them failed'],
+    ...Object.entries(fateTexts).map(([fate, text]) => [count([fate as Fate]), text] as const),
+    [doubled, 'duplicated'],
+    [refused, 'more refused'],
+    [unanswered, 'more without a clear answer'],
+    [record.workload?.unchecked ?? 0, 'more not recorded'],
+  ]
+  const summary = [`${included} of ${sent} included`, ...parts.flatMap(part => (part[0] > 0 ? part.join(' ') : []))]
+  const excused = missing.length - count(harmless)
+  return {
+    answers: [...answers, passes(summary.join(', '), byFate.has('recent'))],
+    limit,
+    checked: { count: sent - count(['recent']), unit: 'transaction' },
+    passTitle: excused > 0 && `${plural(excused, 'missing transaction')} excused`,
+    // Ids in another form than those of `submit` are never found.
+    remarks:
+      wasAnyFound || sent === 0 ? [] : ['no transaction was found: a block must list the ids that `exec.submit` gives'],
+    figures: { sent, included, failed, lost: excused - count(undecided), doubled, refused },
+  }
+}
+
+const isAccepted = ({ outcome }: Send): boolean => outcome === 'ok'
+
+/** Counts the transactions by what happened to them. Only the few that are missing need a closer look. */
+function countTransactions(history: RunHistory) {
+  const { log, keptExecutions } = workloadOf(history)
+  const counts = { included: 0, failed: 0, refused: 0, unanswered: 0, lastSuccessSentAt: -Infinity, failure: '' }
+  const missing: MissingTransaction[] = []
+  for (const transaction of log.sent) {
+    const { sends } = transaction
+    const executions = keptExecutions(transaction)
+    if (executions.length > 0) counts.included++
+    if (executions.some(({ result }) => result.failure === undefined)) counts.lastSuccessSentAt = sends[0]!.end
+    else if (executions[0]) {
+      counts.failed++
+      counts.failure = executions[0].result.failure!
+    } else if (sends.some(isAccepted)) missing.push(findFate(history, transaction))
+    else counts[sends.every(({ outcome }) => outcome === 'failed') ? 'refused' : 'unanswered']++
+  }
+  return { ...counts, missing }
+}
+
+const uselessTransactions: Gap = {
+  reason: "the application may have no use for Trellis' transactions",
+  fix: 'write `exec.submit`',
+  isPromised: false,
+}
+
+/** Returns why a run in which nothing went wrong has not tested the promise. */
+function findGap(history: RunHistory, counts: ReturnType<typeof countTransactions>): Gap | undefined {
+  const { included, failed, failure, missing, lastSuccessSentAt } = counts
+  const { rate, whyNoSending, whyUnsent, stopped } = history.record.workload ?? {}
+  const because = (why: string | undefined): string => (why ? `: ${why}` : '')
+  const fix = 'see why with `trellis check FILE`'
+  if (workloadOf(history).log.sent.length === 0 && (whyNoSending || rate === 0)) {
+    const [why, ...advice] = (whyNoSending ?? 'the workload is off; set `spec.load.rate`').split('; ')
+    const fix = advice.join('; ') || 'add `exec.submit`, or a workload of your own'
+    return { reason: `Trellis sent no transactions: ${why}`, fix, isPromised: false }
+  }
+  if (included + missing.length === 0) return { reason: `no node took a transaction${because(whyUnsent)}`, fix }
+  if (included === 0)
+    return { reason: 'no transaction was included', fix: 'set `heal.lostTransactions` to excuse fewer' }
+  if (included === failed) return { reason: `all transactions failed in their blocks${because(failure)}`, fix }
+  if (rate && lastSuccessSentAt < history.faults!.to) {
+    const reason = `no transaction from after the faults succeeded${because(stopped?.reason ?? (failure || whyUnsent))}`
+    return { reason, fix: 'see `spec.load`, and the errors in the report' }
+  }
+  const { holes } = unreadPart(history)
+  return (
+    holes[0] && {
+      reason: `the results of ${plural(holes.length, 'block')} were not read, the first at height ${holes[0].height}`,
+      fix: 'let the nodes keep the results of blocks for longer, or lower `spec.load.rate`',
+    }
+  )
+}
+
+/** Returns one answer for all transactions of a node that have the same fate, the largest group first. */
+function judgeLosses(history: RunHistory, missing: readonly MissingTransaction[]): Answer[] {
+  const allowed = history.record.experiment.heal.lostTransactions ?? 0
+  const lost = missing.filter(({ fate }) => failing.includes(fate))
+  const open = missing.filter(({ fate }) => undecided.includes(fate))
+  if (lost.length + open.length <= allowed) return []
+  const owed = lost.length > allowed ? [...lost, ...open] : open
+  const groups = Map.groupBy(owed, ({ fate, isPooled, send }) => `${fate} ${isPooled} ${send.node}`)
+  return [...groups.values()].sort((a, b) => b.length - a.length).map(group => judgeGroup(history, group))
+}
+
+function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): Answer {
+  const { record, faults, lastRoundAt, deadline } = history
+  const { transaction, send, fate, isPooled, replacement } = group[0]!
+  const operations = group
+    .slice(0, REPEATS)
+    .flatMap(it => [it.send, it.replacement ?? it.transaction.absences?.get(send.node) ?? []].flat())
+  const others = group.length > 1 ? `; the same goes for ${group.length - 1} more that ${send.node} took` : ''
+  const say = (what: string) => {
+    const text = `${transactionName(history, send)} ${what}${others}`
+    return { text, at: send.start, nodes: [send.node], operations }
+  }
+  if (fate === 'unclear') {
+    const why = replacement ? 'it was replaced before it was overdue' : 'it may be in a block that was not read'
+    const text = `has an unclear fate: ${send.id === undefined ? (send.reason ?? 'it cannot be looked for') : why}`
+    return doubts('missing-data', say(text), send.id !== undefined && !replacement)
+  }
+  const height = transaction.executions[0]?.block.height ?? send.height
+  const where = fate === 'lost' ? 'is lost' : isPooled ? 'still waits in a pool' : 'is in no block'
+  const state = height === undefined ? where : `${where}, although a node had executed it at height ${height}`
+  const to = Math.min(lastRoundAt, unreadPart(history).readUntil)
+  if (fate === 'waiting')
+    return doubts('too-short', say(isDraining(history, to) ? `${state}, and a backlog is still draining` : state))
+  const { includedWithinMs } = record.experiment.heal
+  if (fate === 'overdue' && includedWithinMs !== undefined) {
+    const from = Math.max(faults!.to, send.end)
+    const miss = { from, to, missedMs: to - from - includedWithinMs }
+    return missedLimit(history, miss, say(`${state} after ${span(to - from)} (\`heal.includedWithin\`)`))
+  }
+  // It may have gone with its node, its only receiver or its block. The last one has the fewest such excuses.
+  const causes = {
+    arose: { from: group.at(-1)!.send.start, to: lastRoundAt },
+    premises: ['calm', 'chain'] as const,
+    suspects: record.testnet.offersTransactionsOnce ? [] : [send.node],
+  }
+  const said = say(fate === 'lost' ? state : `${state}, ${span(to - faults!.to)} after the faults`)
+  // Unless another one has its place, it gets the longest observation: a node may bring back what it no longer shows.
+  return fails('promise', { ...said, ...causes }, !replacement || lastRoundAt < deadline)
+}
+
+/** Returns the answer on the transaction that missed `heal.includedWithin` by most. */
+function lateInclusions(history: RunHistory): Answer[] {
+  const { includedWithinMs } = history.record.experiment.heal
+  if (includedWithinMs === undefined) return []
+  const { log, includedIn } = workloadOf(history)
+  const madeAfter = new Map(history.blocks.known.values().map(({ hash, notBefore }) => [hashKey(hash), notBefore]))
+  const late = log.sent.flatMap(transaction => {
+    const [block, send] = [includedIn(transaction), transaction.sends.find(isAccepted)]
+    if (!block || !send) return []
+    const [from, to] = [Math.max(send.end, history.faults!.to), madeAfter.get(block.hash) ?? -Infinity]
+    const missedMs = to - from - includedWithinMs
+    return missedMs > 0 ? { transaction, send, height: block.height, miss: { from, to, missedMs } } : []
+  })
+  // One that had to wait for a replacement, itself or through those before it, was kept waiting by its sender.
+  const held = new Set<unknown>()
+  for (const { transaction, send } of late) {
+    const parent = send.follows === undefined ? undefined : log.find(send.follows)
+    if (parent && (!includedIn(parent) || held.has(parent))) held.add(transaction)
+  }
+  const owed = late.filter(({ transaction }) => !held.has(transaction))
+  if (owed.length === 0) return []
+  const { send, height, miss } = owed.reduce((a, b) => (b.miss.missedMs > a.miss.missedMs ? b : a))
+  const others = owed.length > 1 ? `, and ${owed.length - 1} more also waited too long` : ''
+  const waited = `waited ${span(miss.to - miss.from)} for block ${height}${others} (\`heal.includedWithin\`)`
+  const text = `${transactionName(history, send)} ${waited}`
+  return [missedLimit(history, miss, { text, nodes: [send.node], operations: [send] })]
+}
+
+/** A node must take a transaction again within `heal.within`. A group that never took one may not be meant to. */
+function refusalsSinceHeal(history: RunHistory): Answer[] {
+  const { record, expected, deadline, nodeOf } = history
+  const observedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? Infinity
+  const [tookAt, refusals] = [new Map<string, number>(), new Map<string, Send[]>()]
+  for (const { sends, executions } of workloadOf(history).log.sent)
+    for (const send of sends) {
+      const { node, start, isReplacement } = send
+      if (isAccepted(send) || (sends.length === 1 && executions.length > 0))
+        tookAt.set(node, Math.max(start, tookAt.get(node) ?? start))
+      // A node rightly refuses what it already has, and a rival of that.
+      else if (start >= observedAt && !isReplacement && !sends.some(isAccepted))
+        refusals.getOrInsert(node, []).push(send)
+    }
+  const taking = new Set(tookAt.keys().map(node => nodeOf(node)?.group))
+  return [...refusals].flatMap(([node, own]) => {
+    if (!expected.includes(node) || (tookAt.get(node) ?? -Infinity) >= observedAt) return []
+    const [{ start: from }, { start: to, reason = 'no reason', isPoolFull }] = [own[0]!, own.at(-1)!]
+    const all = `all ${plural(own.length, 'transaction')} since the heal`
+    const text = `${node} refused ${all}, the last ${moment(history, to)}: ${reason}`
+    const said = { text, operations: [own[0]!, own.at(-1)!] }
+    if (own.length < REPEATS || to < deadline || (isPoolFull && isDraining(history, to)))
+      return doubts('too-short', said)
+    if (!taking.has(nodeOf(node)?.group)) return doubts('missing-data', said)
+    return missedLimit(history, { from, to, node, missedMs: (to - from) / 2 }, said)
+  })
+}

@@ -1,0 +1,136 @@
+// How long a transaction may wait for a block, and what the chain's promises allow to happen to it meanwhile.
+
+import type { OperationOf } from '../../../api/operations.ts'
+import type { LossCause } from '../../../api/promises.ts'
+import { INCLUDING_BLOCKS, REPEATS, SPELL_MS } from '../../history/constants.ts'
+import { followsWithinMs } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { lastIndexUpTo, partsOutside, unionOf } from '../../history/spans.ts'
+import { processEnds, timelineOf } from '../../history/timeline.ts'
+import { type FinalChainBlock, workloadOf } from '../../history/workload.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
+import { healthOf } from '../health.ts'
+
+export type LossExcuse = LossCause | 'offered-once'
+
+/** Returns a function that derives something once for each node of a history. */
+function oncePerNode<T>(derive: (history: RunHistory, node: string) => T): typeof derive {
+  const derived = oncePerHistory(() => new Map<string, T>())
+  return (history, node) => derived(history).getOrInsertComputed(node, () => derive(history, node))
+}
+
+const indexAt = (blocks: readonly { readonly seenAt: number }[], time: number): number =>
+  lastIndexUpTo(blocks, ({ seenAt }) => seenAt, time)
+
+/** Counts the blocks that appeared in a time. They are in order. */
+export const countBlocksIn = (blocks: readonly { readonly seenAt: number }[], { from, to }: TimeSpan): number =>
+  indexAt(blocks, to) - indexAt(blocks, from)
+
+/** Returns the places in the final chain of the blocks with a transaction that had waited for INCLUDING_BLOCKS. */
+const backlogBlocks = oncePerHistory((history): number[] => {
+  const { log, chain, includedIn } = workloadOf(history)
+  const oldest = new Map<FinalChainBlock | undefined, number>()
+  for (const transaction of log.sent) {
+    const block = includedIn(transaction)
+    if (!oldest.has(block)) oldest.set(block, transaction.sends.at(-1)!.end)
+  }
+  return chain.flatMap((block, index) =>
+    index - indexAt(chain, oldest.get(block) ?? Infinity) >= INCLUDING_BLOCKS ? index : [],
+  )
+})
+
+/** Tells whether the chain was still working off a backlog at this time. */
+export function isDraining(history: RunHistory, at: number): boolean {
+  const [now, all] = [indexAt(workloadOf(history).chain, at), backlogBlocks(history)]
+  return now - (all[lastIndexUpTo(all, index => index, now)] ?? -Infinity) < INCLUDING_BLOCKS
+}
+
+const producedBlocks = oncePerHistory(({ blocks }) => {
+  const all = [...blocks.known.values()].filter(({ maker }) => maker).sort((a, b) => a.seenAt - b.seenAt)
+  return { all, byMaker: Map.groupBy(all, ({ maker }) => maker) }
+})
+
+/**
+ * Tells whether the chain had room in this time for a transaction that the node held. Some clients do not offer a
+ * transaction twice, so one that a validator holds may wait for that validator's own block.
+ */
+export function hadRoom(history: RunHistory, node: string, time: TimeSpan): boolean {
+  if (countBlocksIn(workloadOf(history).chain, time) < INCLUDING_BLOCKS || isDraining(history, time.to)) return false
+  const { all, byMaker } = producedBlocks(history)
+  const [own, schedule] = [byMaker.get(node) ?? [], history.record.testnet.blocks]
+  // Where nothing is promised, a validator may leave all blocks to a leader.
+  const hasTurns = schedule !== 'leader' && history.nodeOf(node)?.weight && (schedule !== 'unknown' || own.length > 0)
+  return !hasTurns || countBlocksIn(all, time) === 0 || countBlocksIn(own, time) >= REPEATS
+}
+
+/** Returns when the network was cut, or any of these nodes was under a fault or had not yet recovered. */
+function troubledSpans(history: RunHistory, nodes: readonly string[]): TimeSpan[] {
+  const run = { from: history.injecting, to: history.lastRoundAt }
+  return unionOf([
+    ...nodes.flatMap(node => partsOutside(healthOf(history).get(node)!, run)),
+    ...history.windows.flatMap(({ compiled, record, gone }) =>
+      compiled.traits.splitsNetwork ? { from: record.plannedStart, to: gone } : [],
+    ),
+  ])
+}
+
+/** A user's program may name something else than a node, such as a proxy. Any node may then have the transaction. */
+const nodesBehind = ({ names }: RunHistory, name: string): readonly string[] => (names.includes(name) ? [name] : names)
+
+const calmSpans = oncePerNode((history, node) =>
+  partsOutside(troubledSpans(history, nodesBehind(history, node)), { from: -Infinity, to: Infinity }),
+)
+
+/** Tells whether a transaction that waited at the node for this time should have been in a block by its end. */
+export function wasOverdue(history: RunHistory, node: string, wait: TimeSpan): boolean {
+  const { testnet, experiment } = history.record
+  const calm = calmSpans(history, node)
+  const [first, last] = [wait.from, wait.to].map(at => lastIndexUpTo(calm, ({ from }) => from, at))
+  return calm.slice(first, last! + 1).some(span => {
+    const time = { from: Math.max(span.from, wait.from), to: Math.min(span.to, wait.to) }
+    // One that has met a fault may have to be offered again.
+    const leastMs = span.from > wait.from ? experiment.heal.withinMs : followsWithinMs(testnet)
+    return time.to - time.from >= leastMs && hadRoom(history, node, time)
+  })
+}
+
+const anyTrouble = oncePerHistory(history => {
+  const ends = history.stops.flatMap(({ node, from }) => (history.stopped.has(node) ? { from, to: from + 1 } : []))
+  return [...troubledSpans(history, history.expected), ...ends]
+})
+
+const fullPools = oncePerHistory(({ record: { operations = [] } }) => {
+  const answers = operations.filter(operation => operation.kind === 'send' && operation.isPoolFull)
+  return answers.map(({ node, start, end }) => ({ node, from: start, to: end + SPELL_MS }))
+})
+
+/** Returns when each thing was seen that may cost the node's waiting transactions, by the chain's promises. */
+const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
+  const { testnet, experiment } = history.record
+  const { losesTransactionsOn: causes = ['restart'], offersTransactionsOnce } = testnet
+  const nodes = nodesBehind(history, name)
+  const own = <T extends { node: string }>(all: readonly T[]): T[] => all.filter(({ node }) => nodes.includes(node))
+  const ends = nodes.flatMap(node => processEnds(timelineOf(history, node)))
+  // Even a mempool on disk goes with a node that is wiped or never comes back.
+  const forGood = own(history.stops).filter(({ data, to }) => data === 'lost' || to >= history.ended)
+  const reorgs = own(history.events('reorg')).map(({ event: { at } }) => ({ from: at, to: at }))
+  // A node that makes no blocks depends on its peers and their mempools.
+  const relays = !history.nodeOf(name)?.weight
+  const isOnce = offersTransactionsOnce && experiment.heal.includedWithinMs === undefined
+  const all: [LossExcuse, readonly TimeSpan[]][] = [
+    ['restart', causes.includes('restart') ? [...ends, ...forGood] : forGood],
+    ['full-mempool', causes.includes('full-mempool') ? (relays ? fullPools(history) : own(fullPools(history))) : []],
+    ['reorg', causes.includes('reorg') ? reorgs : []],
+    ['offered-once', isOnce ? (relays ? anyTrouble(history) : ends) : []],
+  ]
+  return all.map(([excuse, spans]) => [excuse, unionOf(spans.map(({ from, to }) => ({ from, to: to + 1 })))])
+})
+
+/** Returns the excuses that were seen after the request began, and before the transaction was overdue. */
+export function lossExcuses(history: RunHistory, { node, start }: OperationOf<'send'>, readyAt: number): LossExcuse[] {
+  return excusesAt(history, node).flatMap(([excuse, spans]) => {
+    const next = spans[lastIndexUpTo(spans, ({ to }) => to, start) + 1]
+    return next && !wasOverdue(history, node, { from: readyAt, to: next.from }) ? excuse : []
+  })
+}
