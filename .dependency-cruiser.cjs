@@ -5,7 +5,7 @@ const presets = ['clients/presets', 'clients/families/(presets|with-exec)']
 const world = [...base, ...presets, 'testnet', 'runtime', 'chaos']
 const recorded = [...base, 'chaos/(model|journal|history)']
 const judged = [...recorded, 'chaos/(faults|verdict)']
-const serving = [...base, 'runtime/(config|http|observe|node-child)']
+const serving = [...base, 'runtime/(config|http|observe|node-child)', 'chaos/workload/standing-load']
 const reading = [...serving, 'clients/(observer|workload|presets|generic)']
 
 /** What each folder or file may import beside itself. A file follows the last row that matches it, and needs one. */
@@ -20,7 +20,7 @@ const layers = {
     'api/(node-exit|host-faults|maintenance|wipe|json-log|log-line)',
     'api/(pod-supervisor|pod-layout|quantity|scripts)',
   ],
-  node: [...base, 'runtime'],
+  node: [...base, 'runtime', 'chaos/workload/standing-load'],
 
   'chaos/model': base,
   'chaos/journal': [...base, 'chaos/model'],
@@ -31,7 +31,8 @@ const layers = {
   'chaos/experiment': [...recorded, 'chaos/faults'],
   'chaos/progress': [...recorded, 'chaos/faults'],
   'chaos/verdict': judged,
-  'chaos/runner': [...judged, 'chaos/(target|experiment|progress)'],
+  'chaos/workload': [...recorded, 'chaos/target/reason', 'runtime/observe'],
+  'chaos/runner': [...judged, 'chaos/(target|experiment|progress|workload)'],
   'chaos/report': judged,
   'chaos/explore': [...judged, 'chaos/(experiment|report)'],
 

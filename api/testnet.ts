@@ -300,17 +300,42 @@ const group = z.strictObject({
   overrides: z.array(override).max(1_024).default([]).describe("Settings of single nodes. They override the group's."),
 })
 
+const loadLimit = z.strictObject({
+  transactions: z.int().min(1).max(1_000_000_000).default(10_000).describe('Maximum number of transactions.'),
+  fees: z
+    .string()
+    .max(40)
+    .regex(/^[0-9]+$/, 'expected a whole number in quotes, for example "1000000"')
+    .default('100000000000000000')
+    .describe(
+      "Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. The default is 0.1 of a coin with 18 decimals. Trellis cannot know the cost of an `exec.submit`.",
+    ),
+})
+export const attachedLoadLimit = loadLimit.parse({})
+
 const load = z.strictObject({
   rate: z
     .number()
     .min(0)
     .max(100_000)
     .default(10)
-    .describe('Transactions per second in the whole testnet. The load nodes share them evenly.'),
+    .describe(
+      'Transactions per second in the whole testnet; `0` turns the workload off. With a group of role `load`, its nodes get this rate, and in a run the others get the default workload.',
+    ),
   payload: bytes({ max: '64KiB' })
     .default('128B')
     .describe('Size of the data that each transaction carries. A transaction must fit into a block.'),
-  accounts: z.int().min(1).max(4_096).default(32).describe('Number of accounts from which each load node sends.'),
+  accounts: z
+    .int()
+    .min(1)
+    .max(4_096)
+    .default(32)
+    .describe('Number of accounts from which each load node sends between runs.'),
+  limit: loadLimit
+    .optional()
+    .describe(
+      'What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the defaults of both fields on nodes that already run.',
+    ),
 })
 export const builtInLoad = load.parse({})
 /** Clients that share the load where no group has the role `load`. Each needs its accounts in the genesis. */
@@ -362,7 +387,7 @@ export const testnetSpecSchema = z.strictObject({
   load: load
     .optional()
     .describe(
-      `The transactions that the nodes of role \`load\` send. Trellis' own chain needs such a group. In a testnet of other clients that has no such group, the first ${MAX_DEFAULT_SENDERS} nodes send them (docs/guides/applications.md).`,
+      `The workload of each run, whose operations are all checked. Without this field, a run sends up to 5 transactions per second, and none to nodes that already run. Between runs, the nodes of role \`load\` send this load unchecked. In a testnet of other clients that Trellis starts and that has no such group, the first ${MAX_DEFAULT_SENDERS} nodes do (docs/guides/applications.md).`,
     ),
   chaos: z
     .strictObject({

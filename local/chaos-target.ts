@@ -10,7 +10,6 @@ import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import type { ChaosTarget } from '../chaos/target/target.ts'
 import { toChainTime } from '../foundation/time-lapse.ts'
-import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { longestStartMs, longestStopMs } from '../testnet/start-timeout.ts'
@@ -99,7 +98,6 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
       },
     },
     wallet: walletsOf(expanded, nodes),
-    canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),
     interruptions: () => listManualRestarts(readLatest()),
     exits: () =>

@@ -15,10 +15,10 @@ import type { Experiment } from '../chaos/model/values.ts'
 import { gapWarnings } from '../chaos/verdict/gaps.ts'
 import { listed } from '../foundation/listed.ts'
 import { unsupportedHere } from '../local/program.ts'
-import { checkCanaries } from '../testnet/canary.ts'
 import { expand, placements } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
+import { checkLossLimit } from '../testnet/load.ts'
 import { whyUnfit } from '../testnet/portable.ts'
 import { refuse } from './documents.ts'
 import { UnfitError, UsageError } from './errors.ts'
@@ -77,7 +77,7 @@ export function planRuns(
     const facts = testnetFacts(expand(testnet), () => '', now)
     const violations = [
       ...checkAgainst(run.experiment, facts.name, placements(testnet)),
-      ...checkCanaries(run.experiment, testnet),
+      ...checkLossLimit(run.experiment, expand(testnet)),
     ]
     const refuseIfPortable = (reason: string | undefined): void => {
       if (value.spec.portable && reason) throw new UnfitError(value.metadata.name, facts.name, reason)

@@ -12,7 +12,6 @@ import type { SimulationJob } from '../chaos/runner/simulation-job.ts'
 import { NodeClient, type NodeEndpoint } from '../chaos/target/node-client.ts'
 import type { ChaosTarget, Lifecycle } from '../chaos/target/target.ts'
 import { pause } from '../foundation/pause.ts'
-import { canarySigner } from '../testnet/canary.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
 import { walletsOf } from '../testnet/wallets.ts'
@@ -89,7 +88,6 @@ function targetOf(world: World): ChaosTarget {
     ...nodeFaultStores(nodes),
     wallet: walletsOf(testnet, nodes),
     lifecycle: lifecycleOf(world),
-    canaries: canarySigner(testnet),
   }
 }
 

@@ -1,16 +1,12 @@
 // Signs the canary transactions of a chaos run, from the accounts that the genesis funds for them.
 import { maySend } from '../api/attached.ts'
-import type { RuleViolation } from '../api/errors.ts'
-import type { Testnet } from '../api/testnet.ts'
 import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS } from '../api/testnet.ts'
-import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { CanarySource } from '../chaos/target/target.ts'
 import { signingKey } from '../foundation/ed25519.ts'
 import { genesisBlock } from '../node/chain/genesis.ts'
 import { transactionRoot } from '../node/chain/roots.ts'
 import { encodeTransaction } from '../node/chain/ssz.ts'
 import type { Transaction } from '../node/chain/types.ts'
-import { expand } from './expand.ts'
 import type { ExpandedTestnet } from './spec.ts'
 
 /** More than load nodes pay, so that a canary's delay is caused by the network and not by the fee market. */
@@ -62,17 +58,4 @@ function clientCanaries({ nodes }: ExpandedTestnet): CanarySource | undefined {
     addresses: Array.from({ length: CANARY_ACCOUNTS }, () => null),
     sign: index => canary(runAt, index),
   }
-}
-
-/** Refuses a limit on lost transactions where Trellis can send none. A portable experiment drops that limit instead. */
-export function checkCanaries({ spec }: ChaosExperiment, testnet: Testnet): RuleViolation[] {
-  if (spec.heal.lostTransactions === undefined || spec.portable || canarySource(expand(testnet))) return []
-  const message = `cannot be measured, because Trellis cannot send transactions to ${testnet.metadata.name}`
-  return [
-    {
-      path: ['spec', 'heal', 'lostTransactions'],
-      message,
-      fix: 'give its clients `exec.submit`, or remove this limit',
-    },
-  ]
 }

@@ -222,7 +222,7 @@ function convergence(
     return held && agreedBefore ? growing : agreed
   }
   const isYoung = height > 0 && headAgeMs < Math.max(STILL_MS, STILL_BLOCKS * blockIntervalMs)
-  return isYoung || hasGrown(latest, earlier) || (!emptyBlocks && height > 0)
+  return isYoung || hasGrown(latest, earlier) || !emptyBlocks
     ? growing
     : { holds: false, code: 'HeightStill', reason: `one head at height ${height}, waiting for it to advance` }
 }

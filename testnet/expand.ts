@@ -33,6 +33,7 @@ import { seededRng } from '../foundation/random.ts'
 import { attachedFields } from './attached.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
+import { loadFactsOf } from './load.ts'
 import { namedProcesses } from './node-processes.ts'
 import { blockIntervalSource, chainPromises } from './promises.ts'
 import { type ProcessGroup, serviceClient, serviceSpec, servicesUsing } from './services.ts'
@@ -127,6 +128,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     )
     return genesisOf(testnet, validators, [...sent, ...canaries.map(({ address }) => address)])
   }
+  const genesis = given ?? ownGenesis()
   return {
     name: metadata.name,
     seed,
@@ -134,7 +136,8 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     promises: chainPromises(testnet),
     ...(blockIntervalFrom && { blockIntervalFrom }),
     ...(snapshotHeight && { firstSnapshotHeight: snapshotHeight }),
-    genesis: given ?? ownGenesis(),
+    genesis,
+    load: loadFactsOf(testnet, nodes, genesis.blockIntervalMs),
     ...pickFamilySettings(spec.chain),
     ...(spec.network.defences && { defences: spec.network.defences }),
     ...(spec.chaos?.watchWrites && { watchWrites: true }),

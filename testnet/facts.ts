@@ -39,7 +39,7 @@ const unreportedBy = (nodes: readonly NodeSpec[]) =>
  * since the epoch. `portsOf` returns the ports of a node's client, where they may have been moved.
  */
 export function testnetFacts(
-  { name, seed, protocol, promises, blockIntervalFrom, genesis, nodes, services = [], links }: ExpandedTestnet,
+  { name, seed, protocol, promises, blockIntervalFrom, genesis, nodes, services = [], links, load }: ExpandedTestnet,
   hostOf: (node: string) => string,
   startedAt: number,
   portsOf?: (node: string) => Readonly<Record<string, number>> | undefined,
@@ -73,6 +73,7 @@ export function testnetFacts(
     quorum:
       protocol !== 'trellis' && 2 * quorum.numerator === quorum.denominator ? { ...quorum, isMajority: true } : quorum,
     ...promises,
+    load,
     triggersBlocks:
       protocol === 'trellis' ||
       (promises.blocks === 'lottery' &&

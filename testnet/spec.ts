@@ -10,6 +10,7 @@ import type { Role, SERVICE_ROLE } from '../api/roles.ts'
 import type { ServiceSettings } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
+import type { LoadFacts } from '../chaos/model/load.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { FamilySettings } from '../clients/families/specs.ts'
 import type { Client } from '../clients/presets/client.ts'
@@ -96,6 +97,7 @@ export interface ExpandedTestnet extends FamilySettings {
   /** Present where clients start from snapshots. */
   readonly firstSnapshotHeight?: number
   readonly genesis: Genesis
+  readonly load: LoadFacts
   readonly defences?: Defences
   readonly watchWrites?: true
   readonly regions: readonly string[]

@@ -23,7 +23,7 @@ type Spec = Testnet['spec']
 
 /** Paths below `spec`, without the index of a group. */
 const honoured = [
-  ...['seed', 'ttl', 'load.rate', 'load.payload', 'network.topology.shape'],
+  ...['seed', 'ttl', 'load.rate', 'load.payload', 'load.limit', 'network.topology.shape'],
   ...['protocol', 'blockInterval', 'finality', 'promises'].map(field => `chain.${field}`),
   ...['name', 'role', 'count', 'weight', 'peers', 'nodes', 'commands'].map(field => `groups.${field}`),
   ...['api', 'status', 'watch', 'submit', 'lookup', 'read', 'accounts', 'startTimeout'].map(
@@ -63,7 +63,7 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
       ...when(chain.protocol !== 'exec', ['chain', 'protocol'], NOT_HERE, `remove it, and ${NAME_THE_API}`),
       ...when(network.topology.shape === 'random', ['network', 'topology'], NOT_HERE, 'remove it'),
       ...checkDistinct(groups),
-      ...needsSender(load, ['load']),
+      ...needsSender(load?.rate, ['load']),
       ...needsSender(chain.promises?.emptyBlocks === false, ['chain', 'promises', 'emptyBlocks']),
       ...groups.flatMap((group, index) =>
         below(['groups', index], [...checkNodes(group, spec), ...checkClient(group, spec), ...checkCommands(group)]),

@@ -1,4 +1,4 @@
-// Rules of a Testnet's chain and load: the size of genesis, and that a group sends the load.
+// Rules of a Testnet's chain and load: the size of genesis, and that a transaction fits into a block.
 import type { RuleViolation } from '../errors.ts'
 import { MAX_GENESIS_ACCOUNTS } from '../genesis-limits.ts'
 import {
@@ -64,14 +64,6 @@ export function checkChain({ spec }: Testnet): RuleViolation[] {
       path: ['spec', 'load', 'payload'],
       message: `a transaction would take ${transaction} bytes, and a block has room for ${spec.chain.maxBlockBytes}`,
       fix: 'lower it, or raise spec.chain.maxBlockBytes',
-    })
-  }
-  if (spec.load && loadNodes === 0) {
-    violations.push({
-      path: ['spec', 'load'],
-      atKey: true,
-      message: 'no group sends the load',
-      fix: 'add a group of role load, or remove this',
     })
   }
   return violations

@@ -103,7 +103,8 @@ export function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[]
 
 function checkLoad(exec: ExecSettings, role: string, { load, groups }: Spec): RuleViolation[] {
   const sends =
-    role === 'load' || (load && role !== 'bootstrap' && role !== 'twin' && !groups.some(group => group.role === 'load'))
+    role === 'load' ||
+    (!!load?.rate && role !== 'bootstrap' && role !== 'twin' && !groups.some(group => group.role === 'load'))
   return when(sends && hasOwnQuery(exec) && !sendsTransactions(exec), {
     path: ['exec', 'submit'],
     message: 'is missing, and this group sends the load',

@@ -230,12 +230,6 @@ const chain: readonly Rule[] = [
     message: `the balances of all accounts add up to more than ${Number.MAX_SAFE_INTEGER}: lower the balances`,
     fieldPath: '.chain.genesis',
   },
-  {
-    path: 'spec',
-    rule: `!has(self.load) || ${isForeignInCel} || has(self.chain.execution) || self.groups.exists(g, g.role == 'load')`,
-    message: 'no group sends the load: add a group of role load',
-    fieldPath: '.load',
-  },
 ]
 
 export const testnetRules: KindRules = {

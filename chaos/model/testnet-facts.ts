@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { joinTimeSchema } from '../../api/join-time.ts'
 import { promiseFields } from '../../api/promises.ts'
 import { MAX_SERVICES, MAX_USED_NODES } from '../../api/service.ts'
+import { loadFactsSchema } from './load.ts'
 import { millis, recordedName as node, text } from './record-fields.ts'
 
 /** A thousand validators, with their seeds and other nodes. */
@@ -64,9 +65,11 @@ export const testnetFactsSchema = z.object({
   ...promiseFields,
   /** Present when Trellis did not start the nodes. They may be only a part of their network. */
   isAttached: z.literal(true).optional(),
+  /** Older records lack it. */
+  load: loadFactsSchema.optional(),
   /** True when Trellis decides when blocks are produced. */
   triggersBlocks: z.boolean().optional(),
-  /** Present when the clients may run an application that accepts the canary transactions, but has no use for them. */
+  /** Present when the clients may run an application that accepts the workload's transactions, but has no use for them. */
   guessesTransactions: z.literal(true).optional(),
   /** The optional fields that the mappings of all clients leave out. */
   unreported: z

@@ -1,6 +1,5 @@
 // What the runner does during the whole run, beside its samples. Each function resolves when the signal aborts.
 
-import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import type { MetricsQuery } from '../../api/usage.ts'
 import { pause } from '../../foundation/pause.ts'
 import { readOwnSchedule } from '../../foundation/process-usage.ts'
@@ -10,15 +9,14 @@ import { namedMetrics } from '../model/limits.ts'
 import { runLength } from '../model/run-length.ts'
 import type { NodeClient } from '../target/node-client.ts'
 import type { Session } from './session.ts'
-import { elapse } from './time.ts'
+import { asChainMs } from './time.ts'
 
 const USAGE_EVERY_MS = 2_000
 /** A node that gets little CPU time answers late, and its answer is the one that shows why. */
 const USAGE_TIMEOUT_MS = 10_000
 /** A sample with all gauges has some kilobytes. */
 const MAX_GAUGE_SAMPLES = 1_000
-/** Nodes that get a transaction in each block interval. The next interval goes on with the next ones. */
-const FED_NODES = 8
+const LOAD_LEASE = { lastsMs: 10_000, renewalMs: 2_000 }
 
 /** Records the usage of each node that reports it, also while it has no status, and how busy the machine is. A silent node does not delay the others. */
 export async function sampleUsage(
@@ -72,19 +70,12 @@ function gaugeOccasion({ experiment: { faults }, record, now }: Session, everyMs
   return `repetition ${ending.length}`
 }
 
-/** Sends transactions to a chain that makes no empty blocks, so that it grows as others do. They are no canaries. */
-export async function feedChain(session: Session, signal: AbortSignal): Promise<void> {
-  const { testnet, target } = session
-  if (testnet.emptyBlocks || !target.canaries) return
-  let sent = 0
-  while (!signal.aborted) {
-    const clients = [...session.fullClients.values()]
-    const sending = clients.slice(0, FED_NODES).map(async () => {
-      const index = sent++
-      const transaction = await target.canaries!.sign(CANARY_ACCOUNTS + index, 0)
-      await clients[index % clients.length]!.submit(transaction, { signal, timeoutMs: testnet.blockIntervalMs })
-    })
-    // A node that is down or cut off takes none.
-    await Promise.allSettled([...sending, elapse(testnet.blockIntervalMs / 2, signal)])
-  }
+/** Keeps the nodes from sending `spec.load` themselves, because the workload of the run sends it. */
+export async function holdStandingLoad({ testnet, clients }: Session, signal: AbortSignal): Promise<void> {
+  const senders = testnet.load?.senders?.flatMap(name => clients.get(name) ?? []) ?? []
+  const options = { signal: new AbortController().signal, timeoutMs: LOAD_LEASE.renewalMs / 2 }
+  const hold = (ms: number) => Promise.allSettled(senders.map(client => client.yieldLoad(ms, options)))
+  for (; senders.length > 0 && !signal.aborted; await pause(LOAD_LEASE.renewalMs, signal))
+    await hold(asChainMs(LOAD_LEASE.lastsMs))
+  await hold(0)
 }

@@ -157,9 +157,9 @@ interface Inspection {
 async function inspect(session: Session): Promise<Inspection> {
   const { testnet, processClients: clients, compiled, experiment, target, signal, now } = session
   const problems = faultProblems(target, compiled)
-  if (!testnet.emptyBlocks && !target.canaries)
+  if (!testnet.emptyBlocks && testnet.load?.whyNoSending)
     problems.push(
-      'this chain needs transactions for its blocks, and Trellis cannot create any: give its clients `exec.submit`, or let it make empty blocks',
+      `this chain needs transactions for its blocks, and ${testnet.load.whyNoSending}, or let it make empty blocks`,
     )
   const ours = new Set(
     compiled.flatMap(({ fault }) => [fault.name, writtenName(fault)]).map(name => rowId(experiment.name, name)),

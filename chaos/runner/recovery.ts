@@ -8,8 +8,6 @@ import { oncePerHistory } from '../history/once.ts'
 import { firstStable, type SampleRound } from '../model/convergence.ts'
 import { observeMs, settleMs } from '../model/run-length.ts'
 import { hasFailed, judgedBeforeHeal, openFindings } from '../verdict/judge.ts'
-import { firstCanaryHeight } from './block-bodies.ts'
-import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
 import { readHistory, targetsFirst, withinPhase } from './history.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
@@ -18,6 +16,10 @@ import { elapse } from './time.ts'
 const HEAL_SAMPLE_MS = 250
 /** The judge looks at a healed network after so many rounds, and at one that has not healed half as often. */
 const ROUNDS_PER_LOOK = 2
+/** Sending stops so many block intervals before the earliest end, so that the run need not wait for its last transactions. */
+const DRAIN_BLOCKS = 2
+/** So many nodes get transactions until they have accepted one after the heal, beside those that refused their last. */
+const PROBED_NODES = 8
 
 /** These findings need what the runner reads at the end, which takes many requests. */
 const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'reads', 'lookups', 'history']
@@ -95,7 +97,6 @@ export async function recover(session: Session): Promise<void> {
     staysApart ? 'the time in which the sides must stay apart' : 'one head on all nodes',
     faults && firstDeadline,
   )
-  await noteDuringFault({ clients: session.fullClients, recorder: session.recorder }, signal)
   if (!faults) return
   const lookMs = ROUNDS_PER_LOOK * sampler.intervalMs
   while (!signal.aborted) {
@@ -104,7 +105,7 @@ export async function recover(session: Session): Promise<void> {
     // It moves when Trellis needs time to start a client.
     const { deadline } = history
     const heal = staysApart ? undefined : healOf(history)
-    // A script may go on long after its last fault, and the canaries are sent only then.
+    // A script may go on long after its last fault, and the last transactions are sent only then.
     const since = Math.max(Math.min(deadline, heal?.last.at ?? deadline), session.enteredAt('heal')!)
     // Only readings from after the deadline show that a service has missed it.
     const latest = Math.max(
@@ -116,7 +117,12 @@ export async function recover(session: Session): Promise<void> {
     else if (now() >= deadline) session.waitUntil(latest)
     const whole = isWhole ? history : now() >= enough && session.history()
     const isNearlyOver = now() >= latest || (whole && openFindings(whole).every(id => readAtTheEnd.includes(id)))
-    if (heal) await sendCanariesAfterHeal(session, deadline)
+    // Without transactions, a chain that makes no empty blocks could not show the rest.
+    const drainsAt = (heal && testnet.emptyBlocks ? enough : latest) - DRAIN_BLOCKS * testnet.blockIntervalMs
+    const nodes = heal ? targetsFirst(session).slice(0, PROBED_NODES) : []
+    const last = { since, nodes: nodes.map(({ name }) => name) }
+    session.workload.windDown(isNearlyOver || now() >= drainsAt ? last : undefined)
+    if (isNearlyOver) await withinPhase(session, latest, over => session.workload.readTheEnd(now() >= latest, over))
     if (isNearlyOver && (staysApart || (await readTheEnd(session, heal !== undefined, latest)))) return
     // A look at all stages of a long run takes time, and a few seconds more do not matter there.
     const restMs = whole && !isWhole ? Math.min(UNHEALED_LOOK_MS, (now() - whole.began) / 100, latest - now()) : 0
@@ -124,11 +130,10 @@ export async function recover(session: Session): Promise<void> {
   }
 }
 
-/** Looks up the canaries, and then reads the old blocks. Returns whether the run can end. */
+/** Reads the old blocks once nothing else is open. Returns whether the run can end. */
 async function readTheEnd(session: Session, isHealed: boolean, latest: number): Promise<boolean> {
   const { record, now } = session
   const isLate = now() >= latest
-  await withinPhase(session, latest, signal => findFates(searchOf(session), signal))
   // A restart by hand looks like a crash until it is recorded.
   session.noteExits()
   let lookedAt = now()
@@ -143,21 +148,4 @@ async function readTheEnd(session: Session, isHealed: boolean, latest: number): 
   }
   session.observedUntil = lookedAt
   return true
-}
-
-function searchOf(session: Session): CanarySearch {
-  const { fullClients: clients, recorder, bodies: seen, sampler } = session
-  return {
-    clients,
-    recorder,
-    seen,
-    fromHeight: firstCanaryHeight(recorder.record),
-    round: sampler.lastAnswered ?? { views: [] },
-  }
-}
-
-async function sendCanariesAfterHeal(session: Session, deadline: number): Promise<void> {
-  const { target, fullClients: clients, recorder, now, signal } = session
-  if (target.canaries)
-    await sendLastCanaries(targetsFirst(session), deadline, { source: target.canaries, clients, recorder, now }, signal)
 }

@@ -8,7 +8,7 @@ import type { Experiment } from '../model/values.ts'
 import type { JournalProgress } from '../progress/progress.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
-import { feedChain, sampleUsage } from './background.ts'
+import { holdStandingLoad, sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
 import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './preflight.ts'
@@ -112,9 +112,8 @@ async function record(
   const collectors = [...clients.values()].map(client =>
     collectEvents(client, recorder, { signal: collecting.signal, history, triggers, now }),
   )
-  collectors.push(sampleUsage(session, collecting.signal), feedChain(session, collecting.signal))
+  collectors.push(sampleUsage(session, collecting.signal), holdStandingLoad(session, collecting.signal))
   collectors.push(services.watch(collecting.signal))
-  if (session.target.canaries) collectors.push(session.bodies.follow(session, collecting.signal))
   let silentRounds = 0
   sampler.start(round => {
     session.sampled(round)
@@ -122,17 +121,20 @@ async function record(
     if (silentRounds > 0 && silentRounds % SILENT_ROUNDS === 0) void askIfGone(session)
     if (recorder.isFull) session.abort('the record has no room for more samples')
   })
+  const sending = new AbortController()
+  const workload = session.workload.run(AbortSignal.any([signal, sending.signal]))
   let isComplete = false
   try {
     await work()
     isComplete = true
   } finally {
     // First, so that the record ends with the round that the judge has seen.
+    sending.abort()
     services.stop()
     await sampler.stop()
     session.noteExits()
     collecting.abort()
-    await Promise.all(collectors)
+    await Promise.all([...collectors, workload])
     // What a check does to the chain is not judged, so the record of the nodes ends here.
     recorder.phase('done', session.observedUntil)
     await endRepeatedChecks()

@@ -10,7 +10,7 @@ import type { RunRound } from '../history/rounds.ts'
 import type { JournalSink, StartEvidence } from '../journal/entries.ts'
 import type { FaultStart, PhaseName, RunRecord } from '../journal/record.ts'
 import { type CompiledFault, stopsForGood } from '../model/link-rules.ts'
-import { healLimitMs, SAMPLE_MS, sampleIntervalMs } from '../model/run-length.ts'
+import { healLimitMs, runLength, SAMPLE_MS, sampleIntervalMs } from '../model/run-length.ts'
 import { servicesOf } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { actsOnProcesses, keepsNodesDead } from '../model/traits.ts'
@@ -20,7 +20,7 @@ import { NodeClient } from '../target/node-client.ts'
 import { Processes } from '../target/processes.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
-import { BlockBodies } from './block-bodies.ts'
+import { Workload } from '../workload/workload.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import { type Recorder, startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
@@ -62,7 +62,7 @@ export class Session implements LiveTestnet {
   readonly processes: Processes
   readonly recorder: Recorder
   readonly sampler: Sampler
-  readonly bodies: BlockBodies
+  readonly workload: Workload
   /** Holds for each fault a function that injects it again into a node that lost it. */
   readonly renewals = new Map<string, (node: string) => Promise<void>>()
   /** End the faults that last until the end of the run. */
@@ -107,17 +107,28 @@ export class Session implements LiveTestnet {
       lifecycle && fidelity === 'userspace' ? withLostRowsCovered(lifecycle, this) : lifecycle,
       now,
     )
-    const canaryAccounts = target.canaries?.addresses.length ?? 0
     const lapse = target.timeLapse && { timeLapse: target.timeLapse.factor }
-    const facts = { experiment, testnet, injector: fidelity, ...lapse, canaryAccounts }
+    const facts = { experiment, testnet, injector: fidelity, ...lapse, canaryAccounts: 0 }
     this.recorder = startRecording(facts, now, journal, { onProgress, lapseOrigin: target.timeLapse?.origin })
     this.recorder.beforeProcessEnd = () => this.noteExits()
-    this.bodies = new BlockBodies(this.recorder)
     this.revise(experiment)
     this.sampler = new Sampler([...this.clients.values()], this.recorder, {
       intervalMs: this.interval(SAMPLE_MS),
       now,
     })
+    const { steadyMs, restMs } = runLength(this.experiment, this.compiled, testnet)
+    this.workload = new Workload({
+      record: this.record,
+      append: this.recorder.append,
+      setFacts: workload => this.recorder.set({ workload }),
+      now,
+      lengthMs: steadyMs + restMs,
+      wallet: node => target.wallet?.(node),
+      lastRound: () => this.sampler.rounds.at(-1),
+      isStopped: node => this.isStopped(node),
+      heightOf: hash => this.recorder.observations.readAll().blocks.heights.get(hash),
+    })
+    this.recorder.listeners.add(this.workload.noteEvent)
     this.services = { clients: ofServices, recorder: this.recorder.forServices() }
     this.services.recorder.beforeProcessEnd = () => this.noteExits()
   }

@@ -59,6 +59,7 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
     if (!last || now() - begun < baselineBlocks(testnet) * testnet.blockIntervalMs || !isOneHead(last)) return undefined
     if (now() - begun < paceMs || (finalizing && !isFinalizing(last, testnet))) return undefined
     if (now() - begun < producersMs && withoutBlock(session).length > 0) return undefined
+    if (now() - begun < withinMs / 2 && session.workload.isOpening) return undefined
     return firstStable(rounds, samples) && true
   }
   const steady = await session.sampler.until(isSteady, begun + withinMs, session.signal)

@@ -198,6 +198,11 @@ export class NodeClient {
     await this.#admin('PUT', '/v1/twin', options, { until })
   }
 
+  /** Makes the node send none of `spec.load` for this time from now. */
+  async yieldLoad(forMs: number, options: NodeCallOptions): Promise<void> {
+    await this.#admin('PUT', '/v1/load/lease', options, { forMs })
+  }
+
   async putAttack(order: AttackOrder, options: NodeCallOptions): Promise<void> {
     await this.#admin('PUT', `/v1/attacks/${encodeURIComponent(order.id)}`, options, order)
   }

@@ -42,7 +42,6 @@ export interface ChaosTarget {
   readonly maintenance?: MaintenanceOrders | undefined
   /** Returns the wallet through which the workload uses a node; undefined for a node that has none. */
   readonly wallet?: ((node: string) => Wallet | undefined) | undefined
-  readonly canaries?: CanarySource | undefined
   /** How long a node may need to start, where the testnet's file allows more than usual. */
   readonly startsWithinMs?: number
   /** How long a client may take to shut down, where orders for maintenance must outlast that. */

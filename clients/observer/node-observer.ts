@@ -1,10 +1,11 @@
 // Observes one node through its API, and sends its transactions. It starts no client, and outlives any number of them.
 import { validatorPositions } from '../../api/signers.ts'
 import type { Wallet } from '../../api/wallet.ts'
+import { StandingLoad } from '../../chaos/workload/standing-load.ts'
 import type { Events } from '../../runtime/observe/events.ts'
 import { createSharedMetrics, type Metrics } from '../../runtime/observe/metrics.ts'
 import { Observer } from '../../runtime/observe/observer.ts'
-import { type ClientLoad, type LoadSender, runLoad } from '../workload/load.ts'
+import type { ClientLoad } from '../workload/load.ts'
 import type { ChainApi, ChainApiFactory, ChainApiParts } from './chain-api.ts'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
 import { lastingWallet } from './lasting-wallet.ts'
@@ -45,10 +46,11 @@ export class NodeObserver {
   readonly reporter: Observer
   /** The node's status, blocks and peers, and `submit`. */
   readonly view: ClientView
+  /** Its share of `spec.load`, from the first start on. */
+  load: StandingLoad | undefined
   #parts: NodeObserverParts
   readonly #stopped = new AbortController()
   #current: Reading | undefined
-  #sendsLoad = false
 
   constructor(parts: NodeObserverParts) {
     this.#parts = parts
@@ -164,30 +166,19 @@ export class NodeObserver {
   #startLoad(): void {
     const { config, log } = this.#parts
     const { load } = config.client
-    if (!load || !this.api.load || this.#sendsLoad) return
-    this.#sendsLoad = true
-    let [api, current] = [this.api, this.api.load(load)]
-    // A sender remembers nonces and coins, which a client that starts again may have forgotten.
-    const renewed = (): LoadSender => {
-      if (api !== this.api) [api, current] = [this.api, this.api.load!(load)]
-      return current
-    }
-    const sender: LoadSender = {
-      ...current,
-      send: async accounts => renewed().send(accounts),
-      results: async block => renewed().results(block),
-    }
-    const [isReady, recent] = [() => this.view.ready(), () => this.watch.recent]
-    // It outlives this start of the client, and so must its errors.
-    const failed = new AbortController()
-    runLoad(
-      { load, sender, isReady, recent, metrics: this.metrics, log, blockIntervalMs: config.genesis.blockIntervalMs },
-      AbortSignal.any([this.#stopped.signal, failed.signal]),
-    ).catch(error => {
-      failed.abort()
-      this.#sendsLoad = false
-      log.error('the load has stopped until the next start', { error })
+    if (!load || this.load) return
+    const wallet = this.wallet(load)
+    this.load = new StandingLoad({
+      ...load,
+      wallet: () => wallet,
+      blockIntervalMs: config.genesis.blockIntervalMs,
+      isReady: () => this.view.ready(),
+      recent: () => this.watch.recent,
+      metrics: this.metrics,
+      log,
     })
+    // It outlives this start of the client, and so must its errors.
+    this.load.run(this.#stopped.signal).catch(error => log.error('the load has stopped', { error }))
   }
 
   #nameOf(peer: string): string {

@@ -339,6 +339,7 @@ export class ClientLife {
   #control(): NodeControl {
     return {
       faults: this.#parts.service?.linkControl(this.#links) ?? this.#links,
+      yieldLoad: ms => this.#observer.load?.yieldFor(ms),
       peerIds: () => new Map(this.nodes.map(({ name, peerId }) => [name, peerId])),
       hostFaults: this.#hostFaults,
       disconnect: async () => false,

@@ -56,8 +56,8 @@ function observerConfigs(expanded: ExpandedTestnet, { dataDirOf, commandOf }: Ob
   const nodes = expanded.nodes.map(({ name, peerId, validator }) => ({ name, peerId, validator }))
   // The workload's accounts are derived from these, and must be the same at all nodes.
   const accounts = expanded.nodes.map(({ client }) => client!.settings.exec!.accounts).find(given => given?.length)
-  return expanded.nodes.map((node, index) => {
-    const { name, group, role, region, peerId, load } = node
+  return expanded.nodes.map(node => {
+    const { name, group, role, region, peerId } = node
     const { url } = node.attached!
     const exec = fill(node.client!.settings.exec!, attachedValues(node), LATER)
     const fileAt = (path: string): string =>
@@ -78,7 +78,6 @@ function observerConfigs(expanded: ExpandedTestnet, { dataDirOf, commandOf }: Ob
       finality: promises.finality,
       startTimeoutMs: timeoutsOf(exec).startTimeoutMs,
       ...(promises.blockTimes === 'other' && { blockTimes: 'other' }),
-      ...(load && { load: { ...load, index } }),
     }
     const dataDir = dataDirOf(name)
     return { name, testnet, group, role, region, peerId, genesis, genesisHash: NO_GENESIS, nodes, dataDir, client }

@@ -12,9 +12,9 @@ import { isLasting, lengthOf } from '../../chaos/model/link-rules.ts'
 import { healLimitMs, latestStarts, runLength } from '../../chaos/model/run-length.ts'
 import { writtenName } from '../../chaos/model/values.ts'
 import { secondsText } from '../../foundation/format.ts'
-import { checkCanaries } from '../../testnet/canary.ts'
-import { placements } from '../../testnet/expand.ts'
+import { expand, placements } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
+import { checkLossLimit } from '../../testnet/load.ts'
 import { whyUnfit } from '../../testnet/portable.ts'
 import { blockIntervalSource, chainPromises } from '../../testnet/promises.ts'
 import { problemLines } from '../stored-document.ts'
@@ -44,7 +44,7 @@ export function whyNot(
       message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
   const [own, document] = [documentOf(experiment), testnetDocument(testnet)]
-  const faults = [...checkAgainst(own, testnet.metadata.name, nodes), ...checkCanaries(own, document)]
+  const faults = [...checkAgainst(own, testnet.metadata.name, nodes), ...checkLossLimit(own, expand(document))]
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
   const unfit = experiment.spec.portable && whyUnfit(experimentOn(documentOf(experiment), document), document)
   return unfit

@@ -22,7 +22,6 @@ import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import type { NodeEndpoint } from '../../chaos/target/node-client.ts'
 import { reasonOf } from '../../chaos/target/reason.ts'
 import type { ChaosTarget, FaultStore } from '../../chaos/target/target.ts'
-import { canarySource } from '../../testnet/canary.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { processesIn } from '../../testnet/services.ts'
 import { longestStartMs, longestStopMs } from '../../testnet/start-timeout.ts'
@@ -175,7 +174,6 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     maintenance: holders.maintenance,
     lifecycle: doneUntil(lifecycle, endsBy, Date.now),
     wallet: walletsOf(expanded, nodes),
-    canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),
     stopsWithinMs: longestStopMs(expanded),
     exits: () => history.exits,

@@ -23,6 +23,7 @@ import type { NodeControl } from './view.ts'
 const MAX_ROW_BODY_BYTES = 8 * 1024 * 1024
 
 const MAX_FAULT_BODY_BYTES = 4 * 1024
+const MAX_LOAD_LEASE_MS = 3_600_000
 
 export interface AdminOptions {
   readonly host: string
@@ -71,6 +72,14 @@ export function adminApp({ token, control, routes, onDefect }: Omit<AdminOptions
   if (routes) app.use(routes)
   if (!control) return answerErrors(app, { onDefect })
 
+  app.put('/v1/load/lease', express.json({ limit: MAX_FAULT_BODY_BYTES }), (request, response) => {
+    onlyQuery(request)
+    const forMs: unknown = request.body?.forMs
+    if (typeof forMs !== 'number' || forMs < 0 || forMs > MAX_LOAD_LEASE_MS)
+      throw new HttpError('bad-request', `forMs: expected milliseconds from 0 to ${MAX_LOAD_LEASE_MS}`, 'forMs')
+    control.yieldLoad?.(forMs)
+    response.json({ forMs })
+  })
   app.get('/v1/faults', (request, response) => {
     onlyQuery(request, 'ended')
     const faults = control.faults.status({ ended: textQuery(request, 'ended') === 'true' })

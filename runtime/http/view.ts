@@ -111,6 +111,8 @@ export interface NodeControl {
   }
   /** Returns the peer ids of the testnet's nodes by name, as far as it knows them. */
   readonly peerIds?: () => ReadonlyMap<string, string>
+  /** Holds back the node's share of `spec.load` for this time from now. */
+  readonly yieldLoad?: (ms: number) => void
   readonly hostFaults: Pick<HostLeases, 'report' | 'put' | 'end'>
   /** False when no such peer is connected. */
   disconnect(peerId: string): Promise<boolean>

@@ -1646,11 +1646,11 @@ export interface TestnetDocument {
       executable?: boolean
     }[]
     /**
-     * The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. In a testnet of other clients that has no such group, the first 16 nodes send them (docs/guides/applications.md).
+     * The workload of each run, whose operations are all checked. Without this field, a run sends up to 5 transactions per second, and none to nodes that already run. Between runs, the nodes of role `load` send this load unchecked. In a testnet of other clients that Trellis starts and that has no such group, the first 16 nodes do (docs/guides/applications.md).
      */
     load?: {
       /**
-       * Transactions per second in the whole testnet. The load nodes share them evenly. Default: `10`. From 0 to 100000.
+       * Transactions per second in the whole testnet; `0` turns the workload off. With a group of role `load`, its nodes get this rate, and in a run the others get the default workload. Default: `10`. From 0 to 100000.
        */
       rate?: number
       /**
@@ -1658,9 +1658,22 @@ export interface TestnetDocument {
        */
       payload?: number | string
       /**
-       * Number of accounts from which each load node sends. Default: `32`. From 1 to 4096.
+       * Number of accounts from which each load node sends between runs. Default: `32`. From 1 to 4096.
        */
       accounts?: number
+      /**
+       * What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the defaults of both fields on nodes that already run.
+       */
+      limit?: {
+        /**
+         * Maximum number of transactions. Default: `10000`. From 1 to 1000000000.
+         */
+        transactions?: number
+        /**
+         * Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. The default is 0.1 of a coin with 18 decimals. Trellis cannot know the cost of an `exec.submit`. Default: `100000000000000000`. At most 40 characters.
+         */
+        fees?: string
+      }
     }
     /**
      * How experiments may inject faults into this testnet.

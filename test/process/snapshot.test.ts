@@ -2,18 +2,14 @@
 // @module-tag full
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { Canary } from '../../chaos/journal/record.ts'
-import { findFates } from '../../chaos/runner/canaries.ts'
 import { Chain, decodeHeader, encodeHeader } from '../../node/chain/index.ts'
 import { Store } from '../../node/store/store.ts'
-import { recorderWithCanaries } from '../support/canary-recorder.ts'
 import { Network, until } from '../support/network.ts'
 import { type PreparedChain, prepareChain } from '../support/prepared-chain.ts'
 
 const [joiner, liar, honest, second, thorough] = ['full-0', 'full-1', 'full-2', 'full-3', 'full-4']
 /** Its headers take two parts. */
 const BASE = 520
-const { signal } = new AbortController()
 
 let chain: PreparedChain
 let network: Network
@@ -54,17 +50,6 @@ const caughtUp = (name: string) =>
     return head.hash === chain.head.hash && justified.height > BASE
   })
 
-async function fateOf(id: string, ...names: string[]): Promise<Canary['fate']> {
-  const clients = new Map(names.map(name => [name, network.node(name).client]))
-  const recorder = recorderWithCanaries(id)
-  const heads = names.map(async name => ({ name, ...(await network.status(name)).head, recent: [], seenAt: 0 }))
-  const round = { views: await Promise.all(heads) }
-  await findFates({ clients, recorder, fromHeight: BASE - 2, round, seen: new Map() }, signal)
-  return recorder.record.canaries[0]!.fate
-}
-
-let oldTransaction: string
-
 test('penalises the peer that lies about the last part, and installs nothing', async () => {
   await network.start(liar, joiner)
   await eventually(joiner, 'to see the lie', async () => (await metric(joiner, 'offences_total', 'wrong-snapshot')) > 0)
@@ -84,13 +69,6 @@ test('starts again after a kill in the middle, and executes only the blocks abov
   expect(await metric(joiner, 'blocks_imported_total')).toBe(chain.head.height - BASE)
 })
 
-test('the runner looks for a canary below the snapshot at another node', async () => {
-  oldTransaction = (await network.node(honest).client.block(BASE, { signal }))!.transactions[0]!
-  expect(await fateOf(oldTransaction, joiner, honest)).toBe('included')
-  expect(await fateOf('ab'.repeat(32), joiner, honest)).toBe('lost')
-  expect(await fateOf(oldTransaction, joiner)).toBe('unknown')
-})
-
 test('keeps its chain over a kill, and serves the snapshot itself', async () => {
   await Promise.all([network.kill(joiner), network.kill(honest)])
   await network.start(joiner, second)
@@ -104,7 +82,6 @@ test('a node that executes everything does not ask it for the blocks that it lac
   await network.start(thorough)
   await eventually(thorough, 'to have headers', async () => (await network.status(thorough)).sync.state === 'syncing')
   // The chain of one ends below the transaction, and the other has skipped it.
-  expect(await fateOf(oldTransaction, thorough, joiner)).toBe('unknown')
   expect(await metric(joiner, 'served_requests_total', 'bodies')).toBe(served)
   await network.start(honest)
   await caughtUp(thorough)

@@ -21,7 +21,11 @@ function expectNoVerdictWhenCut(lines: readonly string[]): void {
   const fold = new RecordFold(first!)
   for (const [index, entry] of entries.entries()) {
     fold.apply(entry)
-    if (entry.kind === 'round' ? entry.round % 8 !== 0 : ['event', 'recent', 'canary', 'wait'].includes(entry.kind))
+    if (
+      entry.kind === 'round'
+        ? entry.round % 8 !== 0
+        : ['event', 'recent', 'operations', 'block-reading', 'wait'].includes(entry.kind)
+    )
       continue
     const { result, reason } = judge(cutOff(fold.record))
     expect(result, `after line ${index + 2}: ${reason}`).toBe('inconclusive')

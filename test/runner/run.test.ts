@@ -3,6 +3,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
+import type { FaultWindow } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { LEASE_MS } from '../../chaos/model/run-length.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
@@ -11,7 +12,7 @@ import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import type { ExperimentOptions } from '../../chaos/runner/run.ts'
-import type { CanarySource, ChaosTarget, Lifecycle } from '../../chaos/target/target.ts'
+import type { ChaosTarget, Lifecycle } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { findingIn, passedById } from '../support/findings.ts'
 import { runAndJudge } from './judged-run.ts'
@@ -37,18 +38,11 @@ const experiment = (changes: Partial<Experiment> = {}): Experiment => ({
   heal: { withinMs: 3_000, samples: 2, lostTransactions: 0, lostBlocks: 0, observeMs: 1_000 },
   ...changes,
 })
-const canaries: CanarySource = {
-  addresses: ['aa', 'bb', 'cc', 'dd'],
-  sign: async (index, nonce) => new TextEncoder().encode(`canary ${index} ${nonce}`),
-}
 type Options = Partial<Omit<ExperimentOptions, 'target'>> & Partial<ChaosTarget>
 const run = (toy: ToyNetwork, { nodes, lifecycle, gone, ...options }: Options = {}, calls: string[] = []) =>
   runAndJudge({
     experiment: experiment(),
-    target: toy.target(
-      { canaries, ...(nodes && { nodes }), ...(lifecycle && { lifecycle }), ...(gone && { gone }) },
-      calls,
-    ),
+    target: toy.target({ ...(nodes && { nodes }), ...(lifecycle && { lifecycle }), ...(gone && { gone }) }, calls),
     ...options,
   })
 const rowsLeft = (toy: ToyNetwork): number => toy.nodes.reduce((sum, { rows }) => sum + rows.size, 0)
@@ -66,9 +60,7 @@ function cutOffA(toy: ToyNetwork): void {
 
 test('an experiment without faults passes on a sound chain, and has a record and a report', async () => {
   const limits = [{ figure: 'lag', during: 'faults', atMost: 3 }] as const
-  // The first twelve accounts are for canaries during faults.
-  const addresses = Array.from({ length: 16 }, (_, index) => `a${index.toString(16)}`)
-  const target = startToyNetwork().target({ canaries: { ...canaries, addresses } })
+  const target = startToyNetwork().target()
   const { record, verdict } = await runAndJudge({ experiment: experiment({ faults: [], limits }), target })
   expect(verdict.result, verdictText(verdict, { color: false, verbose: true })).toBe('passed')
   expect(passedById(verdict)).toMatchObject({ healed: true, limits: true, transactions: true })
@@ -118,12 +110,9 @@ test('a partition into halves heals, and its record gives the same verdict', asy
     failures: [],
   })
   expect(record.windows[0]!.liftedAt! - record.windows[0]!.injectedAt!).toBeGreaterThanOrEqual(1_499)
-  expect(record.canaries.map(({ node, side }) => [node, side])).toEqual([
-    ['a', 0],
-    ['b', 1],
-    ['c', 0],
-    ['d', 1],
-  ])
+  const [{ injectedAt, liftedAt }] = record.windows as [FaultWindow]
+  const during = record.operations!.filter(it => it.kind === 'send' && it.start > injectedAt! && it.end < liftedAt!)
+  expect(new Set(during.map(({ node }) => node))).toEqual(new Set('abcd'))
   expect(rowsLeft(toy)).toBe(0)
   // The live view showed the two chains, with their members, while the fault was on.
   const split = seen.filter(({ faults }) => faults[0]?.state === 'active').findLast(({ heads }) => heads.length === 2)
@@ -166,14 +155,13 @@ test('the duration of a fault starts when its last target has it', async () => {
   }
   const { record } = await runAndJudge({
     experiment: experiment(),
-    target: { ...target, canaries, links: { ...target.links, put: slow } },
+    target: { ...target, links: { ...target.links, put: slow } },
   })
   const [window] = record.windows
   const asked = record.phases.find(({ phase }) => phase === 'inject')!.at
   expect(window!.injectedAt! - asked).toBeGreaterThanOrEqual(slowMs)
   expect(window!.plannedEnd - window!.injectedAt!).toBe(halves.durationMs)
   expect(window!.liftedAt!).toBeGreaterThanOrEqual(window!.plannedEnd)
-  expect(record.canaries.map(({ submittedAt }) => submittedAt > window!.injectedAt!)).toEqual([true, true, true, true])
 })
 
 test('an abort lifts the fault at once and leaves a record', async () => {

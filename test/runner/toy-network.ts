@@ -8,6 +8,7 @@ import { onTestFinished, vi } from 'vitest'
 import type { LinkRow } from '../../api/link.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
+import type { Wallet } from '../../api/wallet.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import type { NodeEndpoint } from '../../chaos/target/node-client.ts'
@@ -148,7 +149,7 @@ class ToyNode {
     while (this.paused)
     const bytes = body ? Buffer.from(body as string) : undefined
     if (url.port === ADMIN_PORT) return this.#admin(network, method, url.pathname, bytes)
-    if (url.pathname !== '/v1/events') return answer(this.#read(network, url, bytes))
+    if (url.pathname !== '/v1/events') return answer(this.#read(network, url))
     const last = new Headers(headers).get('last-event-id') ?? url.searchParams.get('after') ?? this.#events.length
     const start = (stream: ReadableStreamDefaultController<Uint8Array>): void => {
       for (const event of this.#events.slice(Number(/\d+$/.exec(String(last))?.[0]))) stream.enqueue(this.#frame(event))
@@ -161,11 +162,10 @@ class ToyNode {
     return new Response(new ReadableStream({ start }))
   }
 
-  #read(network: ToyNetwork, { pathname, searchParams }: URL, submitted: Buffer | undefined): object | undefined {
+  #read(network: ToyNetwork, { pathname, searchParams }: URL): object | undefined {
     const [, , collection, id = ''] = pathname.split('/')
     const chain = this.chain()
     if (pathname === '/status') return this.status(network)
-    if (collection === 'accounts') return { nonce: 0, nextNonce: 0 }
     if (collection === 'blocks') {
       const from = Number(id || searchParams.get('from'))
       const blocks = chain
@@ -174,14 +174,41 @@ class ToyNode {
         .sort((a, b) => a.height - b.height)
       return id ? blocks[0] : { blocks }
     }
-    if (submitted) {
-      const hash = sha(submitted.toString())
-      network.submit(this, hash)
-      return { id: hash }
+    return undefined
+  }
+
+  wallet(network: ToyNetwork): Wallet {
+    const served = async <T>(work: () => T): Promise<T> => {
+      await delay(1)
+      if (this.paused) throw new Error('no answer')
+      return work()
     }
-    const block = chain.find(({ transactions }) => transactions.includes(id))
-    if (block) return { state: 'included', block: block.hash, height: block.height }
-    return this.pool.has(id) ? { state: 'pending' } : undefined
+    const lookUp = (id: string) => {
+      const block = this.chain().find(({ transactions }) => transactions.includes(id))
+      const found = block ? 'block' : this.pool.has(id) ? 'pool' : 'nowhere'
+      return {
+        kind: 'lookup',
+        outcome: 'ok',
+        id,
+        found,
+        ...(block && { block: block.hash, height: block.height }),
+      } as const
+    }
+    const submit = (id: string) => {
+      network.submit(this, id)
+      return { kind: 'send', outcome: 'ok', id } as const
+    }
+    return {
+      terms: async () => ({ accounts: 0, keys: [], queries: ['lookup'], batch: 100 }),
+      cursors: async () => [],
+      send: ({ run, orders }) => served(() => orders.map(({ serial }) => submit(sha(`${run} ${serial}`)))),
+      query: queries => served(() => queries.flatMap(query => (query.kind === 'lookup' ? lookUp(query.id) : []))),
+      results: ({ hash }) =>
+        served(() => {
+          const block = this.blocks.get(hash)
+          return block ? { ...block, transactions: block.transactions.map(id => ({ id })) } : null
+        }),
+    }
   }
 
   #admin(network: ToyNetwork, method: string, path: string, body: Buffer | undefined): Response {
@@ -292,6 +319,7 @@ export class ToyNetwork {
       checkpointInterval: CHECKPOINT,
       quorum: { numerator: 2, denominator: 3 },
       ...promisesOfProtocol.trellis,
+      load: { modestRate: 5, payloadBytes: 0 },
       nodes: this.nodes.map(({ name, peerId }) => ({
         name,
         group: 'miner',
@@ -338,6 +366,7 @@ export class ToyNetwork {
       nodes,
       fidelity: 'userspace',
       ...nodeFaultStores(nodes),
+      wallet: name => this.node(name).wallet(this),
       lifecycle: {
         kill: on('kill', node => node.kill()),
         pause: on('pause', node => {

@@ -2704,12 +2704,12 @@ spec:
                       - path
                   x-kubernetes-list-type: atomic
                 load:
-                  description: The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. In a testnet of other clients that has no such group, the first 16 nodes send them (docs/guides/applications.md).
+                  description: The workload of each run, whose operations are all checked. Without this field, a run sends up to 5 transactions per second, and none to nodes that already run. Between runs, the nodes of role `load` send this load unchecked. In a testnet of other clients that Trellis starts and that has no such group, the first 16 nodes do (docs/guides/applications.md).
                   type: object
                   properties:
                     rate:
                       default: 10
-                      description: "Transactions per second in the whole testnet. The load nodes share them evenly. Default: `10`. From 0 to 100000."
+                      description: "Transactions per second in the whole testnet; `0` turns the workload off. With a group of role `load`, its nodes get this rate, and in a run the others get the default workload. Default: `10`. From 0 to 100000."
                       type: number
                       minimum: 0
                       maximum: 100000
@@ -2726,10 +2726,26 @@ spec:
                           message: must be at most 64KiB
                     accounts:
                       default: 32
-                      description: "Number of accounts from which each load node sends. Default: `32`. From 1 to 4096."
+                      description: "Number of accounts from which each load node sends between runs. Default: `32`. From 1 to 4096."
                       type: integer
                       minimum: 1
                       maximum: 4096
+                    limit:
+                      description: "What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the defaults of both fields on nodes that already run."
+                      type: object
+                      properties:
+                        transactions:
+                          default: 10000
+                          description: "Maximum number of transactions. Default: `10000`. From 1 to 1000000000."
+                          type: integer
+                          minimum: 1
+                          maximum: 1000000000
+                        fees:
+                          default: "100000000000000000"
+                          description: "Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. The default is 0.1 of a coin with 18 decimals. Trellis cannot know the cost of an `exec.submit`. Default: `100000000000000000`. At most 40 characters."
+                          type: string
+                          maxLength: 40
+                          pattern: ^[0-9]+$
                 chaos:
                   description: How experiments may inject faults into this testnet.
                   type: object
@@ -2956,9 +2972,6 @@ spec:
                 - rule: (self.groups.filter(g, g.role == 'load').map(g, g.count).sum() * self.?load.?accounts.orValue(32) + 64) * self.chain.genesis.balance + self.chain.genesis.accounts.map(a, a.balance).sum() <= 9007199254740991
                   message: "the balances of all accounts add up to more than 9007199254740991: lower the balances"
                   fieldPath: .chain.genesis
-                - rule: "!has(self.load) || self.chain.?protocol.orValue('trellis') != 'trellis' || has(self.chain.execution) || self.groups.exists(g, g.role == 'load')"
-                  message: "no group sends the load: add a group of role load"
-                  fieldPath: .load
                 - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image))"
                   message: "is missing: in a cluster, this protocol needs an image with the client"
                   fieldPath: .image

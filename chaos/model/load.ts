@@ -1,0 +1,67 @@
+// What the workload of a run sends, at which rate and to which nodes.
+
+import { z } from 'zod'
+import { text } from './record-fields.ts'
+
+/** The journal takes so many transactions at any rate, with their results about 200 MB. */
+export const MAX_CHECKED_TRANSACTIONS = 250_000
+/** The default rate is lower in a run that would otherwise send more. */
+const MAX_MODEST_TRANSACTIONS = 50_000
+
+export const loadFactsSchema = z.object({
+  /** Transactions per second as the file asks for them; absent when it does not. */
+  rate: z.number().min(0).optional(),
+  /** A rate that does not burden this chain. */
+  modestRate: z.number().min(0),
+  payloadBytes: z.int().min(0),
+  /** The nodes that send the load between runs. */
+  senders: z.array(text).max(10_000).optional(),
+  limit: z.object({ transactions: z.int().min(0), fees: text }).optional(),
+  /** Why nothing is sent, where the file shows that. */
+  whyNoSending: text.optional(),
+})
+
+export type LoadFacts = z.infer<typeof loadFactsSchema>
+
+/** A part of the workload with accounts of its own. */
+export interface LoadStream {
+  readonly rate: number
+  readonly nodes: ReadonlySet<string>
+  /** Its transactions go unchecked once the journal has `MAX_CHECKED_TRANSACTIONS`. */
+  readonly isBulk: boolean
+}
+
+interface LoadedTestnet {
+  readonly load?: LoadFacts | undefined
+  readonly nodes: readonly { readonly name: string; readonly role: string }[]
+  readonly emptyBlocks: boolean
+  readonly blockIntervalMs: number
+}
+
+/** Returns the streams of a run that takes at most `lengthMs`. `factor` is that of a time lapse, and `usualRate` a wallet's. */
+export function planLoad(
+  testnet: LoadedTestnet,
+  lengthMs: number,
+  { factor = 1, usualRate = Infinity } = {},
+): LoadStream[] {
+  const { load, emptyBlocks, blockIntervalMs } = testnet
+  if (!load || load.whyNoSending !== undefined) return []
+  const namesOf = (fits: (role: string) => boolean) =>
+    new Set(testnet.nodes.flatMap(({ name, role }) => (fits(role) ? name : [])))
+  const [nodes, loaded] = [namesOf(role => role !== 'light'), namesOf(role => role === 'load')]
+  const seconds = lengthMs / 1_000
+  // A chain without empty blocks must grow as others do, also on each side of a cut.
+  const needed = emptyBlocks ? 0 : 4_000 / blockIntervalMs
+  const modest = Math.max(
+    needed,
+    Math.min(load.modestRate / factor, usualRate / factor, MAX_MODEST_TRANSACTIONS / seconds),
+  )
+  const rate = Math.max(needed, load.rate ?? modest)
+  const hasGroup = loaded.size > 0 && loaded.size < nodes.size
+  if (!hasGroup && (rate <= modest || rate * seconds <= MAX_CHECKED_TRANSACTIONS))
+    return [{ rate, nodes, isBulk: false }]
+  return [
+    { rate: Math.min(rate, modest), nodes: hasGroup ? nodes.difference(loaded) : nodes, isBulk: false },
+    { rate: hasGroup ? rate : rate - modest, nodes: hasGroup ? loaded : nodes, isBulk: true },
+  ]
+}

@@ -1,0 +1,156 @@
+// The accounts of a sender: which node uses each, its next cursor, and its transactions that wait for a block. Pure.
+//
+// Cursors are counted here, because a node forgets those of its mempool when it restarts. An account stays with one node
+// while it has pending transactions, so that no node gets a transaction without the one before it.
+
+import type { SendResult } from '../../api/operations.ts'
+import type { SentTransaction, UnsentOrder } from '../../api/wallet.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+
+/** The most pending transactions of an account, where its wallet names no limit. */
+const MAX_PENDING = 1_000
+/** Executed transactions are remembered too, because a reorg makes them pending again. */
+const MAX_REMEMBERED = 2 * MAX_PENDING
+/** This share of the accounts is kept from nodes that are behind, or have their part already. */
+const RESERVE = 0.25
+
+export interface PendingTransaction extends Pick<SendResult, 'id' | 'outcome'> {
+  readonly cursor: string | undefined
+  readonly node: string
+  /** When the process that got it had started. */
+  readonly startedAt: number
+}
+
+export class Account {
+  readonly index: number
+  node: string | undefined
+  /** The cursor of its next transaction; undefined while that is unknown. */
+  cursor: string | undefined
+  pending = 0
+  /** It is in a call to a wallet. */
+  isBusy = false
+  /** It sends nothing until its node has executed all its transactions, or they are given up. */
+  isHalted = true
+  checkedAt = Number.NEGATIVE_INFINITY
+  /** How long its oldest pending transaction has waited while nothing kept it from a block. */
+  stuckMs = 0
+  readonly #sent: PendingTransaction[] = []
+  readonly #givenUp = new Set<string | undefined>()
+  #follows: string | undefined
+  #lastRead: string | null = null
+
+  constructor(index: number) {
+    this.index = index
+  }
+
+  get oldest(): PendingTransaction | undefined {
+    return this.#sent[this.#sent.length - this.pending]
+  }
+
+  /** Takes the cursor that a node has read. Only a node with the newest blocks is believed one that was never counted. */
+  read(cursor: string | null, isCurrent: boolean): void {
+    const isRepeated = cursor === this.#lastRead
+    this.#lastRead = cursor
+    if (!isRepeated) this.stuckMs = 0
+    const position = this.#sent.findLastIndex(sent => sent.cursor === cursor)
+    if (cursor === this.cursor) this.#resume(cursor, this.#follows)
+    else if (position >= 0) this.pending = this.#sent.length - position
+    // Another transaction has moved it: one of an earlier run, one that was given up, or one whose answer was lost.
+    else if (cursor !== null && isCurrent && (isRepeated || this.#sent.length === 0)) this.#resume(cursor)
+    else this.isHalted = true
+  }
+
+  /** Gives up the pending transactions, so that the next ones take their cursors. */
+  giveUp(): void {
+    const lost = this.#sent.splice(this.#sent.length - this.pending)
+    for (const { cursor } of lost) this.#givenUp.add(cursor)
+    dropOldest(this.#givenUp, MAX_REMEMBERED)
+    this.#resume(lost[0]!.cursor!, this.#sent.at(-1)?.id)
+  }
+
+  /** Takes the answers to its orders of one call. Returns them with what only the account knows. */
+  sent(answers: readonly (SentTransaction | UnsentOrder)[], node: string, startedAt: number): SentTransaction[] {
+    const sent = answers.filter(answer => answer.kind === 'send')
+    // A refusal leaves its cursor free, unless a later transaction builds on it.
+    const taken = sent.findLastIndex(({ outcome }) => outcome !== 'failed') + 1
+    if (taken < answers.length && this.pending + taken === 0) this.checkedAt = Number.NEGATIVE_INFINITY
+    this.#sent.splice(0, this.#sent.length - Math.max(this.pending, MAX_REMEMBERED))
+    return sent.map((answer, position) => {
+      const { id, outcome, next } = answer
+      const [cursor, follows] = [this.cursor, this.#follows]
+      if (position < taken) {
+        this.#sent.push({ id, outcome, cursor, node, startedAt })
+        this.pending++
+        this.cursor = next
+        this.#follows = id
+        this.isHalted ||= outcome !== 'ok' || next === undefined
+      }
+      return { ...(follows && { follows }), ...answer, ...(this.#givenUp.has(cursor) && { isReplacement: true }) }
+    })
+  }
+
+  #resume(cursor: string, follows?: string): void {
+    this.cursor = cursor
+    this.#follows = follows
+    this.pending = 0
+    this.stuckMs = 0
+    this.isHalted = false
+  }
+}
+
+export class AccountPool {
+  readonly all: Account[]
+  readonly maxPending: number
+
+  constructor(indices: readonly number[], maxPending = MAX_PENDING) {
+    this.all = indices.map(index => new Account(index))
+    this.maxPending = Math.min(maxPending, MAX_PENDING)
+  }
+
+  of(node: string): Account[] {
+    return this.all.filter(account => account.node === node)
+  }
+
+  /** Gives a node further accounts if too few of its own can send. They are halted until it has read their cursors. */
+  supply(node: string, nodes: number, isCurrent: boolean): void {
+    const part = Math.ceil(this.all.length / nodes)
+    const own = this.of(node)
+    const working = own.filter(account => this.#roomOf(account) > 0).length
+    // The other half of its part replaces those that a crash halts.
+    const lacking = Math.ceil(part / 2) - working
+    if (lacking <= 0) return
+    const idle = this.all.filter(account => account.node !== node && account.pending === 0 && !account.isBusy)
+    const isPlenty = idle.length > RESERVE * this.all.length
+    const allowed = Math.min(lacking, (isPlenty ? 2 * part : isCurrent ? part : 0) - own.length)
+    const unused = idle.filter(account => account.node === undefined)
+    const offered = unused.length > 0 || working > 0 ? unused : idle.slice(0, 1)
+    for (const account of offered.slice(0, Math.max(0, allowed))) {
+      Object.assign(account, { node, isHalted: true, checkedAt: Number.NEGATIVE_INFINITY })
+      this.#moveToEnd(account)
+    }
+  }
+
+  /** Spreads up to `count` transactions over the accounts of a node. Returns the account of each. */
+  choose(node: string, count: number): Account[] {
+    const free = this.of(node).filter(({ isBusy }) => !isBusy)
+    // An account whose transaction was lost comes last, because all that follow it would wait too.
+    const moving = free.filter(account => account.stuckMs === 0 && this.#roomOf(account) > 0)
+    const usable = (moving.length > 0 ? moving : free).sort((a, b) => a.pending - b.pending)
+    const chosen: Account[] = []
+    for (let turn = 0; chosen.length < count; turn++) {
+      const able = usable.filter(account => this.#roomOf(account) > turn)
+      if (able.length === 0) break
+      chosen.push(...able.slice(0, count - chosen.length))
+    }
+    for (const account of new Set(chosen)) this.#moveToEnd(account)
+    return chosen
+  }
+
+  #roomOf({ isHalted, pending }: Account): number {
+    return isHalted ? 0 : this.maxPending - pending
+  }
+
+  #moveToEnd(account: Account): void {
+    this.all.push(...this.all.splice(this.all.indexOf(account), 1))
+  }
+}

@@ -1,0 +1,153 @@
+// Reads the results of every block of every branch, soon after a node shows it: a client may prune them, or drop a branch.
+
+import { hash as digestOf } from 'node:crypto'
+import { hashKey } from '../../api/hash.ts'
+import type { BlockRef } from '../../api/observation.ts'
+import type { BlockResults } from '../../api/operations.ts'
+import { hashAt, heightAtDepth, type NodeChain } from '../model/convergence.ts'
+import type { OperationLog } from './operation-log.ts'
+import type { SendingNode } from './sender.ts'
+
+/** Open requests of one node. Each may start a program beside the client. */
+const MAX_OPEN_READINGS = 2
+/** The wait after a block could not be read. It doubles with each try. */
+const RETRY_MS = 200
+const MAX_TRIES = 8
+/** Reading begins so many blocks below the lowest head, because the first reads may show their state. */
+const EARLIER_BLOCKS = 8
+/** A node that is further behind at the start is still syncing. */
+const MAX_START_LAG = 32
+
+export interface ReadNode extends SendingNode {
+  readonly chain: NodeChain
+}
+
+export interface FollowedBlock extends BlockRef {
+  parent?: FollowedBlock | undefined
+  /** Both are those of its first reading. */
+  executions?: BlockResults['transactions']
+  digest?: string
+  /** The node that showed it first, and then the one that it was read from. */
+  source: string
+  tries: number
+  dueAt: number
+}
+
+interface BlockReaderParts {
+  readonly log: OperationLog
+  readonly now: () => number
+  /** Returns the height of a block that a node has reported. Heights may have gaps. */
+  readonly heightOf: (hash: string) => number | undefined
+}
+
+/** Whether the block is on the node's chain. Below the blocks that the node lists, it is taken to be. */
+export const hasBlock = ({ chain }: ReadNode, { hash, height }: BlockRef): boolean =>
+  height <= chain.height && (hashAt(chain, height) ?? hash) === hash
+
+export class BlockReader {
+  readonly fromHeight: number
+  readonly #parts: BlockReaderParts
+  readonly #first: readonly NodeChain[]
+  readonly #blocks = new Map<string, FollowedBlock>()
+  readonly #unread = new Set<FollowedBlock>()
+  readonly #open = new Map<string, number>()
+  #nodes: readonly ReadNode[] = []
+
+  /** `first`: the chains of the nodes before the first transaction. */
+  constructor(first: readonly NodeChain[], parts: BlockReaderParts) {
+    const top = Math.max(...first.map(({ height }) => height))
+    const heads = first.filter(({ height }) => height >= top - MAX_START_LAG)
+    this.fromHeight = Math.max(1, Math.min(...heads.map(chain => heightAtDepth(chain, EARLIER_BLOCKS))))
+    this.#first = heads
+    this.#parts = parts
+  }
+
+  get isIdle(): boolean {
+    return this.#nodes.every(({ name }) => !this.#open.get(name))
+  }
+
+  /** Notes that a node has a block. Returns undefined for one from before the workload. */
+  note({ hash, height }: BlockRef, source: string): FollowedBlock | undefined {
+    const isOld = height < this.fromHeight && this.#first.every(chain => (hashAt(chain, height) ?? hash) === hash)
+    if (isOld || height < 1) return undefined
+    return this.#blocks.getOrInsertComputed(hashKey(hash), () => {
+      const block = { hash, height, source, tries: 0, dueAt: 0 }
+      this.#unread.add(block)
+      return block
+    })
+  }
+
+  /** Yields the blocks of a node's chain from its head down, as far as they are linked. */
+  *blocksOf(chain: NodeChain): Generator<FollowedBlock> {
+    // Heights must fall, because a faulty node could name parents in a circle.
+    let above = Number.POSITIVE_INFINITY
+    for (let block = this.#noteChain(chain); block && block.height < above; block = block.parent) {
+      above = block.height
+      yield block
+    }
+  }
+
+  /** Begins the readings that are due, and does not wait for them. */
+  step(nodes: readonly ReadNode[]): void {
+    this.#nodes = nodes
+    for (const { chain } of nodes) this.#noteChain(chain)
+    this.#readDue()
+  }
+
+  /** Gives the unread blocks of a chain another try in the next step. */
+  retry(chain: NodeChain): void {
+    for (const block of this.blocksOf(chain))
+      if (!block.executions && Number.isFinite(block.dueAt)) this.#unread.add(Object.assign(block, { dueAt: 0 }))
+  }
+
+  /** Reads a block at a node, and records the answer. Results that equal the first ones are not recorded again. */
+  async read(block: FollowedBlock, { name, wallet }: ReadNode): Promise<void> {
+    const { log, now, heightOf } = this.#parts
+    const start = now()
+    const results = await wallet.results({ hash: block.hash, height: block.height }).catch(() => null)
+    // A wallet that reads by height gets another block after a reorg.
+    if (!results || hashKey(results.hash) !== hashKey(block.hash)) return
+    const { hash, parent, height } = results
+    const digest = digestOf('sha1', JSON.stringify(results.transactions))
+    const transactions = digest === block.digest ? undefined : log.checkedOf(results)
+    log.read({ hash, parent, height, ...(transactions && { transactions }), node: name, start, end: now() })
+    if (block.executions) return
+    Object.assign(block, { executions: transactions, digest, source: name })
+    block.parent ??= this.note({ hash: parent, height: heightOf(parent) ?? height - 1 }, name)
+  }
+
+  /** Notes the new blocks of a chain, and returns its head. */
+  #noteChain(chain: NodeChain): FollowedBlock | undefined {
+    const noteAt = (depth: number) =>
+      this.note({ hash: chain.recent[depth]!, height: heightAtDepth(chain, depth) }, chain.name)
+    const head = noteAt(0)
+    for (let [block, depth] = [head, 1]; block && depth < chain.recent.length; block = block.parent, depth++) {
+      if (block.parent?.executions) break
+      block.parent ??= noteAt(depth)
+    }
+    return head
+  }
+
+  #readDue(): void {
+    const now = this.#parts.now()
+    const isFree = ({ name }: ReadNode): boolean => (this.#open.get(name) ?? 0) < MAX_OPEN_READINGS
+    for (const block of this.#unread) {
+      if (!this.#nodes.some(isFree)) return
+      if (block.dueAt > now) continue
+      const { height, source, tries } = block
+      const holders = this.#nodes.filter(node => hasBlock(node, block))
+      const free = (holders.length > 0 ? holders : this.#nodes.filter(({ name }) => name === source)).filter(isFree)
+      if (free.length > 0) void this.#readFirst(block, free[(height + tries) % free.length]!)
+    }
+  }
+
+  async #readFirst(block: FollowedBlock, node: ReadNode): Promise<void> {
+    block.dueAt = Number.POSITIVE_INFINITY
+    this.#open.set(node.name, (this.#open.get(node.name) ?? 0) + 1)
+    await this.read(block, node)
+    this.#open.set(node.name, this.#open.get(node.name)! - 1)
+    block.dueAt = this.#parts.now() + RETRY_MS * 2 ** Math.min(MAX_TRIES, block.tries++)
+    if (block.executions || block.tries >= MAX_TRIES) this.#unread.delete(block)
+    this.#readDue()
+  }
+}

@@ -1,0 +1,227 @@
+// Asks one node what a wallet would: the transactions of its blocks by their ids, values, and events.
+
+import { hashKey } from '../../api/hash.ts'
+import type { BlockResults, OperationOf, QueryResult } from '../../api/operations.ts'
+import type { WalletQuery } from '../../api/wallet.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import { type Rng, sample, sampleInOrder } from '../../foundation/random.ts'
+import { heightAtDepth } from '../model/convergence.ts'
+import { reasonOf } from '../target/reason.ts'
+import { type BlockReader, type FollowedBlock, hasBlock, type ReadNode } from './block-reader.ts'
+import type { OperationLog } from './operation-log.ts'
+
+/** The most blocks, and the most calls with lookups, of one visit. A slow node gets a sample of each block. */
+const VISIT = { blocks: 64, calls: 64 }
+/** Lookups that were not needed are saved up for so long, for the full blocks after a heal. */
+const SAVED_SECONDS = 20
+/** A crash endangers the newest blocks, so these are checked again as soon as the node is back. */
+const ENDANGERED_BLOCKS = 8
+/** So many earlier blocks are checked again at the end. */
+const CLOSING_BLOCKS = { restarted: 256, other: 16 }
+/** A lookup that disagrees with the block is repeated after this time, which doubles with each try. */
+const RETRY_MS = 500
+const MAX_TRIES = 8
+const MAX_MISSES = 1_000
+/** The results of a block are read at more nodes until these have returned about so many executions. */
+const COMPARED_EXECUTIONS = 200
+const MAX_COMPARING_NODES = 8
+/** Each visit reads so many keys that were just written. Events are read in every few visits. */
+const WRITTEN_KEYS = 3
+const EVENTS = { everyVisits: 4, blocks: 16, executions: 500 }
+
+type Answer = OperationOf<QueryResult['kind']>
+
+interface BlockLookup {
+  readonly block: FollowedBlock
+  readonly execution: BlockResults['transactions'][number]
+}
+
+export interface NodeReaderParts {
+  readonly blocks: BlockReader
+  readonly log: OperationLog
+  readonly now: () => number
+  readonly rng: Rng
+  /** The number of nodes that are read. */
+  readonly nodes: number
+  readonly lookupsPerSecond: number
+  /** All readers count into it. */
+  readonly coverage: { due: number; made: number }
+}
+
+export class NodeReader {
+  readonly #parts: NodeReaderParts
+  readonly #seen = new Set<FollowedBlock>()
+  readonly #due = new Set<FollowedBlock>()
+  /** For each block that was checked, when the process that answered had started. */
+  readonly #checked = new Map<FollowedBlock, number>()
+  readonly #misses = new Map<string, BlockLookup & { tries: number; dueAt: number }>()
+  #startedAt: number | undefined
+  /** The time up to which its lookups per second are used. */
+  #usedUntil = 0
+  #visits = 0
+
+  constructor(parts: NodeReaderParts) {
+    this.#parts = parts
+  }
+
+  /** Sends the queries that the node's wallet can make, and records the answers. */
+  async ask(node: ReadNode, queries: readonly WalletQuery[]): Promise<Answer[]> {
+    const answers: Answer[] = []
+    for await (const batch of this.#answersTo(node, queries))
+      for (const answer of batch) {
+        this.#parts.log.asked(answer)
+        answers.push(answer)
+      }
+    return answers
+  }
+
+  /** Reads some of the keys that were just written, one of the wallet's keys, one at a past height, and events. */
+  async readState(node: ReadNode, written: readonly string[]): Promise<void> {
+    const { rng, blocks } = this.#parts
+    const keys = [...new Set([...sample(written, WRITTEN_KEYS, rng), ...sample(node.terms.keys, 1, rng)])]
+    const queries = keys.map((key): WalletQuery => ({ kind: 'read', key }))
+    const height = heightAtDepth(node.chain, 1 + Math.floor(rng() * ENDANGERED_BLOCKS))
+    if (keys[0] !== undefined && height >= blocks.fromHeight) queries.push({ kind: 'read', key: keys[0], height })
+    if (++this.#visits % EVENTS.everyVisits === 0) {
+      let [fromHeight, executions] = [0, 0]
+      for (const block of blocks.blocksOf(node.chain).take(EVENTS.blocks)) {
+        if (executions < EVENTS.executions) fromHeight = block.height
+        executions += block.executions?.length ?? 0
+      }
+      if (fromHeight > 0) queries.push({ kind: 'events', fromHeight, toHeight: node.chain.height })
+    }
+    await this.ask(node, queries)
+  }
+
+  /** Makes earlier blocks due again, above all those that the node was asked about before its last restart. */
+  reviewBlocks({ startedAt }: ReadNode): void {
+    const { restarted = [], other = [] } = Object.groupBy(this.#checked.keys(), block =>
+      this.#checked.get(block) === startedAt ? 'other' : 'restarted',
+    )
+    for (const block of sample(restarted, CLOSING_BLOCKS.restarted, this.#parts.rng)) this.#due.add(block)
+    for (const block of sample(other, CLOSING_BLOCKS.other, this.#parts.rng)) this.#due.add(block)
+  }
+
+  /** Looks up the transactions of the blocks that are due, and reads their results. Returns whether more are due. */
+  async checkBlocks(node: ReadNode): Promise<boolean> {
+    const { blocks, nodes, rng } = this.#parts
+    const due = this.#findDue(node)
+    const isCompared = (block: FollowedBlock): boolean => {
+      const comparing = Math.min(MAX_COMPARING_NODES, COMPARED_EXECUTIONS / block.executions!.length)
+      return this.#checked.has(block) || (block.source !== node.name && rng() * nodes < comparing)
+    }
+    const compared = due.filter(isCompared)
+    if (!(await this.#lookUp(node, due))) return false
+    for (const block of due) {
+      this.#due.delete(block)
+      this.#checked.set(block, node.startedAt)
+    }
+    for (const block of compared) await blocks.read(block, node)
+    return due.length === VISIT.blocks
+  }
+
+  /** Repeats the lookups that disagreed with their blocks, so that a delay can be told from a loss. */
+  async retryMisses(node: ReadNode, isClosing: boolean): Promise<void> {
+    const now = this.#parts.now()
+    const due = [...this.#misses.values()].filter(
+      ({ tries, dueAt, block }) => hasBlock(node, block) && (isClosing || (tries < MAX_TRIES && dueAt <= now)),
+    )
+    const answers = await this.ask(node, due.slice(0, VISIT.calls * node.terms.batch).map(queryFor))
+    for (const [position, answer] of answers.entries()) {
+      const miss = due[position]!
+      miss.dueAt = now + RETRY_MS * 2 ** ++miss.tries
+      if (agrees(answer, miss) || (answer.outcome !== 'ok' && miss.tries >= MAX_TRIES))
+        this.#misses.delete(miss.execution.id)
+    }
+  }
+
+  #findDue(node: ReadNode): FollowedBlock[] {
+    if (this.#startedAt !== node.startedAt)
+      for (const block of [...this.#checked.keys()].slice(-ENDANGERED_BLOCKS)) this.#due.add(block)
+    this.#startedAt = node.startedAt
+    const add = (block: FollowedBlock | undefined): void => {
+      if (!block || this.#seen.has(block)) return
+      this.#seen.add(block)
+      this.#due.add(block)
+    }
+    add(this.#parts.blocks.blocksOf(node.chain).next().value)
+    // This also visits the parents that it adds.
+    for (const block of this.#due) {
+      add(block.parent)
+      const isReplaced = block.height <= node.chain.height && !hasBlock(node, block)
+      if (isReplaced) this.#seen.delete(block)
+      if (isReplaced || block.executions?.length === 0) this.#due.delete(block)
+    }
+    return [...this.#due].filter(block => block.executions && hasBlock(node, block)).slice(0, VISIT.blocks)
+  }
+
+  /** Returns false when the node gave no answer, so that the blocks stay due. */
+  async #lookUp(node: ReadNode, blocks: readonly FollowedBlock[]): Promise<boolean> {
+    const { log, now, rng, coverage, lookupsPerSecond } = this.#parts
+    if (lookupsPerSecond === 0 || !node.terms.queries.includes('lookup')) return true
+    this.#usedUntil = Math.max(this.#usedUntil, now() - 1_000 * SAVED_SECONDS)
+    const allowed = Math.min(VISIT.calls * node.terms.batch, ((now() - this.#usedUntil) * lookupsPerSecond) / 1_000)
+    const share = allowed / blocks.reduce((sum, { executions }) => sum + executions!.length, 0)
+    const lookups = blocks.flatMap(block => {
+      const count = Math.max(1, Math.floor(Math.min(1, share) * block.executions!.length))
+      return sampleInOrder(block.executions!, count, rng).map(execution => ({ block, execution }))
+    })
+    let position = 0
+    for await (const answers of this.#answersTo(node, lookups.map(queryFor))) {
+      const agreed = new Map<FollowedBlock, number>()
+      for (const answer of answers) {
+        const lookup = lookups[position++]!
+        if (agrees(answer, lookup)) agreed.set(lookup.block, (agreed.get(lookup.block) ?? 0) + 1)
+        else this.#noteMiss(answer, lookup)
+      }
+      const { start, end } = answers[0]!
+      for (const [{ hash, height }, count] of agreed)
+        log.asked({ kind: 'lookups', outcome: 'ok', node: node.name, start, end, block: hash, height, count })
+    }
+    this.#usedUntil = Math.min(now(), this.#usedUntil + (1_000 * position) / lookupsPerSecond)
+    if (position < lookups.length) return false
+    for (const block of blocks) if (!this.#checked.has(block)) coverage.due += block.executions!.length
+    coverage.made += lookups.filter(({ block }) => !this.#checked.has(block)).length
+    return true
+  }
+
+  #noteMiss(answer: Answer, lookup: BlockLookup): void {
+    this.#parts.log.asked(answer)
+    // The newest takes the place of the oldest, which has had the most tries.
+    this.#misses.set(lookup.execution.id, { ...lookup, tries: 0, dueAt: answer.end + RETRY_MS })
+    dropOldest(this.#misses, MAX_MISSES)
+  }
+
+  /** Yields the answers of one call after the other. It ends at a call that fails, and records its first query as unknown. */
+  async *#answersTo({ name, wallet, terms }: ReadNode, all: readonly WalletQuery[]): AsyncGenerator<Answer[]> {
+    const { now, log } = this.#parts
+    const queries = all.filter(({ kind }) => terms.queries.includes(kind))
+    for (let from = 0; from < queries.length; from += terms.batch) {
+      const start = now()
+      try {
+        const results = await wallet.query(queries.slice(from, from + terms.batch))
+        const end = now()
+        yield results.map(result => ({ ...result, node: name, start, end }))
+      } catch (error) {
+        return log.asked({
+          ...queries[from]!,
+          outcome: 'unknown',
+          reason: reasonOf(error),
+          node: name,
+          start,
+          end: now(),
+        })
+      }
+    }
+  }
+}
+
+const queryFor = ({ execution: { id } }: BlockLookup): WalletQuery => ({ kind: 'lookup', id })
+
+/** Whether an answer says what the results of the block say, as far as it says anything. */
+function agrees(answer: Answer, { block, execution }: BlockLookup): boolean {
+  if (answer.kind !== 'lookup' || answer.outcome !== 'ok' || answer.found !== 'block') return false
+  const { height = block.height, block: hash = block.hash, succeeded } = answer
+  const isSameBlock = height === block.height && (hash === block.hash || hashKey(hash) === hashKey(block.hash))
+  return isSameBlock && succeeded !== (execution.failure !== undefined)
+}

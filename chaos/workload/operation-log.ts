@@ -1,0 +1,70 @@
+// Writes the operations and block readings of a workload to the journal, and keeps it small enough to be judged.
+
+import { hashKey } from '../../api/hash.ts'
+import type { BlockReading, BlockResults, Operation } from '../../api/operations.ts'
+import type { SentTransaction } from '../../api/wallet.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import type { JournalEntry } from '../journal/entries.ts'
+import { MAX_CHECKED_TRANSACTIONS } from '../model/load.ts'
+
+/** Operations, events, readings and executions together. They take about 300 bytes each. */
+const MAX_ITEMS = 1_200_000
+/** Queries stop at so many items of their own, except at the end of the run. */
+export const MAX_QUERY_ITEMS = 400_000
+const MAX_UNCHECKED_IDS = 200_000
+
+export class OperationLog {
+  /** Transactions that were sent and not recorded. From the first one on, the state can no longer be replayed. */
+  unchecked = 0
+  readonly #append: (entry: JournalEntry) => void
+  readonly #uncheckedIds = new Set<string>()
+  readonly #items = { sends: 0, queries: 0, results: 0 }
+  #unwritten: Operation[] = []
+
+  constructor(append: (entry: JournalEntry) => void) {
+    this.#append = append
+  }
+
+  get isFull(): boolean {
+    return this.#items.sends + this.#items.queries + this.#items.results >= MAX_ITEMS
+  }
+
+  get takesQueries(): boolean {
+    return this.#items.queries < MAX_QUERY_ITEMS
+  }
+
+  sent(all: readonly SentTransaction[], place: Pick<Operation, 'node' | 'start' | 'end'>, isBulk: boolean): void {
+    if (isBulk && this.#items.sends >= MAX_CHECKED_TRANSACTIONS) {
+      this.unchecked += all.length
+      for (const { id } of all) if (id !== undefined) this.#uncheckedIds.add(hashKey(id))
+      dropOldest(this.#uncheckedIds, MAX_UNCHECKED_IDS)
+      return
+    }
+    this.#items.sends += all.length
+    for (const { next: _next, cost: _cost, ...sent } of all) this.#unwritten.push({ ...sent, ...place })
+  }
+
+  asked(operation: Operation): void {
+    if (this.isFull || (this.unchecked > 0 && (operation.kind === 'read' || operation.kind === 'events'))) return
+    this.#items.queries += 1 + (operation.kind === 'events' ? (operation.events?.length ?? 0) : 0)
+    this.#unwritten.push(operation)
+  }
+
+  /** Returns the executions of a block without those of unchecked transactions. */
+  checkedOf({ transactions }: BlockResults): BlockResults['transactions'] {
+    return this.unchecked === 0 ? transactions : transactions.filter(({ id }) => !this.#uncheckedIds.has(hashKey(id)))
+  }
+
+  read(reading: BlockReading): void {
+    if (this.isFull) return
+    this.#items.results += 1 + (reading.transactions?.length ?? 0)
+    // A journal can stop anywhere, and the sends explain the block.
+    if (reading.transactions?.length) this.flush()
+    this.#append({ kind: 'block-reading', reading })
+  }
+
+  flush(): void {
+    if (this.#unwritten.length > 0) this.#append({ kind: 'operations', operations: this.#unwritten })
+    this.#unwritten = []
+  }
+}

@@ -1,0 +1,90 @@
+// Numbers the orders of a workload and hands them to wallets, within the limit on what it may spend.
+
+import type { SendRequest, SentTransaction, UnsentOrder, Wallet, WalletPreparation } from '../../api/wallet.ts'
+import type { LoadFacts } from '../model/load.ts'
+import { reasonOf } from '../target/reason.ts'
+import type { SenderParts } from './sender.ts'
+
+/** A call may spend this part of the remaining fees, beyond what its transactions usually cost. */
+const SPARE_PART = 16n
+
+export class OrderDesk {
+  /** The last reason for which a wallet did not send an order. */
+  whyUnsent: string | undefined
+  readonly #request: Pick<SendRequest, 'run' | 'payloadBytes'>
+  readonly #limit: LoadFacts['limit']
+  #serial = 0
+  #open = 0
+  /** What is left. An open call holds all that it may spend, and one without an answer keeps it. */
+  #transactions: number
+  #fees: bigint
+  #highestCost: bigint | undefined
+
+  constructor(run: string, { payloadBytes, limit }: Pick<LoadFacts, 'payloadBytes' | 'limit'>) {
+    this.#request = { run, payloadBytes }
+    this.#limit = limit
+    this.#transactions = limit?.transactions ?? Number.POSITIVE_INFINITY
+    this.#fees = BigInt(limit?.fees ?? 0)
+  }
+
+  get isIdle(): boolean {
+    return this.#open === 0
+  }
+
+  /** Which limit has been reached; undefined while more can be sent. */
+  get whySpent(): string | undefined {
+    if (!this.#limit || !this.isIdle) return undefined
+    if (this.#transactions === 0) return `spec.load.limit.transactions allows only ${this.#limit.transactions}`
+    return this.#fees < (this.#highestCost ?? 0n) ? `spec.load.limit.fees allows only ${this.#limit.fees}` : undefined
+  }
+
+  /** Lets the wallet take its next step towards the first order, with half of the remaining fees at most. */
+  async prepare(wallet: Wallet): Promise<WalletPreparation> {
+    const budget = this.#fees / 2n
+    try {
+      const step = (await wallet.prepare?.(this.#limit ? { budget: String(budget) } : {})) ?? { state: 'ready' }
+      this.#fees -= BigInt(step.cost ?? 0)
+      return step
+    } catch (error) {
+      this.#fees -= budget
+      return { state: 'unable', reason: reasonOf(error) }
+    }
+  }
+
+  readonly send: SenderParts['send'] = async ({ wallet }, wanted) => {
+    const orders = wanted.slice(0, this.#transactions).map(order => ({ ...order, serial: this.#serial++ }))
+    const budget = this.#budgetFor(orders.length)
+    this.#transactions -= orders.length
+    this.#fees -= budget
+    this.#open++
+    let answers: readonly (SentTransaction | UnsentOrder)[]
+    try {
+      const request = { ...this.#request, orders, ...(this.#limit && { budget: String(budget) }) }
+      answers = orders.length > 0 ? await wallet.send(request) : []
+      this.#fees += budget
+    } catch (error) {
+      answers = orders.map(() => ({ kind: 'send', outcome: 'unknown', reason: reasonOf(error) }))
+    }
+    this.#open--
+    for (const answer of answers) this.#charge(answer)
+    return wanted.map((_, position) => answers[position] ?? { kind: 'unsent', reason: 'the limit is reached' })
+  }
+
+  #budgetFor(orders: number): bigint {
+    const usual = this.#highestCost === undefined ? this.#fees / 2n : 2n * this.#highestCost * BigInt(orders)
+    const wanted = usual + this.#fees / SPARE_PART
+    return wanted < this.#fees ? wanted : this.#fees
+  }
+
+  #charge(answer: SentTransaction | UnsentOrder): void {
+    if (answer.kind === 'unsent') {
+      this.#transactions++
+      this.whyUnsent = answer.reason
+    } else if (this.#limit && answer.cost !== undefined) {
+      // A refused transaction counts too, because its node could still publish it.
+      const cost = BigInt(answer.cost)
+      this.#fees -= cost
+      if (cost >= (this.#highestCost ?? 0n)) this.#highestCost = cost
+    }
+  }
+}

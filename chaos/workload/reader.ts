@@ -1,0 +1,152 @@
+// Decides when each node is asked what: before the first transaction, during the run, and at its end.
+
+import { hashKey } from '../../api/hash.ts'
+import type { Operation } from '../../api/operations.ts'
+import type { SentTransaction, WalletQuery } from '../../api/wallet.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import { sample } from '../../foundation/random.ts'
+import type { NodeChain } from '../model/convergence.ts'
+import type { ReadNode } from './block-reader.ts'
+import { NodeReader, type NodeReaderParts } from './node-reader.ts'
+
+/** The opening reads are made at so many nodes, and the closing ones at so many beside those that have restarted. */
+const OPENING_NODES = 2
+const CLOSING_NODES = 16
+/** Written keys that are read at the end, and those of them that count as just written. */
+const MAX_WRITTEN = 2_000
+const JUST_WRITTEN = 32
+/** The most calls to one node at the end for keys, and the most for transactions that are in no block. */
+const CLOSING_CALLS = 64
+const MAX_MISSING = 2_000
+/** The most reads in one step that follow an acknowledged write. */
+const FRESH_READS = 8
+
+interface VisitedNode {
+  readonly reader: NodeReader
+  readonly firstStart: number
+  dueAt: number
+  visit?: Promise<void> | undefined
+  isReadingFresh?: boolean
+  /** When the process that gave the closing reads had started. */
+  closedStart?: number
+}
+
+const readsOf = (keys: Iterable<string>): WalletQuery[] => Array.from(keys, key => ({ kind: 'read', key }))
+
+export class WorkloadReader {
+  readonly #parts: NodeReaderParts
+  readonly #visited = new Map<string, VisitedNode>()
+  readonly #written = new Set<string>()
+  #justWritten: string[] = []
+  #nodes: readonly ReadNode[] = []
+  #freshReads = 0
+
+  constructor(parts: NodeReaderParts) {
+    this.#parts = parts
+  }
+
+  /** Reads the wallet's keys before the first transaction. Returns whether a node has answered for all of them. */
+  async open(nodes: readonly ReadNode[]): Promise<boolean> {
+    const read = async (node: ReadNode): Promise<boolean> => {
+      const keys = node.terms.queries.includes('read') ? node.terms.keys : []
+      const answers = await this.#of(node).reader.ask(node, readsOf(keys))
+      return answers.filter(({ outcome }) => outcome === 'ok').length === keys.length
+    }
+    return (await Promise.all(sample(nodes, OPENING_NODES, this.#parts.rng).map(read))).includes(true)
+  }
+
+  /** Begins the visits that are due, and does not wait for them. */
+  step(nodes: readonly ReadNode[], everyMs: number): void {
+    const { log, now, rng } = this.#parts
+    this.#nodes = nodes
+    this.#freshReads = 0
+    for (const node of log.takesQueries ? nodes : []) {
+      const visited = this.#of(node)
+      if (visited.visit || now() < visited.dueAt) continue
+      // Visits at a fixed interval would always meet the same moment of a block.
+      visited.dueAt = now() + everyMs * (0.5 + rng())
+      void this.#visit(node, async ({ reader }) => {
+        if (this.#readsState) await reader.readState(node, this.#justWritten)
+        await reader.retryMisses(node, false)
+        await reader.checkBlocks(node)
+      })
+    }
+  }
+
+  /** Notes the keys that these transactions write. One that is executed already is read immediately, at another node. */
+  noteSent(sent: readonly SentTransaction[], source: string): void {
+    const keysOf = (some: readonly SentTransaction[]) => some.flatMap(({ changes = [] }) => changes.map(it => it.key))
+    const keys = keysOf(sent)
+    for (const key of keys) this.#written.add(key)
+    dropOldest(this.#written, MAX_WRITTEN)
+    this.#justWritten = [...this.#justWritten, ...keys].slice(-JUST_WRITTEN)
+    const fresh = keysOf(sent.filter(({ height }) => height !== undefined)).slice(-1)
+    if (fresh.length === 0 || !this.#readsState || !this.#parts.log.takesQueries) return
+    const others = this.#nodes.filter(({ name }) => name !== source || this.#nodes.length === 1)
+    const free = others.filter(node => !this.#of(node).isReadingFresh)
+    const [node] = sample(free, 1, this.#parts.rng)
+    if (!node || this.#freshReads++ >= FRESH_READS) return
+    const visited = Object.assign(this.#of(node), { isReadingFresh: true })
+    void visited.reader.ask(node, readsOf(fresh)).then(() => Object.assign(visited, { isReadingFresh: false }))
+  }
+
+  /**
+   * Asks every node about its remaining blocks, and about the transactions that are in no block of this chain. Once for
+   * each process, it also reads all keys and reviews earlier blocks.
+   */
+  async close(chain: NodeChain, operations: readonly Operation[]): Promise<void> {
+    const missing = this.#findMissing(chain, operations)
+    const closing = this.#nodes.map((node, position) =>
+      this.#visit(node, async visited => {
+        const { reader, firstStart, closedStart } = visited
+        const isChosen = position < CLOSING_NODES || firstStart !== node.startedAt
+        const most = CLOSING_CALLS * node.terms.batch
+        const asked = missing.filter(sent => isChosen || sent.node === node.name).slice(0, most)
+        const lookups = asked.map(({ id }): WalletQuery => ({ kind: 'lookup', id }))
+        await reader.ask(node, lookups)
+        await reader.retryMisses(node, true)
+        while (await reader.checkBlocks(node));
+        if (!isChosen || closedStart === node.startedAt) return
+        visited.closedStart = node.startedAt
+        const keys = new Set([...node.terms.keys, ...[...this.#written].slice(-most)])
+        if (this.#readsState) await reader.ask(node, readsOf(keys))
+        reader.reviewBlocks(node)
+        while (await reader.checkBlocks(node));
+      }),
+    )
+    await Promise.all(closing)
+  }
+
+  get #readsState(): boolean {
+    return this.#written.size > 0 && this.#parts.log.unchecked === 0
+  }
+
+  /** Returns the oldest accepted transactions that no block of the chain is known to have. */
+  #findMissing(chain: NodeChain, operations: readonly Operation[]): { id: string; node: string }[] {
+    const missing = new Map<string, { id: string; node: string }>()
+    for (const sent of operations)
+      if (sent.kind === 'send' && sent.outcome === 'ok' && sent.id !== undefined)
+        missing.set(hashKey(sent.id), { id: sent.id, node: sent.node })
+    for (const { executions = [] } of this.#parts.blocks.blocksOf(chain))
+      for (const { id } of executions) missing.delete(hashKey(id))
+    return missing.values().take(MAX_MISSING).toArray()
+  }
+
+  /** Runs the work after the node's present visit. */
+  async #visit(node: ReadNode, work: (visited: VisitedNode) => Promise<void>): Promise<void> {
+    const visited = this.#of(node)
+    while (visited.visit) await visited.visit
+    visited.visit = work(visited).finally(() => {
+      visited.visit = undefined
+    })
+    await visited.visit
+  }
+
+  #of({ name, startedAt }: ReadNode): VisitedNode {
+    return this.#visited.getOrInsertComputed(name, () => ({
+      reader: new NodeReader(this.#parts),
+      firstStart: startedAt,
+      dueAt: 0,
+    }))
+  }
+}

@@ -1,0 +1,201 @@
+// Sends transactions at a rate, to some nodes in turn. What a slow or silent node cannot take goes to the others.
+
+import type { SentTransaction, TransactionOrder, UnsentOrder, Wallet, WalletTerms } from '../../api/wallet.ts'
+import { type Account, AccountPool } from './accounts.ts'
+
+/** Open requests of one node. The rest of its connections are for the questions on which the verdict rests. */
+const MAX_OPEN_REQUESTS = 4
+/** Transactions that are overdue by this and by two steps are skipped, so that no burst follows a stall. */
+const MAX_BACKLOG_MS = 1_000
+/** The least time between two readings of an account's cursor. It is a quarter of this for one that is needed. */
+const CHECK = { blocks: 2, ms: 2_000 }
+/**
+ * A transaction that its node does not have is given up after this wait on a working chain. Some clients take their own
+ * transactions up again ten seconds after a restart, and then once a minute.
+ */
+const PATIENCE = { accepted: { blocks: 30, ms: 90_000 }, doubtful: { blocks: 5, ms: 15_000 } }
+
+/** A node that answers. */
+export interface SendingNode {
+  readonly name: string
+  readonly wallet: Wallet
+  readonly terms: WalletTerms
+  /** It changes when the node restarts. */
+  readonly startedAt: number
+  /** Whether it has the newest blocks. */
+  readonly isCurrent: boolean
+}
+
+export type UnnumberedOrder = Omit<TransactionOrder, 'serial'>
+
+export interface SenderParts {
+  /** Empty where transactions need no account. */
+  readonly accounts: readonly number[]
+  readonly maxPending: number | undefined
+  readonly now: () => number
+  /** Returns one answer for each order. Never rejects. */
+  readonly send: (node: SendingNode, orders: UnnumberedOrder[]) => Promise<readonly (SentTransaction | UnsentOrder)[]>
+  readonly onSent: (sent: readonly SentTransaction[], node: string, start: number) => void
+  readonly onSkipped: (count: number) => void
+}
+
+/** What a sender needs to know in each step. */
+export interface SenderStep {
+  /** Transactions per second. */
+  readonly rate: number
+  readonly stepMs: number
+  readonly blockIntervalMs: number
+  /** The nodes that get the transactions. */
+  readonly targets: readonly SendingNode[]
+  /** All nodes that answer, by name. */
+  readonly nodes: ReadonlyMap<string, SendingNode>
+  /** Whether the chain grows and no cut is in force, so that nothing keeps a transaction from a block. */
+  readonly isWorking: boolean
+}
+
+export class Sender {
+  readonly #parts: SenderParts
+  readonly #pool: AccountPool
+  readonly #open = new Map<string, number>()
+  /** Nodes that could not send all that they were given in this step. */
+  readonly #exhausted = new Set<string>()
+  #step!: SenderStep
+  #steppedAt: number
+  /** The first transaction does not wait, however low the rate is. */
+  #due = 1
+  #turn = 0
+
+  constructor(parts: SenderParts) {
+    this.#parts = parts
+    this.#pool = new AccountPool(parts.accounts, parts.maxPending)
+    this.#steppedAt = parts.now()
+  }
+
+  /** Takes the cursors of all accounts by their index, so that a node can use one for the first time while it is cut off. */
+  begin(cursors: readonly (string | null)[]): void {
+    for (const account of this.#pool.all) account.read(cursors[account.index] ?? null, true)
+  }
+
+  /** Begins the requests that are due, and does not wait for them. */
+  step(step: SenderStep): void {
+    const { rate, stepMs, nodes } = step
+    const now = this.#parts.now()
+    const isSlower = rate < this.#step?.rate
+    this.#due = (isSlower ? 0 : this.#due) + (Math.max(0, now - this.#steppedAt) * rate) / 1_000
+    this.#steppedAt = now
+    this.#step = step
+    if (rate === 0) return
+    const skipped = Math.floor(this.#due - 1 - (rate * Math.max(MAX_BACKLOG_MS, 2 * stepMs)) / 1_000)
+    if (skipped > 0) this.#parts.onSkipped(skipped)
+    this.#due -= Math.max(0, skipped)
+    for (const account of this.#pool.all) account.isHalted ||= this.#hasRestarted(account)
+    this.#exhausted.clear()
+    this.#sendDue()
+    // Another node can tell that the transactions of a silent one were executed, which frees their accounts.
+    const other = nodes.values().find(({ isCurrent }) => isCurrent)
+    const waiting = this.#pool.all.filter(account => account.pending > 0 && this.#needsCheck(account))
+    for (const [node, accounts] of Map.groupBy(waiting, ({ node }) => nodes.get(node!) ?? other))
+      if (node) void this.#check(node, accounts)
+  }
+
+  #sendDue(): void {
+    const { targets, rate } = this.#step
+    const isFree = ({ name }: SendingNode) =>
+      !this.#exhausted.has(name) && (this.#open.get(name) ?? 0) < MAX_OPEN_REQUESTS
+    if (rate === 0 || this.#due < 1) return
+    const part = Math.ceil(Math.floor(this.#due) / targets.filter(isFree).length)
+    while (this.#due >= 1 && targets.some(isFree)) {
+      const node = targets[this.#turn++ % targets.length]!
+      if (isFree(node)) void this.#request(node, Math.min(part, node.terms.batch, Math.floor(this.#due)))
+    }
+  }
+
+  async #request(node: SendingNode, count: number): Promise<void> {
+    const { name } = node
+    this.#due -= count
+    this.#open.set(name, (this.#open.get(name) ?? 0) + 1)
+    const sent = await this.#send(node, count)
+    this.#open.set(name, this.#open.get(name)! - 1)
+    this.#due += count - sent
+    if (sent < count) this.#exhausted.add(name)
+    else this.#exhausted.delete(name)
+    this.#sendDue()
+  }
+
+  /** Returns how many of the transactions it has sent. */
+  async #send(node: SendingNode, count: number): Promise<number> {
+    const { send, onSent, now } = this.#parts
+    const hasAccounts = this.#pool.all.length > 0
+    this.#pool.supply(node.name, this.#step.targets.length, node.isCurrent)
+    const unchecked = this.#pool.of(node.name).filter(account => this.#needsCheck(account))
+    if (unchecked.length > 0) await this.#check(node, unchecked)
+    const chosen = this.#pool.choose(node.name, count)
+    if (this.#step.rate === 0 || (hasAccounts && chosen.length === 0)) return 0
+    const orders = chosen.map(account => {
+      const order = { account: account.index, ...(!account.isBusy && { cursor: account.cursor }) }
+      account.isBusy = true
+      return order
+    })
+    const start = now()
+    const answers = await send(node, hasAccounts ? orders : Array.from({ length: count }, () => ({})))
+    const sent = [...Map.groupBy(answers, (_, position) => chosen[position])].flatMap(([account, own]) => {
+      if (!account) return own.filter(answer => answer.kind === 'send')
+      account.isBusy = false
+      // The wait of a transaction begins now.
+      if (account.pending === 0) account.checkedAt = start
+      return account.sent(own, node.name, node.startedAt)
+    })
+    if (sent.length > 0) onSent(sent, node.name, start)
+    return sent.length
+  }
+
+  #needsCheck({ isBusy, isHalted, pending, checkedAt }: Account): boolean {
+    if (isBusy || (pending === 0 && !isHalted && Number.isFinite(checkedAt))) return false
+    const isNeeded = isHalted || 2 * pending >= this.#pool.maxPending
+    return this.#parts.now() - checkedAt >= this.#lengthOf(CHECK) / (isNeeded ? 4 : 1)
+  }
+
+  /** Reads the cursors of these accounts at a node, and gives up what is lost. */
+  async #check(node: SendingNode, accounts: readonly Account[]): Promise<void> {
+    for (const account of accounts) account.isBusy = true
+    const indices = accounts.map(({ index }) => index)
+    const cursors = await readCursors(node, indices)
+    const now = this.#parts.now()
+    const settle = async (account: Account, position: number): Promise<void> => {
+      const couldMove = cursors && this.#step.isWorking && node.isCurrent && node.name === account.node
+      if (couldMove && Number.isFinite(account.checkedAt))
+        account.stuckMs += Math.min(now - account.checkedAt, this.#lengthOf(CHECK))
+      if (cursors) account.read(cursors[position] ?? null, node.isCurrent)
+      if (couldMove && account.oldest?.cursor === cursors[position]) await this.#giveUpIfLost(account)
+      account.checkedAt = now
+      account.isBusy = false
+    }
+    await Promise.all(accounts.map(settle))
+  }
+
+  async #giveUpIfLost(account: Account): Promise<void> {
+    const { id, outcome, node } = account.oldest!
+    const holder = this.#step.nodes.get(node)
+    const isDoubtful = outcome !== 'ok' || this.#hasRestarted(account)
+    if (!holder || account.stuckMs < this.#lengthOf(isDoubtful ? PATIENCE.doubtful : PATIENCE.accepted)) return
+    const canAsk = id !== undefined && holder.terms.queries.includes('lookup')
+    const answers = canAsk ? await holder.wallet.query([{ kind: 'lookup', id }]).catch(() => undefined) : []
+    const isAlive = answers?.some(it => it.kind === 'lookup' && (it.found === 'pool' || it.succeeded)) ?? true
+    if (isAlive) account.stuckMs /= 2
+    else account.giveUp()
+  }
+
+  /** Whether the node that got the account's oldest pending transaction has restarted since. */
+  #hasRestarted({ oldest }: Account): boolean {
+    const node = oldest && this.#step.nodes.get(oldest.node)
+    return node !== undefined && node.startedAt !== oldest?.startedAt
+  }
+
+  #lengthOf({ blocks, ms }: typeof CHECK): number {
+    return Math.max(ms, blocks * this.#step.blockIntervalMs)
+  }
+}
+
+/** Returns the cursors of these accounts at a node; undefined when it does not answer. */
+export const readCursors = async ({ wallet }: SendingNode, accounts: readonly number[]) =>
+  accounts.length === 0 ? [] : await wallet.cursors(accounts).catch(() => undefined)

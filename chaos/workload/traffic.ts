@@ -1,0 +1,119 @@
+// All that a run sends: its streams of transactions, and conflicting ones to the sides of each cut.
+
+import type { SentTransaction, WalletTerms } from '../../api/wallet.ts'
+import type { FaultWindow } from '../journal/record.ts'
+import type { LoadStream } from '../model/load.ts'
+import { readCursors, Sender, type SenderParts, type SenderStep, type SendingNode } from './sender.ts'
+
+/** The share of the accounts that is kept for conflicts, and that of the modest stream beside a bulk one. */
+const CONFLICT_SHARE = 1 / 8
+const MODEST_SHARE = 1 / 3
+const CONFLICTS_PER_CUT = 2
+/** Transactions per second to the nodes that have yet to accept one after the heal. */
+const PROBING_RATE = 4
+
+interface TrafficParts extends Pick<SenderParts, 'now' | 'send'> {
+  readonly streams: readonly LoadStream[]
+  readonly terms: WalletTerms
+  /** Those of all accounts, by index. */
+  readonly cursors: readonly (string | null)[]
+  readonly onSent: (sent: readonly SentTransaction[], node: string, start: number, isBulk: boolean) => void
+}
+
+/** After the heal only these nodes get transactions, until each has accepted one since that time. */
+export interface LastSends {
+  readonly since: number
+  readonly nodes: readonly string[]
+}
+
+export class WorkloadTraffic {
+  skipped = 0
+  /** Undefined while the whole rate is sent. */
+  last: LastSends | undefined
+  readonly #parts: TrafficParts
+  readonly #streams: readonly (LoadStream & { readonly sender: Sender })[]
+  /** The accounts for conflicts in the order of their next use, with the cursors that they have used. */
+  readonly #rivals: { readonly account: number; readonly used: Set<string> }[]
+  readonly #cuts = new Set<string>()
+  /** For each node, when its last request began, and when its last accepted one did. */
+  readonly #triedAt = new Map<string, number>()
+  readonly #acceptedAt = new Map<string, number>()
+
+  constructor(parts: TrafficParts) {
+    const { terms, cursors, now, send } = parts
+    this.#parts = parts
+    const free = Array.from({ length: terms.accounts }, (_, account) => account)
+    const kept = free.length > 2 ? Math.ceil(CONFLICT_SHARE * free.length) : 0
+    this.#rivals = free.splice(free.length - kept).map(account => ({ account, used: new Set() }))
+    // Each stream needs an account of its own.
+    const streams = parts.streams.slice(-free.length)
+    this.#streams = streams.map(stream => {
+      const sender = new Sender({
+        accounts: free.splice(0, Math.ceil(free.length * (stream === streams.at(-1) ? 1 : MODEST_SHARE))),
+        maxPending: terms.maxPending,
+        now,
+        send,
+        onSent: (sent, node, start) => this.#noteSent(sent, node, start, stream.isBulk),
+        onSkipped: count => {
+          if (!this.last) this.skipped += count
+        },
+      })
+      sender.begin(cursors)
+      return { ...stream, sender }
+    })
+  }
+
+  /** Begins the requests that are due, and does not wait for them. `cuts`: the partitions in force. */
+  step(step: Omit<SenderStep, 'rate' | 'targets'>, cuts: readonly FaultWindow[]): void {
+    const all = [...step.nodes.values()]
+    for (const { sender, rate, nodes, isBulk } of this.#streams) {
+      if (this.last) {
+        const targets = isBulk ? [] : all.filter(({ name }) => this.#owesAcceptance(name))
+        sender.step({ ...step, targets, rate: targets.length > 0 ? PROBING_RATE : 0 })
+      } else {
+        const own = all.filter(({ name }) => nodes.has(name))
+        sender.step({ ...step, rate, targets: own.length > 0 ? own : all })
+      }
+    }
+    for (const { fault, sides } of cuts.filter(({ fault }) => !this.#cuts.has(fault))) {
+      const [one, other] = [sides[0]!, sides.at(-1)!].map(side => new Set(side)) as [Set<string>, Set<string>]
+      // A bridge is on both sides.
+      const ends = [one.difference(other), other.difference(one)].map(side => all.filter(({ name }) => side.has(name)))
+      if (ends.some(side => side.length === 0)) continue
+      this.#cuts.add(fault)
+      void this.#sendConflicts(ends)
+    }
+  }
+
+  #owesAcceptance(node: string): boolean {
+    const { since, nodes } = this.last!
+    const [triedAt, acceptedAt] = [this.#triedAt.get(node) ?? 0, this.#acceptedAt.get(node) ?? 0]
+    return triedAt > acceptedAt || (acceptedAt < since && nodes.includes(node))
+  }
+
+  #noteSent(sent: readonly SentTransaction[], node: string, start: number, isBulk: boolean): void {
+    this.#triedAt.set(node, start)
+    if (sent.some(({ outcome }) => outcome === 'ok')) this.#acceptedAt.set(node, start)
+    this.#parts.onSent(sent, node, start, isBulk)
+  }
+
+  /** Sends pairs of transactions with one cursor, one to each side. Both nodes must have executed the pair before. */
+  async #sendConflicts(sides: readonly (readonly SendingNode[])[]): Promise<void> {
+    const { send, onSent, now } = this.#parts
+    let pairs = 0
+    for (let tries = 0; tries < this.#rivals.length && pairs < CONFLICTS_PER_CUT; tries++) {
+      const { account, used } = this.#rivals[0]!
+      this.#rivals.push(this.#rivals.shift()!)
+      const nodes = sides.map(side => side[tries % side.length]!)
+      const [cursor, other] = (await Promise.all(nodes.map(node => readCursors(node, [account])))).flat()
+      if (typeof cursor !== 'string' || cursor !== other || used.has(cursor)) continue
+      used.add(cursor)
+      pairs++
+      const start = now()
+      for (const node of nodes)
+        void send(node, [{ account, cursor }]).then(([answer]) => {
+          if (answer?.kind === 'send') onSent([answer], node.name, start, false)
+        })
+    }
+  }
+}

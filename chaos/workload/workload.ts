@@ -1,0 +1,281 @@
+// The workload of a run. It sends, reads and records, and decides no verdict (ADR 109).
+
+import type { Wallet, WalletTerms } from '../../api/wallet.ts'
+import { pause } from '../../foundation/pause.ts'
+import { fastRng } from '../../foundation/random.ts'
+import { unlessAborted } from '../../foundation/unless-aborted.ts'
+import type { RunRound } from '../history/rounds.ts'
+import type { JournalEntry } from '../journal/entries.ts'
+import type { RecordedEvent, RunRecord, WorkloadFacts } from '../journal/record.ts'
+import { highestHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
+import { type LoadStream, planLoad } from '../model/load.ts'
+import { reasonOf } from '../target/reason.ts'
+import { BlockReader, type ReadNode } from './block-reader.ts'
+import { MAX_QUERY_ITEMS, OperationLog } from './operation-log.ts'
+import { OrderDesk } from './orders.ts'
+import { WorkloadReader } from './reader.ts'
+import { readCursors } from './sender.ts'
+import { type LastSends, WorkloadTraffic } from './traffic.ts'
+
+/** A step lasts half a block interval within these limits. This and the next four are in true time. */
+const STEP_MS = { least: 50, most: 250 }
+/** A node is visited once in a block interval, but not more often than this. */
+const VISIT_MS = { least: 1_000, perNode: 50 }
+/** At all nodes together. Beyond it, each node is asked about a sample of each block. */
+const LOOKUPS_PER_SECOND = 1_000
+/** How often the counts are recorded, and a wallet that could not send is asked again. */
+const REFRESH_MS = 2_000
+/** The end of a run waits so long for open requests, and for the results of the newest blocks. */
+const SETTLE_MS = 2_000
+const ITEMS_PER_VISIT = 12
+/** The wait before each step of the opening. The judge needs a sample of a node from well before its first read. */
+const OPENING_MS = 300
+/** Sending begins after so many tries of the opening reads, even if some keys have no value. */
+const OPENING_TRIES = 8
+/** A chain without a new block for so many intervals stands still. */
+const STILL_BLOCKS = 5
+
+export interface WorkloadParts {
+  readonly record: Readonly<RunRecord>
+  readonly append: (entry: JournalEntry) => void
+  readonly setFacts: (facts: WorkloadFacts) => void
+  /** Returns the time of the chain. */
+  readonly now: () => number
+  /** The longest time that the run can take. */
+  readonly lengthMs: number
+  readonly wallet: (node: string) => Wallet | undefined
+  readonly lastRound: () => RunRound | undefined
+  /** Whether a node is known not to answer now, even if it did in the last round. */
+  readonly isStopped: (node: string) => boolean
+  readonly heightOf: (hash: string) => number | undefined
+}
+
+export class Workload {
+  readonly #parts: WorkloadParts
+  #streams: readonly LoadStream[]
+  readonly #factor: number
+  readonly #log: OperationLog
+  readonly #desk: OrderDesk
+  readonly #ended = new AbortController()
+  readonly #wallets = new Map<string, { readonly wallet: Wallet; terms?: WalletTerms; dueAt: number }>()
+  readonly #coverage = { due: 0, made: 0 }
+  #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
+  #traffic: WorkloadTraffic | undefined
+  #whyNotOpen: string | undefined
+  #stopped: WorkloadFacts['stopped']
+  #top = { height: 0, at: 0 }
+  #closings = { count: 0, dueAt: 0 }
+
+  constructor(parts: WorkloadParts) {
+    const { testnet, timeLapse = 1 } = parts.record
+    this.#parts = parts
+    this.#factor = timeLapse
+    this.#streams = planLoad(testnet, parts.lengthMs, { factor: timeLapse })
+    this.#log = new OperationLog(parts.append)
+    this.#desk = new OrderDesk(Math.floor(parts.now()).toString(36), testnet.load ?? { payloadBytes: 0 })
+    for (const { name, role } of testnet.nodes) {
+      const wallet = role === 'light' ? undefined : parts.wallet(name)
+      if (wallet) this.#wallets.set(name, { wallet: endingWith(this.#ended.signal, wallet), dueAt: 0 })
+    }
+  }
+
+  /** Sends and reads until the signal aborts. Requests that are open then get the outcome `unknown`. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { now } = this.#parts
+    const opening = this.#open(signal)
+    for (let recordAt = 0; !signal.aborted; await pause(this.#stepMs, signal)) {
+      this.#step()
+      if (now() < recordAt) continue
+      recordAt = now() + REFRESH_MS * this.#factor
+      this.#record()
+    }
+    this.#ended.abort(new Error('the run ended before the answer came'))
+    this.#step()
+    await Promise.all([opening, pause(1)])
+    this.#record()
+  }
+
+  /** Whether it is on its way to the first transaction, for which the faults should wait. */
+  get isOpening(): boolean {
+    return this.#streams.length > 0 && this.#wallets.size > 0 && !this.#traffic && this.#whyNotOpen === undefined
+  }
+
+  /** Notes a head, which may be replaced before a sample shows it. */
+  readonly noteEvent = ({ node, event }: RecordedEvent): void => {
+    if (event.kind === 'head' && this.#isActive) this.#reading?.blocks.note(event, node)
+  }
+
+  /** Sends only these last transactions from now on, so that the mempools drain; with undefined, the whole rate again. */
+  windDown(last: LastSends | undefined): void {
+    if (this.#traffic) this.#traffic.last = last
+  }
+
+  /** Reads what the judge needs at the end. Unless it is the last call, the nodes are asked less and less often. */
+  async readTheEnd(isLast: boolean, signal: AbortSignal): Promise<void> {
+    const { now, record } = this.#parts
+    const [highest] = this.#step().toSorted((a, b) => b.chain.height - a.chain.height)
+    if (!this.#reading || !highest) return
+    const { blocks, reader } = this.#reading
+    if (isLast || now() >= this.#closings.dueAt) {
+      blocks.retry(highest.chain)
+      await this.#settle(blocks, signal)
+      await unlessAborted(reader.close(highest.chain, record.operations ?? []), signal).catch(() => {})
+      this.#closings.dueAt = now() + Math.min(REFRESH_MS, ++this.#closings.count * STEP_MS.most) * this.#factor
+    }
+    await this.#settle(blocks, signal)
+    this.#record()
+  }
+
+  get #stepMs(): number {
+    const halfMs = this.#parts.record.testnet.blockIntervalMs / 2 / this.#factor
+    return Math.max(STEP_MS.least, Math.min(STEP_MS.most, halfMs))
+  }
+
+  /** Whether there is anything to check. The user's own workload needs the blocks too. */
+  get #isActive(): boolean {
+    return this.#traffic !== undefined || this.#parts.record.operations !== undefined
+  }
+
+  async #settle(blocks: BlockReader, signal: AbortSignal): Promise<void> {
+    for (let waitedMs = 0; waitedMs < SETTLE_MS && !signal.aborted; waitedMs += STEP_MS.least) {
+      this.#step()
+      if (blocks.isIdle && this.#desk.isIdle) return
+      await pause(STEP_MS.least, signal)
+    }
+  }
+
+  /** Begins all requests that are due. Returns the nodes that are read. */
+  #step(): readonly ReadNode[] {
+    const { record, now, lengthMs, lastRound } = this.#parts
+    const { blockIntervalMs, emptyBlocks } = record.testnet
+    this.#log.flush()
+    const round = lastRound()
+    if (round?.views.length) this.#reading ??= this.#createReaders(round)
+    if (!this.#reading || !this.#isActive) return []
+    const nodes = this.#ended.signal.aborted || this.#log.isFull ? [] : this.#findNodes()
+    const reason = this.#log.isFull ? 'the journal has no room for more operations' : this.#desk.whySpent
+    if (reason !== undefined) this.#stopped ??= { at: now(), reason }
+    if (this.#stopped || this.#ended.signal.aborted) this.windDown({ since: 0, nodes: [] })
+    if (highestHead(round) !== this.#top.height) this.#top = { height: highestHead(round), at: now() }
+    const isGrowing = !emptyBlocks || now() - this.#top.at < Math.max(REFRESH_MS, STILL_BLOCKS * blockIntervalMs)
+    const cuts = record.windows.filter(it => it.sides.length > 1 && it.injectedAt !== null && it.liftedAt === null)
+    const sending = new Map(nodes.filter(node => !this.#stopped && canSend(node)).map(node => [node.name, node]))
+    const [stepMs, isWorking] = [this.#stepMs * this.#factor, isGrowing && cuts.length === 0]
+    this.#traffic?.step({ nodes: sending, stepMs, blockIntervalMs, isWorking }, cuts)
+    this.#reading.blocks.step(nodes)
+    const leastMs = Math.max(VISIT_MS.least, VISIT_MS.perNode * nodes.length) * this.#factor
+    const fittingMs = (lengthMs * nodes.length * ITEMS_PER_VISIT) / MAX_QUERY_ITEMS
+    this.#reading.reader.step(nodes, Math.max(blockIntervalMs, leastMs, fittingMs))
+    return nodes
+  }
+
+  #createReaders({ views }: RunRound) {
+    const { record, now, heightOf } = this.#parts
+    const [log, nodes, coverage] = [this.#log, this.#wallets.size, this.#coverage]
+    const blocks = new BlockReader(views, { log, now, heightOf })
+    const lookupsPerSecond = record.testnet.indexDepth === 0 ? 0 : LOOKUPS_PER_SECOND / nodes / this.#factor
+    const rng = fastRng(`${record.experiment.seed}/workload`)
+    return { blocks, reader: new WorkloadReader({ blocks, log, now, rng, nodes, lookupsPerSecond, coverage }) }
+  }
+
+  /** Returns the nodes that answer and whose terms are known, and requests the terms of the others. */
+  #findNodes(): ReadNode[] {
+    const round = this.#parts.lastRound()
+    const top = highestHead(round)
+    return (round?.views ?? []).flatMap(chain => {
+      const { name, height } = chain
+      const known = this.#wallets.get(name)
+      if (!known || this.#parts.isStopped(name)) return []
+      const { wallet, terms, dueAt } = known
+      if (dueAt <= this.#parts.now()) void this.#readTerms(name)
+      const { startedAt } = round!.digests.get(name)!
+      return terms ? { name, wallet, terms, chain, startedAt, isCurrent: height >= top - MAX_LAG_BLOCKS } : []
+    })
+  }
+
+  async #readTerms(node: string): Promise<void> {
+    const known = this.#wallets.get(node)!
+    known.dueAt = Number.POSITIVE_INFINITY
+    try {
+      known.terms = await known.wallet.terms()
+      if (known.terms.whyNoSending === undefined) return
+      this.#whyNotOpen = known.terms.whyNoSending
+    } catch (error) {
+      this.#whyNotOpen ??= `the wallet of ${node} does not answer: ${reasonOf(error)}`
+    }
+    known.dueAt = this.#parts.now() + REFRESH_MS * this.#factor
+  }
+
+  /** Waits for a node that takes transactions, prepares the chain, reads the cursors and the keys, and begins to send. */
+  async #open(signal: AbortSignal): Promise<void> {
+    let [failures, tries] = [0, 0]
+    while (this.#streams.length > 0 && !signal.aborted) {
+      const nodes = this.#findNodes().filter(node => canSend(node) && node.isCurrent)
+      await pause(nodes.length === 0 ? this.#stepMs : Math.min(REFRESH_MS, OPENING_MS * (1 + failures)), signal)
+      const node = nodes[failures % nodes.length]
+      if (!node || !this.#reading) continue
+      const { state, reason } = await this.#desk.prepare(node.wallet)
+      const cursors = state === 'ready' && (await readCursors(node, [...Array(node.terms.accounts).keys()]))
+      if (signal.aborted) return
+      const canPay = cursors && (cursors.length === 0 || cursors.some(cursor => cursor !== null))
+      this.#whyNotOpen =
+        canPay || state === 'waiting' ? undefined : (reason ?? `${node.name} shows no account that can pay`)
+      if (this.#whyNotOpen) failures++
+      const { reader } = this.#reading
+      if (canPay && ((await reader.open(nodes)) || ++tries === OPENING_TRIES)) return this.#begin(node, cursors, reader)
+    }
+  }
+
+  #begin({ terms }: ReadNode, cursors: readonly (string | null)[], reader: WorkloadReader): void {
+    const { record, lengthMs, now } = this.#parts
+    const usualRate = Math.min(...this.#findNodes().flatMap(node => node.terms.usualRate ?? []))
+    this.#streams = planLoad(record.testnet, lengthMs, { factor: this.#factor, usualRate })
+    this.#traffic = new WorkloadTraffic({
+      streams: this.#streams,
+      terms,
+      cursors,
+      now,
+      send: this.#desk.send,
+      onSent: (sent, node, start, isBulk) => {
+        this.#log.sent(sent, { node, start, end: now() }, isBulk)
+        reader.noteSent(sent, node)
+      },
+    })
+    this.#record()
+  }
+
+  #record(): void {
+    const whyNoWallet = this.#wallets.size === 0 ? 'Trellis has no wallet for these nodes' : undefined
+    const whyNoSending = this.#parts.record.testnet.load?.whyNoSending ?? whyNoWallet ?? this.#whyNotOpen
+    this.#log.flush()
+    this.#parts.setFacts({
+      rate: this.#streams.reduce((sum, { rate }) => sum + rate, 0),
+      ...(!this.#traffic && whyNoSending && { whyNoSending }),
+      queries: [...new Set(this.#wallets.values().flatMap(({ terms }) => terms?.queries ?? []))],
+      ...(this.#reading && { fromHeight: this.#reading.blocks.fromHeight }),
+      skipped: this.#traffic?.skipped ?? 0,
+      ...(this.#desk.whyUnsent && { whyUnsent: this.#desk.whyUnsent }),
+      ...(this.#stopped && { stopped: this.#stopped }),
+      unchecked: this.#log.unchecked,
+      lookups: { ...this.#coverage },
+    })
+  }
+}
+
+const canSend = ({ terms }: ReadNode): boolean => terms.whyNoSending === undefined
+
+/** Returns the wallet with calls that reject once the signal has aborted. */
+function endingWith(signal: AbortSignal, wallet: Wallet): Wallet {
+  const call = async <T>(request: () => Promise<T>): Promise<T> => {
+    signal.throwIfAborted()
+    return await unlessAborted(request(), signal)
+  }
+  return {
+    prepare: request => call(async () => (await wallet.prepare?.(request)) ?? { state: 'ready' }),
+    terms: () => call(() => wallet.terms()),
+    cursors: accounts => call(() => wallet.cursors(accounts)),
+    send: request => call(() => wallet.send(request)),
+    query: queries => call(() => wallet.query(queries)),
+    results: block => call(() => wallet.results(block)),
+  }
+}

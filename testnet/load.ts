@@ -1,0 +1,51 @@
+// What a Testnet's file says about the workload of its runs.
+
+import { isAttached } from '../api/attached.ts'
+import { TRANSACTION_OVERHEAD_BYTES } from '../api/check/chain.ts'
+import type { RuleViolation } from '../api/errors.ts'
+import { hasOwnQuery, sendsTransactions } from '../api/exec.ts'
+import { attachedLoadLimit, builtInLoad, type Testnet } from '../api/testnet.ts'
+import { byteCount } from '../api/units.ts'
+import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import type { LoadFacts } from '../chaos/model/load.ts'
+import type { ExpandedTestnet, NodeSpec } from './spec.ts'
+
+/** The default rate is the lowest that these give. Every node handles every transaction, so large testnets get fewer. */
+const MODEST = { perSecond: 5, perBlock: 20, shareOfBlock: 0.25, perSecondAtAllNodes: 50 }
+
+export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], blockIntervalMs: number): LoadFacts {
+  const asked = spec.load ?? (nodes.some(({ role }) => role === 'load') ? builtInLoad : undefined)
+  const payloadBytes = byteCount((asked ?? builtInLoad).payload)
+  const fitting = byteCount(spec.chain.maxBlockBytes) / (TRANSACTION_OVERHEAD_BYTES + payloadBytes)
+  const byBlocks = (1_000 * Math.min(MODEST.perBlock, MODEST.shareOfBlock * fitting)) / blockIntervalMs
+  const limit = asked?.limit ?? (isAttached(spec) ? attachedLoadLimit : undefined)
+  const whyNoSending = explainNoSending(spec, nodes)
+  return {
+    ...(asked && { rate: asked.rate }),
+    modestRate: Math.min(MODEST.perSecond, byBlocks, MODEST.perSecondAtAllNodes / nodes.length),
+    payloadBytes,
+    ...(asked && !isAttached(spec) && { senders: nodes.flatMap(({ name, load }) => (load ? name : [])) }),
+    ...(limit && { limit }),
+    ...(whyNoSending && { whyNoSending }),
+  }
+}
+
+function explainNoSending(spec: Testnet['spec'], nodes: readonly NodeSpec[]): string | undefined {
+  if (spec.load?.rate === 0) return 'the workload is off: raise spec.load.rate'
+  if (isAttached(spec) && !spec.load) return 'nodes that already run get transactions only on request: write spec.load'
+  if (nodes.some(({ client }) => client?.client.hasOtherApplication?.(client.settings)))
+    return "Trellis does not know the transactions of the clients' application: give its clients `exec.submit`"
+  // The file's own query may not list transactions, and those of the preset would then count as lost.
+  const takesAny = nodes.some(({ client }) => {
+    const exec = client?.settings.exec
+    return sendsTransactions(exec) || (spec.chain.protocol !== 'exec' && !hasOwnQuery(exec))
+  })
+  return takesAny ? undefined : 'Trellis cannot create transactions for this chain: give its clients `exec.submit`'
+}
+
+/** Refuses a limit on lost transactions where none are sent. A portable experiment drops that limit instead. */
+export function checkLossLimit({ spec }: ChaosExperiment, { name, load }: ExpandedTestnet): RuleViolation[] {
+  if (spec.heal.lostTransactions === undefined || spec.portable || load.whyNoSending === undefined) return []
+  const message = `cannot be measured, because Trellis cannot send transactions to ${name}`
+  return [{ path: ['spec', 'heal', 'lostTransactions'], message, fix: `${load.whyNoSending}, or remove this limit` }]
+}
