@@ -1,26 +1,78 @@
-// Sends transactions through the wallet of a Bitcoin node, on a chain where Trellis has no coins of its own.
+// The wallet of a Bitcoin node. A key is a coin, `TRANSACTION:OUTPUT`, and its value is in satoshi.
 import { z } from 'zod'
-import type { Submission } from '../../runtime/http/view.ts'
-import { METHOD_NOT_FOUND, RpcError } from '../observer/json-rpc.ts'
+import { hashKey } from '../../api/hash.ts'
+import type { QueryResult } from '../../api/operations.ts'
+import type { Wallet, WalletQuery } from '../../api/wallet.ts'
+import { RpcError } from '../observer/json-rpc.ts'
+import { CoinPayments } from './coin-payments.ts'
+import { coinEffects } from './coins.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
+import { nodePayments } from './node-payments.ts'
+import { readCoin, readListedBlock, readRawBlock } from './queries.ts'
 
-/** In coins. It is above the dust limit of Dogecoin, the highest that we know. */
-const AMOUNT = 0.01
-/** The wallet has no coins, no keys or no fee rate (-4, -6, -12), is locked (-13), or there is not exactly one (-18, -19). */
-const CANNOT_PAY: readonly number[] = [-4, -6, -12, -13, -18, -19, METHOD_NOT_FOUND]
+/** Each item is a request of its own. */
+const BATCH = 64
+/** Bitcoin Core refuses a longer chain of unconfirmed transactions. */
+const MAX_CHAIN = 25
+const NOT_FOUND = -5
+const ABSENT_ID = '1'.repeat(64)
 
-/** Returns a function that lets the wallet pay itself. */
-export function walletPayments(rpc: BitcoinDialect): () => Promise<Submission> {
-  let address: string | undefined
-  return async () => {
-    try {
-      address ??= await rpc.ask(z.string(), 'getnewaddress')
-      return { kind: 'accepted', id: await rpc.ask(bitcoinHash, 'sendtoaddress', address, AMOUNT) }
-    } catch (error) {
-      if (!(error instanceof RpcError)) throw error
-      if (!CANNOT_PAY.includes(error.code)) return { kind: 'refused', reason: error.message }
-      const reason = `fund the node's wallet, or set \`api.startingBlocks\` (${error.message})`
-      return { kind: 'refused', isUnsendable: true, reason }
-    }
+const headerSchema = z.object({ height: z.int().min(0) })
+const transactionSchema = z.object({ blockhash: bitcoinHash.optional(), confirmations: z.int().optional() })
+
+/** Returns a wallet that spends these coins of the starting blocks. Without them, the node's own wallet pays. */
+export function bitcoinWallet(rpc: BitcoinDialect, coins: readonly number[] | undefined, isReadOnly?: boolean): Wallet {
+  const payments = coins ? new CoinPayments(rpc, coins) : nodePayments(rpc, isReadOnly)
+
+  /** `headers` lets the lookups of one call share their requests for heights. */
+  async function lookUp(id: string, headers: Map<string, Promise<{ height: number }>>) {
+    const answer = await rpc.ask(transactionSchema, 'getrawtransaction', hashKey(id), 1).catch(error => {
+      // A node cannot tell if it has no index, or is still building it.
+      if (!(error instanceof RpcError) || error.code !== NOT_FOUND || error.message.includes('index')) throw error
+    })
+    const block = answer?.blockhash
+    if (block === undefined) return { found: answer ? 'pool' : 'nowhere' } as const
+    // Bitcoin Core's index keeps the transactions of reverted blocks, also those that did not return to the pool.
+    if (answer!.confirmations === 0) return { found: 'nowhere' } as const
+    const { height } = await headers.getOrInsertComputed(block, () =>
+      rpc.ask(headerSchema, 'getblockheader', block, true),
+    )
+    return { found: 'block', block, height, succeeded: true } as const
+  }
+
+  return {
+    async terms() {
+      const hasIndex = await lookUp(ABSENT_ID, new Map()).catch((error: Error) => {
+        if (!(error instanceof RpcError) || error.code !== NOT_FOUND) throw error
+        return !error.message.includes('txindex')
+      })
+      const queries = [...(hasIndex ? ['lookup' as const] : []), ...(coins ? ['read' as const] : [])]
+      return { keys: [], queries, batch: BATCH, maxPending: MAX_CHAIN, ...(await payments.terms()) }
+    },
+    cursors: accounts => payments.cursors(accounts),
+    send: request => payments.send(request),
+    query(queries) {
+      const headers = new Map()
+      async function answer(query: WalletQuery): Promise<QueryResult> {
+        if (query.kind === 'lookup') return { ...query, outcome: 'ok', ...(await lookUp(query.id, headers)) }
+        if (query.kind === 'events') throw new Error('this chain has no events')
+        return { kind: 'read', key: query.key, outcome: 'ok', value: await readCoin(rpc, query.key) }
+      }
+      return Promise.all(
+        queries.map(query =>
+          answer(query).catch((error: Error): QueryResult => ({ ...query, outcome: 'unknown', reason: error.message })),
+        ),
+      )
+    },
+    async results({ hash, height }) {
+      try {
+        const { parent, transactions } = await (coins ? readRawBlock : readListedBlock)(rpc, hash)
+        const executed = transactions.map(each => (typeof each === 'string' ? { id: each } : coinEffects(each)))
+        return { hash, parent, height, transactions: executed }
+      } catch (error) {
+        if (error instanceof RpcError) return null
+        throw error
+      }
+    },
   }
 }

@@ -45,7 +45,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   const endpoints = { ...Object.fromEntries(defaults), ...given }
   // The file's own query may not list transactions, and those of the preset would then count as lost.
   const hasCoins = apiSettingsOf(exec.api).startingBlocks
-  const ownCanary = hasCoins && !exec.submit ? regtestCoins.canary : sendsTransactions(exec) ? textCanary : undefined
+  const ownCanary = sendsTransactions(exec) ? textCanary : undefined
   const canary = ownCanary ?? (hasOwnQuery(exec) ? undefined : presetCanary)
   return {
     ...rest,

@@ -1,7 +1,5 @@
-import { Transaction } from 'bitcoinjs-lib'
 import { expect, test } from 'vitest'
-import { CANARY_ACCOUNTS } from '../../../api/testnet.ts'
-import { canaryTransaction, makeBlock, markOf, startingBlocks } from './blocks.ts'
+import { makeBlock, markOf, startingBlocks } from './blocks.ts'
 
 test('a block contains its producer and its time, to the millisecond', () => {
   const blocks = startingBlocks()
@@ -12,14 +10,4 @@ test('a block contains its producer and its time, to the millisecond', () => {
   expect(markOf(block)).toEqual(mark)
   expect(block.checkProofOfWork()).toBe(true)
   expect(markOf(newest)).toBeUndefined()
-})
-
-test('no two canaries of a run or of the next one spend the same output', () => {
-  const outputs = [0, 10_000].flatMap(runAt =>
-    Array.from(
-      { length: CANARY_ACCOUNTS },
-      (_, index) => Transaction.fromBuffer(canaryTransaction(runAt, index)).ins[0]!.index,
-    ),
-  )
-  expect(new Set(outputs).size).toBe(2 * CANARY_ACCOUNTS)
 })

@@ -1,7 +1,6 @@
 // Blocks and transactions of the testnets of Bitcoin's rules (simnet, regtest): at first half of all hashes are enough work. Pure.
 import { Block, crypto, opcodes, script, Transaction } from 'bitcoinjs-lib'
 import type { ApplicationAccount } from '../../../api/access.ts'
-import { CANARY_ACCOUNTS } from '../../../api/testnet.ts'
 import { accountScripts, bitcoinAccounts } from './accounts.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
@@ -11,29 +10,25 @@ const VERSION = 0x2000_0000
 /** A coin of a new block can be spent when this many blocks are above it. */
 const MATURITY = 100
 
-/** Outputs for canary transactions, in the first block. Each run of an experiment gets CANARY_ACCOUNTS of them. */
-const CANARY_OUTPUTS = 8_192
-/** Runs that began in different spans of this length have different outputs, for 21 minutes. */
-const RUN_SPAN_MS = 10_000
-const CANARY_VALUE = 600_000n
-/** The fee in satoshi; many times the least that nodes relay. */
-const FEE = 10_000n
+/** The outputs of the first block. The workload of a run moves the first RUN_COINS of them, each about 3,900 times. */
+const SMALL_COINS = 8_192
+const SMALL_VALUE = 600_000n
+const RUN_COINS = 512
 
 /** The second block has the other coins that can be spent from the start: 10 BTC for applications, and 40 BTC for the load. */
 const ACCOUNT_VALUE = 100_000_000n
-export const LOAD_COINS = 512
+const LOAD_COINS = 512
 const LOAD_VALUE = 7_800_000n
-/** The fee for 85 bytes. A coin lasts for about 78,000 transactions. */
-const LOAD_FEE = 100n
-/** Nodes do not relay a transaction with a tiny output. */
-const LEAST_VALUE = 10_000n
+const LOAD_COINS_PER_NODE = 32
 
 const KEY_BYTES = 32
 const MARK_BYTES = KEY_BYTES + 8
 
-/** Pays to the script `1`, which anybody can spend. */
-const redeem = Uint8Array.of(opcodes.OP_1!)
-const toAnybody = script.compile([opcodes.OP_HASH160!, crypto.hash160(redeem), opcodes.OP_EQUAL!])
+/** The script `1`. */
+export const SPENT_BY_ANYBODY = Uint8Array.of(opcodes.OP_1!)
+export const payToScript = (redeem: Uint8Array): Uint8Array =>
+  script.compile([opcodes.OP_HASH160!, crypto.hash160(redeem), opcodes.OP_EQUAL!])
+const toAnybody = payToScript(SPENT_BY_ANYBODY)
 
 /** What a new block builds on and contains. */
 export interface BlockTemplate {
@@ -79,7 +74,7 @@ export function markOf({ transactions }: Block): Mark | undefined {
   return { producer: bytes.toString('hex', 0, KEY_BYTES), madeAt: Number(bytes.readBigUInt64BE(KEY_BYTES)) }
 }
 
-/** Every node begins with so many blocks after the genesis: they make the coins of canaries spendable. */
+/** Every node begins with so many blocks after the genesis: they make the coins of the workload spendable. */
 export const STARTING_HEIGHT = MATURITY + 1
 
 /** Its coinbase is the same on all chains. `previous`: the hash of the block below. */
@@ -94,7 +89,7 @@ export function startingBlock(height: number, previous: string): Block {
 
 function startingOutputs(height: number): Transaction['outs'] {
   const free = (length: number, value: bigint) => Array.from({ length }, () => ({ script: toAnybody, value }))
-  if (height === 1) return free(CANARY_OUTPUTS, CANARY_VALUE)
+  if (height === 1) return free(SMALL_COINS, SMALL_VALUE)
   if (height > 2) return free(1, 0n)
   return [...accountScripts().map(script => ({ script, value: ACCOUNT_VALUE })), ...free(LOAD_COINS, LOAD_VALUE)]
 }
@@ -107,51 +102,32 @@ export function startingBlocks(): Block[] {
   return blocks
 }
 
-/** `runAt`: when the run began, milliseconds since the epoch. */
-export function canaryTransaction(runAt: number, index: number): Uint8Array {
-  const output = (Math.floor(runAt / RUN_SPAN_MS) * CANARY_ACCOUNTS + (index % CANARY_ACCOUNTS)) % CANARY_OUTPUTS
-  const transaction = new Transaction()
-  transaction.addInput(startingCoinbase(1).hash, output, undefined, script.compile([redeem]))
-  transaction.addOutput(toAnybody, CANARY_VALUE - FEE)
-  transaction.addOutput(script.compile([opcodes.OP_RETURN!, Buffer.from(`trellis-${runAt}-${index}`)]), 0n)
-  return transaction.toBuffer()
-}
-
 export const fundedAccounts = (chain: 'simnet' | 'regtest'): ApplicationAccount[] =>
   bitcoinAccounts(chain, startingCoinbase(2).id)
 
-/** An output that anybody can spend. `id`: of its transaction. `value`: in satoshi. */
-export interface LoadCoin {
-  readonly id: string
-  readonly output: number
-  readonly value: bigint
+/** Returns the numbers of the coins that a run moves, or those of one node's load between runs. */
+export function coinsOf(load?: { readonly index: number; readonly accounts: readonly unknown[] }): number[] {
+  if (!load) return Array.from({ length: RUN_COINS }, (_, index) => index)
+  const first = RUN_COINS + ((load.index * LOAD_COINS_PER_NODE) % LOAD_COINS)
+  return load.accounts.slice(0, LOAD_COINS_PER_NODE).map((_, index) => first + index)
 }
 
-/** Returns one of the LOAD_COINS as it is at the start. */
-export function loadCoin(index: number): LoadCoin {
+/** Returns the output that holds a coin at the start, with its value in satoshi. */
+export function startingCoin(coin: number) {
+  if (coin < RUN_COINS) return { id: startingCoinbase(1).id, output: coin, value: SMALL_VALUE }
   const { id, outputs } = startingCoinbase(2)
-  return { id, output: outputs - LOAD_COINS + index, value: LOAD_VALUE }
+  return { id, output: outputs - LOAD_COINS + coin - RUN_COINS, value: LOAD_VALUE }
 }
 
-/** Returns the one transaction that spends the coin, and what is left of it; undefined when the coin is used up. */
-export function spendLoadCoin({ id, output, value }: LoadCoin) {
-  const left = value - LOAD_FEE
-  if (left < LEAST_VALUE) return undefined
-  const transaction = new Transaction()
-  transaction.addInput(hashBytes(id), output, undefined, script.compile([redeem]))
-  transaction.addOutput(toAnybody, left)
-  return { transaction: transaction.toBuffer(), change: { id: transaction.getId(), output: 0, value: left } }
-}
-
-const coinbases = new Map<number, { readonly id: string; readonly hash: Uint8Array; readonly outputs: number }>()
+const coinbases = new Map<number, { readonly id: string; readonly outputs: number }>()
 const startingCoinbase = (height: number) =>
   coinbases.getOrInsertComputed(height, () => {
     const coinbase = startingBlock(height, SIMNET_GENESIS).transactions![0]!
-    return { id: coinbase.getId(), hash: coinbase.getHash(), outputs: coinbase.outs.length }
+    return { id: coinbase.getId(), outputs: coinbase.outs.length }
   })
 
 /** The bytes of a hash, as blocks and transactions contain it. */
-const hashBytes = (hash: string): Uint8Array => Buffer.from(hash, 'hex').reverse()
+export const hashBytes = (hash: string): Uint8Array => Buffer.from(hash, 'hex').reverse()
 
 function solved(template: BlockTemplate, extra: Uint8Array, outputs: Transaction['outs']): Block {
   const { previous, height, version, bits, seconds, transactions, commitment } = template

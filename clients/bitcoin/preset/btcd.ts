@@ -58,11 +58,6 @@ export const btcd: GoPreset = {
   accounts: async () => (await import('./blocks.ts')).fundedAccounts('simnet'),
   // Bitcoin's nodes have no identities: the sidecars know which connection leads where.
   peerId: publicKey => publicKey,
-  canary: async (runAt, index) => {
-    // Not needed to start a testnet, and large.
-    const { canaryTransaction } = await import('./blocks.ts')
-    return canaryTransaction(runAt, index)
-  },
   variations: {
     size: true,
     weights: true,
@@ -116,7 +111,6 @@ const config = ({ home, listen: { host, p2p, api }, peers, chain, password, vers
 
 /** What any client gets whose chain begins with Trellis' starting blocks. */
 export const regtestCoins = {
-  canary: btcd.canary,
   chainId: 'regtest',
   accounts: async () => (await import('./blocks.ts')).fundedAccounts('regtest'),
 }

@@ -1,0 +1,99 @@
+// Sends from the coins of the starting blocks. An account of the workload is one coin, which is spent again and again.
+import type { SendResult } from '../../api/operations.ts'
+import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/wallet.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import { RpcError } from '../observer/json-rpc.ts'
+import { canPayFee, coinEffects, firstCursor, makePayment, movedCoin, PAYMENT_FEE } from './coins.ts'
+import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
+import { STARTING_HEIGHT } from './preset/blocks.ts'
+import { readCoin, readRawBlock } from './queries.ts'
+
+/** The code of a definite refusal. A transaction that is in a block can also get -25, "missing inputs". */
+const REJECTED = -26
+const MAX_REMEMBERED_HEADS = 64
+
+type Cursors = ReadonlyMap<number, string>
+
+export class CoinPayments {
+  readonly #rpc: BitcoinDialect
+  readonly #coins: readonly number[]
+  /** The cursors after recent heads, so that a search reads only the blocks above. */
+  readonly #known = new Map<string, Cursors>()
+  #search: Promise<Cursors> | undefined
+
+  constructor(rpc: BitcoinDialect, coins: readonly number[]) {
+    this.#rpc = rpc
+    this.#coins = coins
+  }
+
+  async terms() {
+    return { accounts: this.#coins.length }
+  }
+
+  async cursors(accounts: readonly number[]): Promise<(string | null)[]> {
+    // The first search of a long chain may outlast a call.
+    this.#search ??= this.#findCursors().finally(() => {
+      this.#search = undefined
+    })
+    const found = await this.#search
+    return accounts.map(account => found.get(this.#coins[account]!)!).map(at => (canPayFee(at) ? at : null))
+  }
+
+  send({ run, orders, budget }: SendRequest): Promise<(SentTransaction | UnsentOrder)[]> {
+    const latest = new Map<number, Promise<SentTransaction | UnsentOrder>>()
+    const results = orders.map(({ serial, account = 0, cursor }, index) => {
+      const result = Promise.resolve(latest.get(account)).then(before => {
+        const spent = cursor ?? (before?.kind === 'send' && before.outcome === 'ok' ? before.next : undefined)
+        if (spent === undefined) return unsent('the node did not accept the payment before it')
+        if (!canPayFee(spent)) return unsent('fees have used up its coin: start a new testnet')
+        if (budget !== undefined && (index + 1) * PAYMENT_FEE > Number(budget)) return unsent('the budget is spent')
+        return this.#pay(this.#coins[account]!, spent, run, serial)
+      })
+      latest.set(account, result)
+      return result
+    })
+    return Promise.all(results)
+  }
+
+  async #pay(coin: number, cursor: string, run: string, serial: number): Promise<SentTransaction | UnsentOrder> {
+    const payment = makePayment(coin, cursor, run, serial)
+    const effects = coinEffects(payment)
+    const outcome = await this.#rpc
+      .ask(bitcoinHash, 'sendrawtransaction', payment.toHex())
+      .then(() => ({ outcome: 'ok' as const }), outcomeOfError)
+    const next = movedCoin(payment, effects.id)!.cursor
+    return { kind: 'send', ...outcome, ...effects, next, cost: String(PAYMENT_FEE) }
+  }
+
+  /** Reads blocks from the head down, until it has the last payment of each coin. That needs no index. */
+  async #findCursors(): Promise<Cursors> {
+    const head = await this.#rpc.best()
+    if (head.height < STARTING_HEIGHT) throw new Error('the client has no starting blocks yet')
+    const found = new Map<number, string>()
+    const missing = new Set(this.#coins)
+    let { hash, height } = head
+    for (; missing.size > 0 && height > STARTING_HEIGHT && !this.#known.has(hash); height--) {
+      const { parent, transactions } = await readRawBlock(this.#rpc, hash)
+      for (const moved of transactions.map(each => movedCoin(each)).reverse())
+        if (moved && missing.delete(moved.coin)) found.set(moved.coin, moved.cursor)
+      hash = parent
+      // From here on it is cheaper to ask which coins were never spent.
+      if (head.height - height !== this.#coins.length) continue
+      for (const coin of missing) if ((await readCoin(this.#rpc, firstCursor(coin))) !== null) missing.delete(coin)
+    }
+    const below = this.#known.get(hash)
+    for (const coin of this.#coins) found.getOrInsertComputed(coin, () => below?.get(coin) ?? firstCursor(coin))
+    dropOldest(this.#known.set(head.hash, found), MAX_REMEMBERED_HEADS)
+    return found
+  }
+}
+
+const unsent = (reason: string): UnsentOrder => ({ kind: 'unsent', reason })
+
+function outcomeOfError(error: Error): Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull'> {
+  const reason = error.message
+  // btcd gives the same code for a transaction that it has.
+  const isRefused = error instanceof RpcError && error.code === REJECTED && !/already[ -](have|in|known)/.test(reason)
+  const isPoolFull = /mempool (full|min fee not met)/.test(reason)
+  return { outcome: isRefused ? 'failed' : 'unknown', reason, ...(isPoolFull && { isPoolFull }) }
+}
