@@ -1,4 +1,4 @@
-// Everything that happens to the chain: import, votes, the pool, production and load. It knows no peers, and reports to the
+// Everything that happens to the chain: import, votes, the pool and production. It knows no peers, and reports to the
 // network through `ChainListener`.
 
 import { type SigningKey, signingKey } from '../foundation/ed25519.ts'
@@ -15,7 +15,6 @@ import {
   type Reorg,
   type SignedTransaction,
   type SignedVote,
-  transactionRoot,
 } from './chain/index.ts'
 import { Pool } from './chain/pool.ts'
 import { encodeSnapshot } from './chain/snapshot.ts'
@@ -25,7 +24,6 @@ import { POOL_FILTER } from './gossip/pool-filter.ts'
 import type { NodeContext } from './node-context.ts'
 import { storeEvidence } from './observe/evidence.ts'
 import type { PeerId, Stack, Topic } from './port/stack.ts'
-import { LoadGenerator } from './production/load.ts'
 import { lotsOf } from './production/lots.ts'
 import { Producer } from './production/producer.ts'
 import { Voter } from './production/voter.ts'
@@ -68,9 +66,10 @@ export class Ledger {
   readonly mempool: Mempool
   readonly readers: Omit<ServeReaders, 'status'>
   readonly capabilities: readonly string[] = [POOL_FILTER]
+  /** True from `begin` to `end`. */
+  isWorking = false
   readonly #context: NodeContext
   readonly #snapshots: Snapshots
-  readonly #load: LoadGenerator | undefined
   #producer: Producer | undefined
   #voter: Voter | undefined
   #listener: ChainListener | undefined
@@ -141,7 +140,6 @@ export class Ledger {
       offered: (source, outcome) => metrics.get('trellis_node_transactions_received_total').inc({ source, outcome }),
     })
     this.readers = serveReaders(chain, store, this.pool)
-    this.#load = this.#createLoad()
   }
 
   /** Takes over an open store and its chain. */
@@ -211,7 +209,7 @@ export class Ledger {
   }
 
   get hasWork(): boolean {
-    return this.#producer !== undefined || this.#load !== undefined
+    return this.#producer !== undefined || this.#context.config.load !== undefined
   }
 
   get isSoleValidator(): boolean {
@@ -226,18 +224,18 @@ export class Ledger {
     const height = Math.max(this.chain.head.height, this.#listener?.checkedHeight() ?? 0)
     this.#voter?.join(height).catch(error => this.#context.failed('vote', error))
     this.#producer?.start()
-    this.#load?.start()
+    this.isWorking = true
   }
 
   end(): void {
     this.#producer?.stop()
-    this.#load?.stop()
+    this.isWorking = false
     this.mempool.stop()
   }
 
   async runMaintenance(): Promise<void> {
     this.importer.expireOrphans()
-    if (this.#load) this.mempool.repeatStalled(this.chain.head.height)
+    this.mempool.repeatStalled(this.chain.head.height)
     await this.importer.exclusive(() => this.#snapshots.save())
   }
 
@@ -275,22 +273,6 @@ export class Ledger {
   /** Undefined after a failure, which is logged. */
   #betweenBlocks<T>(name: string, work: () => Promise<T>): Promise<T | undefined> {
     return this.importer.exclusive(work).catch(error => void this.#context.failed(name, error))
-  }
-
-  #createLoad(): LoadGenerator | undefined {
-    const { load } = this.#context.config
-    if (load === undefined) return undefined
-    const { chain, pool, mempool } = this
-    return new LoadGenerator({
-      rate: load.rate,
-      payloadBytes: load.payloadBytes,
-      seeds: load.accounts,
-      nextNonce: address => pool.nextNonce(address, who => chain.account(who)),
-      pooled: address => pool.countOf(address),
-      signingRoot: transaction => transactionRoot(transaction, chain.domain),
-      submit: transaction => mempool.submit(transaction, 'load'),
-      now: steadyNow,
-    })
   }
 
   async #deliver(block: Block): Promise<void> {

@@ -38,6 +38,7 @@ import { measure } from './observe/measure.ts'
 import { PartitionWatch } from './observe/partition-watch.ts'
 import { measureStore } from './observe/store-sizes.ts'
 import { BlockSilence } from './peers/block-silence.ts'
+import { createLoad } from './production/load.ts'
 import { type AnyStackOptions, createStack } from './stacks/create.ts'
 import { openStoredChain } from './store/open.ts'
 import { probeDirectory, type Store } from './store/store.ts'
@@ -91,6 +92,7 @@ export class Node {
   readonly #servers: RunningServer[] = []
   readonly #links: LinkRows
   readonly #stopped = new AbortController()
+  readonly #load: ReturnType<typeof createLoad>
   /** Those of the last changed roster. */
   #peerIds: Roster['peerIds']
   #parts: Parts | undefined
@@ -144,6 +146,8 @@ export class Node {
         if (this.#storeFailure === undefined) log.error(work, { error: String(error) })
       },
     }
+    // No light node has a load.
+    this.#load = createLoad(this.#context, () => this.#parts!.ledger as Ledger)
   }
 
   /** Throws StoreError, ConfigError, GenesisError or the system's error for an address; the process then ends. */
@@ -163,6 +167,7 @@ export class Node {
     this.#measure()
     if (this.#wiring.servesHttp) await this.#serve()
     await parts.network.start()
+    this.#load?.run(this.#stopped.signal).catch(error => this.#context.failed('load', error))
     this.#maintenance = setInterval(() => {
       if (this.#storeFailure) return
       this.#maintaining ??= this.#runMaintenance(this.#parts!).finally(() => {

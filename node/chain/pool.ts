@@ -82,9 +82,6 @@ export class Pool {
   get bytes(): number {
     return this.#bytes
   }
-  countOf(sender: Uint8Array): number {
-    return this.#queues.get(toHex(sender))?.entries.size ?? 0
-  }
   has(id: Hash): boolean {
     return this.#byId.has(id)
   }

@@ -1,110 +1,52 @@
-// The load role: signed transfers at a steady rate from the accounts the testnet's seed funded for this node.
+// The load role: the sender of the workload, with a wallet that reaches the node without HTTP.
 
-import { setImmediate } from 'node:timers/promises'
-import type { SigningKey } from '../../foundation/ed25519.ts'
-import type { SignedTransaction, Transaction } from '../chain/types.ts'
+import type { SendRequest, SentTransaction, Wallet } from '../../api/wallet.ts'
+import { StandingLoad } from '../../chaos/workload/standing-load.ts'
+import { fromHex } from '../chain/hex.ts'
+import { BuiltInWallet, type WalletNode } from '../chain/wallet.ts'
+import type { Ledger } from '../ledger.ts'
+import type { NodeContext } from '../node-context.ts'
+import { Admission } from '../validation/admission.ts'
 import { loadKey } from './load-key.ts'
 
-/** Interval of the generator's timer; each time it sends the transactions due since the last. */
-const TICK_MS = 50
-/** After a stall or a pause the generator sends at most the transactions of this time, so that it does not burst. */
-const MAX_CATCH_UP_MS = 1_000
-/** Transactions signed in one turn of the event loop: about 20 ms. */
-export const MAX_SIGNED_PER_TURN = 512
-/**
- * The generator pauses while so many of its transactions wait for a block. With the usual payload that is less than a mempool
- * lets wait: a transaction that a node drops would hold back all later ones of its sender.
- */
-export const MAX_BACKLOG = 20_000
-
-export interface LoadParts {
-  readonly rate: number
-  readonly payloadBytes: number
-  readonly seeds: readonly string[]
-  /** The next nonce of an account, pooled transactions counted. */
-  readonly nextNonce: (address: Uint8Array) => number
-  /** How many transactions of an account are in the pool. */
-  readonly pooled: (address: Uint8Array) => number
-  readonly signingRoot: (transaction: Transaction) => Uint8Array
-  readonly submit: (transaction: SignedTransaction) => Promise<unknown>
-  readonly now: () => number
+/** Returns the node's share of `spec.load`. `ledger` returns another one after the store has failed. */
+export function createLoad({ config, metrics, log }: NodeContext, ledger: () => Ledger): StandingLoad | undefined {
+  const { load, genesis } = config
+  if (!load) return undefined
+  let wallet: Wallet | undefined
+  return new StandingLoad({
+    wallet: () => (wallet ??= new PacedWallet(inProcess(ledger), load.accounts.map(loadKey), ledger().chain.domain)),
+    rate: load.rate,
+    payloadBytes: load.payloadBytes,
+    blockIntervalMs: genesis.blockIntervalMs,
+    isReady: () => ledger().isWorking,
+    // No transfer fails in a block, so reading the blocks again would show nothing.
+    recent: () => [],
+    metrics,
+    log,
+  })
 }
 
-export class LoadGenerator {
-  readonly #parts: LoadParts
-  readonly #accounts: readonly SigningKey[]
-  #timer: NodeJS.Timeout | undefined
-  #last = 0
-  #due = 0
-  #count = 0
-  #isSending = false
+/** Signs one batch in a turn of the event loop, about 20 ms, so that blocks and requests get their turns. */
+class PacedWallet extends BuiltInWallet {
+  readonly #turns = new Admission(1)
 
-  constructor(parts: LoadParts) {
-    this.#parts = parts
-    this.#accounts = parts.seeds.map(loadKey)
-  }
-
-  get submitted(): number {
-    return this.#count
-  }
-
-  start(): void {
-    if (this.#timer !== undefined) return
-    this.#last = this.#parts.now()
-    this.#timer = setInterval(() => void this.#tick(), TICK_MS)
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
-    this.#timer = undefined
-  }
-
-  async #tick(): Promise<void> {
-    const now = this.#parts.now()
-    const added = (Math.min(now - this.#last, MAX_CATCH_UP_MS) * this.#parts.rate) / 1_000
-    const mostDue = this.#isPaused() ? (MAX_CATCH_UP_MS * this.#parts.rate) / 1_000 : MAX_BACKLOG
-    this.#due = Math.min(this.#due + added, mostDue)
-    this.#last = now
-    if (this.#isSending) return
-    this.#isSending = true
-    try {
-      while (this.#timer !== undefined && this.#due >= 1 && !this.#isPaused()) {
-        await this.#send(Math.min(Math.floor(this.#due), MAX_SIGNED_PER_TURN))
-        if (this.#due >= 1) await setImmediate()
-      }
-    } finally {
-      this.#isSending = false
-    }
-  }
-
-  #isPaused(): boolean {
-    return this.#accounts.reduce((sum, { publicKey }) => sum + this.#parts.pooled(publicKey), 0) >= MAX_BACKLOG
-  }
-
-  async #send(count: number): Promise<void> {
-    this.#due -= count
-    const batch: Promise<unknown>[] = []
-    for (let i = 0; i < count; i++) {
-      // One transaction per account and tick keeps nonces in order without waiting for the previous one.
-      if (i > 0 && i % this.#accounts.length === 0) await Promise.all(batch.splice(0))
-      batch.push(this.#parts.submit(this.#next()))
-    }
-    await Promise.all(batch)
-  }
-
-  #next(): SignedTransaction {
-    const index = this.#count++
-    const sender = this.#accounts[index % this.#accounts.length]!
-    const recipient = this.#accounts[(index + 1) % this.#accounts.length]!
-    const message: Transaction = {
-      sender: sender.publicKey,
-      recipient: recipient.publicKey,
-      amount: 1,
-      // Different fees give the pool an order to keep.
-      fee: 1 + (index % 10),
-      nonce: this.#parts.nextNonce(sender.publicKey),
-      payload: new Uint8Array(this.#parts.payloadBytes).fill(index % 256),
-    }
-    return { message, signature: sender.sign(this.#parts.signingRoot(message)) }
+  override send(request: SendRequest): Promise<SentTransaction[]> {
+    return this.#turns.run(1, () => super.send(request))
   }
 }
+
+/** Answers only what a sender asks: its nonces, and whether a transfer still waits. */
+const inProcess = (ledger: () => Ledger): WalletNode => ({
+  isLight: false,
+  async submit(transactions) {
+    const results = await Promise.all(transactions.map(each => ledger().mempool.submit(each, 'load')))
+    return results.map(result => (result.kind === 'refused' ? { kind: result.kind, reason: result.code } : result))
+  },
+  async accounts(addresses) {
+    const { chain } = ledger()
+    return addresses.map(address => ({ ...chain.account(fromHex(address)), head: chain.head }))
+  },
+  transactions: async ids => ids.map(id => (ledger().pool.has(id) ? { state: 'pending' } : null)),
+  transfers: async () => undefined,
+})

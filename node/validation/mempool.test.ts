@@ -37,14 +37,16 @@ function setUp() {
   return { chain, pool, mempool, sent, pay, outcomes, verified: () => verified }
 }
 
-test('publishes again what has waited for three blocks, and nothing newer', () => {
+test('publishes again what its own clients have waited for during three blocks, and nothing newer', async () => {
   const { chain, pool, mempool, sent, pay } = setUp()
   const add = (nonce: number) => pool.add(pay(nonce), address => chain.account(address))
   const repeatedAt = (height: number): number[] => {
     mempool.repeatStalled(height)
     return sent.splice(0).flatMap(bytes => decodeBody(bytes).map(({ message }) => message.nonce))
   }
-  add(0)
+  await mempool.submit(pay(0), 'http')
+  mempool.stop()
+  pool.add(signTransaction(network.accounts[1]!, chain.domain, { nonce: 0 }), address => chain.account(address))
   add(1)
   expect(repeatedAt(10)).toEqual([])
   add(2)

@@ -1,5 +1,6 @@
 // Takes transactions from clients and peers: verifies each once, adds it to the pool, and publishes them in batches.
 
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import { bytesInBody } from '../chain/body.ts'
 import {
   decodeBody,
@@ -7,6 +8,7 @@ import {
   encodeBody,
   type Hash,
   type SignedTransaction,
+  toHex,
   transactionId,
   transactionJob,
 } from '../chain/index.ts'
@@ -40,6 +42,7 @@ export const MAX_WAITING_GOSSIP_BYTES = 6 * 2 ** 20
 const STALLED_AFTER_BLOCKS = 3
 /** Published again at one time: half of what the smallest send queue of a stack holds. */
 const MAX_REPEATED = { count: 2_048, bytes: 1_048_576 }
+const MAX_OWN_SENDERS = 8_192
 
 export type TransactionSource = 'gossip' | 'http' | 'load'
 /** The result for a transaction that was offered to the pool. */
@@ -60,6 +63,8 @@ export class Mempool {
   readonly #batchGapMs: number
   readonly #admission = new Admission(MAX_BYTES_IN_PROGRESS)
   readonly #freeLimit: FreeRelayLimit | undefined
+  /** The accounts that have sent through this node. It repeats only their transactions, so not all nodes repeat each. */
+  readonly #ownSenders = new Set<string>()
   #timer: NodeJS.Timeout | undefined
   #flushedAt = Number.NEGATIVE_INFINITY
   /** The best transactions of the pool when `repeatStalled` last looked. */
@@ -91,7 +96,8 @@ export class Mempool {
   /** Takes a transaction of our own load or of a client. */
   async submit(transaction: SignedTransaction, source: 'http' | 'load'): Promise<SubmitResult> {
     const result = await this.#submit(transaction, source)
-    this.#offered(source, result.kind === 'refused' ? result.code : result.kind)
+    // The sender of the load counts its own.
+    if (source === 'http') this.#offered(source, result.kind === 'refused' ? result.code : result.kind)
     return result
   }
 
@@ -105,6 +111,7 @@ export class Mempool {
       return { kind: 'refused', id, code: 'bad-signature' }
     const added = this.#pool.add(transaction, this.#account)
     if (added.kind !== 'added') return added
+    dropOldest(this.#ownSenders.add(toHex(transaction.message.sender)), MAX_OWN_SENDERS)
     this.#spread(transaction)
     return { kind: 'accepted', id }
   }
@@ -196,9 +203,10 @@ export class Mempool {
    * once, and if that is lost, no later one of its sender can be included.
    */
   repeatStalled(height: number): void {
-    if (height < this.#waiting.height + STALLED_AFTER_BLOCKS) return
+    if (this.#ownSenders.size === 0 || height < this.#waiting.height + STALLED_AFTER_BLOCKS) return
     const best = [...this.#pool.select(this.#account, MAX_REPEATED.bytes).take(MAX_REPEATED.count)]
-    this.#publishAll(best.filter(transaction => this.#waiting.transactions.has(transaction)))
+    const stalled = best.filter(transaction => this.#waiting.transactions.has(transaction))
+    this.#publishAll(stalled.filter(({ message }) => this.#ownSenders.has(toHex(message.sender))))
     this.#waiting = { height, transactions: new Set(best) }
   }
 

@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { collectEvents } from '../../chaos/runner/event-collector.ts'
 import { seededRng } from '../../foundation/random.ts'
-import { canarySigner } from '../../testnet/canary.ts'
 import { agree, describeStatuses, Network, until, untilAgreed } from '../support/network.ts'
 
 const testnet = `
@@ -22,7 +21,7 @@ spec:
     - { name: load, role: load }
 `
 const kills = 6
-const canaries = 6
+const transfers = 6
 const seed = process.env.TRELLIS_SEED ?? 'kills'
 /** A stop that is asked for must be over by then. */
 const stopWithinMs = 5_000
@@ -83,7 +82,6 @@ async function missing(name: string, hashes: readonly string[]): Promise<string[
 
 it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${seed})`, async () => {
   const names = network.nodes.map(({ name }) => name)
-  const signer = canarySigner(network.expanded)
   const acknowledged = new Acknowledged()
   const sink = { event: acknowledged.event.bind(acknowledged), gap: () => undefined }
   const collecting = network.nodes.map(({ client }) =>
@@ -94,18 +92,15 @@ it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${
   let left = kills
   let submitted = 0
   /** To a node that is up; a node that is killed before it spread the transaction loses it, so it is sent again later. */
-  const submit = async (index: number, name: string) =>
-    network
-      .node(name)
-      .client.submit(await signer.sign(index, 0), call())
-      .catch(() => undefined)
+  const submit = (account: number, name: string) =>
+    network.wallet(name).send({ run: 'test', orders: [{ serial: 0, account, cursor: '0' }], payloadBytes: 0 })
 
   const rng = seededRng(seed)
   while (left > 0) {
     left--
     const name = names[Math.floor(rng() * names.length)]!
     await delay(rng() * 400)
-    if (submitted < canaries) await submit(submitted++, name)
+    if (submitted < transfers) await submit(submitted++, name)
     const status = await network.status(name)
     acknowledged.note(name, status.head.hash)
     await network.kill(name)
@@ -132,7 +127,6 @@ it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${
     100,
     async () => describeStatuses(await network.statuses()),
   )
-  const signal = AbortSignal.timeout(60_000)
   let open: number[] = []
   await until(
     'every submitted transaction is included, in the same block everywhere',
@@ -140,11 +134,10 @@ it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${
     async () => {
       open = []
       for (let index = 0; index < submitted; index++) {
-        const name = names[index % names.length]!
-        const nonce = (await network.node(name).client.account(signer.addresses[index]!, { signal }))?.nextNonce
-        if (nonce === 0) await submit(index, name)
-        const accounts = await Promise.all(names.map(node => accountNonce(node, signer.addresses[index]!)))
-        if (accounts.some(included => included !== 1)) open.push(index)
+        // A node that has it already ignores it.
+        await submit(index, names[index % names.length]!)
+        const nonces = await Promise.all(names.map(name => network.wallet(name).cursors([index])))
+        if (nonces.some(([nonce]) => nonce !== '1')) open.push(index)
       }
       return open.length === 0
     },
@@ -159,13 +152,6 @@ it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${
   ended.abort()
   await Promise.all(collecting)
 })
-
-/** Nonce in the head's state: 1 when the account's one transaction is in the chain. */
-async function accountNonce(name: string, address: string): Promise<number> {
-  const base = network.node(name).client.endpoint.statusUrl
-  const response = await fetch(`${base}/v1/accounts/${address}`, { signal: AbortSignal.timeout(10_000) })
-  return ((await response.json()) as { nonce: number }).nonce
-}
 
 it.each(['SIGKILL', 'SIGTERM'] as const)('after %s to all nodes they continue the same chain', async signal => {
   const [{ finalized }] = (await network.statuses()) as [NodeStatus]

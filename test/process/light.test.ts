@@ -3,9 +3,9 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { NodeConfig } from '../../api/node-config.ts'
+import type { SentTransaction } from '../../api/wallet.ts'
 import { encodeBodiesRequest, encodeStatus, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
 import { decodeAccountProof, decodeProofRequest, encodeAccountProof } from '../../node/sync/proofs.ts'
-import { canarySigner } from '../../testnet/canary.ts'
 import { scrape } from '../support/metrics.ts'
 import { describeStatuses, Network, until, untilAgreed } from '../support/network.ts'
 import { Stranger } from '../support/stranger.ts'
@@ -40,12 +40,14 @@ beforeAll(async () => {
 afterAll(() => network?.stop())
 
 it('follows head and finality, forwards a transaction, and answers like a full node', async () => {
-  const signer = canarySigner(network.expanded)
-  const phone = network.node('phone-0').client
-  const options = { signal: AbortSignal.timeout(60_000) }
-  const address = signer.addresses[0]!
-  const id = await phone.submit(await signer.sign(0, (await phone.account(address, options))!.nextNonce), options)
-  await until('its block', 30_000, async () => (await phone.transaction(id, options))?.state === 'included')
+  const phone = network.wallet('phone-0')
+  const { address } = network.expanded.canaries[0]!
+  const [sent] = await phone.send({ run: 'test', orders: [{ serial: 0, account: 0, cursor: '0' }], payloadBytes: 0 })
+  const id = (sent as SentTransaction).id!
+  const lookUp = async (id: string) => (await phone.query([{ kind: 'lookup', id }]))[0]
+  await expect.poll(() => lookUp(id), { timeout: 30_000 }).toMatchObject({ found: 'block' })
+  // No peer can prove that a transaction is in no block.
+  expect(await lookUp('ab'.repeat(32))).toMatchObject({ outcome: 'unknown' })
   await until(
     'finality at the light node',
     30_000,
@@ -107,7 +109,7 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
     const bodies = liar.stack.request(phone.peer.peerId, 'bodies', wanted, { timeoutMs: 5_000 })
     await expect(Array.fromAsync(bodies)).rejects.toThrow('a light node has no bodies')
 
-    const address = canarySigner(network.expanded).addresses[1]!
+    const address = network.expanded.canaries[1]!.address
     const truth = JSON.parse((await answerOf('miner-0', `/v1/accounts/${address}`)).slice(4)) as { balance: number }
     await until(
       'the lie to be noticed',

@@ -172,7 +172,7 @@ test('two repeated kills pass although they meet at a node once', async () => {
   expect(findingIn(verdict, 'effect').evidence[0]).toBe('b-1: miner-0: was already down, by fault a-1')
 })
 
-test('the limits of a fault hold over all its repetitions, most of which get no canary', async () => {
+test('the limits of a fault hold over all its repetitions', async () => {
   const slow =
     '{ name: slow, duration: 2s, repeat: { every: 3s, times: 25, targets: same }, select: { count: 1 }, latency: { delay: 50ms } }'
   const limits =
@@ -214,14 +214,12 @@ spec:
   test.each([
     ['waits for a height', 'when: { height: 60 }, duration: 5s'],
     ['is short and late', 'at: 30s, duration: 800ms'],
-  ])('both sides of a partition that %s get their canary transactions while it is in force', async (_, time) => {
+  ])('both sides of a partition that %s get transactions while it is in force', async (_, time) => {
     const experiment = experimentYaml('small', `{ name: cut, ${time}, partition: { shape: halves } }`)
-    const { canaries, windows } = (await passingRun(experiment, testnet)).record
-    const { injectedAt, liftedAt } = windows[0]!
-    const sides = canaries.flatMap(({ submittedAt, side }) =>
-      submittedAt > injectedAt! && submittedAt < liftedAt! ? side : [],
-    )
-    expect([0, 1].map(side => sides.filter(each => each === side).length)).toEqual([6, 6])
+    const { operations = [], windows } = (await passingRun(experiment, testnet)).record
+    const { injectedAt, liftedAt, sides } = windows[0]!
+    const sent = operations.filter(({ kind, start }) => kind === 'send' && start > injectedAt! && start < liftedAt!)
+    expect(sides!.map(side => sent.some(({ node }) => side.includes(node)))).toEqual([true, true])
   })
 
   test('a note says that a fault began at once, because the chain had passed its height', async () => {

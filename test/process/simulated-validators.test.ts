@@ -178,7 +178,6 @@ spec:
     // It has a branch of its own.
     { stack: 'websocket', role: 'miner', fault: 'partition: { shape: isolate }' },
   ])('on $stack a $role node takes a snapshot when its peers no longer keep the blocks that it lacks', async row => {
-    // No node keeps the blocks with the canary transactions, but their accounts show them.
     const { log } = await passingRun(absence(row.fault), pruning(row.stack, row.role), '1')
     expect(log.match(/"snapshot".*laptop-0.*installed/g)).toHaveLength(1)
     expect(log.match(/.*(equivocation|"level":"error").*/g)).toBeNull()

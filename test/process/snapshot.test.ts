@@ -1,4 +1,4 @@
-// A node starts from a snapshot: with a lying peer, kills, peers that need old blocks, and the runner's search for canaries.
+// A node starts from a snapshot: with a lying peer, kills, peers that need old blocks, and a wallet.
 // @module-tag full
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -10,6 +10,7 @@ import { type PreparedChain, prepareChain } from '../support/prepared-chain.ts'
 const [joiner, liar, honest, second, thorough] = ['full-0', 'full-1', 'full-2', 'full-3', 'full-4']
 /** Its headers take two parts. */
 const BASE = 520
+const { signal } = new AbortController()
 
 let chain: PreparedChain
 let network: Network
@@ -69,6 +70,17 @@ test('starts again after a kill in the middle, and executes only the blocks abov
   expect(await metric(joiner, 'blocks_imported_total')).toBe(chain.head.height - BASE)
 })
 
+test('its wallet cannot tell what is below the snapshot, and agrees with the others above it', async () => {
+  const resultsAt = async (name: string, height: number) =>
+    network.wallet(name).results((await network.node(honest).client.blocks(height, 1, { signal }))[0]!)
+  const [below, above] = [(await resultsAt(honest, BASE))!, (await resultsAt(honest, BASE + 1))!]
+  expect([await resultsAt(joiner, BASE), await resultsAt(joiner, BASE + 1)]).toEqual([null, above])
+  const ids = [below.transactions[0]!.id, above.transactions[0]!.id, 'ab'.repeat(32)]
+  const lookUp = (name: string) => network.wallet(name).query(ids.map(id => ({ kind: 'lookup', id })))
+  expect(await lookUp(honest)).toMatchObject([{ height: BASE }, { height: BASE + 1 }, { found: 'nowhere' }])
+  expect(await lookUp(joiner)).toMatchObject([{ outcome: 'unknown' }, { height: BASE + 1 }, { outcome: 'unknown' }])
+})
+
 test('keeps its chain over a kill, and serves the snapshot itself', async () => {
   await Promise.all([network.kill(joiner), network.kill(honest)])
   await network.start(joiner, second)
@@ -81,7 +93,6 @@ test('a node that executes everything does not ask it for the blocks that it lac
   const served = await metric(joiner, 'served_requests_total', 'bodies')
   await network.start(thorough)
   await eventually(thorough, 'to have headers', async () => (await network.status(thorough)).sync.state === 'syncing')
-  // The chain of one ends below the transaction, and the other has skipped it.
   expect(await metric(joiner, 'served_requests_total', 'bodies')).toBe(served)
   await network.start(honest)
   await caughtUp(thorough)

@@ -10,6 +10,7 @@ import type { LinkPeer } from '../../api/link.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import type { Wallet } from '../../api/wallet.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
 import { NodeClient } from '../../chaos/target/node-client.ts'
 import { planAddresses } from '../../local/addresses.ts'
@@ -17,6 +18,7 @@ import { expand } from '../../testnet/expand.ts'
 import { nodeConfigs } from '../../testnet/node-config.ts'
 import { nodeEnvironment, nodeFlags } from '../../testnet/program.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
+import { walletsOf } from '../../testnet/wallets.ts'
 import { until as waitUntil } from '../cluster/until.ts'
 
 const never = new AbortController().signal
@@ -92,6 +94,10 @@ export class Network {
 
   get nodes(): TestNode[] {
     return [...this.#nodes.values()]
+  }
+
+  wallet(name: string): Wallet {
+    return walletsOf(this.expanded, [this.node(name).client.endpoint])(name)!
   }
 
   node(name: string): TestNode {

@@ -25,7 +25,7 @@ import { castVotes, makeBlock, signTransaction, type TestKey } from '../fixtures
 
 export interface PreparedOptions {
   readonly blocks: number
-  /** Signed transfers in every block, from the 64 canary accounts in turn. @default 0 */
+  /** Signed transfers in every block, from the 64 funded accounts in turn. @default 0 */
   readonly transactionsPerBlock?: number
   /** Of each transfer. @default 0 */
   readonly payloadBytes?: number
