@@ -376,6 +376,7 @@ export class Node {
           faults: this.#links,
           peerIds: () => new Map(Object.entries(this.#peerIds ?? config.peerIds ?? {})),
           hostFaults: this.#hostFaults,
+          yieldLoad: ms => this.#load?.yieldFor(ms),
           disconnect: peer => this.#parts!.network.disconnect(peer, 'administration'),
           listenForBrowsers: transport => {
             this.#browsers ??= new BrowserPeers(config, sync)

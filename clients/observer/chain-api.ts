@@ -89,7 +89,7 @@ export interface ChainApi {
   /** Undefined when they are unknown. */
   peers(): Promise<readonly ClientPeer[] | undefined>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
-  submit(bytes: Uint8Array): Promise<Submission>
+  submit?(bytes: Uint8Array): Promise<Submission>
   /** Returns a wallet with the accounts of the runs, or with those of this node's share of `spec.load`. */
   wallet?(load?: ClientLoad): Wallet
   /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
@@ -114,7 +114,7 @@ export interface ChainApi {
   /** Returns the reason for which the client's process ended, with the field of the Testnet that corrects it, if there is one. */
   withAdvice?(reason: string): string
   /** undefined when the client does not know it. */
-  transaction(id: string): Promise<TransactionView | undefined>
+  transaction?(id: string): Promise<TransactionView | undefined>
   /**
    * Until the signal aborts: calls `onBlock` soon after each new block (best effort), and does what the client does not do by
    * itself, such as making blocks. Resolves when the client is set up.

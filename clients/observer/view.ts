@@ -153,12 +153,15 @@ export class ClientView implements NodeReader {
     return undefined
   }
 
-  transaction(id: string): Promise<TransactionView | undefined> {
-    return this.#parts.api.transaction(id)
+  async transaction(id: string): Promise<TransactionView | undefined> {
+    const { api } = this.#parts
+    if (!api.transaction) throw new HttpError('not-implemented', 'use the API of the client itself')
+    return await api.transaction(id)
   }
 
   async submit(bytes: Uint8Array): Promise<Submission> {
     const { api, config, watch } = this.#parts
+    if (!api.submit) throw new HttpError('not-implemented', 'use the API of the client itself')
     if (config.client.isReadOnly)
       return { kind: 'refused', isUnsendable: true, reason: 'the file has no `exec.submit`' }
     try {
