@@ -81,7 +81,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     },
     transactions: async block => (await readResults(block)).flatMap(({ id, succeeded }) => (succeeded ? [id] : [])),
     async transaction(id) {
-      const found = await comet.transaction(id)
+      const found = await comet.transaction!(id)
       if (found?.state !== 'included') return found
       const { code, log } = (await askCometbft(target, 'tx', { hash: Uint8Array.fromHex(id).toBase64() })).tx_result
       const reason = `code ${code}: ${log}`.slice(0, MAX_REASON_CHARS)
@@ -89,7 +89,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     },
     async submit(bytes) {
       const [text, index] = CANARY.exec(Buffer.from(bytes).toString('latin1')) ?? []
-      if (!text) return await comet.submit(bytes)
+      if (!text) return await comet.submit!(bytes)
       // With an old state the node would accept a sequence that is used up, and the transfer would count as lost.
       if ((await askCometbft(target, 'status')).sync_info.catching_up)
         return { kind: 'busy', reason: 'it is catching up' }

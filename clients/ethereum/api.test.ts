@@ -31,7 +31,7 @@ async function start() {
   const { port } = server.address() as AddressInfo
   const config = { name: 'a', nodes: [{ name: 'a' }], client: { host: '127.0.0.1', api: port } }
   const api = ethereumApi({ config } as unknown as ChainApiParts)
-  const send = async (index: number) => ((await api.submit(Buffer.from(`trellis-1-${index}`))) as { id: string }).id
+  const send = async (index: number) => ((await api.submit!(Buffer.from(`trellis-1-${index}`))) as { id: string }).id
   return { client, api, send }
 }
 
@@ -41,15 +41,15 @@ test('a canary that the client has dropped stays lost when the next one takes it
   client.pool.clear()
   expect(await send(1)).not.toBe(lost)
   client.nonce = 1
-  expect(await api.transaction(lost)).toBeUndefined()
+  expect(await api.transaction!(lost)).toBeUndefined()
 })
 
 test('a canary whose nonce a transaction of another node has taken is displaced', async () => {
   const { client, api, send } = await start()
   const id = await send(0)
-  expect(await api.transaction(id)).toMatchObject({ state: 'pending' })
+  expect(await api.transaction!(id)).toMatchObject({ state: 'pending' })
   client.pool.clear()
-  expect(await api.transaction(id)).toBeUndefined()
+  expect(await api.transaction!(id)).toBeUndefined()
   client.nonce = 1
-  await expect(api.transaction(id)).rejects.toMatchObject({ status: 410 })
+  await expect(api.transaction!(id)).rejects.toMatchObject({ status: 410 })
 })

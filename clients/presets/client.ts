@@ -159,7 +159,6 @@ export interface GoPreset<Port extends string = never> extends Client<Port> {
   readonly promises?: (settings: ClientSettings) => Partial<ChainPromises>
   /** What a search may draw. No combination may make a sound client fail. */
   readonly variations: Variations
-  readonly canary: NonNullable<Client['canary']>
   /** What `trellis init` writes in place of `1s` and of the preset's name. */
   readonly starter?: { readonly blockInterval?: string; readonly command?: string }
   readonly module: { readonly path: string; readonly version: string; readonly takes: string }

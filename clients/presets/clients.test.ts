@@ -56,7 +56,7 @@ describe.each(clientNames)('%s', name => {
 
   test('every canary transaction is different', async () => {
     const texts = await Promise.all(
-      [1, 2].flatMap(run => [0, 1, 2].map(async index => String(await client.canary(run, index)))),
+      [1, 2].flatMap(run => [0, 1, 2].map(async index => String(await client.canary!(run, index)))),
     )
     expect(new Set(texts).size).toBe(6)
   })

@@ -2,7 +2,7 @@
 import { type BatchResult, type BlockTransfers, MAX_BATCH_ITEMS } from '../../api/batches.ts'
 import type { BlockRef } from '../../api/observation.ts'
 import type { BlockResults, QueryResult } from '../../api/operations.ts'
-import type { SendRequest, SentTransaction, Wallet, WalletQuery, WalletTerms } from '../../api/wallet.ts'
+import type { SendRequest, SentTransaction, UnsentOrder, Wallet, WalletQuery, WalletTerms } from '../../api/wallet.ts'
 import type { SigningKey } from '../../foundation/ed25519.ts'
 import { toHex } from './hex.ts'
 import { transactionId, transactionRoot } from './roots.ts'
@@ -30,7 +30,13 @@ export interface WalletNode {
 }
 
 const balanceKey = (address: string): string => `balance/${address.slice(0, NAME_DIGITS)}`
-const nonceName = (address: string, nonce: number): string => `${address.slice(0, NAME_DIGITS)}/${nonce}`
+
+type Transfer = BlockTransfers['transfers'][number]
+
+export function describeTransfer(signed: SignedTransaction, domain: Uint8Array): Transfer {
+  const { sender, recipient, amount, fee, nonce } = signed.message
+  return { id: transactionId(signed, domain), sender: toHex(sender), recipient: toHex(recipient), amount, fee, nonce }
+}
 
 export class BuiltInWallet implements Wallet {
   readonly #node: WalletNode
@@ -38,6 +44,7 @@ export class BuiltInWallet implements Wallet {
   readonly #domain: Uint8Array
   readonly #addresses: readonly string[]
   readonly #addressOfKey: ReadonlyMap<string, string>
+  readonly #keyOfAddress: ReadonlyMap<string, string>
   readonly #maxPending: number
 
   /** `domain` is the hash of the genesis. */
@@ -47,6 +54,7 @@ export class BuiltInWallet implements Wallet {
     this.#domain = domain
     this.#addresses = signers.map(({ publicKey }) => toHex(publicKey))
     this.#addressOfKey = new Map(this.#addresses.map(address => [balanceKey(address), address]))
+    this.#keyOfAddress = new Map(this.#addresses.map(address => [address, balanceKey(address)]))
     this.#maxPending = Math.min(MAX_PENDING, Math.ceil(MAX_BACKLOG / signers.length))
   }
 
@@ -69,25 +77,27 @@ export class BuiltInWallet implements Wallet {
     })
   }
 
-  /** Ignores the budget, because Trellis has funded these accounts itself. */
-  async send({ run, orders, payloadBytes }: SendRequest): Promise<SentTransaction[]> {
+  async send({ run, orders, payloadBytes, budget }: SendRequest): Promise<(SentTransaction | UnsentOrder)[]> {
     const nonces = new Map<number, number>()
     const payload = new TextEncoder().encode(''.padEnd(payloadBytes, `${run} `))
-    const transactions = orders.map(({ serial, account = 0, cursor }) => {
+    const affordable = budget === undefined ? orders : orders.slice(0, Math.max(0, Number(budget) / MAX_FEE))
+    const transactions = affordable.map(({ serial, account = 0, cursor }) => {
       const nonce = cursor === undefined ? nonces.get(account)! + 1 : Number(cursor)
       nonces.set(account, nonce)
       return this.#sign(account, nonce, serial, payload)
     })
     const answers = await this.#node.submit(transactions).catch((error: Error) => error)
-    return transactions.map((signed, index) => ({
-      kind: 'send',
-      id: transactionId(signed, this.#domain),
-      spends: nonceName(this.#addresses[orders[index]!.account ?? 0]!, signed.message.nonce),
-      next: String(signed.message.nonce + 1),
-      ...(answers instanceof Error
-        ? { outcome: 'unknown', reason: answers.message }
-        : this.#outcomeOf(answers[index]!)),
-    }))
+    return orders.map((_, index) => {
+      const signed = transactions[index]
+      if (!signed) return { kind: 'unsent', reason: 'the budget is spent' }
+      return {
+        kind: 'send',
+        next: String(signed.message.nonce + 1),
+        cost: String(signed.message.fee),
+        ...this.#effectsOf(describeTransfer(signed, this.#domain)),
+        ...this.#outcomeOf(answers instanceof Error ? { kind: 'busy', reason: answers.message } : answers[index]!),
+      }
+    })
   }
 
   async query(queries: readonly WalletQuery[]): Promise<QueryResult[]> {
@@ -102,20 +112,21 @@ export class BuiltInWallet implements Wallet {
     })
   }
 
-  /** Lists only the changes of the wallet's own accounts. None of them makes blocks, so none receives fees. */
   async results({ hash }: BlockRef): Promise<BlockResults | null> {
     const block = await this.#node.transfers(hash)
     if (!block) return null
-    const change = (address: string, add: number) => {
-      const key = balanceKey(address)
-      return this.#addressOfKey.get(key) === address ? [{ key, add: String(add) }] : []
-    }
-    const transactions = block.transfers.map(({ id, sender, recipient, amount, fee, nonce }) => ({
-      id,
-      spends: nonceName(sender, nonce),
-      changes: [...change(sender, -amount - fee), ...change(recipient, amount)],
-    }))
+    const transactions = block.transfers.map(transfer => this.#effectsOf(transfer))
     return { hash, parent: block.parent, height: block.height, transactions }
+  }
+
+  /** Lists only the changes of the wallet's own accounts. None of them makes blocks, so none receives fees. */
+  #effectsOf({ id, sender, recipient, amount, fee, nonce }: Transfer) {
+    const change = (address: string, add: number) => {
+      const key = this.#keyOfAddress.get(address)
+      return key ? [{ key, add: String(add) }] : []
+    }
+    const changes = [...change(sender, -amount - fee), ...change(recipient, amount)]
+    return { id, spends: `${sender.slice(0, NAME_DIGITS)}/${nonce}`, changes }
   }
 
   #sign(account: number, nonce: number, serial: number, payload: Uint8Array): SignedTransaction {

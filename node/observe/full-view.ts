@@ -11,6 +11,7 @@ import type {
   TransactionView,
 } from '../../runtime/http/view.ts'
 import { DecodeError, decodeBody, decodeTransaction, fromHex, type Hash, toHex, transactionId } from '../chain/index.ts'
+import { describeTransfer } from '../chain/wallet.ts'
 import type { Ledger } from '../ledger.ts'
 import { storedExecutions } from '../store/replay.ts'
 import { BaseView, type BaseViewParts } from './base-view.ts'
@@ -90,11 +91,7 @@ export class FullView extends BaseView implements NodeReader {
     const block = (await readHeader(ledger, hash))?.view
     const executed = block && (await storedExecutions(ledger.store, hash, domain, block.parents.length > 1))
     if (!block || !executed) return undefined
-    const transfers = executed.map(signed => {
-      const { sender, recipient, amount, fee, nonce } = signed.message
-      const id = transactionId(signed, domain)
-      return { id, sender: toHex(sender), recipient: toHex(recipient), amount, fee, nonce }
-    })
+    const transfers = executed.map(signed => describeTransfer(signed, domain))
     return { parent: block.parents[0] ?? '', height: block.height, transfers }
   }
 

@@ -1,6 +1,6 @@
 // The load role: the sender of the workload, with a wallet that reaches the node without HTTP.
 
-import type { SendRequest, SentTransaction, Wallet } from '../../api/wallet.ts'
+import type { SendRequest, Wallet } from '../../api/wallet.ts'
 import { StandingLoad } from '../../chaos/workload/standing-load.ts'
 import { fromHex } from '../chain/hex.ts'
 import { BuiltInWallet, type WalletNode } from '../chain/wallet.ts'
@@ -31,7 +31,7 @@ export function createLoad({ config, metrics, log }: NodeContext, ledger: () => 
 class PacedWallet extends BuiltInWallet {
   readonly #turns = new Admission(1)
 
-  override send(request: SendRequest): Promise<SentTransaction[]> {
+  override send(request: SendRequest): ReturnType<BuiltInWallet['send']> {
     return this.#turns.run(1, () => super.send(request))
   }
 }
