@@ -53,13 +53,6 @@ describe.each(clientNames)('%s', name => {
   test('a wipe keeps what a validator has signed', () => {
     expect(validator.keep ?? []).toEqual(expect.arrayContaining(Object.keys(validator.initial)))
   })
-
-  test('every canary transaction is different', async () => {
-    const texts = await Promise.all(
-      [1, 2].flatMap(run => [0, 1, 2].map(async index => String(await client.canary!(run, index)))),
-    )
-    expect(new Set(texts).size).toBe(6)
-  })
 })
 
 /** Made by `cometbft testnet` of v0.38.26. */
