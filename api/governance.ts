@@ -25,9 +25,16 @@ export const upgradeRequestSchema = z.object({
 })
 export type UpgradeRequest = z.infer<typeof upgradeRequestSchema>
 
-/** `transaction`: the id of the one that submits the proposal. */
-export const sentProposalSchema = z.object({ height: z.int().min(1), transaction: z.string().max(128) })
+/** `transaction`: the id of the one that submits the proposal. `mark`: a word that only this proposal contains. */
+export const sentProposalSchema = z.object({
+  height: z.int().min(1),
+  transaction: z.string().regex(/^[0-9a-f]{64}$/i),
+  mark: z.string().min(1).max(64),
+})
 export type SentProposal = z.infer<typeof sentProposalSchema>
+
+/** Begins the message of a refusal that may end with the node's next block. */
+export const REFUSED_FOR_NOW = 'it is refused for now'
 
 export const proposalStateSchema = z.discriminatedUnion('state', [
   z.object({ state: z.enum(['pending', 'passed']) }),

@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { namesIn, protocolSpecs, standardApiSpecs } from '../clients/families/specs.ts'
 import type { StandardApi } from './client-api.ts'
+import { knownBugSchema } from './known-bugs.ts'
 import type { Protocol } from './protocols.ts'
 import { duration } from './units.ts'
 import { findingIds } from './verdict.ts'
@@ -82,7 +83,7 @@ export const promiseFields = {
     .boolean()
     .optional()
     .describe(
-      'Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft and cosmos, otherwise `false`.',
+      'Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft, otherwise `false`.',
     ),
   losesTransactionsOn: z
     .array(z.enum(lossCauses))
@@ -147,6 +148,13 @@ export const promiseFields = {
     .optional()
     .describe(
       'A regular expression for the message with which a release halts at the height of an upgrade. Case is ignored, and the message must also name the height. Default: `\\b(halt|upgrade)`.',
+    ),
+  knownBugs: z
+    .array(knownBugSchema)
+    .max(32)
+    .optional()
+    .describe(
+      'Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known: its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` of the releases that report 0.38 or 0.39; otherwise none.',
     ),
   acceptGaps: z
     .array(z.string().max(80).regex(GAP_NAME, 'is not the id of a finding, such as `durability` or `service-NAME`'))

@@ -116,6 +116,18 @@ export interface JudgedGap extends Omit<Gap, 'isPromised'> {
   readonly status: 'blocking' | 'accepted' | 'not-promised' | 'no-fault'
 }
 
+/** Failures that a bug in `promises.knownBugs` explains. `versions` are those that the nodes reported. */
+export interface KnownFind {
+  readonly symptom: string
+  readonly versions: readonly string[]
+  readonly issue: string
+  /** The check that met it. */
+  readonly id: Finding['id']
+  readonly nodes: readonly string[]
+  /** A sentence for each failure, at most MAX_EVIDENCE. */
+  readonly evidence: readonly string[]
+}
+
 export const MAX_EVIDENCE = 16
 export const MAX_SHOWN_OPERATIONS = 8
 /** The most lines in `Verdict.processes`. The record has the others. */
@@ -214,6 +226,8 @@ export interface Verdict {
   readonly findings: readonly Finding[]
   /** What the run could not test; absent without any. None of these has a finding that passed or failed. */
   readonly gaps?: readonly JudgedGap[] | undefined
+  /** The known bugs that the run met; absent without any. Their checks have no finding that passed. */
+  readonly known?: readonly KnownFind[] | undefined
   readonly remarks: readonly Remark[]
 }
 

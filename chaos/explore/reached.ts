@@ -105,6 +105,7 @@ export function noteTried(state: SearchState, record: RunRecord, verdict: Verdic
     if (known) known.isReached ||= isReached
     else if (tried.assertions.length < MAX_ASSERTIONS) tried.assertions.push({ message, isReached })
   }
+  for (const { symptom } of verdict.known ?? []) state.known = [...new Set(state.known).add(symptom)]
   noteGaps(state, history, verdict)
   return kinds.length
 }

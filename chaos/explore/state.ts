@@ -55,6 +55,8 @@ export interface SearchState {
   readonly inconclusive: Record<string, { readonly reason: string; runs: number }>
   /** The first gap of each promise and status, with the number of its runs. */
   gaps?: (JudgedGap & { runs: number })[]
+  /** The symptoms of the known bugs that runs have met. */
+  known?: string[]
   /** By promise and kind of fault: true once a run has tested it, and false while all such runs had a blocking gap. */
   tested?: Record<string, Record<SearchKind, boolean>>
   /** Notable states. */

@@ -6,6 +6,7 @@ import type { Verdict } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { acceptedClause, gapSentence } from '../verdict/gaps.ts'
+import { knownClause } from '../verdict/known-bugs.ts'
 import type { WrittenFault } from './candidate.ts'
 import type { Confirmed, SearchState, UnconfirmedFailure } from './state.ts'
 
@@ -104,7 +105,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
 }
 
 function conclude(
-  { runs: { passed, failed, inconclusive }, finds, tried, gaps = [], tested = {} }: SearchState,
+  { runs: { passed, failed, inconclusive }, finds, tried, gaps = [], tested = {}, known = [] }: SearchState,
   { leastFaults }: SearchGoals,
   unconfirmed: number,
   cutShort: string | undefined,
@@ -130,5 +131,5 @@ function conclude(
     (effective < leastFaults && `${nothing}, and a pass needs ${leastFaults}; \`--resume\` continues the search`)
   return why
     ? { result: 'inconclusive', reason: why }
-    : { result: 'passed', reason: nothing + closed + acceptedClause(gaps) }
+    : { result: 'passed', reason: nothing + closed + knownClause(known) + acceptedClause(gaps) }
 }

@@ -83,6 +83,8 @@ export const digestSchema = z.object({
   /** The same. It is out of date once the head has reached its height. */
   consensus: consensusRoundSchema.optional(),
   /** The same. */
+  version: message.optional(),
+  /** The same. */
   startedWith: z.object({ head: ref, finalized: ref }).optional(),
 })
 

@@ -5,6 +5,7 @@ import type { SearchReport } from '../../api/search.ts'
 import type { ComparedRun, Finding, Verdict } from '../../api/verdict.ts'
 import { clockText, sentenceOf } from '../history/wording.ts'
 import { failedFindings } from '../verdict/judge.ts'
+import { knownSentence } from '../verdict/known-bugs.ts'
 import { imageLines } from './image-lines.ts'
 import { causeSuffix, remarkTexts } from './outcome.ts'
 
@@ -60,13 +61,13 @@ const isUnexplained = ({ result, findings }: ReportedVerdict): boolean =>
   result === 'failed' && !findings.some(({ passed }) => passed === false)
 
 function countsOf(verdict: ReportedVerdict): Counts {
-  const { findings, result } = verdict
+  const { findings, result, known = [] } = verdict
   return {
-    tests: findings.length + 1,
+    tests: findings.length + known.length + 1,
     failures: findings.filter(({ passed }) => passed === false).length + (isUnexplained(verdict) ? 1 : 0),
     // An inconclusive run must not look green: the case `verdict` has an error, even if no finding failed.
     errors: result === 'inconclusive' ? 1 : 0,
-    skipped: findings.filter(({ passed }) => passed === null).length,
+    skipped: findings.filter(({ passed }) => passed === null).length + known.length,
   }
 }
 
@@ -92,6 +93,10 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
     `    <properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,
     `    <testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}${systemOut([verdict.reason, ...remarkTexts(verdict), ...imageLines(verdict)])}</testcase>`,
     ...[...new Set([...failedFindings(verdict), ...verdict.findings])].map(finding => testCase(suite, finding)),
+    ...(verdict.known ?? []).map(
+      find =>
+        `    <testcase classname=${quoted(suite)} name="known-${find.symptom}" time="0"><skipped message=${quoted(knownSentence(find))}/></testcase>`,
+    ),
     '  </testsuite>',
   ]
 }

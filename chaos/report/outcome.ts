@@ -3,6 +3,7 @@
 import type { Finding, FindingCause, FindingGroup, FindingId, Result, Verdict } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { gapSentence } from '../verdict/gaps.ts'
+import { knownSentence } from '../verdict/known-bugs.ts'
 
 export const resultWords: Readonly<Record<Result, string>> = {
   passed: '✔ Passed',
@@ -54,8 +55,13 @@ export const groupedFindings = ({ findings }: Pick<Verdict, 'findings'>): { titl
     .map(([name, title]) => ({ title, findings: findings.filter(({ group }) => group === name) }))
     .filter(group => group.findings.length > 0)
 
-/** Returns a text for each remark, and then for each gap that has no finding. */
-export const remarkTexts = ({ remarks, gaps = [] }: Pick<Verdict, 'remarks' | 'gaps'>): string[] => [
+/** Returns a text for each known bug, each remark, and each gap that has no finding. */
+export const remarkTexts = ({
+  known = [],
+  remarks,
+  gaps = [],
+}: Pick<Verdict, 'known' | 'remarks' | 'gaps'>): string[] => [
+  ...known.map(knownSentence),
   ...remarks.map(({ text }) => text),
   ...gaps.filter(({ status }) => status !== 'blocking').map(gapSentence),
 ]

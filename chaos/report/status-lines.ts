@@ -5,7 +5,7 @@ import { firstLines } from '../history/wording.ts'
 import { causeSuffix, findingOutcome, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
 
 /** Returns the title of each group, followed by a line for each of its findings, and then the remarks in the same way. */
-export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks' | 'gaps'>): string[] {
+export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks' | 'gaps' | 'known'>): string[] {
   const remarks = firstLines(remarkTexts(verdict), MAX_VERDICT_REMARKS)
   return [
     ...groupedFindings(verdict).flatMap(({ title, findings }) => [title, ...findings.map(lineOf)]),

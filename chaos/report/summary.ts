@@ -77,6 +77,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
     paint(resultTones[result], word) + first.slice(word.length),
     ...rest,
     '',
+    ...linesOf([['Known bug', knownTexts(verdict, columns - LABEL_COLUMNS), 2]]),
     ...linesOf(result === 'passed' ? passRows(verdict) : causeRows(verdict, lead, columns - LABEL_COLUMNS)),
   ]
   const tail = [
@@ -133,6 +134,9 @@ function passRows(verdict: Verdict): Row[] {
     ['Effect', effect ? [`✔ ${effect.value}`] : [], 1],
   ]
 }
+
+const knownTexts = ({ known = [] }: Verdict, columns: number): string[] =>
+  known.flatMap(({ evidence, issue }) => [cut(oneLine(`! ${evidence[0]}`), columns), issue])
 
 const remarksOf = ({ remarks }: Verdict): string[] => remarks.map(({ text }) => text)
 

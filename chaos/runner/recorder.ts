@@ -324,8 +324,8 @@ export class Recorder {
   #withoutKnown(node: string, digest: StatusDigest): StatusDigest {
     const previous = this.#previous.get(node)
     this.#previous.set(node, digest)
-    const { recent, heights, state, validators, consensus, startedWith, ...rest } = digest
-    const isNew = (field: 'state' | 'validators' | 'consensus'): boolean =>
+    const { recent, heights, state, validators, consensus, version, startedWith, ...rest } = digest
+    const isNew = (field: 'state' | 'validators' | 'consensus' | 'version'): boolean =>
       !isDeepStrictEqual(digest[field], previous?.[field])
     return {
       ...rest,
@@ -333,6 +333,7 @@ export class Recorder {
       ...(state && isNew('state') && { state }),
       ...(validators && isNew('validators') && { validators }),
       ...(consensus && isNew('consensus') && { consensus }),
+      ...(isNew('version') && { version: version ?? '' }),
       ...(startedWith && previous?.startedAt !== digest.startedAt && { startedWith }),
     }
   }
@@ -352,6 +353,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       mesh,
       reorgs,
       state,
+      ...(status.version && { version: status.version }),
       startedWith: status.startedWith,
       ...((status.problem ?? status.storeFailure) !== undefined && { problem: status.problem ?? status.storeFailure }),
       clock: now,

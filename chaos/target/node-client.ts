@@ -219,9 +219,9 @@ export class NodeClient {
     return sentProposalSchema.parse(JSON.parse(await this.#admin('POST', '/v1/proposals', options, request)))
   }
 
-  /** Returns what has become of the proposal in this transaction. */
-  async proposal(transaction: string, options: NodeCallOptions): Promise<ProposalState> {
-    const answer = await this.#admin('GET', `/v1/proposals/${encodeURIComponent(transaction)}`, options)
+  /** Returns what has become of a proposal. */
+  async proposal(sent: SentProposal, options: NodeCallOptions): Promise<ProposalState> {
+    const answer = await this.#admin('POST', '/v1/proposals/state', options, sent)
     return proposalStateSchema.parse(JSON.parse(answer))
   }
 

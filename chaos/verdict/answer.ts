@@ -1,6 +1,6 @@
 // What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
 
-import type { Symptom } from '../../api/known-bugs.ts'
+import type { BugSymptom, KnownBug } from '../../api/known-bugs.ts'
 import type { Doubt, Finding, FindingCause, Gap, Ground } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { longestWithoutPeers } from '../history/heal.ts'
@@ -21,7 +21,7 @@ export interface Statement
   /** The nodes that can have caused a failure, if not `nodes`. Empty for any node. */
   readonly suspects?: readonly string[]
   /** Lets a known bug of the release that `nodes` ran at `causedAt` or `at` explain it. It must fit all that failed. */
-  readonly symptom?: Symptom
+  readonly symptom?: BugSymptom
 }
 
 export interface Answer extends Statement {
@@ -31,6 +31,8 @@ export interface Answer extends Statement {
   readonly cause?: FindingCause
   /** A longer observation can change it, so the runner goes on. */
   readonly isOpen: boolean
+  /** Only the judge sets it, on a failure that this bug explains. */
+  readonly known?: KnownBug
 }
 
 /** Without answers, a check does not apply to the run and gives no finding. */

@@ -5,7 +5,6 @@ import {
   type FindingGroup,
   type FindingId,
   findingIds,
-  type JudgedGap,
   MAX_EVIDENCE,
   MAX_SHOWN_OPERATIONS,
   type Verdict,
@@ -24,6 +23,7 @@ import { checkOldBlocks } from './durability/old-blocks.ts'
 import { checkCanaries } from './durability/transactions.ts'
 import type { Premise } from './excuses.ts'
 import { acceptedClause, withGapsJudged } from './gaps.ts'
+import { knownClause, knownFinds, unlessKnown, withoutKnown } from './known-bugs.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { phasesOf } from './limits/phases.ts'
 import { checkSteps } from './limits/steps.ts'
@@ -109,7 +109,8 @@ const proofPremises: Readonly<Partial<Record<Finding['id'], readonly Premise[]>>
 function resultOf(history: RunHistory, id: Finding['id'], check = checks[id as FindingId].check): CheckResult {
   try {
     const result = check(history)
-    return { ...result, answers: result.answers.map(answer => unlessExcused(history, answer, proofPremises[id])) }
+    const answers = result.answers.map(answer => unlessKnown(history.record, answer))
+    return { ...result, answers: answers.map(answer => unlessExcused(history, answer, proofPremises[id])) }
   } catch (error) {
     const text = `the check \`${id}\` threw ${error}; please report that with the record of this run`
     return { answers: [doubts('internal-error', text)] }
@@ -162,9 +163,11 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer) : answer
   const faults = history.windows.map(({ compiled }) => compiled.traits)
   const judged = results.map(result =>
-    withGapsJudged({ ...result, answers: result.answers.map(settled) }, record.testnet, faults),
+    withGapsJudged({ ...result, answers: withoutKnown(result.answers).map(settled) }, record.testnet, faults),
   )
   const gaps = judged.flatMap(({ gaps }) => gaps)
+  const known = results.flatMap(knownFinds)
+  const caveats = knownClause(known.map(({ symptom }) => symptom)) + acceptedClause(gaps)
   const findings = [
     ...judged.flatMap(result => findingOf(result) ?? []),
     ...own.map((finding): Finding => {
@@ -178,7 +181,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   return {
     experiment: record.experiment.name,
     testnet: record.testnet.name,
-    ...conclude(history, findings, gaps, results.find(({ id }) => id === 'healed')!.answers[0]),
+    ...conclude(history, findings, caveats, results.find(({ id }) => id === 'healed')!.answers[0]),
     fidelity: record.injector,
     ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
@@ -192,6 +195,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     phases: phasesOf(history),
     findings,
     ...(gaps.length > 0 && { gaps }),
+    ...(known.length > 0 && { known }),
     remarks,
   }
 }
@@ -242,7 +246,7 @@ export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding
 function conclude(
   history: RunHistory,
   findings: readonly Finding[],
-  gaps: readonly JudgedGap[],
+  caveats: string,
   heal: Answer | undefined,
 ): Pick<Verdict, 'result' | 'reason' | 'cause'> {
   const unknown = findings.filter(({ passed }) => passed === null)
@@ -253,8 +257,7 @@ function conclude(
     ...unknown,
   ]
   const healed = history.record.experiment.faults.length > 0 ? heal?.text : undefined
-  if (!first)
-    return { result: 'passed', reason: (healed ?? 'the testnet ran well with no faults') + acceptedClause(gaps) }
+  if (!first) return { result: 'passed', reason: (healed ?? 'the testnet ran well with no faults') + caveats }
   const cause = { finding: first.id, kind: first.cause! }
   if (first.passed === null) return { result: 'inconclusive', reason: sentenceOf(first), cause }
   return { result: 'failed', reason: sentenceOf(first) + powerLossClause(history, first), cause }

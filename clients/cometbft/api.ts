@@ -16,14 +16,12 @@ import { ContractError } from '../observer/contract-error.ts'
 import { askDateHeader } from '../observer/json-request.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { findPeer, validatorFinder } from '../observer/known-nodes.ts'
-import { isTextCanary } from '../presets/exec.ts'
-import type { LoadSender } from '../workload/load.ts'
 import { BlockBatch } from './block-batch.ts'
 import { CometbftCalls } from './calls.ts'
-import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './load.ts'
 import { cometbft } from './preset/cometbft.ts'
 import { heightOfRound, roundOf } from './round.ts'
-import { askCometbft, type CometbftMethod, failedTransactions, limits, parseCometbftAnswer } from './rpc.ts'
+import { askCometbft, type CometbftMethod, limits, parseCometbftAnswer } from './rpc.ts'
+import { broadcast, cometbftTransactionId, isNotIndexed } from './transactions.ts'
 import { nextTurn, type RankedValidator } from './turns.ts'
 import { keyValueWallet } from './wallet.ts'
 
@@ -73,7 +71,6 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     | undefined
   /** With keys that Trellis did not give them, it cannot tell which node a validator is. The weights of the file then count. */
   let areKeysOurs = false
-  let hasAccepted = false
   let isSyncing = true
   /** The names of the validators of the height at which the chain last stood still. */
   let voters: { readonly height: number; readonly names: readonly string[] } | undefined
@@ -123,12 +120,6 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   async function readTransactions({ height }: { readonly height: number }): Promise<string[]> {
     const { block } = await ask('block', { height: String(height) })
     return (block.data.txs ?? []).map(cometbftTransactionId)
-  }
-
-  const readResults: LoadSender['results'] = async block => {
-    const ids = await readTransactions(block)
-    const failed = await failedTransactions(target, block.height, ids.length)
-    return ids.map((id, index) => ({ id, succeeded: !failed.has(index) }))
   }
 
   return {
@@ -215,19 +206,12 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       return { count: total, bytes: total_bytes }
     },
     async submit(bytes) {
-      if (!isTextCanary(bytes)) return (await broadcast(target, [bytes]))[0]!
-      const answer = (await broadcast(target, [Buffer.concat([bytes, Buffer.from('=1')])]))[0]!
-      hasAccepted ||= answer.kind === 'accepted'
-      // Only a refusal by the application has an id.
-      if (hasAccepted || answer.kind !== 'refused' || answer.id === undefined) return answer
-      const reason = `write \`exec.submit\`, because \`key=value\` is no transaction here (${answer.reason})`
-      return { kind: 'refused', isUnsendable: true, reason }
+      const { id, outcome, reason = '' } = (await broadcast(calls, [bytes]))[0]!
+      if (outcome === 'ok') return { kind: 'accepted', id }
+      if (outcome === 'failed') return { kind: 'refused', id, reason }
+      return reason.includes('tx already exists in cache') ? { kind: 'known', id } : { kind: 'busy', reason }
     },
     wallet: load => keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key'),
-    load(load) {
-      const next = keyValueWrites(config.name, load)
-      return { batch: BROADCAST_BATCH, send: accounts => broadcast(target, accounts.map(next)), results: readResults }
-    },
     time: () => askDateHeader(config.client),
     crashIn: failureIn,
     async transaction(id): Promise<TransactionView | undefined> {
@@ -264,7 +248,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     try {
       return (await ask('tx', { hash: Buffer.from(hashKey(id), 'hex').toString('base64') })).height
     } catch (error) {
-      if (error instanceof RpcError && error.message.includes('not found')) return undefined
+      if (isNotIndexed(error)) return undefined
       const hasNoIndex = error instanceof RpcError && error.message.includes('indexing is disabled')
       throw hasNoIndex ? new HttpError('busy', error.message) : error
     }

@@ -123,7 +123,7 @@ const schemas = {
   }),
   broadcast_tx_sync: checked,
   check_tx: checked,
-  tx: z.object({ height: count, tx_result: checked.extend({ data: base64.nullish() }) }),
+  tx: z.object({ height: count, tx_result: checked }),
   abci_query: z.object({
     response: checked.extend({ key: z.string().nullish(), value: base64.nullable(), height: count.optional() }),
   }),

@@ -7,6 +7,15 @@ import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
 export const E2E_SNAPSHOT_INTERVAL = 100
 const FIRST_WITH_E2E = 'v0.34.14'
 
+const knownBugs = [
+  {
+    symptom: 'index-lost-at-crash' as const,
+    // Seen with v0.38.26, and with v0.40.0, which reports itself as 0.39.0.
+    versions: ['v0.38', 'v0.39'],
+    issue: 'https://github.com/tendermint/tendermint/issues/7312',
+  },
+]
+
 /** What holds whatever the application is. */
 export const cometbftConsensus = {
   promises: {
@@ -18,6 +27,7 @@ export const cometbftConsensus = {
     repeatsTransactions: true,
     // A nearly full mempool answers with code 0 and drops the transaction (CometBFT's issue 1516).
     losesTransactionsOn: ['restart', 'full-mempool'],
+    knownBugs,
   },
   hasSeeds: true,
   // Three exchanges of messages for each block, each delayed by up to 100 ms.
@@ -55,6 +65,7 @@ export const cometbftApiSpec = {
   blockRequest: { rpc: 'block', params: { height: '{height}' } },
   statusRequest: { rpc: 'status', params: {} },
   guessesTransactions: true,
+  paysFromAccounts: true,
 } as const satisfies WithPromises<ApiSpec>
 
 export const cometbftPorts = { p2p: 26_656, api: 26_657, metrics: 26_660 }

@@ -5,20 +5,18 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { cometbftApi } from '../cometbft/api.ts'
+import { CometbftCalls } from '../cometbft/calls.ts'
 import { askCometbft, failedTransactions } from '../cometbft/rpc.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
-import { cosmosGovernance } from './governance.ts'
-import { type ChainFacts, canaryKey, FACTS_FILE } from './preset/accounts.ts'
+import { deferredWallet } from './deferred-wallet.ts'
+import { bech32Address, type ChainFacts, cosmosPublicKey, FACTS_FILE, workloadKeys } from './preset/accounts.ts'
 import { TRANSFERS_PER_REQUEST } from './preset/cosmos.ts'
-import { CosmosWallet } from './wallet.ts'
 
 /** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */
 const KEPT_RESULTS = 2_000
 const MAX_REASON_CHARS = 300
 const MAX_PARAMETER_CHARS = 256
-/** What the runner submits; any other bytes are a transaction already. */
-const CANARY = /^trellis-\d+-(\d{1,2})$/
 
 /** Replaces the SDK's words for validators without power, which name a constant of its source, by the field that sets their stake. */
 const withStakeAdvice = (reason: string): string =>
@@ -28,7 +26,7 @@ const withStakeAdvice = (reason: string): string =>
   )
 
 export function cosmosApi(parts: ChainApiParts): ChainApi {
-  const { client, dataDir } = parts.config
+  const { client, dataDir, genesisHash } = parts.config
   const target = apiTargetOf(client)
   const comet = cometbftApi(parts)
   // For the program's own commands: the folder has the operators' keys.
@@ -37,11 +35,8 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
   // The setup has written the file by the time that the client answers.
   let facts: ChainFacts | undefined
   const readFacts = (): ChainFacts => (facts ??= JSON.parse(readFileSync(join(dataDir, FACTS_FILE), 'utf8')))
-  let wallet: CosmosWallet | undefined
-  const transfer: CosmosWallet['transfer'] = (keys, memo) => {
-    wallet ??= new CosmosWallet(target, readFacts())
-    return wallet.transfer(keys, memo)
-  }
+  // CosmJS is large, so it is loaded only for an upgrade or a wallet.
+  const governance = async () => (await import('./governance.ts')).cosmosGovernance(parts, target, readFacts())
 
   async function readFailures(height: number, count: number): Promise<ReadonlySet<number>> {
     const failures = failuresByHeight.get(height) ?? (await failedTransactions(target, height, count))
@@ -49,16 +44,10 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     return failures
   }
 
-  async function readResults(block: Pick<ClientBlock, 'hash' | 'height'>) {
-    const ids = await comet.transactions(block)
-    const failures = await readFailures(block.height, ids.length)
-    return ids.map((id, index) => ({ id, succeeded: !failures.has(index) }))
-  }
-
   return {
     ...comet,
     withAdvice: withStakeAdvice,
-    governance: cosmosGovernance(parts, target, readFacts),
+    governance,
     async head() {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()
       const { prefix, denoms, gasPrice = `0${denoms[0]}`, evmDenom } = readFacts()
@@ -79,31 +68,32 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
       }
       return blocks
     },
-    transactions: async block => (await readResults(block)).flatMap(({ id, succeeded }) => (succeeded ? [id] : [])),
+    async transactions(block) {
+      const ids = await comet.transactions(block)
+      const failures = await readFailures(block.height, ids.length)
+      return ids.filter((_, index) => !failures.has(index))
+    },
     async transaction(id) {
-      const found = await comet.transaction!(id)
+      const found = await comet.transaction(id)
       if (found?.state !== 'included') return found
       const { code, log } = (await askCometbft(target, 'tx', { hash: Uint8Array.fromHex(id).toBase64() })).tx_result
       const reason = `code ${code}: ${log}`.slice(0, MAX_REASON_CHARS)
       return code === 0 ? found : { id, state: 'failed', block: found.block, height: found.height, reason }
     },
-    async submit(bytes) {
-      const [text, index] = CANARY.exec(Buffer.from(bytes).toString('latin1')) ?? []
-      if (!text) return await comet.submit!(bytes)
-      // With an old state the node would accept a sequence that is used up, and the transfer would count as lost.
-      if ((await askCometbft(target, 'status')).sync_info.catching_up)
-        return { kind: 'busy', reason: 'it is catching up' }
-      return (await transfer([canaryKey(Number(index)).toHex()], text))[0]!
-    },
-    load({ accounts: keys, payloadBytes }) {
-      // The pool's cache refuses a transaction that it has dropped before, so no memo is used twice.
-      let count = Date.now() * 1_000
-      const send = (accounts: readonly number[]) =>
-        transfer(
-          accounts.map(index => keys[index]!),
-          (count++).toString(36).padEnd(payloadBytes, '.'),
-        )
-      return { batch: TRANSFERS_PER_REQUEST, send, results: readResults }
-    },
+    wallet: load =>
+      deferredWallet(async () => {
+        const { openCosmosWallet } = await import('./wallet.ts')
+        const facts = readFacts()
+        const accounts = (load?.accounts ?? workloadKeys()).map(privateKey => ({
+          privateKey,
+          address: bech32Address(cosmosPublicKey(Uint8Array.fromHex(privateKey)), facts.prefix),
+        }))
+        return openCosmosWallet({
+          calls: new CometbftCalls(target, TRANSFERS_PER_REQUEST),
+          genesisHash,
+          facts,
+          accounts,
+        })
+      }),
   }
 }

@@ -27,5 +27,5 @@ test.each([
   ['spendable balance 0ufee is smaller than 5000ufee: insufficient funds', true],
   ['mempool is full', false],
 ])('the refusal "%s" names `gasPrice`: %s', (reason, isNamed) => {
-  expect(JSON.stringify(withFeeAdvice({ kind: 'refused', reason })).includes('cosmos.gasPrice')).toBe(isNamed)
+  expect(withFeeAdvice(reason).includes('cosmos.gasPrice')).toBe(isNamed)
 })

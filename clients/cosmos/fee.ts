@@ -1,9 +1,10 @@
 // The fee of a transfer on a Cosmos SDK chain, from a gas price or from the words with which a node refuses it. Pure.
 
-import type { Submission } from '../../runtime/http/view.ts'
+import type { Coin } from '@cosmjs/proto-signing'
 import { COIN } from './spec.ts'
-import { type Coin, TRANSFER_GAS_LIMIT } from './transfer.ts'
 
+/** The default of the SDK's own commands. A transfer with the longest memo uses less than half of it. */
+export const TRANSFER_GAS_LIMIT = 200_000
 /** A price that a node names is a base fee, which may rise before the transfer is in a block. Ethereum's wallets also offer twice as much. */
 const BASE_FEE_FACTOR = 2
 /** The list after `required: `, after `fee for this tx is: `, or in `minimum global fee (1stake < 500stake)`. */
@@ -32,8 +33,6 @@ export function requiredFee(reason: string, funded: readonly string[]): Coin | u
   return coins.find(({ denom }) => funded.includes(denom)) ?? coins[0]
 }
 
-/** Returns the last answer to a transfer. If that still refuses the fee, it begins with the field that sets it. */
-export const withFeeAdvice = (answer: Submission): Submission =>
-  answer.kind === 'refused' && ABOUT_FEE.test(answer.reason)
-    ? { ...answer, reason: `set \`spec.chain.cosmos.gasPrice\`, because the fee is refused (${answer.reason})` }
-    : answer
+/** Returns the reason of a refusal. If it is about the fee, it begins with the field that sets it. */
+export const withFeeAdvice = (reason: string): string =>
+  ABOUT_FEE.test(reason) ? `set \`spec.chain.cosmos.gasPrice\`, because the fee is refused (${reason})` : reason

@@ -63,8 +63,8 @@ export const cosmosRules = [
 
 export const cosmosProtocol = {
   ...cometbftConsensus,
-  // An application may delete blocks whatever the settings of CometBFT say.
-  promises: { ...cometbftConsensus.promises, prunes: true },
+  // Sequences prevent a second execution. An application may delete blocks whatever the settings of CometBFT say.
+  promises: { ...cometbftConsensus.promises, repeatsTransactions: false, prunes: true },
   // The SDK's default of `auth.params.max_memo_characters`.
   payload: { mostBytes: 256, why: 'the memo of a transfer can be' },
   snapshotInterval: client =>

@@ -1,79 +1,141 @@
-// Sends bank transfers through one node of a Cosmos SDK chain. Sequences and the fee follow the node's refusals, so they recover
-// from restarts, partitions and lost answers.
+// The wallet of a node of a Cosmos SDK chain: bank transfers between its accounts. A key is an address, and its value is
+// the balance in the staking denomination. A cursor is `account number/sequence`.
 
-import type { Submission } from '../../runtime/http/view.ts'
-import { broadcast } from '../cometbft/load.ts'
-import { askCometbft } from '../cometbft/rpc.ts'
-import type { ApiTarget } from '../observer/api-target.ts'
+import { QueryAccountInfoRequest, QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query'
+import { QueryBalanceRequest, QueryBalanceResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query'
+import type { BlockRef } from '../../api/observation.ts'
+import type { SendRequest, UnsentOrder, Wallet, WalletQuery, WalletTerms } from '../../api/wallet.ts'
+import type { CometbftCalls } from '../cometbft/calls.ts'
+import { answerQueries, broadcast, cometbftExecution, readExecutedBlock } from '../cometbft/transactions.ts'
+import { changesBalances, cosmosEffects, type FollowedBalances } from './effects.ts'
 import { feeAtPrice, requiredFee, withFeeAdvice } from './fee.ts'
-import { bech32Address, type ChainFacts, cosmosPublicKey, RECIPIENT_KEY } from './preset/accounts.ts'
-import {
-  type Coin,
-  decodeAccount,
-  encodeAccountRequest,
-  signTransferWithFixedNonce,
-  type Transfer,
-} from './transfer.ts'
+import type { ChainFacts } from './preset/accounts.ts'
+import { type CosmosAccount, type TransferSigner, transferSigner } from './transfer.ts'
 
-/** One refusal may correct the fee, and another the sequence. */
-const MAX_ATTEMPTS = 3
+/** Amounts differ, so that two wrong executions seldom cancel each other. */
+const MAX_AMOUNT = 97
 
-type Sender = Omit<Transfer['from'], 'sequence'> & { sequence: bigint }
+interface CosmosWalletParts {
+  readonly calls: CometbftCalls
+  readonly genesisHash: string
+  readonly facts: Pick<ChainFacts, 'chainId' | 'denoms' | 'gasPrice'>
+  readonly accounts: readonly CosmosAccount[]
+}
 
-export class CosmosWallet {
-  readonly #target: ApiTarget
-  readonly #facts: ChainFacts
-  readonly #recipient: string
-  /** The senders, by private key. They are at most the accounts of the canaries and of this node's load. */
-  readonly #senders = new Map<string, Sender>()
-  #fee: Coin | undefined
+/** Returns the wallet, once it has derived the public keys. */
+export const openCosmosWallet = async (parts: CosmosWalletParts): Promise<Wallet> =>
+  new CosmosWallet(parts, await Promise.all(parts.accounts.map(transferSigner)))
 
-  constructor(target: ApiTarget, facts: ChainFacts) {
-    this.#target = target
-    this.#facts = facts
-    this.#recipient = bech32Address(cosmosPublicKey(RECIPIENT_KEY), facts.prefix)
-    this.#fee = feeAtPrice(facts.gasPrice ?? '')
+class CosmosWallet implements Wallet {
+  readonly #parts: CosmosWalletParts
+  readonly #signers: readonly (TransferSigner | undefined)[]
+  readonly #addresses: readonly string[]
+  readonly #followed: FollowedBalances
+  /** It follows the node's refusals, because only they name the price of a fee module. */
+  #fee: ReturnType<typeof feeAtPrice>
+
+  constructor(parts: CosmosWalletParts, signers: readonly (TransferSigner | undefined)[]) {
+    this.#parts = parts
+    this.#signers = signers
+    this.#addresses = parts.accounts.map(({ address }) => address)
+    this.#followed = { addresses: new Set(this.#addresses), denom: parts.facts.denoms[0] }
+    this.#fee = feeAtPrice(parts.facts.gasPrice ?? '')
   }
 
-  /** Sends one token from each of these private keys (hex) in one request. @throws Error when the node does not answer */
-  async transfer(keys: readonly string[], memo: string): Promise<Submission[]> {
-    const senders: Sender[] = []
-    for (const key of keys) senders.push(this.#senders.get(key) ?? (await this.#lookUp(key)))
-    const answers = new Map<Sender, Submission>()
-    for (let [due, attempt] = [senders, 0]; due.length > 0 && attempt < MAX_ATTEMPTS; attempt++) {
-      const { chainId, denoms } = this.#facts
-      const same = { chainId, to: this.#recipient, coin: { amount: '1', denom: denoms[0] }, fee: this.#fee, memo }
-      const transactions = due.map(from => signTransferWithFixedNonce({ ...same, from }))
-      const sent = await broadcast(this.#target, transactions)
-      due = due.filter((sender, index) => {
-        answers.set(sender, sent[index]!)
-        return this.#learn(sender, sent[index]!)
-      })
+  async terms(): Promise<WalletTerms> {
+    const wrong = this.#signers.indexOf(undefined)
+    return {
+      accounts: this.#addresses.length,
+      keys: this.#addresses,
+      queries: ['lookup', 'read'],
+      batch: this.#parts.calls.batch,
+      ...(wrong >= 0 && {
+        whyNoSending: `write the key of ${this.#addresses[wrong]} as 64 hex digits in \`exec.accounts\``,
+      }),
     }
-    return senders.map(sender => withFeeAdvice(answers.get(sender)!))
   }
 
-  /** Returns whether a refusal named the right value, so that another attempt may succeed. */
-  #learn(sender: Sender, answer: Submission): boolean {
-    if (!('reason' in answer)) {
-      sender.sequence++
-      return false
+  async cursors(accounts: readonly number[]): Promise<(string | null)[]> {
+    const requests = accounts.map(index => ({
+      path: '/cosmos.auth.v1beta1.Query/AccountInfo',
+      data: QueryAccountInfoRequest.encode({ address: this.#addresses[index]! }).finish().toHex(),
+    }))
+    return (await this.#parts.calls.each('abci_query', requests)).map(answer => {
+      if (answer instanceof Error) throw answer
+      const { code, log, value } = answer.response
+      if (/account \S+ not found/.test(log)) return null
+      const info = code === 0 && value && QueryAccountInfoResponse.decode(value).info
+      if (!info) throw new Error(`an account cannot be read: ${log}`)
+      return `${info.accountNumber}/${info.sequence}`
+    })
+  }
+
+  async send(request: SendRequest) {
+    const signed = await this.#sign(request)
+    const transactions = signed.map(({ bytes }) => bytes)
+    const sent = (await broadcast(this.#parts.calls, transactions)).map((answer, index) => {
+      if (answer.outcome !== 'failed') return { ...answer, ...signed[index]!.about }
+      this.#fee = requiredFee(answer.reason!, this.#parts.facts.denoms) ?? this.#fee
+      return { ...answer, ...signed[index]!.about, reason: withFeeAdvice(answer.reason!) }
+    })
+    const unsent: UnsentOrder = { kind: 'unsent', reason: 'it would exceed the limit on spending' }
+    return request.orders.map((_, index) => sent[index] ?? unsent)
+  }
+
+  /** Signs the orders from the first on, as far as the budget goes. */
+  async #sign({ run, orders, payloadBytes, budget }: SendRequest) {
+    const { chainId } = this.#parts.facts
+    const [fee, count] = [this.#fee, this.#addresses.length]
+    const cursors = new Map<number, string>()
+    const signed = []
+    let spent = 0n
+    for (const { serial, account = 0, cursor = cursors.get(account)! } of orders) {
+      const amount = BigInt(1 + (serial % MAX_AMOUNT))
+      const cost = amount + BigInt(fee?.amount ?? 0)
+      spent += cost
+      if (budget !== undefined && spent > BigInt(budget)) break
+      const [accountNumber, sequence] = cursor.split('/').map(BigInt) as [bigint, bigint]
+      const next = `${accountNumber}/${sequence + 1n}`
+      cursors.set(account, next)
+      const message = {
+        fromAddress: this.#addresses[account]!,
+        toAddress: this.#addresses[(account + 1 + (serial % Math.max(1, count - 1))) % count]!,
+        amount: [{ denom: this.#followed.denom, amount: String(amount) }],
+      }
+      // Without a memo, two equal transfers with one sequence would be one transaction.
+      const memo = `${run}-${serial}`.padEnd(payloadBytes, '.')
+      const bytes = await this.#signers[account]!({ chainId, accountNumber, sequence, message, fee, memo })
+      signed.push({ bytes, about: { spends: `${message.fromAddress}/${sequence}`, next, cost: String(cost) } })
     }
-    // Unlike a query, this counts the transactions in the node's pool.
-    const [, expected] = /account sequence mismatch, expected (\d+)/.exec(answer.reason) ?? []
-    if (expected) sender.sequence = BigInt(expected)
-    const fee = requiredFee(answer.reason, this.#facts.denoms)
-    this.#fee = fee ?? this.#fee
-    return expected !== undefined || fee !== undefined
+    return signed
   }
 
-  async #lookUp(key: string): Promise<Sender> {
-    const privateKey = Uint8Array.fromHex(key)
-    const publicKey = cosmosPublicKey(privateKey)
-    const address = bech32Address(publicKey, this.#facts.prefix)
-    const query = { path: '/cosmos.auth.v1beta1.Query/AccountInfo', data: encodeAccountRequest(address).toHex() }
-    const { code, log, value } = (await askCometbft(this.#target, 'abci_query', query)).response
-    if (code !== 0 || !value) throw new Error(`the account ${address} cannot be read: ${log}`)
-    return this.#senders.getOrInsert(key, { address, publicKey, privateKey, ...decodeAccount(value) })
+  query(queries: readonly WalletQuery[]) {
+    return answerQueries(this.#parts.calls, queries, {
+      request: ({ key, height = 0 }) => ({
+        path: '/cosmos.bank.v1beta1.Query/Balance',
+        data: QueryBalanceRequest.encode({ address: key, denom: this.#followed.denom }).finish().toHex(),
+        height: String(height),
+      }),
+      decode: ({ value, height }) => ({
+        value: (value && QueryBalanceResponse.decode(value).balance?.amount) || '0',
+        height: height!,
+      }),
+    })
+  }
+
+  async results(wanted: BlockRef) {
+    const executed = await readExecutedBlock(this.#parts.calls, wanted, this.#parts.genesisHash)
+    if (!executed || executed.results instanceof Error) return null
+    const { block, transactions } = executed
+    const { txs_results: results, ...blockEvents } = executed.results
+    if ((results?.length ?? 0) !== transactions.length) return null
+    // No transaction explains a payment by the block itself, such as the end of an unbonding, so a replay must stop here.
+    if (Object.values(blockEvents).some(events => changesBalances(events, this.#followed))) return null
+    const executions = transactions.map((bytes, index) => ({
+      ...cometbftExecution(bytes, results![index]!),
+      ...cosmosEffects(bytes, results![index]!, this.#followed),
+    }))
+    return { ...block, transactions: executions }
   }
 }

@@ -6,11 +6,14 @@ import type { ObservedClient } from '../observer/observed-node.ts'
 
 type Reader = NonNullable<NonNullable<ObservedClient['speaks']>['standard']> | 'commands' | 'mapping'
 
-const loaders: Readonly<Record<Reader, () => Promise<ChainApiFactory>>> = {
+const loaders: Readonly<Record<Reader, (accounts?: ObservedClient['accounts']) => Promise<ChainApiFactory>>> = {
   ethereum: async () => (await import('../ethereum/api.ts')).ethereumApi,
   bitcoin: async () => (await import('../bitcoin/api.ts')).bitcoinApi,
   btcd: async () => (await import('../bitcoin/api.ts')).btcdApi,
-  cometbft: async () => (await import('../cometbft/api.ts')).cometbftApi,
+  cometbft: async accounts =>
+    accounts?.length
+      ? (await import('../cosmos/given-accounts.ts')).cometbftApiWithAccounts
+      : (await import('../cometbft/api.ts')).cometbftApi,
   cosmos: async () => (await import('../cosmos/api.ts')).cosmosApi,
   beacon: async () => (await import('../ethereum/beacon-api.ts')).beaconApi,
   commands: async () => {
@@ -29,6 +32,7 @@ const loaders: Readonly<Record<Reader, () => Promise<ChainApiFactory>>> = {
 /** Returns the client's reader, with the parts that its file replaces. @throws ConfigError for an execution client */
 export async function loadApi({
   name,
+  accounts,
   speaks,
   status,
   watch,
@@ -38,7 +42,7 @@ export async function loadApi({
 }: ObservedClient): Promise<ChainApiFactory> {
   const reader = status || watch ? 'commands' : speaks && (speaks.standard ?? 'mapping')
   if (!reader) throw new ConfigError(`${name} is an execution client: run it with execution.js`)
-  const read = await loaders[reader]()
+  const read = await loaders[reader](accounts)
   // Its sidecar builds the blocks of btcd, also where the file says how to read them.
   const builder = name === 'btcd' && reader !== 'btcd' ? await loaders.btcd() : undefined
   const replacing =

@@ -54,8 +54,8 @@ export type ClientPeer = Pick<PeerStatus, 'id' | 'address' | 'direction'>
 export interface Governance {
   /** Resolves when the node has accepted the transaction with the proposal. */
   proposeUpgrade(request: UpgradeRequest): Promise<SentProposal>
-  /** Returns what has become of the proposal in this transaction. */
-  proposal(transaction: string): Promise<ProposalState>
+  /** Returns what has become of a proposal. */
+  proposal(sent: SentProposal): Promise<ProposalState>
   vote(proposal: number, ballot: Ballot): Promise<void>
   /** Returns the height at which the node has applied the plan; 0 when it has not. */
   appliedHeight(plan: string): Promise<number>
@@ -104,7 +104,7 @@ export interface ChainApi {
     readonly madeAt: number
   }): Promise<string | undefined | null>
   /** Absent where Trellis knows no way to propose an upgrade. */
-  readonly governance?: Governance
+  readonly governance?: () => Promise<Governance>
   /** Resolves when the first block may be made. */
   untilProducing?(signal: AbortSignal): Promise<void>
   /** What the client's own clock shows, as the evidence of a clock fault; undefined when it does not say. */

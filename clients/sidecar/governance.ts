@@ -2,44 +2,46 @@
 // they belong behind the administration token.
 import { json, type Request, type RequestHandler, Router } from 'express'
 import { z } from 'zod'
-import { ballotSchema, planName, upgradeRequestSchema } from '../../api/governance.ts'
+import { ballotSchema, planName, sentProposalSchema, upgradeRequestSchema } from '../../api/governance.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { Governance } from '../observer/chain-api.ts'
 
 const body = json({ limit: 4_096 })
-const transactionId = z.string().regex(/^[0-9a-f]{64}$/i)
 const proposalId = z.coerce.number().int().min(0)
 
-export const governanceRoutes = (governance: Governance): Router =>
+export const governanceRoutes = (load: () => Promise<Governance>): Router =>
   Router()
     .post(
       '/v1/proposals',
       body,
-      answering(request => governance.proposeUpgrade(upgradeRequestSchema.parse(request.body))),
+      answering(load, (chain, { body }) => chain.proposeUpgrade(upgradeRequestSchema.parse(body))),
     )
-    .get(
-      '/v1/proposals/:transaction',
-      answering(({ params }) => governance.proposal(transactionId.parse(params.transaction))),
+    .post(
+      '/v1/proposals/state',
+      body,
+      answering(load, (chain, { body }) => chain.proposal(sentProposalSchema.parse(body))),
     )
     .post(
       '/v1/votes/:id',
       body,
-      answering(async request => {
-        await governance.vote(proposalId.parse(request.params.id), ballotSchema.parse(request.body))
+      answering(load, async (chain, { params, body }) => {
+        await chain.vote(proposalId.parse(params.id), ballotSchema.parse(body))
         return {}
       }),
     )
     .get(
       '/v1/plans/:name',
-      answering(async ({ params }) => ({ height: await governance.appliedHeight(planName.parse(params.name)) })),
+      answering(load, async (chain, { params }) => ({
+        height: await chain.appliedHeight(planName.parse(params.name)),
+      })),
     )
 
 /** Returns a handler that answers with the result, or with the words of the error, which the verdict may quote. */
 const answering =
-  (work: (request: Request) => Promise<object>): RequestHandler =>
+  (load: () => Promise<Governance>, work: (chain: Governance, request: Request) => Promise<object>): RequestHandler =>
   async (request, response) => {
     try {
-      response.json(await work(request))
+      response.json(await work(await load(), request))
     } catch (error) {
       if (error instanceof z.ZodError) throw new HttpError('bad-request', z.prettifyError(error))
       throw new HttpError('refused', (error as Error).message)

@@ -174,7 +174,7 @@ export interface TestnetDocument {
          */
         prunes?: boolean
         /**
-         * Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft and cosmos, otherwise `false`.
+         * Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft, otherwise `false`.
          */
         repeatsTransactions?: boolean
         /**
@@ -219,6 +219,28 @@ export interface TestnetDocument {
          * A regular expression for the message with which a release halts at the height of an upgrade. Case is ignored, and the message must also name the height. Default: `\b(halt|upgrade)`. At most 200 characters.
          */
         haltMessage?: string
+        /**
+         * Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known: its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` of the releases that report 0.38 or 0.39; otherwise none. At most 32 items.
+         *
+         * @maxItems 32
+         */
+        knownBugs?: {
+          /**
+           * The narrow kind of failure. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node.
+           */
+          symptom: 'index-lost-at-crash' | 'stale-read'
+          /**
+           * The releases that have the bug, as the nodes report them. `v0.38` stands for every `0.38.x`, and `"*"` for any release, also one that reports no version. From 1 to 32 items.
+           *
+           * @minItems 1
+           * @maxItems 32
+           */
+          versions: string[]
+          /**
+           * The public report of the bug. A URL, such as `https://example.org/issues/1`. At most 200 characters.
+           */
+          issue: string
+        }[]
         /**
          * Promises that may stay untested, by the ids of their findings, such as `[durability]`. A run is inconclusive if one of its faults tests a promise and Trellis could not check it. With this field the run can pass, and its sentence names the gap. A violation that Trellis does see still fails the run. Default: none. At most 32 items.
          *
@@ -756,7 +778,7 @@ export interface TestnetDocument {
                */
               closedMethods?: string[]
               /**
-               * The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. With `api: ethereum` they pay for Trellis' transactions. Default: the preset's. At most 64 items.
+               * The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. With `api: ethereum`, and with `api: cometbft` on a chain of the Cosmos SDK, they pay for Trellis' transactions. Default: the preset's. At most 64 items.
                *
                * @maxItems 64
                */

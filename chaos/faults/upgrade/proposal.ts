@@ -1,7 +1,7 @@
 // Takes the plan of an upgrade through the governance of the chain. The sidecars know how (clients/sidecar/governance.ts).
 
 import pLimit from 'p-limit'
-import type { ProposalState } from '../../../api/governance.ts'
+import { type ProposalState, REFUSED_FOR_NOW, type SentProposal } from '../../../api/governance.ts'
 import { POLL_MS, REPEATS } from '../../history/constants.ts'
 import type { FaultStart } from '../../journal/record.ts'
 import { highestOf } from '../../model/convergence.ts'
@@ -25,44 +25,53 @@ export async function passProposal(
   const { signal, now, testnet } = net
   const sending = { signal, timeoutMs: SENDING_MS }
   const voters = testnet.nodes.flatMap(({ name, weight }) => (weight > 0 ? name : []))
-  try {
-    const times = { blockIntervalMs: testnet.blockIntervalMs, withinMs: Math.max(0, deadline - now()) }
-    const request = { plan, proposer: voters[0]!, height, ...times }
-    const upgrade = { plan, ...(await leadingClient(net).proposeUpgrade(request, sending)) }
-    net.reportStart(start.fault, { upgrade })
-  } catch (error) {
-    return `the plan ${plan} could not be proposed: ${reasonOf(error)}`
+  let sent: SentProposal | undefined
+  while (!sent) {
+    try {
+      const times = { blockIntervalMs: testnet.blockIntervalMs, withinMs: Math.max(0, deadline - now()) }
+      sent = await leadingClient(net).proposeUpgrade({ plan, proposer: voters[0]!, height, ...times }, sending)
+    } catch (error) {
+      // After any other error the proposal may have been sent, or can never be.
+      if (!reasonOf(error).includes(REFUSED_FOR_NOW) || signal.aborted || now() >= deadline)
+        return `the plan ${plan} could not be proposed: ${reasonOf(error)}`
+      await net.elapse(testnet.blockIntervalMs, signal)
+    }
   }
-  const { height: haltHeight, transaction = '' } = start.upgrade!
+  const { height: haltHeight, transaction } = sent
+  net.reportStart(start.fault, { upgrade: { plan, height: haltHeight, transaction } })
   const proposal = `the proposal of the plan ${plan} at height ${haltHeight}`
-  let hasVoted = false
+  const undecided = new Set(voters)
   let refusal = ''
   let last = 'it is in no block'
   // Nodes that end at their halt may not say in time that it has passed.
   while (!net.halts.some(halt => halt.height === haltHeight)) {
     if (signal.aborted || now() >= deadline) return `${proposal} was not decided within \`upgrade.within\`: ${last}`
-    const found = await readProposal(net, transaction).catch(error => {
+    const found = await readProposal(net, sent).catch(error => {
       last = reasonOf(error)
     })
     if (found?.state === 'passed') return undefined
     if (found?.state === 'failed') return `${proposal} ${found.reason}${refusal}`
     if (found?.state === 'voting') last = 'its voting period goes on'
-    if (found?.state === 'voting' && !hasVoted) {
-      hasVoted = true
+    // A second vote only replaces the first, so it is repeated after any error.
+    if (found?.state === 'voting' && undecided.size > 0) {
+      refusal = ''
       const client = leadingClient(net)
-      await pLimit(CONCURRENT_VOTES).map(voters, validator =>
-        client.vote(found.id, { validator, vote }, sending).catch(error => {
+      await pLimit(CONCURRENT_VOTES).map([...undecided], async validator => {
+        try {
+          await client.vote(found.id, { validator, vote }, sending)
+          undecided.delete(validator)
+        } catch (error) {
           refusal ||= `; ${validator} could not vote: ${reasonOf(error)}`
-        }),
-      )
+        }
+      })
     }
     await net.elapse(POLL_MS / 2, signal)
   }
   return undefined
 }
 
-const readProposal = async (net: LiveTestnet, transaction: string): Promise<ProposalState> =>
-  await leadingClient(net).proposal(transaction, { signal: net.signal })
+const readProposal = async (net: LiveTestnet, sent: SentProposal): Promise<ProposalState> =>
+  await leadingClient(net).proposal(sent, { signal: net.signal })
 
 /** Returns the client of the node with the highest head, which is the most likely to reach the quorum. */
 function leadingClient(net: LiveTestnet): NodeControls {

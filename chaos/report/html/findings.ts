@@ -1,5 +1,5 @@
 // The finding that decided, the others that did not pass folded under it, the rest by group, and the remarks.
-import type { Finding, Verdict } from '../../../api/verdict.ts'
+import type { Finding, KnownFind, Verdict } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import {
   causeSuffix,
@@ -17,7 +17,7 @@ export const leadOf = ({ findings, cause }: Pick<Verdict, 'findings' | 'cause'>)
 
 /** `prefix`: for the ids of its elements, on pages with the findings of several runs. */
 export function findingsSection(
-  verdict: Pick<Verdict, 'findings' | 'remarks' | 'gaps' | 'cause'>,
+  verdict: Pick<Verdict, 'findings' | 'remarks' | 'gaps' | 'known' | 'cause'>,
   prefix = '',
 ): string {
   const heading = (title: string): string => textElement('h3', {}, title)
@@ -34,9 +34,27 @@ export function findingsSection(
   const groups = groupedFindings({ findings: verdict.findings.filter(({ passed }) => passed) }).flatMap(
     ({ title, findings }) => [heading(title), ...shown(findings)],
   )
-  const items = remarkTexts(verdict).map(text => textElement('li', {}, text))
+  const items = remarkTexts({ ...verdict, known: [] }).map(text => textElement('li', {}, text))
   const remarks = items.length > 0 ? [heading(REMARKS_TITLE), element('ul', { class: 'remarks' }, ...items)] : []
-  return section('Findings', ...shown(lead ? [lead] : []), ...folded, ...groups, ...remarks)
+  return section(
+    'Findings',
+    ...shown(lead ? [lead] : []),
+    ...folded,
+    ...(verdict.known ?? []).map(knownFind),
+    ...groups,
+    ...remarks,
+  )
+}
+
+function knownFind({ id, symptom, versions, issue, evidence }: KnownFind): string {
+  const value = `\`${id}\` met this bug in version ${versions.join(', ') || 'unknown'}: ${issue}`
+  return element(
+    'div',
+    { class: 'finding' },
+    textElement('div', { class: 'mark open', 'aria-hidden': 'true' }, '!'),
+    element('div', {}, textElement('h4', {}, symptom), textElement('div', { class: 'outcome open' }, 'known bug')),
+    element('div', { class: 'body' }, ...[value, ...evidence].map(text => textElement('p', {}, text))),
+  )
 }
 
 const looks: Readonly<Record<FindingOutcome, readonly [tone: string, mark: string]>> = {

@@ -11,6 +11,10 @@ import {
   testnet,
   withEvent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
+import { findingsSection } from '../../report/html/findings.ts'
+import { verdictJunit } from '../../report/junit.ts'
+import { summaryLines } from '../../report/summary.ts'
+import { judge } from '../judge.ts'
 import { checkLookups } from './lookups.ts'
 
 type Result = BlockResults['transactions'][number]
@@ -155,6 +159,43 @@ test.each([
 ])('the symptom of misses in %s', (_, symptoms, change) => {
   const { answers } = checkLookups(historyWith(found, missed, change))
   expect(answers.filter(({ holds }) => !holds).map(({ symptom }) => symptom)).toEqual(symptoms)
+})
+
+const issue = 'https://example.org/1'
+const listing = (version: string, symptom: 'index-lost-at-crash' | 'stale-read' = 'index-lost-at-crash') =>
+  testnet({ knownBugs: [{ symptom, versions: [version], issue }] })
+const reports =
+  (second: number, version: string): RecordChange =>
+  run =>
+    void Object.assign(run.samples.find(it => it.node === 'b' && it.at >= 1_000 * second && it.status)!.status!, {
+      version,
+    })
+/** The node loses a block of its index, and is upgraded before that shows. */
+const lostIndex = (change: RecordChange) =>
+  judge(historyWith(found, missed, killed(30), reports(0, 'Node/v1.20.3-rc'), reports(40, '2.0.0'), change).record)
+
+test.each([
+  ['its release', listing('v1.20.3'), 'known'],
+  ['its series', listing('1.20'), 'known'],
+  ['any release', listing('*'), 'known'],
+  ['a series that begins alike', listing('v1.2'), 'failed'],
+  ['the release that it ran later', listing('v2'), 'failed'],
+  ['another symptom', listing('*', 'stale-read'), 'failed'],
+  ['it, beside another miss', all(listing('*'), lookup(51, 't10')), 'known,failed'],
+])('a lost index when the known bugs list %s', (_, change, expected) => {
+  const { known = [], findings } = lostIndex(change)
+  const own = findings.filter(({ id }) => id === 'lookups')
+  expect([...known.map(() => 'known'), ...own.map(({ passed }) => passed === false && 'failed')].join()).toBe(expected)
+})
+
+test('every report names a known bug', () => {
+  const verdict = lostIndex(listing('*'))
+  expect(verdict.known).toMatchObject([{ id: 'lookups', nodes: ['b'], versions: ['Node/v1.20.3-rc'], issue }])
+  expect(summaryLines(verdict, { width: 80, color: false }).join('\n')).toMatch(
+    /Known bug +! b did not find.*\n +https/,
+  )
+  expect(verdictJunit(verdict, 1)).toContain('name="known-index-lost-at-crash" time="0"><skipped')
+  expect(findingsSection(verdict)).toContain(issue)
 })
 
 test('the run goes on while its last answers look wrong and prove nothing yet', () => {

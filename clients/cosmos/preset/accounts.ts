@@ -13,6 +13,7 @@ const SEED =
 /** The path that `keys add --recover` and CosmJS take by default, without the index. */
 const USER_PATH = "m/44'/118'/0'/0"
 const USER_ACCOUNTS = 10
+const WORKLOAD_ACCOUNTS = 64
 
 /** What the setup found out about the chain. It writes this to FACTS_FILE in every node's folder. */
 export interface ChainFacts {
@@ -34,9 +35,9 @@ export const cosmosPublicKey = (privateKey: Uint8Array): Uint8Array => secp256k1
 export const bech32Address = (publicKey: Uint8Array, prefix: string): string =>
   bech32.encodeFromBytes(prefix, ripemd160(sha256(publicKey)))
 
-export const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`trellis canary ${index}`))
-/** The account that receives all of Trellis' transfers. */
-export const RECIPIENT_KEY = sha256(utf8ToBytes('trellis recipient'))
+/** Returns the private keys of the accounts of the runs, in hex. Saved testnets have funded the keys of these words. */
+export const workloadKeys = (): string[] =>
+  Array.from({ length: WORKLOAD_ACCOUNTS }, (_, index) => sha256(utf8ToBytes(`trellis canary ${index}`)).toHex())
 
 /** Returns the keys of the accounts for applications. */
 export function userKeys(): HDKey[] {

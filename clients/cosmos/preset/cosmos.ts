@@ -22,7 +22,7 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
   readonly isExport?: true
 }
 
-/** A request costs the sidecar as much as twenty signatures. */
+/** A request costs both ends more than the calls in it. */
 export const TRANSFERS_PER_REQUEST = 64
 /** Without this file a validator could sign a second block of a height. It is outside `data`, which operators replace as a whole. */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'

@@ -6,19 +6,17 @@ import { basename, join } from 'node:path'
 import pLimit from 'p-limit'
 import { DEVELOPER_MNEMONIC } from '../../../api/access.ts'
 import type { ConfigLayer } from '../../../api/config-layers.ts'
-import { CANARY_ACCOUNTS } from '../../../api/testnet.ts'
 import { parseKeepingNumbers, patchFile } from '../../presets/files.ts'
 import { SetupError } from '../../setup/error.ts'
 import type { Recipe, RecipeParts } from '../../setup/recipe.ts'
 import {
   bech32Address,
   type ChainFacts,
-  canaryKey,
   cosmosPublicKey,
   evmAccounts,
   FACTS_FILE,
-  RECIPIENT_KEY,
   userKeys,
+  workloadKeys,
 } from '../preset/accounts.ts'
 import type { CosmosSetup } from '../preset/cosmos.ts'
 import { COIN } from '../spec.ts'
@@ -55,8 +53,7 @@ export const setUpCosmos: Recipe = async parts => {
 
   const initial = init(parts, input.chainId)
   // While the program runs.
-  const canaryKeys = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
-  const ownKeys = [RECIPIENT_KEY, ...canaryKeys, ...loadKeys.map(key => Uint8Array.fromHex(key))]
+  const ownKeys = [...workloadKeys(), ...loadKeys].map(key => Uint8Array.fromHex(key))
   const publicKeys = [...userKeys().map(({ publicKey }) => publicKey!), ...ownKeys.map(cosmosPublicKey)]
   const usual = await initial
   const changed = changedGenesis(exported || usual, { ...input, fields: settings.genesis ?? {} })

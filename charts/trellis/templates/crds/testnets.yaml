@@ -301,7 +301,7 @@ spec:
                           description: "With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `true` for cosmos, with `api: beacon`, and where the settings of a client turn on state sync, `prune` or `min-retain-blocks`; otherwise `false`."
                           type: boolean
                         repeatsTransactions:
-                          description: "Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft and cosmos, otherwise `false`."
+                          description: "Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft, otherwise `false`."
                           type: boolean
                         losesTransactionsOn:
                           description: "What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, otherwise `[restart]`. At most 3 items."
@@ -375,6 +375,39 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 200
+                        knownBugs:
+                          description: "Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known: its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` of the releases that report 0.38 or 0.39; otherwise none. At most 32 items."
+                          maxItems: 32
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              symptom:
+                                type: string
+                                enum:
+                                  - index-lost-at-crash
+                                  - stale-read
+                                description: "The narrow kind of failure. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node."
+                              versions:
+                                minItems: 1
+                                maxItems: 32
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 64
+                                description: The releases that have the bug, as the nodes report them. `v0.38` stands for every `0.38.x`, and `"*"` for any release, also one that reports no version. From 1 to 32 items.
+                                x-kubernetes-list-type: atomic
+                              issue:
+                                type: string
+                                maxLength: 200
+                                pattern: ^https?:\/\/\S+$
+                                description: The public report of the bug. A URL, such as `https://example.org/issues/1`. At most 200 characters.
+                            required:
+                              - symptom
+                              - versions
+                              - issue
+                          x-kubernetes-list-type: atomic
                         acceptGaps:
                           description: "Promises that may stay untested, by the ids of their findings, such as `[durability]`. A run is inconclusive if one of its faults tests a promise and Trellis could not check it. With this field the run can pass, and its sentence names the gap. A violation that Trellis does see still fails the run. Default: none. At most 32 items."
                           maxItems: 32

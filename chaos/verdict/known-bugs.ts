@@ -1,0 +1,47 @@
+// The one rule for `promises.knownBugs`: a failure that a listed bug explains decides nothing, and takes away the tick.
+
+import { listsVersion } from '../../api/known-bugs.ts'
+import { type KnownFind, MAX_EVIDENCE } from '../../api/verdict.ts'
+import type { RunRecord } from '../journal/record.ts'
+import type { Answer, NamedResult } from './answer.ts'
+
+/** Returns the version that the node last reported before this time. */
+const versionAt = ({ samples }: RunRecord, name: string, time: number): string =>
+  samples.findLast(({ node, at, status }) => node === name && at <= time && status?.version !== undefined)?.status
+    ?.version ?? ''
+
+/** Marks a failure or a doubt as known if a listed bug has its symptom, and the release that each of its nodes ran. */
+export function unlessKnown(record: RunRecord, answer: Answer): Answer {
+  const { holds, symptom, nodes = [], at = Infinity, causedAt = at } = answer
+  if (holds || !symptom || nodes.length === 0) return answer
+  const versions = [...new Set(nodes.map(node => versionAt(record, node, causedAt)))]
+  const bug = record.testnet.knownBugs?.find(
+    bug => bug.symptom === symptom && versions.every(version => listsVersion(bug, version)),
+  )
+  if (bug) return { ...answer, holds: true, known: { ...bug, versions } }
+  const hint = `\`chain.promises.knownBugs\` can list this as \`${symptom}\` of version ${versions.join(', ') || '"*"'}`
+  return { ...answer, evidence: [...(answer.evidence ?? []), hint] }
+}
+
+/** Returns one find for each known bug that a check has met. */
+export function knownFinds({ id, answers }: NamedResult): KnownFind[] {
+  const met = answers.filter(({ known }) => known)
+  return [...Map.groupBy(met, ({ known }) => `${known!.symptom} ${known!.issue}`).values()].map(same => ({
+    id,
+    ...same[0]!.known!,
+    versions: [...new Set(same.flatMap(({ known }) => known!.versions))],
+    nodes: [...new Set(same.flatMap(({ nodes }) => nodes!))],
+    evidence: same.slice(0, MAX_EVIDENCE).map(({ text }) => text),
+  }))
+}
+
+/** Returns the answers that make the finding. Beside a known bug, only failures and doubts remain. */
+export const withoutKnown = (answers: readonly Answer[]): readonly Answer[] =>
+  answers.some(({ known }) => known) ? answers.filter(({ holds }) => !holds) : answers
+
+/** Returns the end of the sentence of a pass, which names the known bugs that were met. */
+export const knownClause = (symptoms: readonly string[]): string =>
+  symptoms.length > 0 ? `; met a known bug: ${[...new Set(symptoms)].join(', ')}` : ''
+
+export const knownSentence = ({ symptom, issue, evidence }: KnownFind): string =>
+  `known bug \`${symptom}\` (${issue}): ${evidence.join('; ')}`

@@ -1,0 +1,18 @@
+import type { Wallet } from '../../api/wallet.ts'
+
+/** Returns a wallet that is opened by its first call, and again after that has failed. */
+export function deferredWallet(open: () => Promise<Wallet>): Wallet {
+  let opened: Promise<Wallet> | undefined
+  const wallet = (): Promise<Wallet> =>
+    (opened ??= open().catch(error => {
+      opened = undefined
+      throw error
+    }))
+  return {
+    terms: async () => (await wallet()).terms(),
+    cursors: async accounts => (await wallet()).cursors(accounts),
+    send: async request => (await wallet()).send(request),
+    query: async queries => (await wallet()).query(queries),
+    results: async block => (await wallet()).results(block),
+  }
+}

@@ -1,0 +1,37 @@
+import { MsgSend } from 'cosmjs-types/cosmos/bank/v1beta1/tx'
+import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx'
+import { expect, test } from 'vitest'
+import { cosmosEffects } from './effects.ts'
+
+const value = MsgSend.encode({ fromAddress: 'a', toAddress: 'b', amount: [{ denom: 'coin', amount: '5' }] }).finish()
+const transfer = Tx.encode(Tx.fromPartial({ body: { messages: [{ typeUrl: MsgSend.typeUrl, value }] } })).finish()
+const followed = { addresses: new Set(['a', 'b']), denom: 'coin' }
+
+const event = (type: string, fields: object) => ({
+  type,
+  attributes: Object.entries(fields).map(([key, value]) => ({ key, value })),
+})
+const paid = (from: string, to: string, amount: string) => [
+  event('coin_spent', { spender: from, amount }),
+  event('coin_received', { receiver: to, amount }),
+  event('transfer', { sender: from, recipient: to, amount }),
+]
+const fee = [...paid('a', 'fees', '9bitcoin,100coin'), event('tx', { acc_seq: 'a/3' })]
+
+test.each([
+  ['takes the amount that was signed, whatever was paid', transfer, [...fee, ...paid('a', 'b', '6coin')], 'a -105,b 5'],
+  [
+    'counts a refund of the fee',
+    transfer,
+    [...fee, ...paid('a', 'b', '5coin'), ...paid('fees', 'a', '40coin')],
+    'a -65,b 5',
+  ],
+  ['follows the events of any other transaction', Buffer.from('other'), paid('c', 'b', '8coin'), 'b 8'],
+])('%s', (_, bytes, events, expected) => {
+  const { changes } = cosmosEffects(bytes, { code: 0, events }, followed)
+  expect(changes.map(change => Object.values(change).join(' ')).join()).toBe(expected)
+})
+
+test('a transaction that fails before its fee uses no sequence', () => {
+  expect(cosmosEffects(transfer, { code: 32, events: [] }, followed)).toEqual({ changes: [] })
+})

@@ -1,0 +1,71 @@
+// What a transaction in a block of a Cosmos SDK chain has done to the workload's accounts. Pure.
+
+import { z } from 'zod'
+import type { StateChange } from '../../api/operations.ts'
+import type { CometbftTxResult } from '../cometbft/transactions.ts'
+import { decodeTransfer } from './transfer.ts'
+
+const attribute = z.object({ key: z.string(), value: z.string().nullish() })
+const eventsSchema = z.compile(z.array(z.object({ type: z.string(), attributes: z.array(attribute).nullish() })))
+type ChainEvent = z.infer<typeof eventsSchema>[number]
+
+/** The balances that the workload follows. */
+export interface FollowedBalances {
+  readonly addresses: ReadonlySet<string>
+  readonly denom: string
+}
+
+const fieldOf = ({ attributes }: ChainEvent, name: string): string =>
+  attributes?.find(({ key }) => key === name)?.value ?? ''
+
+/** Returns the amount of one denomination in an event's list, such as `5stake,20ufee`. */
+function amountOf(event: ChainEvent, denom: string): bigint {
+  const coins = fieldOf(event, 'amount').split(',')
+  return BigInt(coins.find(coin => coin.replace(/^\d+/, '') === denom)?.slice(0, -denom.length) ?? 0)
+}
+
+/** Returns what the bank module says that each followed account has gained. */
+function reportedGains(events: readonly ChainEvent[], { addresses, denom }: FollowedBalances): Map<string, bigint> {
+  const gains = new Map<string, bigint>()
+  for (const event of events) {
+    const isSpent = event.type === 'coin_spent'
+    if (!isSpent && event.type !== 'coin_received') continue
+    const address = fieldOf(event, isSpent ? 'spender' : 'receiver')
+    if (addresses.has(address))
+      gains.set(address, (gains.get(address) ?? 0n) + (isSpent ? -1n : 1n) * amountOf(event, denom))
+  }
+  return gains
+}
+
+/** Returns whether these events of a block change a followed balance. */
+export const changesBalances = (events: unknown, followed: FollowedBalances): boolean =>
+  reportedGains(eventsSchema.parse(events ?? []), followed)
+    .values()
+    .some(gain => gain !== 0n)
+
+/**
+ * Returns the effects of a transaction. The amount of a transfer comes from its signed content, so a wrong execution
+ * shows. Fees, refunds and the effects of other messages come from the events. One that failed before it paid its fee has
+ * no events, and has not used its sequence.
+ */
+export function cosmosEffects(
+  transaction: Uint8Array,
+  result: CometbftTxResult,
+  followed: FollowedBalances,
+): { spends?: string; changes: StateChange[] } {
+  const { addresses, denom } = followed
+  const events = eventsSchema.parse(result.events ?? [])
+  const gains = reportedGains(events, followed)
+  const transfer = result.code === 0 ? decodeTransfer(transaction) : undefined
+  const { fromAddress: from = '', toAddress: to = '', amount = [] } = transfer ?? {}
+  if (from !== to && addresses.has(from) && addresses.has(to)) {
+    const signed = BigInt(amount.find(coin => coin.denom === denom)?.amount ?? 0)
+    const reported = events.find(event => event.type === 'transfer' && fieldOf(event, 'recipient') === to)
+    const fee = -(gains.get(from) ?? 0n) - (reported ? amountOf(reported, denom) : 0n)
+    gains.set(from, -signed - fee).set(to, signed)
+  }
+  const spends = events
+    .map(event => (event.type === 'tx' ? fieldOf(event, 'acc_seq') : ''))
+    .find(used => addresses.has(used.split('/')[0]!))
+  return { ...(spends && { spends }), changes: [...gains].map(([key, gain]) => ({ key, add: String(gain) })) }
+}

@@ -1,0 +1,35 @@
+// Makes transfers on a Cosmos SDK chain that Trellis has not set up, between the accounts that its file gives.
+
+import { QueryParamsResponse } from 'cosmjs-types/cosmos/staking/v1beta1/query'
+import { cometbftApi } from '../cometbft/api.ts'
+import { CometbftCalls } from '../cometbft/calls.ts'
+import { askCometbft } from '../cometbft/rpc.ts'
+import { apiTargetOf } from '../observer/api-target.ts'
+import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
+import { deferredWallet } from './deferred-wallet.ts'
+import { openCosmosWallet } from './wallet.ts'
+
+const STAKING_PARAMETERS = { path: '/cosmos.staking.v1beta1.Query/Params' }
+
+/** Returns CometBFT's reader, with a wallet that pays from `exec.accounts` if the application is one of the SDK. */
+export function cometbftApiWithAccounts(parts: ChainApiParts): ChainApi {
+  const { client, genesisHash } = parts.config
+  const target = apiTargetOf(client)
+  const comet = cometbftApi(parts)
+  const given = client.accounts!
+  return {
+    ...comet,
+    wallet: load =>
+      deferredWallet(async () => {
+        const { last_block_height: height } = (await askCometbft(target, 'abci_info')).response
+        if (!height) throw new Error('the application has no state yet')
+        const { code, value } = (await askCometbft(target, 'abci_query', STAKING_PARAMETERS)).response
+        if (code !== 0 || !value?.length) return comet.wallet!(load)
+        const { network: chainId } = (await askCometbft(target, 'status')).node_info
+        const facts = { chainId, denoms: [QueryParamsResponse.decode(value).params.bondDenom] as const }
+        // Load nodes that shared an account would compete for its sequence.
+        const accounts = load ? [given[load.index % given.length]!] : given
+        return openCosmosWallet({ calls: new CometbftCalls(target), genesisHash, facts, accounts })
+      }),
+  }
+}
