@@ -3,34 +3,26 @@
 import { createHash } from 'node:crypto'
 import { stripVTControlCharacters } from 'node:util'
 import { type ClientOptions, WebSocket } from 'ws'
-import { hashKey } from '../../api/hash.ts'
 import { IDENTITIES_FILE } from '../../api/identities.ts'
 import type { ValidatorSet } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
-import { HttpError } from '../../runtime/http/errors.ts'
-import type { TransactionView } from '../../runtime/http/view.ts'
 import { type ApiTarget, apiTargetOf, readCredentials, targetBelow } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { validatorName } from '../observer/consensus-watch.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { askDateHeader } from '../observer/json-request.ts'
-import { RpcError } from '../observer/json-rpc.ts'
 import { findPeer, validatorFinder } from '../observer/known-nodes.ts'
 import { BlockBatch } from './block-batch.ts'
 import { CometbftCalls } from './calls.ts'
 import { cometbft } from './preset/cometbft.ts'
 import { heightOfRound, roundOf } from './round.ts'
 import { askCometbft, type CometbftMethod, limits, parseCometbftAnswer } from './rpc.ts'
-import { broadcast, cometbftTransactionId, isNotIndexed } from './transactions.ts'
+import { cometbftTransactionId } from './transactions.ts'
 import { nextTurn, type RankedValidator } from './turns.ts'
 import { keyValueWallet } from './wallet.ts'
 
 /** Blocks that `blockchain` returns at most. */
 const BLOCKS_PER_REQUEST = 20
-/** Transactions that `unconfirmed_txs` returns at most. */
-const MAX_PENDING = 100
-/** A transaction leaves the pool a moment before it is in the index. */
-const INDEXING_MS = 250
 const START_RETRY_MS = 100
 const RECONNECT_MS = 1_000
 /** The flag of a signature in a commit that votes for the block. */
@@ -205,25 +197,9 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { total, total_bytes } = await ask('num_unconfirmed_txs')
       return { count: total, bytes: total_bytes }
     },
-    async submit(bytes) {
-      const { id, outcome, reason = '' } = (await broadcast(calls, [bytes]))[0]!
-      if (outcome === 'ok') return { kind: 'accepted', id }
-      if (outcome === 'failed') return { kind: 'refused', id, reason }
-      return reason.includes('tx already exists in cache') ? { kind: 'known', id } : { kind: 'busy', reason }
-    },
     wallet: load => keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key'),
     time: () => askDateHeader(config.client),
     crashIn: failureIn,
-    async transaction(id): Promise<TransactionView | undefined> {
-      let height = await heightOf(id).catch(unlessNoIndex)
-      if (height === undefined) {
-        if (await isPending(id)) return { id, state: 'pending' }
-        await pause(INDEXING_MS)
-        height = await heightOf(id)
-      }
-      const [block] = height === undefined ? [] : await this.blocks(height, height)
-      return block && { id, state: 'included', block: block.hash, height: block.height, finalized: true }
-    },
     async start(onBlock, signal) {
       // Connections of peers wait meanwhile: a peer that is refused dials again only after 5 s.
       while (!signal.aborted && !(await ask('status').catch(() => undefined))) await pause(START_RETRY_MS, signal)
@@ -234,30 +210,6 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       void follow(targetBelow(target, '/websocket'), onHeight, signal)
     },
   }
-
-  /** @throws HttpError when the client cannot tell */
-  async function isPending(id: string): Promise<boolean> {
-    const { txs, total } = await ask('unconfirmed_txs', { limit: String(MAX_PENDING) })
-    if (txs?.some(tx => cometbftTransactionId(tx) === hashKey(id))) return true
-    if (total > MAX_PENDING)
-      throw new HttpError('busy', `CometBFT lists only ${MAX_PENDING} of its ${total} pending transactions`)
-    return false
-  }
-
-  async function heightOf(id: string): Promise<number | undefined> {
-    try {
-      return (await ask('tx', { hash: Buffer.from(hashKey(id), 'hex').toString('base64') })).height
-    } catch (error) {
-      if (isNotIndexed(error)) return undefined
-      const hasNoIndex = error instanceof RpcError && error.message.includes('indexing is disabled')
-      throw hasNoIndex ? new HttpError('busy', error.message) : error
-    }
-  }
-}
-
-/** Without an index, the pool still tells of the transactions that wait. */
-function unlessNoIndex(error: unknown): undefined {
-  if (!(error instanceof HttpError)) throw error
 }
 
 /**

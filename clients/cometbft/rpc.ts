@@ -113,7 +113,6 @@ const schemas = {
     ),
   }),
   num_unconfirmed_txs: z.object({ total: count, total_bytes: count }),
-  unconfirmed_txs: z.object({ total: count, txs: z.array(base64).nullable() }),
   block_results: z.object({
     txs_results: z.array(executed).nullable(),
     finalize_block_events: events,

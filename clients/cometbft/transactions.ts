@@ -77,7 +77,7 @@ export async function answerQueries(
 }
 
 /** Returns whether `tx` said that the index lacks the transaction. "Method not found" does not say that. */
-export const isNotIndexed = (answer: unknown): boolean =>
+const isNotIndexed = (answer: unknown): boolean =>
   answer instanceof RpcError && /tx \(\w+\) not found/i.test(answer.message)
 
 /** Reads a block, and its results or the reason why it has none. Returns null if the node does not serve the block. */

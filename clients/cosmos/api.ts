@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { cometbftApi } from '../cometbft/api.ts'
 import { CometbftCalls } from '../cometbft/calls.ts'
-import { askCometbft, failedTransactions } from '../cometbft/rpc.ts'
+import { failedTransactions } from '../cometbft/rpc.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { deferredWallet } from './deferred-wallet.ts'
@@ -15,7 +15,6 @@ import { TRANSFERS_PER_REQUEST } from './preset/cosmos.ts'
 
 /** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */
 const KEPT_RESULTS = 2_000
-const MAX_REASON_CHARS = 300
 const MAX_PARAMETER_CHARS = 256
 
 /** Replaces the SDK's words for validators without power, which name a constant of its source, by the field that sets their stake. */
@@ -72,13 +71,6 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
       const ids = await comet.transactions(block)
       const failures = await readFailures(block.height, ids.length)
       return ids.filter((_, index) => !failures.has(index))
-    },
-    async transaction(id) {
-      const found = await comet.transaction(id)
-      if (found?.state !== 'included') return found
-      const { code, log } = (await askCometbft(target, 'tx', { hash: Uint8Array.fromHex(id).toBase64() })).tx_result
-      const reason = `code ${code}: ${log}`.slice(0, MAX_REASON_CHARS)
-      return code === 0 ? found : { id, state: 'failed', block: found.block, height: found.height, reason }
     },
     wallet: load =>
       deferredWallet(async () => {
