@@ -152,3 +152,15 @@ test.each([
   const all = localConditions({ at: 0, nodes, attackers }, { blockIntervalMs: 1_000, checkpointInterval: null })
   expect(all.filter(({ holds }) => !holds).map(({ name }) => name)).toEqual(missing)
 })
+
+test.each([true, false])(
+  'with emptyBlocks %s, a chain at its genesis is ready only if it waits for transactions',
+  emptyBlocks => {
+    const all = localConditions(two('a', 'a', { finalized: 0 }), {
+      blockIntervalMs: 1_000,
+      checkpointInterval: 4,
+      emptyBlocks,
+    })
+    expect(all.every(({ holds }) => holds)).toBe(!emptyBlocks)
+  },
+)

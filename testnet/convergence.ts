@@ -131,7 +131,12 @@ export function networkConditions(
     { name: 'Converged', ...(connected.holds ? convergence(answers, chain, held('Converged')) : connected) },
     ...(checkpointInterval === null
       ? []
-      : [{ name: 'Finalizing' as const, ...finality(answers, checkpointInterval, held('Finalizing')) }]),
+      : [
+          {
+            name: 'Finalizing' as const,
+            ...finality(answers, checkpointInterval, held('Finalizing'), chain.emptyBlocks),
+          },
+        ]),
   ]
 }
 
@@ -259,11 +264,17 @@ export function hasGrown(
 }
 
 /** Finality keeps up with the chain. */
-function finality({ latest }: NetworkAnswers, checkpointInterval: number, held: boolean): ConditionState {
+function finality(
+  { latest }: NetworkAnswers,
+  checkpointInterval: number,
+  held: boolean,
+  emptyBlocks = true,
+): ConditionState {
   if (latest.length === 0) return noAnswer([])
   const height = greatestOf(latest, ({ finalized }) => finalized.height) ?? 0
   const lag = blocksAbove(highestChain(latest), height)
-  if (height === 0) return { holds: false, code: 'NothingFinalized', reason: 'nothing finalized yet' }
+  // A chain that waits for transactions has nothing to finalize before a run sends some.
+  if (height === 0 && emptyBlocks) return { holds: false, code: 'NothingFinalized', reason: 'nothing finalized yet' }
   const holds = lag <= FINALITY_CHECKPOINTS * checkpointInterval * (held ? LAG_SLACK : 1)
   return {
     holds,

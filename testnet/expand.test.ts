@@ -31,7 +31,14 @@ const everything = {
 test('the same seed gives the same bytes on every machine', () => {
   // A change of this digest means that identities, genesis or topology of every existing testnet change, which needs a new
   // version.
-  const { joinedAfterGenesis: _none, links: _, protocol: _own, promises: _its, ...rest } = expanded(everything)
+  const {
+    joinedAfterGenesis: _none,
+    links: _,
+    protocol: _own,
+    promises: _its,
+    load: _load,
+    ...rest
+  } = expanded(everything)
   const digest = bytesToHex(sha256(utf8ToBytes(JSON.stringify(rest))))
   expect(digest).toBe('fb46b77885d77942d38363bb057762a07c7106ea723c8608a7e29fdc5c4f700d')
 })

@@ -31,21 +31,27 @@ export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], block
 }
 
 function explainNoSending(spec: Testnet['spec'], nodes: readonly NodeSpec[]): string | undefined {
-  if (spec.load?.rate === 0) return 'the workload is off: raise spec.load.rate'
-  if (isAttached(spec) && !spec.load) return 'nodes that already run get transactions only on request: write spec.load'
+  if (spec.load?.rate === 0) return 'the workload is off; raise spec.load.rate'
+  if (isAttached(spec) && !spec.load) return 'nodes that already run get transactions only on request; write spec.load'
   if (nodes.some(({ client }) => client?.client.hasOtherApplication?.(client.settings)))
-    return "Trellis does not know the transactions of the clients' application: give its clients `exec.submit`"
+    return "Trellis does not know the transactions of the clients' application; give its clients `exec.submit`"
   // The file's own query may not list transactions, and those of the preset would then count as lost.
   const takesAny = nodes.some(({ client }) => {
     const exec = client?.settings.exec
     return sendsTransactions(exec) || (spec.chain.protocol !== 'exec' && !hasOwnQuery(exec))
   })
-  return takesAny ? undefined : 'Trellis cannot create transactions for this chain: give its clients `exec.submit`'
+  return takesAny ? undefined : 'Trellis cannot create transactions for this chain; give its clients `exec.submit`'
 }
 
 /** Refuses a limit on lost transactions where none are sent. A portable experiment drops that limit instead. */
 export function checkLossLimit({ spec }: ChaosExperiment, { name, load }: ExpandedTestnet): RuleViolation[] {
   if (spec.heal.lostTransactions === undefined || spec.portable || load.whyNoSending === undefined) return []
   const message = `cannot be measured, because Trellis cannot send transactions to ${name}`
-  return [{ path: ['spec', 'heal', 'lostTransactions'], message, fix: `${load.whyNoSending}, or remove this limit` }]
+  return [
+    {
+      path: ['spec', 'heal', 'lostTransactions'],
+      message,
+      fix: `${load.whyNoSending.split('; ')[1]}, or remove this limit`,
+    },
+  ]
 }

@@ -24,6 +24,7 @@ import {
   staggerOf,
   stopsForGood,
 } from '../model/link-rules.ts'
+import { describeLoad } from '../model/load.ts'
 import { votingPower } from '../model/quorum.ts'
 import { observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
 import type { TargetPick } from '../model/select.ts'
@@ -77,6 +78,8 @@ export interface ExperimentPlan {
   readonly seed: string
   readonly finality: TestnetFacts['finality']
   readonly faults: readonly PlannedFault[]
+  /** What the run sends, for people. */
+  readonly workload: string
   readonly warnings: readonly Warning[]
   /** The whole run at the longest, milliseconds. */
   readonly longestMs: number
@@ -96,6 +99,7 @@ export function planExperiment(
     seed: experiment.seed,
     finality: testnet.finality,
     faults: asWritten(faults, compiled, testnet),
+    workload: describeLoad(testnet, steadyMs + restMs),
     warnings: withoutRepeats(compiled, [
       ...compiled.flatMap(fault => [
         ...unsupportedWarnings(fault, around),

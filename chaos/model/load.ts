@@ -1,6 +1,7 @@
 // What the workload of a run sends, at which rate and to which nodes.
 
 import { z } from 'zod'
+import { plural } from '../../foundation/format.ts'
 import { text } from './record-fields.ts'
 
 /** The journal takes so many transactions at any rate, with their results about 200 MB. */
@@ -17,7 +18,7 @@ export const loadFactsSchema = z.object({
   /** The nodes that send the load between runs. */
   senders: z.array(text).max(10_000).optional(),
   limit: z.object({ transactions: z.int().min(0), fees: text }).optional(),
-  /** Why nothing is sent, where the file shows that. */
+  /** Why nothing is sent, where the file shows that, and after a semicolon the fix. */
   whyNoSending: text.optional(),
 })
 
@@ -64,4 +65,20 @@ export function planLoad(
     { rate: Math.min(rate, modest), nodes: hasGroup ? nodes.difference(loaded) : nodes, isBulk: false },
     { rate: hasGroup ? rate : rate - modest, nodes: hasGroup ? loaded : nodes, isBulk: true },
   ]
+}
+
+/** Returns what a run that takes at most `lengthMs` will send, for people. */
+export function describeLoad(testnet: LoadedTestnet, lengthMs: number): string {
+  const { whyNoSending, rate: written, limit } = testnet.load ?? {}
+  const streams = planLoad(testnet, lengthMs)
+  if (streams.length === 0) return whyNoSending ?? 'none'
+  const rate = streams.reduce((sum, stream) => sum + stream.rate, 0)
+  const nodes = plural(new Set(streams.flatMap(stream => [...stream.nodes])).size, 'node')
+  const parts = [
+    `${written === undefined ? 'up to ' : ''}${Number(rate.toFixed(2))} transactions per second to ${nodes}`,
+  ]
+  if (limit) parts.push(`it stops after ${limit.transactions}, or at fees of ${limit.fees} (spec.load.limit)`)
+  if (Math.min(limit?.transactions ?? Infinity, (rate * lengthMs) / 1_000) > MAX_CHECKED_TRANSACTIONS)
+    parts.push(`after the first ${MAX_CHECKED_TRANSACTIONS}, only a few are checked`)
+  return parts.join('; ')
 }

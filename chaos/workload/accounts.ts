@@ -99,6 +99,7 @@ export class Account {
 }
 
 export class AccountPool {
+  /** The one that was used longest ago comes first. */
   readonly all: Account[]
   readonly maxPending: number
 
@@ -111,31 +112,31 @@ export class AccountPool {
     return this.all.filter(account => account.node === node)
   }
 
-  /** Gives a node further accounts if too few of its own can send. They are halted until it has read their cursors. */
-  supply(node: string, nodes: number, isCurrent: boolean): void {
-    const part = Math.ceil(this.all.length / nodes)
-    const own = this.of(node)
-    const working = own.filter(account => this.#roomOf(account) > 0).length
-    // The other half of its part replaces those that a crash halts.
-    const lacking = Math.ceil(part / 2) - working
-    if (lacking <= 0) return
-    const idle = this.all.filter(account => account.node !== node && account.pending === 0 && !account.isBusy)
+  /**
+   * Gives a node further accounts until `wanted` of them can send, and takes back those that it no longer needs. A new one is
+   * halted until the node has read its cursor.
+   */
+  supply(node: string, wanted: number, part: number, isCurrent: boolean): void {
+    const isIdle = ({ pending, isBusy }: Account): boolean => pending === 0 && !isBusy
+    const moving = this.#movingOf(node)
+    for (const account of moving.slice(wanted).filter(isIdle)) account.node = undefined
+    if (moving.length >= wanted) return
+    const idle = this.all.filter(account => account.node !== node && isIdle(account))
     const isPlenty = idle.length > RESERVE * this.all.length
-    const allowed = Math.min(lacking, (isPlenty ? 2 * part : isCurrent ? part : 0) - own.length)
+    const allowed = (isPlenty ? 2 * part : isCurrent ? part : 0) - this.of(node).length
     const unused = idle.filter(account => account.node === undefined)
-    const offered = unused.length > 0 || working > 0 ? unused : idle.slice(0, 1)
-    for (const account of offered.slice(0, Math.max(0, allowed))) {
+    const offered = unused.length > 0 || moving.length > 0 ? unused : idle.slice(0, 1)
+    for (const account of offered.slice(0, Math.max(0, Math.min(allowed, wanted - moving.length)))) {
       Object.assign(account, { node, isHalted: true, checkedAt: Number.NEGATIVE_INFINITY })
       this.#moveToEnd(account)
     }
   }
 
-  /** Spreads up to `count` transactions over the accounts of a node. Returns the account of each. */
-  choose(node: string, count: number): Account[] {
-    const free = this.of(node).filter(({ isBusy }) => !isBusy)
-    // An account whose transaction was lost comes last, because all that follow it would wait too.
-    const moving = free.filter(account => account.stuckMs === 0 && this.#roomOf(account) > 0)
-    const usable = (moving.length > 0 ? moving : free).sort((a, b) => a.pending - b.pending)
+  /** Spreads up to `count` transactions over `wanted` accounts of a node. Returns the account of each. */
+  choose(node: string, wanted: number, count: number): Account[] {
+    const moving = new Set(this.#movingOf(node).slice(0, wanted))
+    // Behind a lost transaction all others wait too. But in an overloaded chain no account moves, and the rate must hold.
+    const usable = this.of(node).filter(account => !account.isBusy && (moving.size === 0 || moving.has(account)))
     const chosen: Account[] = []
     for (let turn = 0; chosen.length < count; turn++) {
       const able = usable.filter(account => this.#roomOf(account) > turn)
@@ -144,6 +145,12 @@ export class AccountPool {
     }
     for (const account of new Set(chosen)) this.#moveToEnd(account)
     return chosen
+  }
+
+  /** Returns the accounts of a node that can send and are not stuck, always in the same order. */
+  #movingOf(node: string): Account[] {
+    const moving = this.of(node).filter(account => account.stuckMs === 0 && this.#roomOf(account) > 0)
+    return moving.sort((a, b) => a.index - b.index)
   }
 
   #roomOf({ isHalted, pending }: Account): number {

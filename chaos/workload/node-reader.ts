@@ -44,8 +44,6 @@ export interface NodeReaderParts {
   /** The number of nodes that are read. */
   readonly nodes: number
   readonly lookupsPerSecond: number
-  /** All readers count into it. */
-  readonly coverage: { due: number; made: number }
 }
 
 export class NodeReader {
@@ -55,6 +53,7 @@ export class NodeReader {
   /** For each block that was checked, when the process that answered had started. */
   readonly #checked = new Map<FollowedBlock, number>()
   readonly #misses = new Map<string, BlockLookup & { tries: number; dueAt: number }>()
+  readonly #lookups = { due: 0, made: 0 }
   #startedAt: number | undefined
   /** The time up to which its lookups per second are used. */
   #usedUntil = 0
@@ -62,6 +61,13 @@ export class NodeReader {
 
   constructor(parts: NodeReaderParts) {
     this.#parts = parts
+  }
+
+  /** Counts the transactions of its blocks, and those that were looked up. Both are 0 for a node without an index. */
+  countLookups(): { due: number; made: number } {
+    const { due, made } = this.#lookups
+    const waiting = this.#due.values().filter(block => made > 0 && !this.#checked.has(block))
+    return { due: waiting.reduce((sum, { executions }) => sum + (executions?.length ?? 0), due), made }
   }
 
   /** Sends the queries that the node's wallet can make, and records the answers. */
@@ -75,10 +81,17 @@ export class NodeReader {
     return answers
   }
 
-  /** Reads some of the keys that were just written, one of the wallet's keys, one at a past height, and events. */
+  /** Reads some of the keys that were just sent or executed, one of the wallet's keys, one at a past height, and events. */
   async readState(node: ReadNode, written: readonly string[]): Promise<void> {
     const { rng, blocks } = this.#parts
-    const keys = [...new Set([...sample(written, WRITTEN_KEYS, rng), ...sample(node.terms.keys, 1, rng)])]
+    const own = new Set(node.terms.keys)
+    const newest = blocks
+      .blocksOf(node.chain)
+      .take(ENDANGERED_BLOCKS)
+      .find(block => block.executions?.length)
+    const changed = sample(newest?.executions ?? [], WRITTEN_KEYS, rng).flatMap(({ changes = [] }) => changes)
+    const fresh = [written, changed.flatMap(({ key }) => (own.has(key) ? key : []))]
+    const keys = [...new Set([...fresh.flatMap(some => sample(some, WRITTEN_KEYS, rng)), ...sample([...own], 1, rng)])]
     const queries = keys.map((key): WalletQuery => ({ kind: 'read', key }))
     const height = heightAtDepth(node.chain, 1 + Math.floor(rng() * ENDANGERED_BLOCKS))
     if (keys[0] !== undefined && height >= blocks.fromHeight) queries.push({ kind: 'read', key: keys[0], height })
@@ -157,7 +170,7 @@ export class NodeReader {
 
   /** Returns false when the node gave no answer, so that the blocks stay due. */
   async #lookUp(node: ReadNode, blocks: readonly FollowedBlock[]): Promise<boolean> {
-    const { log, now, rng, coverage, lookupsPerSecond } = this.#parts
+    const { log, now, rng, lookupsPerSecond } = this.#parts
     if (lookupsPerSecond === 0 || !node.terms.queries.includes('lookup')) return true
     this.#usedUntil = Math.max(this.#usedUntil, now() - 1_000 * SAVED_SECONDS)
     const allowed = Math.min(VISIT.calls * node.terms.batch, ((now() - this.#usedUntil) * lookupsPerSecond) / 1_000)
@@ -180,8 +193,8 @@ export class NodeReader {
     }
     this.#usedUntil = Math.min(now(), this.#usedUntil + (1_000 * position) / lookupsPerSecond)
     if (position < lookups.length) return false
-    for (const block of blocks) if (!this.#checked.has(block)) coverage.due += block.executions!.length
-    coverage.made += lookups.filter(({ block }) => !this.#checked.has(block)).length
+    for (const block of blocks) if (!this.#checked.has(block)) this.#lookups.due += block.executions!.length
+    this.#lookups.made += lookups.filter(({ block }) => !this.#checked.has(block)).length
     return true
   }
 

@@ -9,13 +9,15 @@ import { MAX_CHECKED_TRANSACTIONS } from '../model/load.ts'
 
 /** Operations, events, readings and executions together. They take about 300 bytes each. */
 const MAX_ITEMS = 1_200_000
-/** Queries stop at so many items of their own, except at the end of the run. */
-export const MAX_QUERY_ITEMS = 400_000
+/** Those of queries. A quarter is free from the start, and the rest is spread over the run. Its end may exceed them. */
+const MAX_QUERY_ITEMS = 400_000
 const MAX_UNCHECKED_IDS = 200_000
 
 export class OperationLog {
   /** Transactions that were sent and not recorded. From the first one on, the state can no longer be replayed. */
   unchecked = 0
+  /** The share of the run's longest time that has passed. */
+  progress = 0
   readonly #append: (entry: JournalEntry) => void
   readonly #uncheckedIds = new Set<string>()
   readonly #items = { sends: 0, queries: 0, results: 0 }
@@ -30,7 +32,7 @@ export class OperationLog {
   }
 
   get takesQueries(): boolean {
-    return this.#items.queries < MAX_QUERY_ITEMS
+    return this.#items.queries < (MAX_QUERY_ITEMS * (1 + 3 * Math.min(1, this.progress))) / 4
   }
 
   sent(all: readonly SentTransaction[], place: Pick<Operation, 'node' | 'start' | 'end'>, isBulk: boolean): void {
@@ -57,7 +59,7 @@ export class OperationLog {
 
   read(reading: BlockReading): void {
     if (this.isFull) return
-    this.#items.results += 1 + (reading.transactions?.length ?? 0)
+    this.#items[reading.transactions ? 'results' : 'queries'] += 1 + (reading.transactions?.length ?? 0)
     // A journal can stop anywhere, and the sends explain the block.
     if (reading.transactions?.length) this.flush()
     this.#append({ kind: 'block-reading', reading })

@@ -29,6 +29,8 @@ interface VisitedNode {
   isReadingFresh?: boolean
   /** When the process that gave the closing reads had started. */
   closedStart?: number
+  /** Whether no transaction was pending at those reads. */
+  wasDrained?: boolean
 }
 
 const readsOf = (keys: Iterable<string>): WalletQuery[] => Array.from(keys, key => ({ kind: 'read', key }))
@@ -106,19 +108,25 @@ export class WorkloadReader {
         await reader.ask(node, lookups)
         await reader.retryMisses(node, true)
         while (await reader.checkBlocks(node));
-        if (!isChosen || closedStart === node.startedAt) return
-        visited.closedStart = node.startedAt
+        const [isNew, isDrained] = [closedStart !== node.startedAt, missing.length === 0]
+        if (!isChosen || !(isNew || (isDrained && !visited.wasDrained))) return
+        Object.assign(visited, { closedStart: node.startedAt, wasDrained: isDrained })
         const keys = new Set([...node.terms.keys, ...[...this.#written].slice(-most)])
         if (this.#readsState) await reader.ask(node, readsOf(keys))
-        reader.reviewBlocks(node)
+        if (isNew) reader.reviewBlocks(node)
         while (await reader.checkBlocks(node));
       }),
     )
     await Promise.all(closing)
   }
 
+  countLookups(): { due: number; made: number } {
+    const counts = this.#visited.values().map(({ reader }) => reader.countLookups())
+    return counts.reduce((a, b) => ({ due: a.due + b.due, made: a.made + b.made }), { due: 0, made: 0 })
+  }
+
   get #readsState(): boolean {
-    return this.#written.size > 0 && this.#parts.log.unchecked === 0
+    return this.#parts.log.unchecked === 0
   }
 
   /** Returns the oldest accepted transactions that no block of the chain is known to have. */

@@ -14,6 +14,8 @@ const CHECK = { blocks: 2, ms: 2_000 }
  * transactions up again ten seconds after a restart, and then once a minute.
  */
 const PATIENCE = { accepted: { blocks: 30, ms: 90_000 }, doubtful: { blocks: 5, ms: 15_000 } }
+/** A node uses this share of its part of the accounts. The others replace those that a crash or a reorg leaves stuck. */
+const USED_SHARE = { usually: 1 / 2, inFaults: 1 / 8 }
 
 /** A node that answers. */
 export interface SendingNode {
@@ -32,6 +34,8 @@ export interface SenderParts {
   /** Empty where transactions need no account. */
   readonly accounts: readonly number[]
   readonly maxPending: number | undefined
+  /** Whether the chain promises that a mempool outlives a restart. */
+  readonly keepsMempool?: boolean | undefined
   readonly now: () => number
   /** Returns one answer for each order. Never rejects. */
   readonly send: (node: SendingNode, orders: UnnumberedOrder[]) => Promise<readonly (SentTransaction | UnsentOrder)[]>
@@ -126,10 +130,12 @@ export class Sender {
   async #send(node: SendingNode, count: number): Promise<number> {
     const { send, onSent, now } = this.#parts
     const hasAccounts = this.#pool.all.length > 0
-    this.#pool.supply(node.name, this.#step.targets.length, node.isCurrent)
+    const part = Math.ceil(this.#pool.all.length / this.#step.targets.length)
+    const wanted = Math.ceil(part * (this.#step.isWorking ? USED_SHARE.usually : USED_SHARE.inFaults))
+    this.#pool.supply(node.name, wanted, part, node.isCurrent)
     const unchecked = this.#pool.of(node.name).filter(account => this.#needsCheck(account))
     if (unchecked.length > 0) await this.#check(node, unchecked)
-    const chosen = this.#pool.choose(node.name, count)
+    const chosen = this.#pool.choose(node.name, wanted, count)
     if (this.#step.rate === 0 || (hasAccounts && chosen.length === 0)) return 0
     const orders = chosen.map(account => {
       const order = { account: account.index, ...(!account.isBusy && { cursor: account.cursor }) }
@@ -176,7 +182,7 @@ export class Sender {
   async #giveUpIfLost(account: Account): Promise<void> {
     const { id, outcome, node } = account.oldest!
     const holder = this.#step.nodes.get(node)
-    const isDoubtful = outcome !== 'ok' || this.#hasRestarted(account)
+    const isDoubtful = outcome !== 'ok' || (this.#hasRestarted(account) && !this.#parts.keepsMempool)
     if (!holder || account.stuckMs < this.#lengthOf(isDoubtful ? PATIENCE.doubtful : PATIENCE.accepted)) return
     const canAsk = id !== undefined && holder.terms.queries.includes('lookup')
     const answers = canAsk ? await holder.wallet.query([{ kind: 'lookup', id }]).catch(() => undefined) : []

@@ -12,7 +12,7 @@ const CONFLICTS_PER_CUT = 2
 /** Transactions per second to the nodes that have yet to accept one after the heal. */
 const PROBING_RATE = 4
 
-interface TrafficParts extends Pick<SenderParts, 'now' | 'send'> {
+interface TrafficParts extends Pick<SenderParts, 'now' | 'send' | 'keepsMempool'> {
   readonly streams: readonly LoadStream[]
   readonly terms: WalletTerms
   /** Those of all accounts, by index. */
@@ -40,7 +40,7 @@ export class WorkloadTraffic {
   readonly #acceptedAt = new Map<string, number>()
 
   constructor(parts: TrafficParts) {
-    const { terms, cursors, now, send } = parts
+    const { terms, cursors, now, send, keepsMempool } = parts
     this.#parts = parts
     const free = Array.from({ length: terms.accounts }, (_, account) => account)
     const kept = free.length > 2 ? Math.ceil(CONFLICT_SHARE * free.length) : 0
@@ -51,6 +51,7 @@ export class WorkloadTraffic {
       const sender = new Sender({
         accounts: free.splice(0, Math.ceil(free.length * (stream === streams.at(-1) ? 1 : MODEST_SHARE))),
         maxPending: terms.maxPending,
+        keepsMempool,
         now,
         send,
         onSent: (sent, node, start) => this.#noteSent(sent, node, start, stream.isBulk),

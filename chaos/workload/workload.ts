@@ -11,13 +11,13 @@ import { highestHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
 import { type LoadStream, planLoad } from '../model/load.ts'
 import { reasonOf } from '../target/reason.ts'
 import { BlockReader, type ReadNode } from './block-reader.ts'
-import { MAX_QUERY_ITEMS, OperationLog } from './operation-log.ts'
+import { OperationLog } from './operation-log.ts'
 import { OrderDesk } from './orders.ts'
 import { WorkloadReader } from './reader.ts'
 import { readCursors } from './sender.ts'
 import { type LastSends, WorkloadTraffic } from './traffic.ts'
 
-/** A step lasts half a block interval within these limits. This and the next four are in true time. */
+/** A step lasts half a block interval within these limits. All these times are true ones, also in a time lapse. */
 const STEP_MS = { least: 50, most: 250 }
 /** A node is visited once in a block interval, but not more often than this. */
 const VISIT_MS = { least: 1_000, perNode: 50 }
@@ -27,7 +27,8 @@ const LOOKUPS_PER_SECOND = 1_000
 const REFRESH_MS = 2_000
 /** The end of a run waits so long for open requests, and for the results of the newest blocks. */
 const SETTLE_MS = 2_000
-const ITEMS_PER_VISIT = 12
+/** It waits so long for the closing queries. Those of a slow node go on while the run does. */
+const CLOSING_MS = 10_000
 /** The wait before each step of the opening. The judge needs a sample of a node from well before its first read. */
 const OPENING_MS = 300
 /** Sending begins after so many tries of the opening reads, even if some keys have no value. */
@@ -58,7 +59,6 @@ export class Workload {
   readonly #desk: OrderDesk
   readonly #ended = new AbortController()
   readonly #wallets = new Map<string, { readonly wallet: Wallet; terms?: WalletTerms; dueAt: number }>()
-  readonly #coverage = { due: 0, made: 0 }
   #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
   #traffic: WorkloadTraffic | undefined
   #whyNotOpen: string | undefined
@@ -119,7 +119,9 @@ export class Workload {
     if (isLast || now() >= this.#closings.dueAt) {
       blocks.retry(highest.chain)
       await this.#settle(blocks, signal)
-      await unlessAborted(reader.close(highest.chain, record.operations ?? []), signal).catch(() => {})
+      const closed = new AbortController()
+      void reader.close(highest.chain, record.operations ?? []).then(() => closed.abort())
+      await pause(CLOSING_MS, AbortSignal.any([signal, closed.signal]))
       this.#closings.dueAt = now() + Math.min(REFRESH_MS, ++this.#closings.count * STEP_MS.most) * this.#factor
     }
     await this.#settle(blocks, signal)
@@ -164,18 +166,18 @@ export class Workload {
     this.#traffic?.step({ nodes: sending, stepMs, blockIntervalMs, isWorking }, cuts)
     this.#reading.blocks.step(nodes)
     const leastMs = Math.max(VISIT_MS.least, VISIT_MS.perNode * nodes.length) * this.#factor
-    const fittingMs = (lengthMs * nodes.length * ITEMS_PER_VISIT) / MAX_QUERY_ITEMS
-    this.#reading.reader.step(nodes, Math.max(blockIntervalMs, leastMs, fittingMs))
+    this.#log.progress = (now() - record.phases[0]!.at) / lengthMs
+    this.#reading.reader.step(nodes, Math.max(blockIntervalMs, leastMs))
     return nodes
   }
 
   #createReaders({ views }: RunRound) {
     const { record, now, heightOf } = this.#parts
-    const [log, nodes, coverage] = [this.#log, this.#wallets.size, this.#coverage]
+    const [log, nodes] = [this.#log, this.#wallets.size]
     const blocks = new BlockReader(views, { log, now, heightOf })
     const lookupsPerSecond = record.testnet.indexDepth === 0 ? 0 : LOOKUPS_PER_SECOND / nodes / this.#factor
     const rng = fastRng(`${record.experiment.seed}/workload`)
-    return { blocks, reader: new WorkloadReader({ blocks, log, now, rng, nodes, lookupsPerSecond, coverage }) }
+    return { blocks, reader: new WorkloadReader({ blocks, log, now, rng, nodes, lookupsPerSecond }) }
   }
 
   /** Returns the nodes that answer and whose terms are known, and requests the terms of the others. */
@@ -234,6 +236,7 @@ export class Workload {
       streams: this.#streams,
       terms,
       cursors,
+      keepsMempool: record.testnet.losesTransactionsOn?.includes('restart') === false,
       now,
       send: this.#desk.send,
       onSent: (sent, node, start, isBulk) => {
@@ -257,7 +260,7 @@ export class Workload {
       ...(this.#desk.whyUnsent && { whyUnsent: this.#desk.whyUnsent }),
       ...(this.#stopped && { stopped: this.#stopped }),
       unchecked: this.#log.unchecked,
-      lookups: { ...this.#coverage },
+      lookups: this.#reading?.reader.countLookups() ?? { due: 0, made: 0 },
     })
   }
 }

@@ -54,6 +54,7 @@ export function experimentPlanText(plan: ExperimentPlan): string {
   const { experiment, testnet, seed, faults, warnings, longestMs } = plan
   return [
     `${experiment} on ${testnet}: ${plural(faults.length, 'fault')}, seed ${seed}, at most ${span(longestMs)} in all`,
+    `workload: ${plan.workload}`,
     ...faults.flatMap(fault => faultLines(fault, plan)),
     ...(warnings.length > 0 ? ['', ...warnings.map(warningText)] : []),
   ].join('\n')

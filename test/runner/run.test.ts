@@ -89,6 +89,8 @@ test('a partition into halves heals, and its record gives the same verdict', asy
     durability: true,
     history: true,
     transactions: true,
+    results: true,
+    lookups: true,
     crash: true,
     halt: true,
     responsive: true,
