@@ -31,8 +31,6 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   readonly timeLimit?: {
     of(fields: z.infer<Schema>, duration: string | undefined): string
     readonly inCel: string
-    /** Returns how many block intervals it takes at least. Canary transactions are sent within these. */
-    blocks?(action: Action): number
   }
 
   /** What it does to one process of a node, if it can name one. one-process.ts then replaces most of this module. */

@@ -57,7 +57,7 @@ function samplesSince({ samples }: RunRecord, round: number): Sample[] {
 /** Returns the history of the same run with its services in the place of the nodes, so that all that reads processes works for them. */
 export const serviceHistoryOf = oncePerHistory(({ record }): RunHistory => {
   const faults = compile(record.experiment, record.testnet.nodes, record.starts)
-  const nothing = { samples: [], events: [], exits: [], statusErrors: [], gaps: [], usage: [], canaries: [] }
+  const nothing = { samples: [], events: [], exits: [], statusErrors: [], gaps: [], usage: [] }
   return historyUnder(
     faults.map(fault => (fault.isOnServices ? fault : withoutAction(fault))),
     { ...record, ...nothing, ...record.services, testnet: withServicesAsNodes(record.testnet) },

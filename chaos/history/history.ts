@@ -1,6 +1,5 @@
 // The record, turned once into the form that every check asks. It contains no judgement. timeline.ts adds the life of each node.
 
-import { hashKey } from '../../api/hash.ts'
 import { shutdownOf } from '../../api/node-exit.ts'
 import type { NodeEventKind } from '../../api/observation.ts'
 import type { FaultWindow, Interruption, PhaseName, RunRecord } from '../journal/record.ts'
@@ -95,7 +94,7 @@ export function historyUnder(
   known?: ObservedPart,
 ): RunHistory {
   const samples = side ? recorded.samples.filter(({ node }) => side.has(node)) : recorded.samples
-  const record = withDistinctCanaries({ ...recorded, samples })
+  const record = { ...recorded, samples }
   const observations = known ?? new Observations(record.testnet, record)
   const { rounds, newcomers: joining, blocks, eras } = observations.readAll()
   const weights = eras.at(-1)?.weights
@@ -235,19 +234,6 @@ function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsA
   const planned = Math.min(...windows.map(({ record }) => record.plannedStart))
   const begun = shutdowns.map(exit => shutdownOf(exit, record.timeLapse).from).filter(at => at >= planned)
   return { from: Math.min(...windows.map(({ from }) => from), ...begun), to: Math.max(...ends) }
-}
-
-/** A block with an id proves only one of the canaries that have it. An earlier one may have been lost before the last was sent. */
-function withDistinctCanaries(record: RunRecord): RunRecord {
-  const found = record.canaries.filter(({ id, fate }) => id !== null && (fate === 'included' || fate === 'doubled'))
-  const byId = Map.groupBy(found, ({ id }) => hashKey(id!))
-  const earlier = new Set(byId.values().flatMap(same => same.slice(0, -1)))
-  if (earlier.size === 0) return record
-  const doubt = 'a later canary has the same id'
-  const canaries = record.canaries.map(canary =>
-    earlier.has(canary) ? { ...canary, fate: 'unknown' as const, doubt, blocks: [] } : canary,
-  )
-  return { ...record, canaries }
 }
 
 /** Where only the clients know their rules, the distance of finality before the faults stands for the step. */

@@ -20,6 +20,7 @@ import {
   withEvent,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { stranded } from '../../test/fixtures/chaos/transaction-changes.ts'
 import { testFinding, testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
 import type { Interruption } from '../journal/record.ts'
 import { runTimelineOf } from '../report/timeline.ts'
@@ -85,10 +86,7 @@ const signsTwice = (node: string) =>
     for (const each of run.testnet.nodes) each.validator = each.name
   })
 const losesTransaction = (node: string) =>
-  all(
-    heal({ lostTransactions: 0 }),
-    run => void Object.assign(run.canaries[0]!, { node, fate: 'lost', submittedAt: 15_000 }),
-  )
+  all(heal({ lostTransactions: 0 }), stranded('nowhere', { node, start: 15_000 }))
 const fork = withEvent('c', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })
 const withoutVolume = (node: string) => interrupted(node, 30_000, 33_000, { data: 'lost' })
 const deletedByFault = interrupted('b', 44_000, 47_000, { data: 'lost', isRequested: true })

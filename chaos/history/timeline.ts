@@ -201,16 +201,6 @@ function silencesOf({ rounds, lastRoundAt }: RunHistory, answers: readonly NodeA
 export const hasEventGap = (history: RunHistory, node: string, time: TimeSpan): boolean =>
   timelineOf(history, node).eventGaps.some(({ from, to }) => from <= time.to && time.from <= to)
 
-/** Whether a fault ended the process that the node had at this time, or allowed it to end. It may run until the next one has started. */
-export function wasEndedSince(history: RunHistory, node: string, time: number): boolean {
-  const { stops, mayEnd, partlyEnded, processes } = timelineOf(history, node)
-  return (
-    stops.some(({ how, from }) => how !== 'pause' && from >= time) ||
-    [...mayEnd, ...partlyEnded].some(({ to }) => to >= time) ||
-    processes.some(({ cause, startedAt }) => cause === 'fault' && startedAt >= time)
-  )
-}
-
 /** Returns when a fault ended a process of the node, or allowed it to end. It may run until the next one has started. */
 export function processEnds({ stops, mayEnd, partlyEnded, processes }: NodeTimeline): TimeSpan[] {
   const moments = [

@@ -58,7 +58,6 @@ export const entrySchema = z.discriminatedUnion('kind', [
   entry('command', { command: shape.commands.unwrap().element }),
   /** Its `passes` and `misses` are only the new ones. */
   entry('check', { check: checkRunSchema.partial().required({ name: true }) }),
-  entry('canary', { canary: shape.canaries.element }),
   entry('operations', { operations: shape.operations.unwrap() }),
   entry('block-reading', { reading: shape.blockReadings.unwrap().element }),
   entry('interruption', { interruption: shape.interruptions.unwrap().element, position }),

@@ -18,7 +18,7 @@ import {
 const MAX_SHARED_TEXTS = 4_096
 
 export class RecordFold {
-  /** It grows in place. So do its windows, starts, checks and canaries. */
+  /** It grows in place. So do its windows, starts and checks. */
   readonly record: RunRecord
   isEnded = false
   readonly #recent: string[][] = []
@@ -72,9 +72,6 @@ export class RecordFold {
         record.checks = merge(record.checks, Object.assign({ tries: 0, slowestMs: 0, ...known }, rest, tries), 'name')
         break
       }
-      case 'canary':
-        merge(record.canaries, entry.canary, 'index')
-        break
       case 'operations':
         record.operations ??= []
         for (const operation of entry.operations) record.operations.push(operation)

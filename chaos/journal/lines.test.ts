@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { entriesOf, linesOf } from '../../test/support/journal-of-record.ts'
+import { judge } from '../verdict/judge.ts'
 import { RecordFold } from './fold.ts'
 import { JournalReader, parseJournal, RUNNER_LOST } from './lines.ts'
 import { SamplePacker } from './sample-packer.ts'
@@ -16,7 +17,25 @@ test('the fold of a whole journal is its record', () => {
 test.each([false, true])('a journal is read in pieces that end anywhere (skipping: %s)', skipsObservations => {
   const reader = new JournalReader({ skipsObservations })
   for (const piece of lines.join('').match(/.{1,97}/gs)!) reader.feed(piece)
-  expect(reader.finish()).toEqual(skipsObservations ? { ...run, samples: [], events: [] } : run)
+  expect(reader.finish()).toEqual(
+    skipsObservations ? { ...run, samples: [], events: [], operations: undefined, blockReadings: undefined } : run,
+  )
+})
+
+test.each([
+  ['included', [40], true],
+  ['included', [], true],
+  ['doubled', [40, 42], false],
+  ['lost', [], false],
+  ['failed', [40], false],
+  ['unknown', [], null],
+])('an older journal whose canary is %s, in the blocks %j, keeps its verdict', (fate, heights, passed) => {
+  const older = { ...run, operations: [], blockReadings: [], canaryAccounts: 64, canaries: [] }
+  const sent = { index: 12, id: 'x', node: 'a', submittedAt: 25_000, fate: 'unknown', blocks: [] }
+  const found = { ...sent, fate, blocks: heights.map(height => ({ height })) }
+  const entries = [sent, found].map(canary => ({ kind: 'canary', canary }) as never)
+  const record = parseJournal(linesOf(entriesOf(older).toSpliced(-1, 0, ...entries)).join(''))
+  expect(judge(record).findings.find(({ id }) => id === 'transactions')?.passed).toBe(passed)
 })
 
 test('a torn last line is left out, and the run counts as aborted', () => {

@@ -4,6 +4,7 @@ import { compileLazily } from '../../foundation/compiled-schema.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { entrySchema, type JournalEntry, type JournalSink } from './entries.ts'
 import { RecordFold } from './fold.ts'
+import { canaryEntrySchema, type FormerCanaries, formerCanariesSchema, upgradeCanaries } from './former-canaries.ts'
 import { MAX_RUN_BYTES, type RunRecord } from './record.ts'
 
 export const RUNNER_LOST = 'the journal ends before the run did, so its runner was lost or is still running'
@@ -50,6 +51,7 @@ interface ReaderOptions {
 export class JournalReader {
   readonly #options: ReaderOptions
   #fold: RecordFold | undefined
+  #former: FormerCanaries | undefined
   #lines = 0
   #chars = 0
   #partial = ''
@@ -76,14 +78,19 @@ export class JournalReader {
     // Otherwise the runner was killed while it wrote this line.
     if (tryParseJson(this.#partial) !== undefined) this.feed('\n')
     if (!this.#fold) throw new Error('the journal has no entry, because its runner ended before the run began')
-    return this.#fold.isEnded ? this.#fold.record : cutOff(this.#fold.record)
+    const record = upgradeCanaries(this.#fold.record, this.#former)
+    return this.#fold.isEnded ? record : cutOff(record)
   }
 
   #read(text: string): void {
     const line = ++this.#lines
     if (this.#options.skipsObservations && OBSERVED.test(text)) return
     try {
-      const entry = parseEntry(tryParseJson(text), line)
+      const value = tryParseJson(text)
+      const canary = this.#former && canaryEntrySchema.safeParse(value).data?.canary
+      if (canary) return void Object.assign(this.#former!.canaries, { [canary.index]: canary })
+      const entry = parseEntry(value, line)
+      if (entry.kind === 'run') this.#former = formerCanariesSchema.safeParse((value as typeof entry).record).data
       if (this.#fold) this.#fold.apply(entry)
       else this.#fold = new RecordFold(entry)
       this.#options.onEntry?.(entry, this.#fold.record)

@@ -1,5 +1,6 @@
 // Reads a record that is stored as one JSON document.
 
+import { formerCanariesSchema, upgradeCanaries } from './former-canaries.ts'
 import { upgradeChecks } from './former-checks.ts'
 import type { RunRecord } from './record.ts'
 import { digestSchema, MAX_RUN_BYTES, RUN_VERSION, runRecordSchema } from './record.ts'
@@ -23,7 +24,7 @@ export function parseRunRecord(json: string): RunRecord {
   }
   const isLarge = typeof plain === 'object' && plain !== null && 'shared' in plain
   const result = (isLarge ? largeRecordSchema() : runRecordSchema).safeParse(plain)
-  if (result.success) return result.data
+  if (result.success) return upgradeCanaries(result.data, formerCanariesSchema.safeParse(plain).data)
   const problems = result.error.issues
     .slice(0, 5)
     .map(({ path, message }) => `${path.join('.') || 'the document'}: ${message}`)

@@ -30,7 +30,6 @@ import { MAX_RUN_FAULTS } from '../model/values.ts'
 
 export const RUN_VERSION = 1
 export const MAX_EVENTS = 500_000
-const MAX_CANARIES = 256
 export const MAX_USAGE_SAMPLES = 50_000
 /** The history is read from so many nodes, in so many pages of so many blocks. */
 export const MAX_HISTORY_NODES = 16
@@ -159,32 +158,6 @@ const startSchema = z.object({
   upgrade: z.object({ height, plan: text.optional(), transaction: text.optional() }).optional(),
   /** Why it could not begin. */
   failure: message.optional(),
-})
-
-const canarySchema = z.object({
-  index: z.int().min(0),
-  id: text.nullable(),
-  node,
-  side: z.int().min(0),
-  submittedAt: millis,
-  /** Its sender and nonce; absent on a chain whose accounts Trellis cannot read. */
-  account: z.object({ address: text, nonce: z.int().min(0) }).optional(),
-  /** Why the node refused it. */
-  refused: message.optional(),
-  /** The refusal says that Trellis cannot create a transaction for this node, for example because no account is funded. */
-  isUnsendable: z.boolean().optional(),
-  /** Where it was when the last fault ended, according to the node that received it. */
-  duringFault: z.enum(['included', 'pool', 'unknown']),
-  /**
-   * The fate at the end, over all nodes that answered; `unknown` when none did. `missing`: in no block, and the pools cannot be read. `failed`:
-   * in a block, but its execution failed.
-   */
-  fate: z.enum(['included', 'pool', 'lost', 'missing', 'doubled', 'failed', 'refused', 'unknown']),
-  /** Why its fate is `unknown`, where there is more to say than that no node answered. */
-  doubt: message.optional(),
-  /** Why its execution failed. */
-  failure: message.optional(),
-  blocks: z.array(ref).max(16),
 })
 
 const count = z.int().min(0)
@@ -322,9 +295,6 @@ const nodeRecordSchema = z.object({
     .optional(),
   /** Times in which events of a node may be missing. */
   gaps: z.array(z.object({ node, from: millis, to: millis })).max(MAX_NOTES),
-  /** Accounts for canary transactions; without any, none can be sent. */
-  canaryAccounts: z.int().min(0),
-  canaries: z.array(canarySchema).max(MAX_CANARIES),
   workload: workloadSchema.optional(),
   /** What the workloads did, in the order in which the operations ended. */
   operations: z.array(operationSchema).max(MAX_OPERATIONS).optional(),
@@ -405,7 +375,6 @@ export type Sample = z.infer<typeof sampleSchema>
 export type FaultWindow = z.infer<typeof windowSchema>
 export type FaultStart = z.infer<typeof startSchema>
 export type OldBlock = z.infer<typeof oldBlockSchema>
-export type Canary = z.infer<typeof canarySchema>
 export type WorkloadFacts = z.infer<typeof workloadSchema>
 export type Interruption = z.infer<typeof interruptionSchema>
 export type RunRecord = z.infer<typeof runRecordSchema>

@@ -4,8 +4,8 @@ import { type Recorder, startRecording } from './recorder.ts'
 
 const facts = healthyRun()
 const recorder = (): Recorder => {
-  const { experiment, testnet, injector, canaryAccounts } = facts
-  return startRecording({ experiment, testnet, injector, canaryAccounts }, () => 1)
+  const { experiment, testnet, injector } = facts
+  return startRecording({ experiment, testnet, injector }, () => 1)
 }
 const exit = (node: string, at: number) => ({ node, at, code: 1, reason: 'ended with exit code 1' })
 

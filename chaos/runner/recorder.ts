@@ -13,7 +13,6 @@ import { withServicesAsNodes } from '../history/services.ts'
 import type { EntryOf, FaultEvidence, JournalEntry, JournalSink, StartEvidence } from '../journal/entries.ts'
 import { RecordFold } from '../journal/fold.ts'
 import {
-  type Canary,
   digestSchema,
   type FaultStart,
   type FaultWindow,
@@ -46,7 +45,7 @@ const ROOM_FOR_ALARMS = 1_000
 
 const compiledDigest = compileLazily(digestSchema)
 
-type FirstFacts = Pick<RunRecord, 'experiment' | 'testnet' | 'injector' | 'timeLapse' | 'canaryAccounts'>
+type FirstFacts = Pick<RunRecord, 'experiment' | 'testnet' | 'injector' | 'timeLapse'>
 type ObservationEntry = EntryOf<'round' | 'event' | 'gap' | 'exit' | 'status-error' | 'usage'>
 
 /** What the recorders of the nodes and of the services share. */
@@ -78,7 +77,6 @@ export function startRecording(
     steady: false,
     aborted: null,
     windows: [],
-    canaries: [],
     history: [],
     notes: [],
     ...(hasServices && { services: { ...nothingObserved(), readings: [] } }),
@@ -185,11 +183,6 @@ export class Recorder {
     const find = () => this.record.starts?.find(known => known.fault === fault)
     if (start || !find()) this.append({ kind: 'start', fault, start: start ?? {} })
     return find()!
-  }
-
-  /** Records a new canary, or what has changed about one. */
-  canary(canary: Canary): void {
-    if (!this.record.canaries.some(known => isDeepStrictEqual(known, canary))) this.append({ kind: 'canary', canary })
   }
 
   /** Takes all interruptions so far, and records what has changed. */

@@ -108,7 +108,7 @@ export class Session implements LiveTestnet {
       now,
     )
     const lapse = target.timeLapse && { timeLapse: target.timeLapse.factor }
-    const facts = { experiment, testnet, injector: fidelity, ...lapse, canaryAccounts: 0 }
+    const facts = { experiment, testnet, injector: fidelity, ...lapse }
     this.recorder = startRecording(facts, now, journal, { onProgress, lapseOrigin: target.timeLapse?.origin })
     this.recorder.beforeProcessEnd = () => this.noteExits()
     this.revise(experiment)

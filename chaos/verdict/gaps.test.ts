@@ -19,6 +19,7 @@ import {
   withoutBlocksOf,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { stranded } from '../../test/fixtures/chaos/transaction-changes.ts'
 import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
 import { noteTried } from '../explore/reached.ts'
 import { countRun, newSearch } from '../explore/state.ts'
@@ -69,8 +70,9 @@ describe('a summary agrees with its figures', () => {
     expect(judgeWith(unproven, signedTwice).gaps).toBeUndefined())
 
   test('a loss that is allowed is in the title', () => {
-    const lost: RecordChange = ({ canaries, experiment }) => {
-      canaries.push({ ...canaries[0]!, id: 'lost', fate: 'lost', blocks: [] })
+    const lost: RecordChange = run => {
+      const { experiment } = run
+      stranded('nowhere')(run)
       Object.assign(experiment.heal, { lostTransactions: 1 })
     }
     expect(finding('transactions', lost)).toMatchObject({ passed: true, title: '1 missing transaction excused' })

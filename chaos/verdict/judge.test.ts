@@ -22,16 +22,14 @@ import {
   withEvent,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { executing, sending, stranded } from '../../test/fixtures/chaos/transaction-changes.ts'
 import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
 import { judge, openFindings } from './judge.ts'
 
 const conflict = withEvent('b', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })
 const crash = ends(['d'], 30_000, 2, 'panic')
 const changed = changedAt(55_000, 'b', 'restarted')
-const canary =
-  (fields: object): RecordChange =>
-  run =>
-    void Object.assign(run.canaries[0]!, fields)
+const damagedOperation = sending('x', { follows: 1 as never })
 
 test('a run that healed passes with all findings that apply', () => {
   const verdict = judgeWith()
@@ -64,7 +62,7 @@ describe.each<[FindingId, FindingCause, RecordChange]>([
   ['state', 'proof', reporting(45_500, 46_500, ['b'], ({ state }) => ({ state: { ...state!, root: 'other' } }))],
   ['durability', 'proof', all(restarted(['b'], 55_000), finalizedAt(55_000, 56_000, ['b'], 'm12', 12))],
   ['history', 'proof', run => void run.history[0]!.blocks.splice(2, 1)],
-  ['transactions', 'proof', canary({ fate: 'doubled' })],
+  ['transactions', 'proof', executing('tx0', 'm42')],
   ['crash', 'proof', crash],
   ['limits', 'promise', reorgsUpTo(0)],
 ])('a failure of %s', (finding, kind, change) => {
@@ -83,11 +81,11 @@ test.each<[string, FindingId, FindingCause, ...RecordChange[]]>([
   ['an idle fault', 'effect', 'no-effect', idleFault],
   ['an abort before the heal', 'conditions', 'aborted', aborted, endsAt(40_600)],
   [
-    'an abort while a lost canary may come back',
+    'an abort while a lost transaction may come back',
     'conditions',
     'aborted',
     aborted,
-    canary({ fate: 'lost' }),
+    stranded('nowhere'),
     endsAt(45_000),
   ],
   [
@@ -98,8 +96,8 @@ test.each<[string, FindingId, FindingCause, ...RecordChange[]]>([
     restarted(['b'], 55_000),
     finalizedAt(55_000, 57_000, ['b'], 'm12', 12),
   ],
-  ['an unclear canary', 'transactions', 'missing-data', canary({ fate: 'unknown' })],
-  ['a check that throws', 'transactions', 'internal-error', canary({ fate: 'pool', node: 'nobody' })],
+  ['an unclear transaction', 'transactions', 'missing-data', sending(undefined)],
+  ['a check that throws', 'transactions', 'internal-error', damagedOperation],
 ])('%s makes the run inconclusive', (_, finding, kind, ...changes) =>
   expect(judgeWith(...changes)).toMatchObject({ result: 'inconclusive', cause: { finding, kind } }),
 )
@@ -117,16 +115,9 @@ const drops = (peer: string, at: number, fields: object = { penalty: 'ban' }) =>
   })
 
 testResult([
-  ['a check that throws hides no failure', 'failed', /^d crashed/, canary({ fate: 'pool', node: 'nobody' }), crash],
+  ['a check that throws hides no failure', 'failed', /^d crashed/, damagedOperation, crash],
   ['a change of the testnet explains no fork', 'failed', 'the chain forked', conflict, changed],
-  [
-    'proof comes first in the reason',
-    'failed',
-    /^d crashed[^;]*: panic$/,
-    reorgsUpTo(0),
-    canary({ fate: 'lost' }),
-    crash,
-  ],
+  ['proof comes first in the reason', 'failed', /^d crashed[^;]*: panic$/, reorgsUpTo(0), stranded('nowhere'), crash],
   ['the earlier of two proofs comes first', 'failed', /^d crashed/, conflict, crash],
   ['late timers alone decide nothing', 'passed', 'on one chain', lateTimers(0, Infinity)],
   ['a node bans an honest peer', 'failed', /^a banned the honest peer b .*: flood$/, drops('id-b', times.merged)],
@@ -144,8 +135,8 @@ test.each<[string, FindingId[], ...RecordChange[]]>([
   ['the chain forks in that time', [], apart, endsAt(45_000), conflict],
   ['a limit is broken in that time', ['healed'], apart, endsAt(45_000), reorgsUpTo(0), reorgOf('a', { at: 42_000 })],
   ['its time to heal is over', [], apart],
-  ['a canary waits', ['transactions'], canary({ fate: 'pool' })],
-  ['a canary waits, and a limit is broken', [], canary({ fate: 'pool' }), reorgsUpTo(0)],
+  ['a transaction waits', ['transactions'], stranded('pool')],
+  ['a transaction waits, and a limit is broken', [], stranded('pool'), reorgsUpTo(0)],
   ['a reading has failed', ['history'], run => void Object.assign(run.history[0]!, { problem: 'busy' })],
   [
     'a node may have pruned between two requests',

@@ -20,7 +20,6 @@ import type { NamedResult } from './answer.ts'
 import { type Answer, type CheckResult, doubts, fails, unlessExcused } from './answer.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
-import { checkCanaries } from './durability/transactions.ts'
 import type { Premise } from './excuses.ts'
 import { acceptedClause, withGapsJudged } from './gaps.ts'
 import { knownClause, knownFinds, unlessKnown, withoutKnown } from './known-bugs.ts'
@@ -69,13 +68,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
     check: history => datedByRestart(history, checkDurability(history)),
   },
   history: { group: 'durability', title: 'No lost history', check: onOneChain(checkOldBlocks) },
-  transactions: {
-    group: 'durability',
-    title: 'No lost transactions',
-    check: onOneChain(history =>
-      (history.record.workload && history.record.canaries.length === 0 ? checkTransactions : checkCanaries)(history),
-    ),
-  },
+  transactions: { group: 'durability', title: 'No lost transactions', check: onOneChain(checkTransactions) },
   lookups: { group: 'durability', title: 'Transactions found', check: checkLookups },
   crash: { group: 'liveness', title: 'No crash', check: checkCrash },
   alarms: { group: 'liveness', title: 'No alarm', check: checkAlarms },

@@ -1,7 +1,6 @@
 // Stories of clients that break an invariant or stop doing part of their work, each with a twin that only looks like it.
 import { hasRotation } from '../../api/promises.ts'
 import type { Chance } from '../../foundation/chance.ts'
-import { simulateCanaries } from './canaries.ts'
 import { hasWeakFault, isNearIdleFault } from './effect.ts'
 import { violation } from './invariants.ts'
 import { ancestorAt } from './ledger.ts'
@@ -10,6 +9,8 @@ import { hasLightRole, type SimulatedNode } from './node.ts'
 import { aimedStory, anytime, bystander, during, hasFinality, story, trouble } from './plot.ts'
 import type { Simulation, Story } from './simulation.ts'
 import { quorumWeight } from './testnet.ts'
+import { trafficStory } from './traffic.ts'
+import { includedAt, sendFew, simulatedSends } from './workload.ts'
 
 const survivals = ['blocks', 'finalized', 'nothing'] as const
 const setRules = ['forbidden', 'allowed', 'expected'] as const
@@ -244,9 +245,10 @@ export const defects = {
     return story(
       chance,
       {
-        acts: { inject: simulation => simulateCanaries(simulation, waitMs, chance.pick(['pool', 'missing'])) },
-        after: ({ record, rounds, healedAt, findings, enteredAt }) => {
-          if (record.canaries.every(({ fate }) => fate === 'included')) return
+        acts: { inject: simulation => sendFew(simulation, waitMs) },
+        after: simulation => {
+          const { rounds, healedAt, findings, enteredAt } = simulation
+          if (simulatedSends(simulation).every(send => includedAt(simulation, send))) return
           if (!isStuck) return void findings.push({ says: 'obstacle', certainty: 'true', why: 'transactions wait' })
           const grownBy = rounds.at(-1)!.height - (rounds.findLast(({ at }) => at < healedAt)?.height ?? 0)
           const isPlain = grownBy >= INCLUDING_BLOCKS && enteredAt('observe') < Infinity
@@ -261,6 +263,7 @@ export const defects = {
       { faults: [chance.pick(['partition', 'latency'])] },
     )
   },
+  'mishandles-one': trafficStory,
   'stops-proposing': chance =>
     story(chance, {
       fits: hasRotation,

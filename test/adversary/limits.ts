@@ -3,10 +3,10 @@
 import type { Limit } from '../../chaos/model/limits.ts'
 import { type Experiment, writtenName } from '../../chaos/model/values.ts'
 import { shuffled } from '../../foundation/random.ts'
-import { includedAt } from './canaries.ts'
 import { hasWeakFault } from './effect.ts'
 import { phaseLimitDraws, type SimulatedPhase } from './phase-limits.ts'
 import type { Intervention, Simulation, TrueFinding } from './simulation.ts'
+import { includedAt, simulatedSends } from './workload.ts'
 
 type Heal = Experiment['heal']
 /** `experiment.ts` draws the times and samples, because the runner reads them. The others need stories of their own, in `defects.ts`. */
@@ -100,14 +100,20 @@ function reorgDepth(simulation: Simulation): void {
 function lostTransactions(simulation: Simulation): void {
   const { record, chance } = simulation
   const [lost, allowed] = [chance.whole(0, 2), chance.whole(0, 1)]
-  for (const canary of record.canaries.slice(0, lost)) Object.assign(canary, { fate: 'lost', blocks: [] })
+  const end = simulation.enteredAt('done')
+  for (const send of simulatedSends(simulation).slice(0, lost)) {
+    const id = `lost-${send.id}`
+    const lookup = { ...send, kind: 'lookup', id, start: end, end } as const
+    record.operations!.push({ ...send, id }, { ...lookup, found: 'pool' }, { ...lookup, found: 'nowhere' })
+  }
   setHeal(simulation, { lostTransactions: allowed })
   breaks(simulation, lost > allowed, `${lost} transactions were lost, ${allowed} allowed`)
 }
 
 function includedWithin(simulation: Simulation): void {
-  const { record, chance, healedAt } = simulation
-  const tookMs = Math.max(...record.canaries.map(canary => includedAt(simulation, canary) ?? Infinity)) - healedAt
+  const { chance, healedAt } = simulation
+  const tookMs =
+    Math.max(...simulatedSends(simulation).map(send => includedAt(simulation, send) ?? Infinity)) - healedAt
   if (!Number.isFinite(tookMs)) return
   const isBroken = tookMs > 1_200 && chance.is(0.7)
   setHeal(simulation, { includedWithinMs: Math.max(1_000, Math.round(tookMs) + (isBroken ? -200 : 200)) })

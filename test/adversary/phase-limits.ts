@@ -2,11 +2,11 @@
 
 import { hasRotation } from '../../api/promises.ts'
 import type { Figure, Limit } from '../../chaos/model/limits.ts'
-import { includedAt } from './canaries.ts'
 import { isSimulatedAncestor, type SimulatedBlock } from './ledger.ts'
 import type { SimulatedNode } from './node.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'
 import { CPU_SHARE, DISK_BYTES, MEMORY_BYTES, PROMPT_MS, type Sighting, USAGE_EVERY_MS } from './watcher.ts'
+import { includedAt, simulatedSends } from './workload.ts'
 
 export interface SimulatedPhase {
   readonly from: number
@@ -85,8 +85,8 @@ const stayed = ({ network }: Simulation, block: SimulatedBlock | undefined): boo
 const inclusion =
   (part: number): Draw =>
   (simulation, phase) => {
-    const sent = simulation.record.canaries.filter(({ submittedAt }) => isIn(phase, submittedAt))
-    const times = sent.map(canary => (includedAt(simulation, canary) ?? Number.NaN) - canary.submittedAt)
+    const sent = simulatedSends(simulation).filter(({ start }) => isIn(phase, start))
+    const times = sent.map(send => (includedAt(simulation, send) ?? Number.NaN) - send.start)
     if (times.length === 0 || times.some(Number.isNaN)) return undefined
     const ms = times.sort((a, b) => a - b)[Math.ceil(part * times.length) - 1]!
     return range(simulation, [ms - CLOCKS_MS, ms + CLOCKS_MS])

@@ -70,7 +70,7 @@ export class SimulatedRun implements Simulation {
       experiment,
       testnet: facts,
       injector: 'userspace',
-      canaryAccounts: 0,
+      workload: { rate: 0, queries: [], skipped: 0, unchecked: 0, lookups: { due: 0, made: 0 } },
       phases: [],
       steady: false,
       aborted: null,
@@ -80,7 +80,6 @@ export class SimulatedRun implements Simulation {
       gaps: [],
       history: [],
       usage: [],
-      canaries: [],
       notes: [],
     }
     this.watcher = new Watcher({ record: this.record, agenda, chance, machine, testnet })

@@ -73,6 +73,7 @@ const purposes: Record<TrialKind, string> = {
   'fails-to-shut-down': 'failed',
   'loses-history': 'failed',
   'includes-nothing': 'failed',
+  'mishandles-one': 'failed',
   'stops-proposing': 'failed',
   'stops-signing': 'failed',
   'changes-validators': 'failed',

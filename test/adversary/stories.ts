@@ -5,12 +5,12 @@ import { isFinalByVotes } from '../../api/promises.ts'
 import { changeAt } from '../../chaos/history/interruptions.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
-import { simulateCanaries } from './canaries.ts'
 import { defects } from './defects.ts'
 import { drawLimits } from './limits.ts'
 import type { SimulatedNode } from './node.ts'
 import { anytime, bystander, during, hasFinality, story, trouble } from './plot.ts'
 import type { Simulation, Story } from './simulation.ts'
+import { sendFew } from './workload.ts'
 
 /** Cuts the network in two without a fault; returns the function that joins them again. */
 function part({ network, chance }: Simulation): () => void {
@@ -239,7 +239,7 @@ export const stories = {
       {
         acts: {
           preflight: ({ watcher, network }) => watcher.sampleUsage(network),
-          inject: simulation => simulateCanaries(simulation, () => chance.between(0, 8_000)),
+          inject: simulation => sendFew(simulation, () => chance.between(0, 8_000)),
         },
         after: drawLimits,
         needsAllEvents: true,

@@ -2,6 +2,7 @@
 // @module-tag untimed
 
 import { describe, expect, test } from 'vitest'
+import { upgradeCanaries } from '../../chaos/journal/former-canaries.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { type Play, play } from './simulate.ts'
@@ -250,9 +251,8 @@ describe.each(seeds)('seed %i', seed => {
         },
         record => {
           const submittedAt = record.windows[0]!.injectedAt! - 1_000
-          const sent = { index: 0, id: '1'.repeat(64), node: 'n-3', side: 0, submittedAt, blocks: [] }
-          record.canaries.push({ ...sent, duringFault: 'unknown', fate: 'lost' })
-          Object.assign(record, { canaryAccounts: 1 })
+          const lost = { index: 0, id: '1'.repeat(64), node: 'n-3', submittedAt, blocks: [], fate: 'lost' as const }
+          Object.assign(record, upgradeCanaries(record, { canaryAccounts: 1, canaries: [lost] }))
         },
       )
     // It is the only one, so nothing was tested either.

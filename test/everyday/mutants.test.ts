@@ -110,7 +110,7 @@ test.each(styles)('the sound chain with %s passes runs that begin before its fir
   for (const file of files) {
     const record = recordOf(file)
     // A former runner sent no canary after the heal, and so none at all when every node was down.
-    if (record.canaries.length === 0) record.testnet.acceptGaps = ['transactions']
+    if (!record.operations) record.testnet.acceptGaps = ['transactions']
     const verdict = judge(record)
     expectOneScreen(verdict)
     expect(record.samples[0]?.status?.head.height, file).toBe(0)

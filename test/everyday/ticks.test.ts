@@ -53,7 +53,7 @@ function blind(record: RunRecord): RunRecord {
     if (status) Object.assign(status, { state: undefined, startedWith: undefined, finalized: { hash: '', height: 0 } })
   const events = record.events.filter(({ event }) => event.kind !== 'finalized')
   for (const { event } of events) if (event.kind === 'block') Object.assign(event, { producer: '', from: 'peer' })
-  return { ...record, events, history: [], canaries: [] }
+  return { ...record, events, history: [], operations: [] }
 }
 
 test.each(globSync('*/records/**/*.json.gz', { cwd: folder, exclude: ['**/beacon-answers.*'] }))(

@@ -75,8 +75,7 @@ function record(finalized: readonly string[]): RunRecord {
     gaps: [],
     history: [],
     usage: [],
-    canaryAccounts: 0,
-    canaries: [],
+    workload: { rate: 0, queries: [], skipped: 0, unchecked: 0, lookups: { due: 0, made: 0 } },
     notes: [],
   }
 }

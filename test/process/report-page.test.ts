@@ -52,15 +52,6 @@ function crowdedRun(): RunRecord {
   )
   for (const sample of run.samples)
     if (sample.node === 'c' && sample.at > 22_000 && sample.at < 26_000) sample.status = null
-  const fates = ['included', 'pool', 'lost', 'doubled', 'refused', 'unknown'] as const
-  run.canaries = fates.map((fate, index) => ({
-    ...run.canaries[0]!,
-    index,
-    id: `tx${index}`,
-    fate,
-    submittedAt: 22_000 + index * 2_500,
-    side: index % 2,
-  }))
   for (const [index, { event }] of run.events.entries())
     if (event.kind === 'block' && event.from !== 'self')
       Object.assign(event, { delayMs: event.delayMs + (index % 9) * 220 })

@@ -9,8 +9,16 @@ type Dated = readonly [at: number, entry: JournalEntry]
 
 /** The record must have neither services nor commands. */
 export function entriesOf(record: RunRecord): JournalEntry[] {
-  const { phases, samples, events, windows, gaps, usage, canaries, history, steady, aborted, ...others } = record
-  const { exits = [], statusErrors = [], contention = [], starts = [], ...rest } = others
+  const { phases, samples, events, windows, gaps, usage, history, steady, aborted, ...others } = record
+  const {
+    exits = [],
+    statusErrors = [],
+    contention = [],
+    starts = [],
+    operations = [],
+    blockReadings = [],
+    ...rest
+  } = others
   const enteredAt = (name: string): number => phases.find(({ phase }) => phase === name)?.at ?? Infinity
   const dated: Dated[] = [[enteredAt('inject'), { kind: 'facts', facts: { steady } }]]
   /** Keeps the order of a list, whose times may go back a little. */
@@ -38,13 +46,10 @@ export function entriesOf(record: RunRecord): JournalEntry[] {
   add(statusErrors, error => [error.at, { kind: 'status-error', error }])
   add(usage, each => [each.at, { kind: 'usage', usage: each }])
   add(contention, each => [each.at, { kind: 'contention', ...each }])
-  add(canaries, each => {
-    const fate = each.id === null ? 'refused' : 'unknown'
-    return [each.submittedAt, { kind: 'canary', canary: { ...each, fate, blocks: [] } }]
-  })
-  add(canaries, canary => [enteredAt('done') - 1, { kind: 'canary', canary }])
+  add(operations, each => [each.end, { kind: 'operations', operations: [each] }])
+  add(blockReadings, reading => [reading.end, { kind: 'block-reading', reading }])
   dated.push([enteredAt('done') - 1, { kind: 'facts', facts: { history, aborted } }])
-  const nothing = { phases: [], samples: [], events: [], windows: [], gaps: [], usage: [], canaries: [], history: [] }
+  const nothing = { phases: [], samples: [], events: [], windows: [], gaps: [], usage: [], history: [] }
   return [
     { kind: 'run', record: { ...rest, ...nothing, steady: false, aborted: null } },
     ...dated.sort(([a], [b]) => a - b).map(([, entry]) => entry),

@@ -46,7 +46,6 @@ export const reorgFault: FaultType<typeof schema, ReorgAction> = {
   resolve: ({ depth, newBlocks = depth + 1 }) => ({ kind: 'reorg', depth, newBlocks }),
   timeLimit: {
     of: (_, written = USUAL_LIMIT) => written,
-    blocks: ({ depth }) => depth,
     inCel: `(has(self.duration) ? self.duration : '${USUAL_LIMIT}')`,
   },
   traits: () => ({

@@ -47,16 +47,16 @@ test.each<{ name: string; change: Change; says: (string | RegExp)[] }>([
     says: ['✘ Failed', /b {2,}5 blocks, 1 reorg ✘|5 blocks, 1 reorg ✘/, 'The limit is 2 blocks.'],
   },
   {
-    name: 'a run that never was steady has no fault, no reorganisation and no canary to show',
+    name: 'a run that never was steady has no fault, no reorganisation and no transaction to show',
     change: run => {
       run.steady = false
       run.windows = []
-      run.canaries = []
+      run.operations = []
       run.events = []
       run.phases = run.phases.filter(({ phase }) => ['preflight', 'steady-state', 'done'].includes(phase))
       run.notes = ['heads at 5 (a)']
     },
-    says: ['○ Inconclusive', 'not injected', 'No canary transaction was sent.', 'heads at 5 (a)', 'No delivery'],
+    says: ['○ Inconclusive', 'not injected', 'heads at 5 (a)', 'No delivery'],
   },
   {
     name: 'a fault that could not be injected has its lane and its reason',
@@ -76,7 +76,7 @@ test.each<{ name: string; change: Change; says: (string | RegExp)[] }>([
   },
   {
     name: 'an empty record',
-    change: run => Object.assign(run, { samples: [], events: [], windows: [], phases: [], canaries: [] }),
+    change: run => Object.assign(run, { samples: [], events: [], windows: [], phases: [], operations: [] }),
     says: ['Inconclusive'],
   },
 ])('$name', ({ change, says }) => {
@@ -91,8 +91,8 @@ test('escapes all text from the record, so that it cannot add elements, attribut
     record.experiment = { ...record.experiment, name: nasty, testnet: nasty }
     record.testnet.name = nasty
     record.notes = [nasty]
-    record.canaries[0]!.refused = nasty
-    record.canaries[0]!.fate = 'refused'
+    record.operations![0]!.reason = nasty
+    record.operations![0]!.outcome = 'failed'
     record.windows[0]!.failures = [{ node: nasty, message: nasty }]
     record.testnet.nodes[0]!.name = nasty
     for (const sample of record.samples) if (sample.node === 'a') sample.node = nasty

@@ -19,15 +19,7 @@ import { patterns } from './key.ts'
 import { element, escaped, textElement } from './markup.ts'
 import { phasesSection } from './phases.ts'
 import { replayFigure } from './replay.ts'
-import {
-  canariesSection,
-  delaySection,
-  headsSection,
-  heightsSection,
-  peersSection,
-  reorgSection,
-  usageSections,
-} from './sections.ts'
+import { delaySection, headsSection, heightsSection, peersSection, reorgSection, usageSections } from './sections.ts'
 import { timelineParts } from './timeline.ts'
 
 const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
@@ -61,7 +53,6 @@ export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly 
     heightsSection(history, branches, axis),
     peersSection(history, axis),
     reorgSection(history, findLimit(record.experiment, 'reorgDepth', 'recovery')?.atMost),
-    canariesSection(history, axis),
     delaySection(history),
     ...usageSections(history, axis),
     scripts,

@@ -7,7 +7,6 @@ import type { BranchHistory } from '../../model/branch-history.ts'
 import { namedMetrics } from '../../model/limits.ts'
 import type { TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
-import { canariesChart, canariesTable, fates } from './canaries-chart.ts'
 import { delaySpreads } from './delays.ts'
 import { crashedProcesses, headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
 import { branchKey, lineKey } from './key.ts'
@@ -99,20 +98,6 @@ export function reorgSection(history: RunHistory, limit: number | undefined): st
     'Reorg depth',
     picture ?? textElement('p', {}, 'No node had a reorg since the faults began.'),
     note(limit === undefined ? 'No limit was set.' : `The limit is ${plural(limit, 'block')}.`),
-  )
-}
-
-export function canariesSection(history: RunHistory, axis: TimeAxis): string {
-  const picture = canariesChart(history, axis)
-  if (!picture) return section('Fate of transactions', textElement('p', {}, 'No canary transaction was sent.'))
-  const counts = new Map<keyof typeof fates, number>()
-  for (const { fate } of history.record.canaries) counts.set(fate, (counts.get(fate) ?? 0) + 1)
-  const words = [...counts].map(([fate, count]) => `${fates[fate].glyph} ${count} ${fates[fate].words}`).join(', ')
-  return section(
-    'Fate of transactions',
-    element('figure', {}, picture),
-    textElement('p', {}, words),
-    canariesTable(history, axis.zero),
   )
 }
 

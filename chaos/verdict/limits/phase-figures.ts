@@ -6,6 +6,7 @@ import { keptBlocks } from '../../history/blocks.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { distance, type EmptySlot, emptySlots } from '../../history/slots.ts'
 import { isWithin, totalMs } from '../../history/spans.ts'
+import { workloadOf } from '../../history/workload.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 
 /** Returns the times inside the spans in which no node produced a block; none when no block is recorded. */
@@ -52,12 +53,11 @@ export function transactionRateIn(history: RunHistory, spans: readonly TimeSpan[
 
 /** Returns the times until inclusion of the canaries that were sent in the spans. One that still waits counts until the end. */
 export function inclusionIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigures['inclusion'] {
-  const { record, blocks, ended } = history
-  const times = record.canaries
-    .filter(({ submittedAt, fate }) => isWithin(spans, submittedAt) && ['included', 'pool', 'missing'].includes(fate))
-    .flatMap(({ submittedAt, fate, blocks: [block] }) => {
-      const at = fate === 'included' ? blocks.known.get(block?.hash ?? '')?.madeAt : ended
-      return at === undefined ? [] : [Math.round(Math.max(0, at - submittedAt))]
-    })
+  const { log, includedIn } = workloadOf(history)
+  const times = log.sent.flatMap(each => {
+    const { start, outcome } = each.sends[0]!
+    const at = includedIn(each)?.seenAt ?? history.ended
+    return outcome === 'ok' && isWithin(spans, start) ? Math.round(Math.max(0, at - start)) : []
+  })
   return times.length > 0 ? { medianMs: nearestRank(times, 0.5)!, p99Ms: nearestRank(times, 0.99)! } : null
 }

@@ -63,20 +63,6 @@ test('a node that syncs does not count for the lag of finality', () => {
   expect(phaseWith('after', all(syncing, late)).finalityLag).toBe(13)
 })
 
-test('a canary that still waits counts until the end, and a lost one does not count', () => {
-  const mixed: RecordChange = ({ canaries: [a, b, c, d] }) => {
-    Object.assign(a!, { fate: 'pool', blocks: [] })
-    Object.assign(b!, { fate: 'missing', blocks: [], submittedAt: 30_000 })
-    Object.assign(c!, { submittedAt: 35_000 })
-    Object.assign(d!, { fate: 'lost', blocks: [], submittedAt: 21_000 })
-  }
-  expect(judgeWith(mixed).phases.map(({ inclusion }) => inclusion)).toEqual([
-    null,
-    { medianMs: 30_000, p99Ms: 35_000 },
-    null,
-  ])
-})
-
 test('the CPU time of a node adds up over its processes, within the phase', () => {
   const restarted: RecordChange = run => {
     const readings = [

@@ -38,7 +38,7 @@ function runApart({ sideOf = usualSide, haltsAt = Infinity, stuckFrom = Infinity
   const run = healthyRun()
   run.experiment = { ...run.experiment, expect: 'apart' }
   run.testnet.quorum = { numerator: 1, denominator: 2 }
-  run.canaries = []
+  run.operations = []
   const blocks: Block[] = [{ hash: 'm0', parent: 'none', height: 0, at: 0, side: 'both' }]
   for (let at = 1_000; at < times.done; at += 1_000) {
     const side = at <= times.injected ? 'both' : at % 2_000 === 0 ? 'left' : 'right'

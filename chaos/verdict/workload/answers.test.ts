@@ -1,4 +1,5 @@
 // The block mN comes at N seconds. It has the transaction tN, which pays 10 to `account` and sets `slot` to vN.
+
 import { expect, test } from 'vitest'
 import type { BlockResults, Operation, OperationOf } from '../../../api/operations.ts'
 import { faultOn, grows, lateBy, staysOpen, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
@@ -11,6 +12,7 @@ import {
   testnet,
   withEvent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
+import { withWorkload } from '../../../test/fixtures/chaos/transaction-changes.ts'
 import { findingsSection } from '../../report/html/findings.ts'
 import { verdictJunit } from '../../report/junit.ts'
 import { summaryLines } from '../../report/summary.ts'
@@ -209,7 +211,7 @@ const failed = (failure: string): Result => ({ id: 't30', ...effectsOf(30), fail
 
 testFindingAfter('results', chain, [
   ['the same at another node', 'passed', 'every reading of 1 block', reading(50, 'b', 30)],
-  ['no second reading', 'untested', 'was read twice'],
+  ['no second reading', 'untested', 'was read twice', withWorkload({ fromHeight: 0 })],
   [
     'another receipt',
     'proof',

@@ -27,6 +27,8 @@ export interface MissingTransaction {
   readonly fate: Fate
   /** Whether a node's last answer after the faults had it in its mempool. */
   readonly isPooled: boolean
+  /** Whether a node has shown it as executed for good. */
+  readonly isFinal: boolean
   /** The request that has taken its place. */
   readonly replacement: OperationOf<'send'> | undefined
 }
@@ -98,7 +100,7 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
   const readyAt = isFinal ? send.end : readyTime(history, transaction, send)
   const winner = send.spends === undefined ? undefined : winners(history).get(send.spends)
   const replacement = winner?.sends.find(({ isReplacement, start }) => isReplacement && start > send.start)
-  const as = (fate: Fate): MissingTransaction => ({ transaction, send, fate, isPooled, replacement })
+  const as = (fate: Fate): MissingTransaction => ({ transaction, send, fate, isPooled, isFinal, replacement })
 
   if (winner && !replacement && !isFinal) return as('outbid')
   if (readyAt === Infinity) return as('blocked')
@@ -134,7 +136,9 @@ function fateByTime(history: RunHistory, send: OperationOf<'send'>, readyAt: num
     (ended - send.end < INCLUDING_BLOCKS * testnet.blockIntervalMs &&
       countBlocksIn(workloadOf(history).chain, wait) < INCLUDING_BLOCKS)
   if (isYoung && send.start > observedAt) return 'recent'
-  if (ended < deadline || wait.to - wait.from < RESPONDS_WITHIN_MS) return 'waiting'
+  if (wait.to - readyAt < RESPONDS_WITHIN_MS) return 'waiting'
   if (isGone && !isDraining(history, wait.to)) return 'lost'
-  return includedWithinMs === undefined && hadRoom(history, send.node, wait) ? 'overdue' : 'waiting'
+  return includedWithinMs === undefined && ended >= deadline && hadRoom(history, send.node, wait)
+    ? 'overdue'
+    : 'waiting'
 }

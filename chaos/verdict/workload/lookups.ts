@@ -28,7 +28,10 @@ interface BlockAnswers {
 
 export function checkLookups(history: RunHistory): CheckResult {
   const { lookup: single = [], lookups: batches = [] } = operationsByKind(history)
-  if (single.length + batches.length === 0) return { answers: [] }
+  // The lookups of a converted record only tell the fates of transactions that are in no block.
+  const isInBlock = ({ id, found }: Lookup) => found === 'block' || workloadOf(history).log.find(id)?.executions[0]
+  const hasAny = history.record.workload?.fromHeight === undefined ? single.some(isInBlock) : single.length > 0
+  if (!hasAny && batches.length === 0) return { answers: [] }
   const [{ log, onChain }, tree, tally] = [workloadOf(history), blockTreeOf(history), new AnswerTally(history)]
   const { testnet } = history.record
   const byBlock = new Map<ReadBlock, Map<string, BlockAnswers>>()

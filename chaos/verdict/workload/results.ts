@@ -15,6 +15,8 @@ export function checkResults(history: RunHistory): CheckResult {
   const filled = blocks.filter(({ transactions }) => transactions.length > 0)
   if (filled.length + violations.length === 0) return { answers: [] }
   const count = filled.filter(({ readings }) => readings.length > 1).length
+  // A converted record has one reading of each block, although its runner read no results.
+  if (count + violations.length === 0 && history.record.workload?.fromHeight === undefined) return { answers: [] }
   const gap = { reason: 'no block with transactions was read twice', fix: 'lengthen `heal.observe`' }
   return {
     answers: orPasses(proofsOf(violations), `the same in every reading of ${plural(count, 'block')}`),

@@ -149,7 +149,7 @@ function judgeLosses(history: RunHistory, missing: readonly MissingTransaction[]
 
 function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): Answer {
   const { record, faults, lastRoundAt, deadline } = history
-  const { transaction, send, fate, isPooled, replacement } = group[0]!
+  const { transaction, send, fate, isPooled, isFinal, replacement } = group[0]!
   const operations = group
     .slice(0, REPEATS)
     .flatMap(it => [it.send, it.replacement ?? it.transaction.absences?.get(send.node) ?? []].flat())
@@ -182,8 +182,8 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
     suspects: record.testnet.offersTransactionsOnce ? [] : [send.node],
   }
   const said = say(fate === 'lost' ? state : `${state}, ${span(to - faults!.to)} after the faults`)
-  // Unless another one has its place, it gets the longest observation: a node may bring back what it no longer shows.
-  return fails('promise', { ...said, ...causes }, !replacement || lastRoundAt < deadline)
+  // Unless it was final or is replaced, it gets the longest observation: a node may bring back what it no longer shows.
+  return fails('promise', { ...said, ...causes }, !(replacement || isFinal) || lastRoundAt < deadline)
 }
 
 /** Returns the answer on the transaction that missed `heal.includedWithin` by most. */

@@ -56,9 +56,14 @@ const producedBlocks = oncePerHistory(({ blocks }) => {
  * transaction twice, so one that a validator holds may wait for that validator's own block.
  */
 export function hadRoom(history: RunHistory, node: string, time: TimeSpan): boolean {
-  if (countBlocksIn(workloadOf(history).chain, time) < INCLUDING_BLOCKS || isDraining(history, time.to)) return false
+  const { chain } = workloadOf(history)
+  const { emptyBlocks, blockIntervalMs, blocks: schedule } = history.record.testnet
+  // A chain without empty blocks shows its room by standing still.
+  const idleMs = time.to - Math.max(time.from, chain[indexAt(chain, time.to)]?.seenAt ?? Infinity)
+  if (!emptyBlocks && idleMs >= INCLUDING_BLOCKS * blockIntervalMs) return true
+  if (countBlocksIn(chain, time) < INCLUDING_BLOCKS || isDraining(history, time.to)) return false
   const { all, byMaker } = producedBlocks(history)
-  const [own, schedule] = [byMaker.get(node) ?? [], history.record.testnet.blocks]
+  const own = byMaker.get(node) ?? []
   // Where nothing is promised, a validator may leave all blocks to a leader.
   const hasTurns = schedule !== 'leader' && history.nodeOf(node)?.weight && (schedule !== 'unknown' || own.length > 0)
   return !hasTurns || countBlocksIn(all, time) === 0 || countBlocksIn(own, time) >= REPEATS
