@@ -10,7 +10,7 @@ import type { CometbftCalls } from './calls.ts'
 import type { CometbftAnswer } from './rpc.ts'
 
 const POOL_FULL = /mempool is full|considered as full|pool reached max tx capacity/
-const TOO_LARGE = /tx too large|tx size is too big/i
+const NOT_TAKEN = /closed while node is catching up|tx too large|tx size is too big/i
 
 export const cometbftTransactionId = (transaction: Uint8Array): string => hash('sha256', transaction)
 
@@ -32,7 +32,7 @@ function outcomeOfBroadcast(
   const reason = isError ? answer.message : applicationRefusal(answer)
   if (POOL_FULL.test(reason)) return { outcome: 'failed', reason, isPoolFull: true }
   // After any other error, such as "tx already exists in cache", it may be pending or committed.
-  return { outcome: !isError || TOO_LARGE.test(reason) ? 'failed' : 'unknown', reason }
+  return { outcome: !isError || NOT_TAKEN.test(reason) ? 'failed' : 'unknown', reason }
 }
 
 export const applicationRefusal = ({ code, log }: { readonly code: number; readonly log: string }): string =>

@@ -56,22 +56,25 @@ export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix
     return code === 0 && !log && !value?.length && key === asked.toBase64()
   }
 
-  /** Has the application check a write, which does not enter the mempool. */
-  async function whyNoSending(): Promise<string | undefined> {
-    const [answer] = await calls.each('check_tx', [{ tx: Buffer.from(`${prefix}-check=1`).toBase64() }])
-    if (answer instanceof Error || !answer?.code) return undefined
-    return `write \`exec.submit\`, because \`key=value\` is no transaction here (${applicationRefusal(answer)})`
-  }
-
   return {
+    async prepare() {
+      if ((await readApplication()).isStore) return { state: 'ready' }
+      // The application only checks this write; it does not enter the mempool.
+      const [answer] = await calls.each('check_tx', [{ tx: Buffer.from(`${prefix}-check=1`).toBase64() }])
+      if (answer instanceof Error || !answer?.code) return { state: 'ready' }
+      const fix = 'write `exec.submit`, or for the Cosmos SDK `exec.accounts`'
+      return {
+        state: 'unable',
+        reason: `${fix}, because \`key=value\` is no transaction here (${applicationRefusal(answer)})`,
+      }
+    },
     async terms() {
-      const { isStore, isReadable } = await readApplication()
+      const { isReadable } = await readApplication()
       return {
         accounts: 0,
         keys: isReadable ? keys : [],
         queries: isReadable ? ['lookup', 'read'] : ['lookup'],
         batch: calls.batch,
-        whyNoSending: isStore ? undefined : await whyNoSending(),
       }
     },
     cursors: async accounts => accounts.map(() => null),

@@ -9,6 +9,7 @@ export function deferredWallet(open: () => Promise<Wallet>): Wallet {
       throw error
     }))
   return {
+    prepare: async request => (await (await wallet()).prepare?.(request)) ?? { state: 'ready' },
     terms: async () => (await wallet()).terms(),
     cursors: async accounts => (await wallet()).cursors(accounts),
     send: async request => (await wallet()).send(request),

@@ -83,7 +83,7 @@ describe.skipIf(!(await hasClient('cometbft')))('the wallet of CometBFT', () => 
 
 test.skipIf(!(await exampled()))('the wallet of a Cosmos chain accounts for transfers, fees and failures', async () => {
   const { calls, accounts } = await oneValidator({ cosmos: { gasPrice: '0.5stake' } })
-  expect((await keyValueWallet(calls, '', 'key').terms()).whyNoSending).toContain('`key=value` is no transaction')
+  expect((await keyValueWallet(calls, '', 'key').prepare!({})).reason).toContain('`key=value` is no transaction')
   const facts = { chainId: 'net', denoms: ['stake'] } as const
   const wallet = await openCosmosWallet({ calls, genesisHash: '', facts, accounts: accounts.slice(0, 2) })
   const [from, to] = (await wallet.terms()).keys as [string, string]

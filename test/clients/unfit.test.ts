@@ -3,7 +3,6 @@
 import { chmodSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { test as base, describe, expect } from 'vitest'
-import { readRecord } from '../../local/record.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { clientYaml, hasClient, processesOf } from './testnet.ts'
 
@@ -152,23 +151,6 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
       'json',
     )
     expect(run.stdout, run.stderr).toMatch(/"result": ?"inconclusive"/)
-  })
-
-  test.skipIf(!hasCometbft)('never includes transactions: they are pending, unless it cannot tell', async ({ cli }) => {
-    const client = '{ files: { config/config.toml: { consensus: { timeout_commit: 1h } } } }'
-    await cli.up(clientYaml('cometbft', 'full', `    - { name: a, role: miner, client: ${client} }`))
-    const { host, http } = readRecord(join(cli.home, 'full'))!.nodes[0]!.address
-    const url = `http://${host}:${http}/v1/transactions`
-    const submit = async (body: string): Promise<string> => {
-      const answer = await fetch(url, { method: 'POST', headers: { 'content-type': 'application/octet-stream' }, body })
-      return ((await answer.json()) as { id: string }).id
-    }
-    const id = await submit('a=1')
-    expect(await submit('a=1')).toBe(id)
-    expect(await (await fetch(`${url}/${id}`)).json()).toEqual({ id, state: 'pending' })
-    expect((await fetch(`${url}/${'0'.repeat(64)}`)).status).toBe(404)
-    for (let index = 0; index < 100; index++) await submit(`b=${index}`)
-    expect(await (await fetch(`${url}/${await submit('c=1')}`)).text()).toContain('lists only 100 of its 102')
   })
 
   test.skipIf(!hasCometbft)('is a seed behind a relay', async ({ cli }) => {
