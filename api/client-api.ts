@@ -146,12 +146,6 @@ export const submitRequest = z.strictObject({
   height: expression(
     'The height at which the transaction was executed, for a node that answers only then. `promises.freshReads` needs it.',
   ),
-  rate: z
-    .number()
-    .min(0.1)
-    .max(1_000)
-    .optional()
-    .describe('Lowers the default rate of a run, in transactions a second. `spec.load.rate` overrides it.'),
 })
 export type SubmitRequest = z.infer<typeof submitRequest>
 

@@ -58,12 +58,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
   const readLatest = recordReader(folder)
   const hosts = new Map(record.nodes.map(node => [node.name, (node.inside ?? node.address).host]))
   const ports = new Map(record.nodes.map(({ name, address }) => [name, address.client]))
-  const nodes = record.nodes.map(({ name, address, inside }) => ({
-    name,
-    statusUrl: `http://${address.host}:${address.http}`,
-    adminUrl: `http://${address.host}:${address.admin}`,
-    ...(inside && { adminToken: adminTokenOf(folder, name) }),
-  }))
+  const nodes = localEndpoints(folder, record)
   const stopsWithinMs = longestStopMs(expanded)
   // By the list of a fault, which is the same for all its targets.
   const known = new WeakMap<readonly string[], ReturnType<typeof otherArguments>>()
@@ -107,6 +102,15 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     ...(hasAttachedNodes(record) && commandFaults(folder, record.file, expanded.nodes)),
   }
 }
+
+/** Returns the ports of the nodes, with their tokens. */
+export const localEndpoints = (folder: string, record: TestnetRecord): ChaosTarget['nodes'] =>
+  record.nodes.map(({ name, address, inside }) => ({
+    name,
+    statusUrl: `http://${address.host}:${address.http}`,
+    adminUrl: `http://${address.host}:${address.admin}`,
+    ...(inside && { adminToken: adminTokenOf(folder, name) }),
+  }))
 
 const adminTokenOf = (folder: string, node: string): string =>
   (readJson(nodeConfigFile(folder, node)) as SidecarConfig | undefined)?.adminToken ?? ''

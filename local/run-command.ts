@@ -37,7 +37,7 @@ const CLOSE_MS = 5_000
 export async function runCommand(
   words: readonly string[],
   env: NodeJS.ProcessEnv,
-  { signal, onStart }: Pick<CommandRequest, 'signal' | 'onStart'>,
+  { signal, onStart, onOutput }: Pick<CommandRequest, 'signal' | 'onStart' | 'onOutput'>,
   keepsDaemons = false,
 ): Promise<CommandEnd> {
   const child = spawn('/bin/sh', ['-c', WRAPPER, 'trellis', randomUUID(), ...words], {
@@ -48,6 +48,7 @@ export async function runCommand(
   await once(child, 'spawn')
   const command = new RunningCommand(child, { leadsGroup: true })
   const lifeline = (child.stdio[3] as Duplex).on('error', () => {}).resume()
+  if (onOutput) child.stdout!.on('data', onOutput)
   onStart()
   const ended = await once(child, 'exit', { signal }).catch(() => undefined)
   lifeline.end(keepsDaemons && ended ? 'keep\n' : '')

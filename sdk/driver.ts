@@ -13,6 +13,7 @@ import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { JournalSink } from '../chaos/journal/entries.ts'
 import type { RunRecord } from '../chaos/journal/record.ts'
 import type { RunProgress } from '../chaos/progress/progress.ts'
+import type { WorkloadProgram } from '../chaos/target/target.ts'
 import type { ProvisionOptions } from '../local/provision.ts'
 import type { TestnetRecord } from '../local/record.ts'
 import type { RunPaths } from '../local/runs.ts'
@@ -137,6 +138,8 @@ export interface StartedTestnet {
   /** Lets it outlive this process. */
   detach?(): void
   readonly local?: {
+    /** Its state folder. */
+    readonly folder: string
     /** The file through which Prometheus finds the nodes. */
     readonly metricsTargets: string
     /** Returns the present state of its nodes. */
@@ -159,6 +162,8 @@ export interface PlanRequest {
 /** A run that `plan` has returned. With a script, its faults are only the plan that bounds the run. */
 export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   readonly script?: Script | undefined
+  /** A function of a test with the library. Only on this machine. */
+  readonly ownWorkload?: WorkloadProgram | undefined
   readonly onProgress?: ((progress: RunProgress) => void) | undefined
   /** Returns the experiment that repeats the run, where that is not `experiment`: the faults of a script, with their times. */
   readonly repeatedBy?: ((record: RunRecord) => ChaosExperiment) | undefined

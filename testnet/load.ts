@@ -45,7 +45,8 @@ function explainNoSending(spec: Testnet['spec'], nodes: readonly NodeSpec[]): st
 
 /** Refuses a limit on lost transactions where none are sent. A portable experiment drops that limit instead. */
 export function checkLossLimit({ spec }: ChaosExperiment, { name, load }: ExpandedTestnet): RuleViolation[] {
-  if (spec.heal.lostTransactions === undefined || spec.portable || load.whyNoSending === undefined) return []
+  if (spec.workload || load.whyNoSending === undefined) return []
+  if (spec.heal.lostTransactions === undefined || spec.portable) return []
   const message = `cannot be measured, because Trellis cannot send transactions to ${name}`
   return [
     {

@@ -58,6 +58,7 @@ const checkCommandWords = ({ spec }: ChaosExperiment): RuleViolation[] =>
       command: writtenCommand(fault),
     })),
     ...(spec.checks ?? []).map(({ command = [] }, index) => ({ path: ['spec', 'checks', index], command })),
+    { path: ['spec', 'workload'], command: spec.workload?.command ?? [] },
   ].flatMap(({ path, command }) =>
     command.flatMap((word, index) => {
       const at = [...path, 'command', index]

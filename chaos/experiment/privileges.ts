@@ -16,6 +16,7 @@ export const privilegedFields = [
   'faults[].upgrade.command',
   'faults[].upgrade.args',
   'checks[]',
+  'workload',
 ]
 
 /** These are privileged too, unless the chart allows the image to everyone. */

@@ -1,6 +1,6 @@
 // Turns a checked ChaosExperiment into values.
 
-import type { UserCommand } from '../../api/commands.ts'
+import { resolveCommand, type UserCommand } from '../../api/commands.ts'
 import { milliseconds, percentage } from '../../api/units.ts'
 import { resolveUserCheck } from '../../api/user-checks.ts'
 import { isStep } from '../faults/run.ts'
@@ -35,6 +35,7 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
     faults: resolveFaults(spec.faults),
     ...(spec.limits && { limits: spec.limits.map(resolveLimit) }),
     ...(spec.checks?.length && { checks: spec.checks.map(resolveUserCheck) }),
+    ...(spec.workload && { workload: resolveCommand(spec.workload) }),
     ...(spec.expect === 'apart' && { expect: spec.expect }),
     heal: {
       withinMs: healWithinMs(spec),
@@ -49,8 +50,9 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
   }
 }
 
-/** Returns the commands of the steps and the checks. */
-export const commandsOf = ({ faults, checks = [] }: Experiment): UserCommand[] => [
+/** Returns the commands of the steps, the checks and the workload. */
+export const commandsOf = ({ faults, checks = [], workload }: Experiment): UserCommand[] => [
+  ...(workload ? [workload] : []),
   ...faults.flatMap(({ action }) => (isStep(action) ? action : [])),
   ...checks.flatMap(({ command, image, timeoutMs }) => (command ? { command, image, timeoutMs } : [])),
 ]

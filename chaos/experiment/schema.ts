@@ -4,6 +4,7 @@
 import { z } from 'zod'
 import { criteriaFields } from '../../api/criteria.ts'
 import { documentHeader } from '../../api/metadata.ts'
+import { ownWorkloadFields } from '../../api/own-workload.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { duration, percent } from '../../api/units.ts'
 import { MAX_CHECKS, userCheckFields } from '../../api/user-checks.ts'
@@ -223,6 +224,11 @@ export const experimentSpecSchema = z.strictObject({
     .describe(
       'Your own commands or requests (docs/guides/own-checks.md). Each runs once at the end, or with `every` throughout the run. An exit code from 1 to 124, or a wrong answer, fails the run.',
     ),
+  workload: ownWorkloadFields
+    .optional()
+    .describe(
+      'Your own program that sends transactions from before the faults until after the heal, and prints one JSON line for each operation. They get the same checks as those of Trellis (docs/guides/workload.md).',
+    ),
   expect: z
     .enum(expectations)
     .default('healed')
@@ -360,9 +366,11 @@ export function durationOf(fault: FaultSpec): string | undefined {
 export const hasCommands = (experiment: Pick<ChaosExperiment, 'spec'>): boolean =>
   usesEndpoints(experiment) || experiment.spec.faults.some(fault => writtenTraits(fault).commands === 'in-nodes')
 
-/** True when the experiment has a step or a check of the user. */
+/** True when the experiment has a step, a check or a workload of the user. */
 export const usesEndpoints = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
-  spec.faults.some(fault => writtenTraits(fault).commands === 'beside-nodes') || (spec.checks ?? []).length > 0
+  spec.faults.some(fault => writtenTraits(fault).commands === 'beside-nodes') ||
+  (spec.checks ?? []).length > 0 ||
+  spec.workload !== undefined
 
 /** True when the experiment only starts other runs. */
 export const isSeries = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>

@@ -68,6 +68,7 @@ const rules: readonly Rule[] = [
     message: `only ${listed(lastingKinds)} may last until the end of the run: add a duration`,
     fieldPath: '.duration',
   },
+  needsImage('spec.workload'),
   { ...needsImage('spec.checks[]'), rule: '!has(self.command) || has(self.image)' },
   {
     path: 'spec.checks[]',

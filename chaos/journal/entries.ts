@@ -29,6 +29,7 @@ const factsSchema = runRecordSchema
     history: true,
     historyBefore: true,
     workload: true,
+    ownWorkload: true,
   })
   .partial()
 

@@ -8,6 +8,7 @@ import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
 import { exitSchema } from '../../api/node-exit.ts'
 import type { NodeEvent } from '../../api/observation.ts'
 import { blockReadingSchema, MAX_OPERATIONS, operationSchema } from '../../api/operations.ts'
+import { ownWorkloadRunSchema } from '../../api/own-workload.ts'
 import { ranImagesSchema } from '../../api/ran-images.ts'
 import {
   consensusRoundSchema,
@@ -296,6 +297,7 @@ const nodeRecordSchema = z.object({
   /** Times in which events of a node may be missing. */
   gaps: z.array(z.object({ node, from: millis, to: millis })).max(MAX_NOTES),
   workload: workloadSchema.optional(),
+  ownWorkload: ownWorkloadRunSchema.optional(),
   /** What the workloads did, in the order in which the operations ended. */
   operations: z.array(operationSchema).max(MAX_OPERATIONS).optional(),
   /** The results of the blocks of all branches since the workload began. */

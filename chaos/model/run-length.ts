@@ -119,7 +119,7 @@ export interface RunLength {
 }
 
 export function runLength(
-  experiment: Pick<Experiment, 'steadyState' | 'heal' | 'checks'>,
+  experiment: Pick<Experiment, 'steadyState' | 'heal' | 'checks' | 'workload'>,
   compiled: readonly CompiledFault[],
   pace: Pace,
 ): RunLength {
@@ -131,8 +131,9 @@ export function runLength(
   }
 }
 
-/** Returns the longest time that the user's checks add to a run, in milliseconds. Repeated ones add their first and last try. */
-export const checksMs = ({ checks = [] }: Pick<Experiment, 'checks'>): number =>
+/** Returns the longest time that the user's checks and workload add to a run. Repeated checks add two tries. */
+export const checksMs = ({ checks = [], workload }: Pick<Experiment, 'checks' | 'workload'>): number =>
+  (workload ? COMMAND_START_MS + 2 * workload.timeoutMs : 0) +
   checks.reduce((sum, { everyMs, timeoutMs }) => sum + (everyMs ? 0 : COMMAND_START_MS + timeoutMs), 0) +
   Math.max(0, ...checks.filter(({ everyMs }) => everyMs).map(({ timeoutMs }) => COMMAND_START_MS + 2 * timeoutMs))
 

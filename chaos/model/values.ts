@@ -1,5 +1,6 @@
 // An experiment as values, for the runner and the verdict.
 
+import type { UserCommand } from '../../api/commands.ts'
 import type { UserCheck } from '../../api/user-checks.ts'
 import type { Limit } from './limits.ts'
 import type { ProcessAim } from './process-names.ts'
@@ -59,6 +60,8 @@ export interface Experiment {
   readonly faults: readonly ExperimentFault[]
   readonly limits?: readonly Limit[] | undefined
   readonly checks?: readonly UserCheck[] | undefined
+  /** The team's own. Its timeout is that for an operation. */
+  readonly workload?: UserCommand | undefined
   /** Absent when the network is expected to heal. */
   readonly expect?: 'apart' | undefined
   readonly heal: {

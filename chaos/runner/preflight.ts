@@ -61,7 +61,7 @@ export async function prepareCommands({ experiment, target, signal }: Session, i
   const all = commandsOf(experiment)
   const { checks = [] } = experiment
   const hasAny = all.length + checks.length > 0
-  if (!hasAny && !isScripted) return
+  if (!hasAny && !isScripted && !target.ownWorkload) return
   try {
     if (hasAny && !target.commands) throw new Error('they need processes or pods')
     await target.commands?.prepare(all, signal)

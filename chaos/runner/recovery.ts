@@ -9,6 +9,7 @@ import { firstStable, type SampleRound } from '../model/convergence.ts'
 import { observeMs, settleMs } from '../model/run-length.ts'
 import { hasFailed, judgedBeforeHeal, openFindings } from '../verdict/judge.ts'
 import { readHistory, targetsFirst, withinPhase } from './history.ts'
+import type { OwnWorkload } from './own-workload.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 
@@ -87,7 +88,7 @@ export const stepAfterStage = oncePerHistory((history): 'next' | 'wait' | 'end' 
   return lastRoundAt > deadline + (isLaunching ? record.experiment.heal.withinMs : 0) ? 'end' : 'wait'
 })
 
-export async function recover(session: Session): Promise<void> {
+export async function recover(session: Session, own?: OwnWorkload): Promise<void> {
   const { experiment, testnet, sampler, signal, now } = session
   sampler.intervalMs = session.interval(HEAL_SAMPLE_MS)
   const { faults, deadline: firstDeadline } = session.history()
@@ -121,7 +122,9 @@ export async function recover(session: Session): Promise<void> {
     const drainsAt = (heal && testnet.emptyBlocks ? enough : latest) - DRAIN_BLOCKS * testnet.blockIntervalMs
     const nodes = heal ? targetsFirst(session).slice(0, PROBED_NODES) : []
     const last = { since, nodes: nodes.map(({ name }) => name) }
-    session.workload.windDown(isNearlyOver || now() >= drainsAt ? last : undefined)
+    const isDraining = isNearlyOver || now() >= drainsAt
+    if (isDraining) await own?.finish(faults.to)
+    session.workload.windDown(isDraining ? last : undefined)
     if (isNearlyOver) await withinPhase(session, latest, over => session.workload.readTheEnd(now() >= latest, over))
     if (isNearlyOver && (staysApart || (await readTheEnd(session, heal !== undefined, latest)))) return
     // A look at all stages of a long run takes time, and a few seconds more do not matter there.

@@ -11,6 +11,7 @@ import type { ChaosTarget } from '../target/target.ts'
 import { holdStandingLoad, sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
+import { OwnWorkload } from './own-workload.ts'
 import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './preflight.ts'
 import { abortForJudge, recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
@@ -68,27 +69,30 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
   await prepareCommands(session, script !== undefined)
   let endRepeatedChecks = async (): Promise<void> => {}
   const services = new ServiceWatch(session)
+  const own = OwnWorkload.of(session)
+  const work = async (): Promise<void> => {
+    const syncs = new SyncWatch(session)
+    try {
+      const watched = syncs.start()
+      const steady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
+      session.recorder.set({ steady })
+      await session.flush()
+      const unfit = target.timeLapse && (await whyNotFollowing(session))
+      if (unfit) throw new PreflightFailed([unfit])
+      if (!steady || session.signal.aborted) return
+      await Promise.all([watched, own?.start()])
+      if (session.signal.aborted) return
+      endRepeatedChecks = await startRepeatedChecks(session)
+      await (script ? injectScript(session, script, syncs) : injectFaults(session, options.endsBy))
+    } finally {
+      syncs.end()
+    }
+    if (!session.signal.aborted) await recover(session, own).catch(error => abortForJudge(session, error))
+  }
   await record(
     session,
     services,
-    async () => {
-      const syncs = new SyncWatch(session)
-      try {
-        const watched = syncs.start()
-        const steady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
-        session.recorder.set({ steady })
-        await session.flush()
-        const unfit = target.timeLapse && (await whyNotFollowing(session))
-        if (unfit) throw new PreflightFailed([unfit])
-        if (!steady || session.signal.aborted) return
-        await watched
-        endRepeatedChecks = await startRepeatedChecks(session)
-        await (script ? injectScript(session, script, syncs) : injectFaults(session, options.endsBy))
-      } finally {
-        syncs.end()
-      }
-      if (!session.signal.aborted) await recover(session).catch(error => abortForJudge(session, error))
-    },
+    () => work().finally(() => own?.stop()),
     () => endRepeatedChecks(),
   )
   // Another build, or code that only a fault has reached, may not follow either.

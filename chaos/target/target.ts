@@ -38,6 +38,8 @@ export interface ChaosTarget {
   readonly lifecycle?: Lifecycle | undefined
   /** Absent when the target cannot run the user's steps and checks. */
   readonly commands?: Commands | undefined
+  /** The workload of a test with the library, in place of one in the experiment. It needs `commands`. */
+  readonly ownWorkload?: WorkloadProgram | undefined
   /** Absent when the target cannot run commands in stopped nodes. */
   readonly maintenance?: MaintenanceOrders | undefined
   /** Returns the wallet through which the workload uses a node; undefined for a node that has none. */
@@ -140,6 +142,10 @@ export interface Commands {
   readonly secrets: readonly string[]
   /** Whether commands have the URLs of the node. */
   reaches(node: string): boolean
+  /** Returns those URLs. */
+  urlsOf(node: string): readonly string[]
+  /** Where commands may have another clock: the time within which the fastest of their lines arrive. */
+  readonly outputDelayMs?: number
   /** Why a step with these targets cannot run, with the fix. */
   whyNoStep?(targets: readonly string[]): string | undefined
   /** What may explain that a command reaches its timeout here. */
@@ -160,8 +166,15 @@ export interface CommandRequest {
   /** The node behind TRELLIS_RPC_URL. */
   readonly node: string
   readonly onStart: () => void
+  /** Gets all output as it comes. Such a command may run until the end of the run. */
+  readonly onOutput?: (text: string) => void
   /** Kills the command with all its processes. The result then has only the output. */
   readonly signal: AbortSignal
+}
+
+/** Prints operations until the request's signal aborts. */
+export interface WorkloadProgram extends Pick<UserCommand, 'timeoutMs'> {
+  run(request: CommandRequest): Promise<CommandEnd>
 }
 
 export interface RepeatRequest extends Omit<CommandRequest, 'onStart'> {

@@ -24,6 +24,7 @@ import type { Premise } from './excuses.ts'
 import { acceptedClause, withGapsJudged } from './gaps.ts'
 import { knownClause, knownFinds, unlessKnown, withoutKnown } from './known-bugs.ts'
 import { checkOwnLimits } from './limits/limits.ts'
+import { checkOwnWorkload } from './limits/own-workload.ts'
 import { phasesOf } from './limits/phases.ts'
 import { checkSteps } from './limits/steps.ts'
 import { checkUserChecks } from './limits/user-checks.ts'
@@ -145,6 +146,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   const results = [
     ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),
     ...checkServices(history),
+    ...checkOwnWorkload(history),
     ...[...checkSteps(history), ...checkUserChecks(history)].map(result => ({
       ...result,
       answers: result.answers.map(answer => unlessExcused(history, answer)),

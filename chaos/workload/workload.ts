@@ -1,5 +1,6 @@
 // The workload of a run. It sends, reads and records, and decides no verdict (ADR 109).
 
+import type { Operation } from '../../api/operations.ts'
 import type { Wallet, WalletTerms } from '../../api/wallet.ts'
 import { pause } from '../../foundation/pause.ts'
 import { fastRng } from '../../foundation/random.ts'
@@ -103,6 +104,13 @@ export class Workload {
   /** Notes a head, which may be replaced before a sample shows it. */
   readonly noteEvent = ({ node, event }: RecordedEvent): void => {
     if (event.kind === 'head' && this.#isActive) this.#reading?.blocks.note(event, node)
+  }
+
+  /** Records operations of the team's own workload, as far as the journal has room. */
+  readonly report = (operations: readonly Operation[]): void => {
+    for (const operation of operations)
+      if (operation.kind === 'send') this.#log.sent([operation], operation, true)
+      else this.#log.asked(operation)
   }
 
   /** Sends only these last transactions from now on, so that the mempools drain; with undefined, the whole rate again. */

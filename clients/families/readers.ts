@@ -49,7 +49,6 @@ export async function loadApi({
     speaks?.standard &&
     (speaks.head ?? speaks.block ?? speaks.notReady) &&
     (await import('../generic/replaced-fields.ts'))
-  const submitting = submit && (await import('../generic/exec-submit.ts'))
   const mapping = (submit ?? lookup) && (await import('../generic/mapped-wallet.ts'))
   const producing = produce && (await import('../generic/exec-produce.ts'))
   return parts => {
@@ -63,7 +62,6 @@ export async function loadApi({
         produce: built.produce!,
         untilProducing: built.untilProducing!,
       }),
-      ...submitting?.execSubmit(parts, api),
       ...(mapping && { wallet: load => mapping.mappedWallet(parts, load !== undefined, api.wallet?.(load)) }),
       ...(producing && { produce: producing.execProduce(parts) }),
     }

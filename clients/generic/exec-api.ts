@@ -2,7 +2,6 @@
 
 import { fill } from '../../api/placeholders.ts'
 import { tryParseJson } from '../../foundation/json.ts'
-import { HttpError } from '../../runtime/http/errors.ts'
 import { type ClientAnswer, parseAnswer } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { type ClientTime, stepOf } from '../observer/client-times.ts'
@@ -114,8 +113,6 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
       shownTime = undefined
       return time
     },
-    submit: async () => ({ kind: 'refused', reason: 'the testnet has no `exec.submit`' }),
-    transaction: () => Promise.reject(new HttpError('busy', 'this client does not report transactions')),
     async start() {},
   }
 }

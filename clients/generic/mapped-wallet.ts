@@ -50,7 +50,7 @@ export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet
         keys: read ? keys : [],
         queries: [...(canFind ? ['lookup' as const] : []), ...(read ? ['read' as const] : [])],
         batch: BATCH,
-        usualRate: Array.isArray(submit) ? COMMANDS_A_SECOND : submit.rate,
+        ...(Array.isArray(submit) && { usualRate: COMMANDS_A_SECOND }),
       }
     },
     cursors: idleWallet.cursors,

@@ -7,7 +7,7 @@ spec:
   chain:
     blockInterval: 500ms
     finality: { quorum: 1/2 }
-    promises: { blocks: leader, finality: instant, survivesCrash: finalized }
+    promises: { blocks: leader, finality: instant, survivesCrash: finalized, freshReads: true, losesTransactionsOn: [] }
   client:
     exec:
       command: [etcd, '--name={name}', --data-dir=data, '--initial-cluster-token={chain}', '--initial-cluster={members}',
@@ -39,16 +39,26 @@ spec:
         body:
           key: $base64encode('b/' & $mark)
           value: "$base64encode($string({ 'time': $millis(), 'producer': '{name}' }))"
-      # Trellis sends a transaction again when it gets no answer. A second write to its key would take the first block away.
+      # The write and its block have one revision.
       submit:
         post: /v3/kv/txn
         body:
-          compare: [{ key: "$base64encode('b/' & $transaction)", target: CREATE, create_revision: 0 }]
           success:
+            - request_put: { key: $base64encode($key), value: $base64encode($value) }
             - request_put:
-                key: $base64encode('b/' & $transaction)
-                value: "$base64encode($string({ 'time': $millis(), 'transactions': [$sha256($transaction)] }))"
-        id: $sha256($transaction)
+                key: $base64encode('b/' & $value)
+                value: "$base64encode($string({ 'time': $millis(), 'transactions': [{ 'id': $value, 'key': $key, 'value': $value }] }))"
+        id: $value
+        height: $number(header.revision) - 1
+      lookup:
+        post: /v3/kv/range
+        body: { key: "$base64encode('b/' & $id)", serializable: true }
+        absent: $exists(header) and $not($exists(kvs))
+        height: $number(kvs.mod_revision) - 1
+      read:
+        post: /v3/kv/range
+        body: { key: $base64encode($key) }
+        value: $base64decode(kvs.value) ?? null
     files:
       stored.mjs: |
         // Counts the keys below b/ in a member's store (bbolt) and in its log. Entries above the commit index count too,

@@ -19,7 +19,7 @@ spec:
         exec:
           api: cometbft
           # Without this, Trellis sends no transactions.
-          submit: { rpc: broadcast_tx_sync, params: { tx: "$base64encode($transaction & '=1')" }, id: hash }
+          submit: { rpc: broadcast_tx_sync, params: { tx: "$base64encode($transaction & '=1')" }, id: hash, refused: code != 0 }
       # Without these, experiments can only watch.
       commands:
         kill: [./network.sh, kill, '{name}']

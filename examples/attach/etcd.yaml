@@ -5,7 +5,7 @@ kind: Testnet
 metadata: { name: attached-etcd }
 spec:
   chain:
-    promises: { emptyBlocks: false }
+    promises: { emptyBlocks: false, freshReads: true }
   groups:
     - name: members
       role: validator
@@ -19,9 +19,19 @@ spec:
           submit:
             post: /v3/kv/txn
             body:
-              compare: [{ key: "$base64encode('b/' & $transaction)", target: CREATE, create_revision: 0 }]
               success:
+                - request_put: { key: $base64encode($key), value: $base64encode($value) }
                 - request_put:
-                    key: $base64encode('b/' & $transaction)
-                    value: "$base64encode($string({ 'time': $millis(), 'transactions': [$sha256($transaction)] }))"
-            id: $sha256($transaction)
+                    key: $base64encode('b/' & $value)
+                    value: "$base64encode($string({ 'time': $millis(), 'transactions': [{ 'id': $value, 'key': $key, 'value': $value }] }))"
+            id: $value
+            height: $number(header.revision) - 1
+          lookup:
+            post: /v3/kv/range
+            body: { key: "$base64encode('b/' & $id)", serializable: true }
+            absent: $exists(header) and $not($exists(kvs))
+            height: $number(kvs.mod_revision) - 1
+          read:
+            post: /v3/kv/range
+            body: { key: $base64encode($key) }
+            value: $base64decode(kvs.value) ?? null

@@ -22,6 +22,7 @@ import { collectionPath, type ObjectName, objectPath, type Pod, resources } from
 import type { Writer } from '../runtime/writer.ts'
 import { checkLoop, readCheckLoop } from './check-loop.ts'
 import { COMMAND_CONTAINER, commandPod, commandStateOf } from './command-pod.ts'
+import { LogCursor } from './log-cursor.ts'
 import { persistently } from './persistently.ts'
 
 const POLL_MS = 500
@@ -81,6 +82,12 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
       runner: await retried(() => api.get(resources.pods, runner, signal)),
     })
 
+  function placeOf(node: string) {
+    const spec = testnet.spec.groups.find(({ name }) => name === nodes.find(each => each.name === node)?.group)
+    const host = nodeHost(testnet.metadata.name, node, runner.namespace!)
+    return { spec, host, endpoints: spec && urlsAt(host, testnet, { spec }, apiPassword(seedOf(testnet))) }
+  }
+
   async function outputOf(id: string): Promise<string> {
     const path = objectPath(resources.pods, nameOf(id), 'log')
     const query = { container: COMMAND_CONTAINER, tailLines: String(LOG_LINES) }
@@ -91,6 +98,7 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
 
   async function follow(id: string, uid: string, request: CommandRequest): Promise<Omit<CommandEnd, 'output'>> {
     const deadline = Date.now() + COMMAND_START_MS
+    const cursor = new LogCursor()
     for (let hasStarted = false; ; await pause(POLL_MS, request.signal)) {
       const pod = await retried(() => api.get(resources.pods, nameOf(id), signal))
       if (pod.metadata.uid !== uid) throw new Error('its pod was replaced')
@@ -101,6 +109,13 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
         throw new Error(`after ${span(COMMAND_START_MS)}: ${state.reason}`)
       if (state.is !== 'waiting' && !hasStarted) request.onStart()
       hasStarted ||= state.is !== 'waiting'
+      if (hasStarted && request.onOutput) {
+        const [path, query] = [
+          objectPath(resources.pods, nameOf(id), 'log'),
+          { container: COMMAND_CONTAINER, ...cursor.query },
+        ]
+        request.onOutput(cursor.take(await retried(() => api.text({ method: 'GET', path, query, signal }))))
+      }
       if (state.is === 'over') return state
       if (request.signal.aborted) return {}
     }
@@ -150,6 +165,8 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     // The keys do not depend on the prefix of addresses, which only a node knows.
     secrets: commandSecrets(testnet, await chainAccess(testnet, { prefix: 'any' })),
     reaches,
+    urlsOf: node => Object.values(placeOf(node).endpoints ?? {}),
+    outputDelayMs: POLL_MS,
     whyNoStep: targets =>
       targets.some(reaches) ? undefined : 'a step reaches only exposed nodes: give their group `expose: {}`',
     timeoutHint: 'its network policy allows only the pods of the testnet and DNS',
@@ -163,7 +180,11 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     },
     run: async (command, request) => {
       const { id, node } = request
-      const wanted = await podOf(id, command, node)
+      const wanted = await podOf(
+        id,
+        request.onOutput ? { ...command, timeoutMs: options.endsBy - Date.now() } : command,
+        node,
+      )
       try {
         const { metadata } = await retried(() => writer.create(resources.pods, wanted, signal)).catch(async error => {
           // The answer to an earlier attempt may have been lost.
@@ -180,9 +201,7 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     },
     repeat,
     sender: (request, node) => {
-      const spec = testnet.spec.groups.find(({ name }) => name === nodes.find(each => each.name === node)?.group)
-      const host = nodeHost(testnet.metadata.name, node, runner.namespace!)
-      const endpoints = spec && urlsAt(host, testnet, { spec }, apiPassword(seedOf(testnet)))
+      const { spec, host, endpoints } = placeOf(node)
       const { tls, cookieFile } = apiSettingsOf(spec?.client?.exec?.api)
       if (request.url === undefined && (tls?.cert ?? cookieFile))
         throw new Error(`only the pod of ${node} has the credentials of its API: write a \`command\` with its own`)

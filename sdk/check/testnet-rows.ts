@@ -58,11 +58,13 @@ export function refusalRow(problem: string): CheckRow {
   return found && fix ? missing('block interval', found, fix) : nodeMistake(problem)
 }
 
-/** The first transaction while it is in no block: the node refuses it, or has given it an id. */
+/** The first transaction, while the node refuses it, has it in no block, or gives a wrong answer about it. */
 export interface FirstTransaction {
   readonly id: string | undefined
   /** `isMistake`: the request or its answer does not fit the file. Other refusals may pass, as when funds must mature first. */
   readonly refusal: { readonly text: string; readonly isMistake: boolean } | undefined
+  /** `field` is the part of `exec` that has given it. */
+  readonly wrongAnswer?: { readonly field: string; readonly text: string } | undefined
   /** The blocks since the node took it. */
   readonly blocks: number
   /** The time since then, or since the first refusal. */
@@ -100,7 +102,13 @@ export function earlyMistake(
     return missing('finality', found, fixes.finality)
   }
   if (transaction && transaction.forMs >= TRANSACTION_MS) {
-    const { id, refusal, blocks } = transaction
+    const { id, refusal, wrongAnswer, blocks } = transaction
+    if (wrongAnswer)
+      return missing(
+        'transactions',
+        wrongAnswer.text,
+        `correct \`exec.${wrongAnswer.field}\` (docs/guides/workload.md)`,
+      )
     // Without a block, no funds mature.
     if (id === undefined && (refusal?.isMistake || !emptyBlocks))
       return missing('transactions', `the node refuses them: ${refusal?.text}`, 'correct `exec.submit`')
@@ -155,6 +163,8 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`'),
     ...(finalityRow(seen) ?? restate('finality', 'fork', 'correct `promises.finality` or `chain.finality.quorum`')),
     ...restate('transactions', 'transactions', fixes.submit),
+    ...restate('lookups', 'lookups', 'correct `exec.lookup`, `promises.indexWithin` or `promises.indexDepth`'),
+    ...restate('reads', 'reads', 'correct `exec.read`, `promises.readLag` or `promises.freshReads`'),
     ...restate('state', 'state', 'report as `stateRoot` the state after the head'),
     ...restate('alarms', 'alarms', 'fix the client, or set `exec.alarms`').filter(({ state }) => state === 'missing'),
     ...stop,

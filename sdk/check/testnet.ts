@@ -6,12 +6,13 @@ import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { listed } from '../../foundation/listed.ts'
+import { localEndpoints } from '../../local/chaos-target.ts'
 import { LocalError } from '../../local/errors.ts'
 import { unsupportedHere } from '../../local/program.ts'
-import { canarySource } from '../../testnet/canary.ts'
 import { expand } from '../../testnet/expand.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
+import { walletsOf } from '../../testnet/wallets.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { InterruptedError } from '../errors.ts'
 import { run } from '../run.ts'
@@ -104,7 +105,10 @@ async function checkStarted(
   await started.ready()
   const { withinMs } = experimentOn(experiment, testnet).steadyState
   const questions = new NodeQuestions(started.local!.record(), facts, progress)
-  const parts = { record: started.local!.record, questions, facts, canaries: canarySource(expanded), withinMs }
+  const walletOf = walletsOf(expanded, localEndpoints(started.local!.folder, started.local!.record()))
+  const mapped = expanded.nodes.filter(({ client }) => client?.settings.exec?.submit && !expanded.load.whyNoSending)
+  const mappedWallet = (node: string) => (mapped.some(({ name }) => name === node) ? walletOf(node) : undefined)
+  const parts = { record: started.local!.record, questions, facts, mappedWallet, withinMs }
   const mistake = await watchFirstBlocks(parts, progress, signal)
   if (mistake) return stoppedAt(mistake)
   if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')

@@ -55,10 +55,13 @@ export function readLimits(
         ]
       : []),
   ])
-  const { steadyState, checks, heal, injector } = (parsed.plain as WrittenExperiment).spec
+  const { steadyState, checks, workload, heal, injector } = (parsed.plain as WrittenExperiment).spec
   const limits = spec.limits && limitsFor(spec.limits, [])
   const alone = { ...parsed.value, spec: { ...spec, faults: [], schedule: undefined, repeat: undefined } }
   if (simulated) assertSimulatedFaults({ ...parsed, value: alone })
   else if (!cluster) withPrograms(alone, testnet, file, process.env)
-  return { spec: JSON.parse(JSON.stringify({ steadyState, limits, checks, heal, injector })), folder: dirname(file) }
+  return {
+    spec: JSON.parse(JSON.stringify({ steadyState, limits, checks, workload, heal, injector })),
+    folder: dirname(file),
+  }
 }

@@ -28,6 +28,7 @@ import { type EndedRun, run, worseOf } from '../run.ts'
 import { readRunLogs, runFiles } from '../run-folder/files.ts'
 import type { KeptEvidence } from '../run-folder/keeper.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
+import { FunctionWorkload } from './function-workload.ts'
 import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
 import { ScriptedRun, type SingleRun } from './scripted-run.ts'
 import { reachGoal } from './until.ts'
@@ -56,6 +57,7 @@ export class LibraryHost implements Handlers {
   readonly #scripts = new Map<number, ScriptedRun>()
   /** The latest runs by their folder, because the user's checks may still change their verdicts. */
   readonly #ended = new RecentMap<string, EndedRun>(MAX_ENDED_RUNS)
+  readonly #workloads = new Map<number | undefined, FunctionWorkload>()
   readonly #running = new Set<AbortController>()
 
   async start({ testnet: input, options }: Request<'start'>, signal: AbortSignal): Promise<TestnetLayout> {
@@ -130,9 +132,13 @@ export class LibraryHost implements Handlers {
     }
   }
 
-  async run({ experiment: input }: Request<'run'>, signal: AbortSignal): Promise<JudgedRun> {
+  async run({ experiment: input, workload }: Request<'run'>, signal: AbortSignal): Promise<JudgedRun> {
     const request = readSingleRun(input, this.#writtenName)
-    return this.#judged(await this.#run(request, signal), signal, request.experiment)
+    return this.#judged(await this.#run(request, signal, workload), signal, request.experiment)
+  }
+
+  async exchange({ workload, ...news }: Request<'exchange'>): Promise<ReturnType<HostCalls['exchange']>> {
+    return this.#workloads.get(workload)?.exchange(news) ?? 'waiting'
   }
 
   async trial(
@@ -144,8 +150,9 @@ export class LibraryHost implements Handlers {
     return { record, journal, verdict, logs: verdict.result === 'failed' ? await readLogs() : [] }
   }
 
-  async inject({ script, settings, fault }: Request<'inject'>, signal: AbortSignal) {
-    const executor = { testnet: this.#testnet, isLocal: !this.#settings.cluster, run: this.#run.bind(this) }
+  async inject({ script, settings, fault, workload }: Request<'inject'>, signal: AbortSignal) {
+    const start = (request: SingleRun, stop: AbortSignal) => this.#run(request, stop, workload)
+    const executor = { testnet: this.#testnet, isLocal: !this.#settings.cluster, run: start }
     if (!this.#scripts.has(script)) this.#scripts.set(script, new ScriptedRun(executor, settings))
     return await this.#scripts.get(script)!.inject(fault, signal)
   }
@@ -220,7 +227,19 @@ export class LibraryHost implements Handlers {
     return this.#testnet.metadata.name
   }
 
-  async #run({ experiment: { parsed, written }, file, ...more }: SingleRun, signal: AbortSignal): Promise<EndedRun> {
+  async #run(
+    { experiment: { parsed, written }, file, ...more }: SingleRun,
+    signal: AbortSignal,
+    workload?: number,
+  ): Promise<EndedRun> {
+    const ownWorkload = workload === undefined ? undefined : new FunctionWorkload()
+    if (ownWorkload && (this.#settings.cluster || parsed.value.spec.workload))
+      throw new UsageError(
+        'a workload function works only on this machine, and not beside `spec.workload`',
+        'name one program in `spec.workload`',
+        'invalid-input',
+      )
+    if (ownWorkload) this.#workloads.set(workload, ownWorkload)
     const own = new AbortController()
     const either = AbortSignal.any([signal, own.signal])
     const { simulated } = this.#settings
@@ -231,13 +250,14 @@ export class LibraryHost implements Handlers {
         { document: parsed, file, on: simulated ? this.#testnet : this.#name },
         either,
       )
-      const result = await run(this.#runner!, { ...planned!, ...more, written, seed }, silent, either)
+      const result = await run(this.#runner!, { ...planned!, ...more, written, seed, ownWorkload }, silent, either)
       if (result.folder) this.#ended.set(result.folder, result)
       // Without a record the user's checks cannot run, so only a failure stands.
       if (result.record || (result.verdict.result === 'failed' && !more.script)) return result
       throw new UsageError(result.verdict.reason, `there is no record: ${result.whyNoRecord}`)
     } finally {
       this.#running.delete(own)
+      this.#workloads.delete(workload)
     }
   }
 

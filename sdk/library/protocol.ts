@@ -23,6 +23,13 @@ export type HostSettings = Pick<
 >
 export type ScriptSettings = Omit<ScriptOptions, 'signal'>
 
+/** What a workload function has reported since the last exchange, and how it has ended. */
+export interface WorkloadNews {
+  readonly lines: string
+  readonly problem: string | undefined
+}
+export type WorkloadState = 'waiting' | 'running' | 'over'
+
 export type SearchSettings = Omit<ExploreOptions, 'signal' | 'limits'> & { readonly limits?: HostInput | undefined }
 
 export type TestnetLayout = Pick<RunningTestnet, 'name' | 'chainId' | 'parameters' | 'accounts' | 'nodes'>
@@ -39,14 +46,15 @@ export interface JudgedRun {
   readonly yaml?: string
 }
 
-/** A host has at most one testnet, which `start` or `attach` sets. `script` is a number that the caller chooses. */
+/** A host has at most one testnet, which `start` or `attach` sets. The caller numbers each `script` and `workload`. */
 export interface HostCalls {
   start(request: { testnet: HostInput; options: HostSettings }): TestnetLayout
   attach(request: { name: string; options: HostSettings }): TestnetLayout
   status(request: null): NodeReading[]
   logs(request: { node: string; tail: number }): string[]
   until(request: { goal: Goal; within: string | undefined }): void
-  run(request: { experiment: HostInput }): JudgedRun
+  run(request: { experiment: HostInput; workload?: number | undefined }): JudgedRun
+  exchange(request: WorkloadNews & { workload: number }): WorkloadState
   /** A run of a search, which keeps the evidence itself. A failed one has its logs. */
   trial(request: {
     experiment: HostInput
@@ -56,6 +64,7 @@ export interface HostCalls {
     script: number
     settings: ScriptSettings
     fault: object
+    workload: number | undefined
   }): Pick<InjectedFault, 'name' | 'targets' | 'sides'>
   lift(request: { script: number; fault: string }): void
   finish(request: { script: number }): JudgedRun

@@ -7,6 +7,7 @@ import type { HostProcess } from './host-process.ts'
 import type { HostInput, JudgedRun, TestnetLayout } from './protocol.ts'
 import { withChecks } from './run-verdict.ts'
 import type { Chaos, ExperimentInput, RunningTestnet, ScriptOptions } from './types.ts'
+import { withWorkload } from './workload.ts'
 
 const DEFAULT_TAIL = 100
 let scripts = 0
@@ -34,20 +35,27 @@ export function runningTestnet(host: HostProcess, layout: TestnetLayout): Runnin
       await host.call('until', { goal, within }, signal)
     },
     experiment: async (experiment: ExperimentInput | ((chaos: Chaos) => unknown), options: ScriptOptions = {}) => {
-      const { signal, checks = {}, ...rest } = options
+      const { signal, checks = {}, workload: given, ...rest } = options
+      const body = typeof given === 'function' ? given : undefined
       // Functions run in this process, and the other checks become a part of the experiment.
       const all = Object.entries(checks)
       const written = all.flatMap(([name, check]) => (typeof check === 'function' ? [] : { name, ...check }))
       const functions = all.flatMap(([title, check]) => (typeof check === 'function' ? [[title, check] as const] : []))
       const own = { signal, checks: Object.fromEntries(functions) }
-      const others = { ...rest, ...(written.length > 0 && { checks: written }) }
+      const others = {
+        ...rest,
+        ...(written.length > 0 && { checks: written }),
+        ...(given && !body && { workload: given }),
+      }
+      const judged = async (run: (workload: number | undefined) => Promise<JudgedRun>) =>
+        await withChecks(host, await withWorkload(host, body, run), own)
       if (typeof experiment === 'function')
-        return await withChecks(host, await runScript(host, experiment, { ...others, signal }), own)
+        return await judged(workload => runScript(host, experiment, { ...others, signal }, workload))
       // A limit that is ignored could pass a run that should fail.
       const [other] = Object.keys(others)
       if (other !== undefined)
         throw new TrellisError('invalid-input', `\`${other}\` is an option of scripts; write it into the experiment`)
-      return await withChecks(host, await host.call('run', { experiment: toHostInput(experiment) }, signal), own)
+      return await judged(workload => host.call('run', { experiment: toHostInput(experiment), workload }, signal))
     },
     save: async (path, { signal } = {}) => await host.call('save', { path: resolve(path) }, signal),
     keep: () => host.call('keep', null),
@@ -60,12 +68,13 @@ async function runScript(
   host: HostProcess,
   body: (chaos: Chaos) => unknown,
   { signal, ...settings }: ScriptOptions,
+  workload: number | undefined,
 ): Promise<JudgedRun> {
   const script = scripts++
   let isOver = false
   const inject: Chaos['inject'] = async fault => {
     if (isOver) throw new TrellisError('interrupted', 'the script has ended; inject faults before it returns')
-    const injected = await host.call('inject', { script, settings, fault }, signal)
+    const injected = await host.call('inject', { script, settings, fault, workload }, signal)
     const lift = async (): Promise<void> => {
       if (!isOver) await host.call('lift', { script, fault: injected.name })
     }

@@ -1155,10 +1155,6 @@ export interface TestnetDocument {
                      * The height at which the transaction was executed, for a node that answers only then. `promises.freshReads` needs it. At most 4096 characters.
                      */
                     height?: string
-                    /**
-                     * Lowers the default rate of a run, in transactions a second. `spec.load.rate` overrides it. From 0.1 to 1000.
-                     */
-                    rate?: number
                   }
               /**
                * The request that finds the transaction `$id`, and expressions for its answer (docs/guides/workload.md). Default: that of the standard API.
@@ -2973,6 +2969,26 @@ export interface ExperimentDocument {
        */
       timeout?: string
     }[]
+    /**
+     * Your own program that sends transactions from before the faults until after the heal, and prints one JSON line for each operation. They get the same checks as those of Trellis (docs/guides/workload.md).
+     */
+    workload?: {
+      /**
+       * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+       *
+       * @minItems 1
+       * @maxItems 64
+       */
+      command: string[]
+      /**
+       * On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       */
+      image?: string
+      /**
+       * How long the run waits for its first operation, and for its first one after the faults. Default: `60s`. A duration, from `100ms` to `1h`.
+       */
+      timeout?: string
+    }
     /**
      * The outcome that passes. `healed`: all nodes follow one chain again. `apart`: the sides of a partition finalize different blocks, and each keeps its own chain. Default: `healed`.
      */

@@ -81,7 +81,10 @@ export interface ExploreOptions extends SearchOptions {
   /** Leaves the testnet as it is, apart from the values that it lists. Otherwise its preset may let the search draw its size, its load and more. */
   readonly asWritten?: boolean
   /** Limits and checks for every run, or the file of an experiment that has them. Its faults are not used. */
-  readonly limits?: string | URL | Pick<WrittenSpec, 'steadyState' | 'limits' | 'checks' | 'heal' | 'injector'>
+  readonly limits?:
+    | string
+    | URL
+    | Pick<WrittenSpec, 'steadyState' | 'limits' | 'checks' | 'workload' | 'heal' | 'injector'>
   /** Timeouts of your client, such as `90s`. Some faults end just before or after them. */
   readonly timers?: readonly string[]
   /** Searches in a time lapse of this factor, or with `true` of one that it chooses. It repeats and shrinks failures in true time. */
@@ -108,10 +111,30 @@ export interface ScriptOptions
     | readonly WrittenCheck[]
     | Readonly<Record<string, OwnCheck | Omit<WrittenCheck, 'name'>>>
     | undefined
+  /** Your own workload: a program as in a file, or on this machine a function. */
+  readonly workload?: WrittenSpec['workload'] | WorkloadFunction
   /** The name of the experiment in reports. Default: `script`. */
   readonly name?: string
   /** The longest time from the first fault to the end of the script. After it the faults are lifted. Default: `10m`. */
   readonly within?: string
+}
+
+/** Sends transactions and reads until the signal aborts. Trellis calls it before the first fault, and checks what it reports. */
+export type WorkloadFunction = (context: {
+  readonly report: (operation: ReportedOperation) => void
+  readonly signal: AbortSignal
+}) => unknown
+
+/** One request and its answer. docs/guides/workload.md lists all fields. */
+export interface ReportedOperation {
+  readonly kind: 'send' | 'lookup' | 'read' | 'events'
+  /** The name or a URL of the node that was asked. */
+  readonly node: string
+  /** `Date.now()` before the request. */
+  readonly start?: number
+  /** `failed` is a definite refusal. Default: `ok`, and with a `reason` `unknown`. */
+  readonly outcome?: 'ok' | 'failed' | 'unknown'
+  readonly [field: string]: unknown
 }
 
 /** Judges a run from its record. A check that throws makes the run inconclusive. */
@@ -201,7 +224,10 @@ export interface RunningTestnet extends AsyncDisposable {
    */
   experiment(script: (chaos: Chaos) => unknown, options?: ScriptOptions): Promise<RunVerdict>
   /** Runs an experiment from a file or an object and returns the verdict. */
-  experiment(experiment: ExperimentInput, options?: JudgeOptions): Promise<RunVerdict>
+  experiment(
+    experiment: ExperimentInput,
+    options?: JudgeOptions & { readonly workload?: WorkloadFunction },
+  ): Promise<RunVerdict>
   /**
    * Writes the data of all nodes into a new file for the option `from`, and returns the height of their head. The nodes are restarted.
    * @throws TrellisError `refused` when the file exists, or `not-ready` when the nodes have no common head

@@ -26,6 +26,7 @@ export function localCommands(folder: string, record: TestnetRecord, env: NodeJS
   return {
     secrets,
     reaches: () => true,
+    urlsOf: node => Object.values(access.nodes.find(({ name }) => name === node)?.endpoints ?? {}),
     // Once, because a node that a fault has stopped would delay the start of a step.
     prepare: async () => {
       const rows = nodeRows(record.nodes, (await askNodes(record)).nodes)
@@ -40,7 +41,8 @@ export function localCommands(folder: string, record: TestnetRecord, env: NodeJS
       ),
     run: ({ command }, request) => {
       const node = access.nodes.find(({ name }) => name === request.node)!
-      return runCommand(command, { ...inherited, ...environmentAt(access, node) }, request, hasAttachedNodes(record))
+      const keepsDaemons = hasAttachedNodes(record) && !request.onOutput
+      return runCommand(command, { ...inherited, ...environmentAt(access, node) }, request, keepsDaemons)
     },
   }
 }

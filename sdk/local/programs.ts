@@ -91,7 +91,11 @@ export function withPrograms(
   const checks = experiment.spec.checks?.map(({ command, ...check }) =>
     command ? located({ ...check, command }, `check ${check.name}`) : check,
   )
-  return { ...experiment, spec: { ...experiment.spec, faults, ...(checks && { checks }) } }
+  const workload = experiment.spec.workload && located(experiment.spec.workload, 'spec.workload')
+  return {
+    ...experiment,
+    spec: { ...experiment.spec, faults, ...(checks && { checks }), ...(workload && { workload }) },
+  }
 }
 
 function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string, field: string): void {

@@ -106,7 +106,7 @@ function tokensOf(folder: string, { nodes }: TestnetRecord): string[] {
 /** Runs the experiment on the testnet, which stays claimed until the recording is closed. @throws PreflightFailed, UsageError */
 export async function recordHere(
   root: string,
-  { testnet, experiment, script, endsBy, onProgress, openJournal }: RunRequest,
+  { testnet, experiment, script, ownWorkload, endsBy, onProgress, openJournal }: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<Recording> {
@@ -134,7 +134,7 @@ export async function recordHere(
     const journal = openJournal?.({ secrets, testnetFolder: dirname(record.file) })
     if (journal?.paths) listRun(folder, journal.paths)
     const recorded = await recordExperiment({
-      target: { ...target, commands: localCommands(folder, record, process.env) },
+      target: { ...target, ownWorkload, commands: localCommands(folder, record, process.env) },
       experiment: values,
       script: source,
       journal,

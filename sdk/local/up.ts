@@ -128,6 +128,7 @@ function startSupervisor(
     },
     detach: () => supervisor.order('detach'),
     local: {
+      folder,
       metricsTargets: targetsFile(folder),
       // Once the nodes are ready, only a supervisor in the foreground reports changes.
       record: () => (wasReady && findTestnet(root, name)?.record) || latest,

@@ -83,6 +83,12 @@ describe.concurrent('trellis check', () => {
     expect(code).toBe(1)
   })
 
+  test('stops at a lookup that does not find the first transaction', async context => {
+    const submit = { post: '/transactions', body: '{transaction}' }
+    const { failed } = await check(context, { api, submit, lookup: { get: '/?id={id}', height: 'block ?? null' } })
+    expect(failed).toEqual({ transactions: expect.stringMatching(/lists .* is pending; correct `exec.lookup`/) })
+  })
+
   test('stops at a promise that the first blocks contradict', async context => {
     const { failed } = await check(context, { api }, { finality: 'instant' })
     // An early fork of the two miners contradicts it too, in another line.

@@ -12,18 +12,39 @@ import { hasClient, hasNamespaces, settingsOf } from './testnet.ts'
 
 const example = (name: string): string => join(import.meta.dirname, `../../examples/clients/${name}.yaml`)
 
-async function cutInHalves(name: PresetFile) {
+async function cutInHalves(
+  name: PresetFile,
+  result: 'passed' | 'failed' = 'passed',
+  exec = {},
+  experiment = `${name}-halves`,
+) {
   const cli = commandLine()
   onTestFinished(() => cli.remove())
-  await cli.up(readFileSync(example(name), 'utf8').replace(`client: ${name}`, `client: ${settingsOf(name)}`))
-  return await expectVerdict(cli, 'passed', example(`${name}-halves`))
+  const client = JSON.stringify({ ...JSON.parse(settingsOf(name)), exec })
+  await cli.up(readFileSync(example(name), 'utf8').replace(`client: ${name}`, `client: ${client}`))
+  return await expectVerdict(cli, result, example(experiment))
 }
 
 test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
-  'two of three members of etcd go on in a partition, and no write is lost',
+  'two of three members of etcd go on in a partition, and neither Trellis nor the example program loses a write or reads a stale one',
   async () => {
-    const { passed } = await cutInHalves('etcd')
-    expect([passed.fork, passed.transactions, passed.history]).toEqual([true, true, true])
+    const { passed } = await cutInHalves('etcd', 'passed', {}, '../commands/writes')
+    expect(passed).toMatchObject({
+      fork: true,
+      transactions: true,
+      history: true,
+      lookups: true,
+      reads: true,
+      workload: true,
+    })
+  },
+)
+
+test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
+  'serializable reads of etcd are not fresh',
+  async () => {
+    const { finding } = await cutInHalves('etcd', 'failed', { read: { body: { serializable: true } } })
+    expect(finding('reads').value).toContain('stale read')
   },
 )
 

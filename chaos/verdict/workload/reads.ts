@@ -1,12 +1,13 @@
 // Finding: each read equals the replayed state at a block that its node can have had at that time (ADR 113).
 
-import type { OperationOf } from '../../../api/operations.ts'
+import { type OperationOf, OWN_KEY_PREFIX } from '../../../api/operations.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { blockTreeOf, sharedBlock } from '../../history/block-tree.ts'
-import { DEEP_BLOCKS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
+import { DEEP_BLOCKS, NOTICED_WITHIN_MS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import { type HeadRange, headRangesOf } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
 import { amountIn, type BaseValue, type KeyState, StateReplay } from '../../history/replay.ts'
 import { lastIndexUpTo } from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
@@ -39,6 +40,20 @@ export function checkReads(history: RunHistory): CheckResult {
   return { ...tally.result('read', limit, events), ...(all.length > 0 && { gaps }) }
 }
 
+/** Returns the lowest height with a transaction that the team's workload may have had no time to report. */
+const unreportedFrom = oncePerHistory(history => {
+  const { log } = workloadOf(history)
+  const own = operationsByKind(history).read!.filter(({ key }) => key.startsWith(OWN_KEY_PREFIX))
+  const since = Math.max(own[0]!.start, own.at(-1)!.end - NOTICED_WITHIN_MS)
+  return log.blocks
+    .values()
+    .filter(
+      ({ readings, transactions }) =>
+        readings[0]!.end >= since && transactions.some(({ id }) => log.find(id)!.sends.length === 0),
+    )
+    .reduce((lowest, { height }) => Math.min(lowest, height), Infinity)
+})
+
 class ReadJudge {
   hasTestedFreshness = false
   readonly #history: RunHistory
@@ -57,6 +72,8 @@ class ReadJudge {
 
   next(read: Read): void {
     const range = headRangesOf(this.#history)(read.node, read.start, read.end)
+    if (read.key.startsWith(OWN_KEY_PREFIX) && range.high >= unreportedFrom(this.#history))
+      return void this.#tally.counts.cannotTell++
     const outcome = this.#compare(read, range)
     const isWrong = outcome === 'wrong' || (outcome === 'suspect' && this.#wasNeverWritten(read, range))
     const missed = isWrong ? undefined : this.#findMissedWrite(read, range)

@@ -1,4 +1,4 @@
-// Checks, faults on one process, a restart with a command and an upgrade, in pods of the example chain. The test reads the record.
+// Checks, workloads, faults on one process, a restart with a command and an upgrade, in pods of the example chain.
 // @module-tag full
 
 import { copyFile, mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
@@ -54,6 +54,7 @@ const loadRelease = (reference: string, addition = '') =>
 const exec = {
   command: ['node', '/chain.mjs', '{name}', '{genesis}', '{host}', '{port.p2p}', '{port.api}', '{peers}'],
   watch: ['node', '/watch.mjs', 'http://{host}:{port.api}'],
+  submit: { post: '/transactions', body: '{transaction}' },
   processes: [{ name: 'app', command: ['sleep', '86400'] }],
 }
 const chain = { protocol: 'exec', blockInterval: '500ms' }
@@ -75,6 +76,12 @@ const checks = [
     command: ['sh', '-c', '[ ! -e /tmp/tried ] || { echo again; exit 3; }; echo >/tmp/tried'],
   },
 ].map(check => ({ ...check, every: '1s' }))
+
+const sending = `while sleep 0.5; do
+  count=$((count + 1))
+  id=$(wget -q -O - --post-data "own-$count" "$TRELLIS_RPC_URL") &&
+    printf '{"kind":"send","node":"%s","id":"%s","spends":"%s"}\\n' "$TRELLIS_RPC_URL" $id $count
+done`
 
 test.skipIf(notOurMachines)(
   'checks run while a process is killed and paused, a node is rolled back, and the miners halt and get their next image',
@@ -100,6 +107,7 @@ test.skipIf(notOurMachines)(
     const record = await new Experiments(testnet).untilRecorded('inside', {
       steadyState: withoutWaiting.steadyState,
       checks,
+      workload: { image: NEXT, command: ['sh', '-c', sending] },
       faults: [
         faultOn('full-0/app', 'crash', { kill: {} }),
         faultOn('full-0/app', 'hang', { when: { after: 'crash', delay: '2s' }, pause: {} }),
@@ -109,7 +117,7 @@ test.skipIf(notOurMachines)(
       heal: { within: '2m', observe: '1s' },
     })
     const verdict = judge(record)
-    for (const id of ['effect', 'crash', 'durability', 'step-roll-back'] as const) {
+    for (const id of ['effect', 'crash', 'durability', 'step-roll-back', 'workload'] as const) {
       const finding = findingIn(verdict, id)
       expect.soft(finding.passed, linesOfFinding(finding)).toBe(true)
     }
@@ -120,6 +128,13 @@ test.skipIf(notOurMachines)(
       expect.soft(passes.at(-1)?.from).toBeGreaterThan(record.windows.at(-1)!.plannedStart)
     }
     expect.soft(once).toMatchObject({ tries: 2, misses: [{ exitCode: 3, output: 'again' }] })
+
+    const executed = new Set(record.blockReadings!.flatMap(({ transactions = [] }) => transactions.map(({ id }) => id)))
+    const sends = record.operations!.filter(operation => operation.kind === 'send')
+    const senders = sends.flatMap(({ id, node, spends }) => (executed.has(id!) ? `${spends ? 'own ' : ''}${node}` : []))
+    expect.soft(new Set(senders)).toEqual(new Set(['miner-0', 'miner-1', 'full-0', 'own full-0']))
+    const counts = sends.flatMap(({ spends }) => (spends ? Number(spends) : []))
+    expect.soft(counts, 'each line is read once').toEqual(counts.map((_, index) => index + 1))
 
     const changes = record.events.flatMap(({ event }) => (event.kind === 'process' ? event.change : []))
     expect.soft(changes).toEqual(['killed', 'started', 'paused', 'resumed'])

@@ -1291,6 +1291,42 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                workload:
+                  description: Your own program that sends transactions from before the faults until after the heal, and prints one JSON line for each operation. They get the same checks as those of Trellis (docs/guides/workload.md).
+                  type: object
+                  properties:
+                    command:
+                      minItems: 1
+                      maxItems: 64
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 16384
+                      description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+                      x-kubernetes-list-type: atomic
+                    image:
+                      description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                      type: string
+                      minLength: 1
+                      maxLength: 512
+                      pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                    timeout:
+                      default: 60s
+                      description: "How long the run waits for its first operation, and for its first one after the faults. Default: `60s`. A duration, from `100ms` to `1h`."
+                      type: string
+                      maxLength: 32
+                      pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                      x-kubernetes-validations:
+                        - rule: duration(self) >= duration('100ms')
+                          message: must be at least 100ms
+                        - rule: duration(self) <= duration('1h')
+                          message: must be at most 1h
+                  required:
+                    - command
+                  x-kubernetes-validations:
+                    - rule: has(self.image)
+                      message: "is missing: in a cluster, name the image in which the command runs"
+                      fieldPath: .image
                 expect:
                   default: healed
                   description: "The outcome that passes. `healed`: all nodes follow one chain again. `apart`: the sides of a partition finalize different blocks, and each keeps its own chain. Default: `healed`."
@@ -1489,7 +1525,7 @@ spec:
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
-                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.checks) == has(oldSelf.checks) && (!has(self.checks) || self.checks == oldSelf.checks), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.variations) == has(oldSelf.variations) && (!has(self.variations) || self.variations == oldSelf.variations), self.keep == oldSelf.keep].all(same, same)
+                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.checks) == has(oldSelf.checks) && (!has(self.checks) || self.checks == oldSelf.checks), has(self.workload) == has(oldSelf.workload) && (!has(self.workload) || self.workload == oldSelf.workload), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.variations) == has(oldSelf.variations) && (!has(self.variations) || self.variations == oldSelf.variations), self.keep == oldSelf.keep].all(same, same)
                   message: "is immutable except for `abort`: create a new experiment for another run"
                 - rule: "!has(oldSelf.schedule) || self.testnet == oldSelf.testnet"
                   message: "a schedule stays with its testnet: create another schedule under another name"

@@ -1,0 +1,24 @@
+// Finding: the team's own workload ran throughout. The checks of chaos/verdict/workload/ judge its operations.
+import { plural } from '../../../foundation/format.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { doubts, type NamedResult, passes } from '../answer.ts'
+
+export function checkOwnWorkload({ record: { ownWorkload, experiment } }: RunHistory): NamedResult[] {
+  if (!ownWorkload && !experiment.workload) return []
+  const { operations = 0, output, problem = operations > 0 ? undefined : 'did not run to the end' } = ownWorkload ?? {}
+  const answer = problem
+    ? doubts('failed-command', `your workload ${problem}`)
+    : passes(`it reported ${plural(operations, 'operation')}`)
+  const limit = 'it reports operations before and after the faults'
+  return [
+    {
+      id: 'workload',
+      group: 'limits',
+      title: 'Your workload',
+      answers: [answer],
+      limit,
+      figures: { operations },
+      output,
+    },
+  ]
+}
