@@ -133,7 +133,7 @@ export const execSettings = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      "The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. With `api: ethereum`, and with `api: cometbft` on a chain of the Cosmos SDK, they pay for Trellis' transactions. Default: the preset's.",
+      "The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. With `api: ethereum`, and with `api: cometbft` on a chain of the Cosmos SDK, the richest one moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. Default: the preset's.",
     ),
   setup: commands
     .optional()

@@ -70,6 +70,7 @@ export interface NodeExecution {
   /** The host of the node and its client together. */
   readonly faultHost: FaultHost
   readonly adminRoutes?: Router
+  readonly yieldLoad: (ms: number) => void
   /** What the public port shows instead of the node's own view. */
   readonly view: (own: NodeReader) => NodeReader
 }
@@ -376,7 +377,7 @@ export class Node {
           faults: this.#links,
           peerIds: () => new Map(Object.entries(this.#peerIds ?? config.peerIds ?? {})),
           hostFaults: this.#hostFaults,
-          yieldLoad: ms => this.#load?.yieldFor(ms),
+          yieldLoad: this.#execution?.yieldLoad ?? (ms => this.#load?.yieldFor(ms)),
           disconnect: peer => this.#parts!.network.disconnect(peer, 'administration'),
           listenForBrowsers: transport => {
             this.#browsers ??= new BrowserPeers(config, sync)

@@ -1,9 +1,6 @@
 // Asks any client with the JSON-RPC API of Ethereum (github.com/ethereum/execution-apis). It needs only the namespace `eth`.
 
 import { z } from 'zod'
-import { hashKey } from '../../api/hash.ts'
-import { HttpError } from '../../runtime/http/errors.ts'
-import type { TransactionView } from '../../runtime/http/view.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { askDateHeader } from '../observer/json-request.ts'
 import { validatorFinder } from '../observer/known-nodes.ts'
@@ -12,7 +9,6 @@ import { quantity } from './preset/ethereum.ts'
 import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber, unlessRefused } from './rpc.ts'
 import { ethereumAddress } from './wallet/accounts.ts'
 import { EthereumWallet } from './wallet/wallet.ts'
-import { CanaryWallet } from './wallet.ts'
 
 const blockSchema = z.object({
   hash: ethereumHash,
@@ -22,18 +18,12 @@ const blockSchema = z.object({
   miner: z.string().nullish(),
   transactions: z.array(ethereumHash),
 })
-const receiptSchema = z.object({
-  blockHash: ethereumHash,
-  blockNumber: ethereumNumber,
-  status: ethereumNumber.nullish(),
-})
 const poolSchema = z.object({ pending: z.coerce.number(), queued: z.coerce.number() })
 const PUBLIC_KEY = /^[0-9a-f]{64}$/
 
 export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   const { client, genesisHash } = config
   const rpc = new EthereumRpc(config)
-  const wallet = new CanaryWallet(rpc, config)
   /** Validators by the addresses of `{validator.key.secp256k1}` and `{key.secp256k1}`. */
   const findValidator = validatorFinder(config, (...keys) =>
     keys.filter(key => PUBLIC_KEY.test(key)).map(key => ethereumAddress(nodeKey(key))),
@@ -90,34 +80,8 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
       showsPool = pool !== undefined
       return { count: pool ? pool.pending + pool.queued : 0, bytes: 0 }
     },
-    submit: bytes => wallet.submit(bytes),
     wallet: load => new EthereumWallet(config, load?.accounts),
-    load(load) {
-      return wallet.load(load, this)
-    },
     time: () => askDateHeader(client),
-    async transaction(id): Promise<TransactionView | undefined> {
-      const hash = `0x${hashKey(id)}`
-      try {
-        const receipt = await rpc.ask(receiptSchema.nullable(), 'eth_getTransactionReceipt', hash)
-        if (receipt && (await blockAt(receipt.blockNumber))?.hash === receipt.blockHash) {
-          const place = { id, block: receipt.blockHash, height: receipt.blockNumber }
-          if (receipt.status === 0) return { ...place, state: 'failed', reason: 'its receipt has the status 0' }
-          return {
-            ...place,
-            state: 'included',
-            finalized: place.height <= ((await this.head()).finalized?.height ?? 0),
-          }
-        }
-        if (await wallet.isKnown(hash)) return { id, state: 'pending' }
-        if (await wallet.isDisplaced(hash))
-          throw new HttpError('gone', 'another transaction of its account took its nonce; give each node two accounts')
-        return undefined
-      } catch (error) {
-        // For example while it builds its index of transactions.
-        throw error instanceof EthereumError ? new HttpError('busy', error.message) : error
-      }
-    },
     async start() {},
   }
 }

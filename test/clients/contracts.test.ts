@@ -18,6 +18,7 @@ import { mnemonicToAccount, privateKeyToAccount } from 'viem/accounts'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { type NodeHandle, type RunningTestnet, start } from '../../sdk/library/index.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
+import { passedById } from '../support/findings.ts'
 import { expectResult } from '../support/overload.ts'
 import { hasClient } from './testnet.ts'
 
@@ -102,6 +103,7 @@ describe.skipIf(!(await hasClient('geth')))('two validators with geth and a load
         return receipts
       }, patiently)
     expectResult(verdict, 'passed')
+    expect(passedById(verdict)).toMatchObject({ transactions: true, results: true, lookups: true, reads: true })
     const receipts = await finalReceipts(side)
     expect(await finalReceipts(other)).toEqual(receipts)
     const moved = receipts.filter(({ blockHash }, index) => blockHash !== apart[index]!.blockHash)

@@ -6,11 +6,11 @@ import { z } from 'zod'
 import { testnetKind } from '../../api/check/testnet.ts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
 import { parseDocuments } from '../../api/parse.ts'
+import type { SentTransaction } from '../../api/wallet.ts'
 import { executionApi } from '../../clients/ethereum/execution/api.ts'
 import { Engine } from '../../clients/ethereum/execution/engine.ts'
 import { PatientRpc } from '../../clients/ethereum/execution/patient-rpc.ts'
-import { builtPayloadSchema, decodePayload, encodePayload } from '../../clients/ethereum/execution/payload.ts'
-import { canarySender, canaryText, feeRecipient, quantity, signToSelf } from '../../clients/ethereum/preset/ethereum.ts'
+import { decodePayload, encodePayload } from '../../clients/ethereum/execution/payload.ts'
 import { EthereumRpc, ethereumNumber } from '../../clients/ethereum/rpc.ts'
 import { NodeObserver } from '../../clients/observer/node-observer.ts'
 import { ClientProcess } from '../../clients/sidecar/client-process.ts'
@@ -138,29 +138,25 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     await append(payload)
   })
 
-  test('a canary that got its nonce from an old state is displaced, not lost', async () => {
-    const transactions = newObserver().view
-    const [earlier, later] = [Buffer.from(canaryText(1, 9)), Buffer.from(canaryText(2, 9))]
-    const { id } = z.object({ id: z.string() }).parse(await transactions.submit(later))
-    expect(await until('it is indexed', wait, () => transactions.transaction(id).catch(() => false))).toEqual({
-      id,
-      state: 'pending',
+  test('a wallet reads the results of a block beside the main chain, and a rival is refused', async () => {
+    const wallet = newObserver().wallet()
+    const orders = [0, 1].map(serial => ({ serial, account: 0, cursor: '0' }))
+    const [call, rival] = (await wallet.send({ run: 'a', payloadBytes: 0, orders })) as SentTransaction[]
+    const { id, spends, events } = call!
+    expect([call, rival]).toMatchObject([
+      { outcome: 'ok', events: [expect.any(String)] },
+      { outcome: 'failed', spends },
+    ])
+    const payload = await until('a block has it', wait, async () => {
+      const built = await build('1')
+      return engine.transactionIds(built).length > 0 && built
     })
-    const { blockHash, timestamp } = decodePayload(head as Payload)!
-    const attributes = {
-      timestamp: quantity(Number(timestamp) + 1),
-      prevRandao: blockHash,
-      parentBeaconBlockRoot: blockHash,
-      suggestedFeeRecipient: feeRecipient('1'.repeat(64)),
-      withdrawals: [],
-    }
-    const signed = [signToSelf(earlier, canarySender(earlier)!, 0)]
-    await append(
-      encodePayload(await rpc.ask(builtPayloadSchema, 'testing_buildBlockV1', blockHash, attributes, signed, null)),
-    )
-    await expect
-      .poll(() => transactions.transaction(id).catch(String), { timeout: wait.withinMs })
-      .toContain('took its nonce')
+    expect(await engine.execute(payload, head)).toBeUndefined()
+    const { blockHash: hash, blockNumber } = decodePayload(payload)!
+    const results = await wallet.results({ hash, height: Number(blockNumber) })
+    expect(results).toMatchObject({ transactions: [{ id, spends, events }] })
+    expect(results!.transactions[0]).not.toHaveProperty('contradiction')
+    await append(payload)
   })
 
   test('reports a payload with a wrong hash or on another parent', async () => {

@@ -1,21 +1,29 @@
 // What tests that ask geth itself share.
-import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { commitmentToVersionedHash, concat, fromRlp, type Hex, pad, parseGwei, slice, toHex, toRlp } from 'viem'
 import { privateKeyToAccount } from 'viem/accounts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
-import { CHAIN_ID, canarySender, canaryText, signToSelf } from '../../clients/ethereum/preset/ethereum.ts'
+import { CHAIN_ID } from '../../clients/ethereum/preset/ethereum.ts'
 import { developerKeys } from '../../clients/ethereum/preset/keys.ts'
 import { until } from '../cluster/until.ts'
 
-/** From the canary account of this index, without a timeout, because it cannot be sent twice. Returns the id that geth gives it. */
+/** Sends from a developer account, counted from the last, and returns the id. It cannot be repeated, so it has no timeout. */
 export async function sendEthereumTransaction(
   node: ExecutionConfig,
   account: number,
   nonce: number,
   dataBytes = 0,
 ): Promise<string> {
-  const key = canarySender(utf8ToBytes(canaryText(0, account)))!
-  return await sendSigned(node, signToSelf(new Uint8Array(dataBytes), key, nonce))
+  const from = privateKeyToAccount(developerKeys.at(-1 - account) as Hex)
+  const fees = {
+    gas: BigInt(21_000 + 40 * dataBytes),
+    maxFeePerGas: parseGwei('100'),
+    maxPriorityFeePerGas: parseGwei('1'),
+  }
+  const data = toHex(new Uint8Array(dataBytes))
+  return await sendSigned(
+    node,
+    await from.signTransaction({ ...fees, chainId: CHAIN_ID, to: from.address, nonce, data }),
+  )
 }
 
 /** The commitment of a blob of zeros, and each of its proofs. */

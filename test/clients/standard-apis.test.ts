@@ -1,8 +1,14 @@
 // Real clients without their presets: the file has only a command, `api` and `produce`.
 // @module-tag full
 // @module-tag judging
+
+import { join } from 'node:path'
 import { test as base, expect } from 'vitest'
+import type { OperationOf } from '../../api/operations.ts'
+import type { SentTransaction } from '../../api/wallet.ts'
+import { remoteWallet } from '../../chaos/target/remote-wallet.ts'
 import { developerAccounts } from '../../clients/ethereum/preset/ethereum.ts'
+import { readRecord } from '../../local/record.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { envOf, getJson, patiently, sidecarUrl } from './application.ts'
 import { expectVerdict } from './experiment.ts'
@@ -28,24 +34,22 @@ const testnet = (blockInterval: string, client: object, count = 1, chaos: object
     },
   })
 
-async function sendCanary(cli: CommandLine): Promise<{ status: number; id?: string; error?: { message: string } }> {
-  const answer = await fetch(`${sidecarUrl(cli, 'node-0')}/v1/transactions`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/octet-stream' },
-    body: `trellis-${Date.now()}-0`,
-  })
-  return { status: answer.status, ...((await answer.json()) as object) }
+function walletOf(cli: CommandLine) {
+  const { name, address } = readRecord(join(cli.home, 'net'))!.nodes[0]!
+  return remoteWallet({ name, statusUrl: sidecarUrl(cli, name), adminUrl: `http://${address.host}:${address.admin}` })
 }
 
 async function expectInclusion(cli: CommandLine): Promise<void> {
-  const url = sidecarUrl(cli, 'node-0')
+  const [url, wallet] = [sidecarUrl(cli, 'node-0'), walletOf(cli)]
   await expect.poll(async () => (await getJson(`${url}/status`)).head.height, patiently).toBeGreaterThan(0)
-  const sent = await sendCanary(cli)
-  expect(sent).toMatchObject({ status: 202 })
-  const find = () => getJson<{ state: string; height: number }>(`${url}/v1/transactions/${sent.id}`)
-  await expect.poll(find, patiently).toMatchObject({ state: 'included' })
+  await expect.poll(() => wallet.prepare!({}), patiently).toEqual({ state: 'ready' })
+  const [sent] = await wallet.send({ run: 'a', payloadBytes: 0, orders: [{ serial: 1, account: 0 }] })
+  expect(sent).toMatchObject({ outcome: 'ok' })
+  const id = (sent as SentTransaction).id!
+  const find = async () => (await wallet.query([{ kind: 'lookup', id }]))[0] as OperationOf<'lookup'>
+  await expect.poll(find, patiently).toMatchObject({ found: 'block', succeeded: true })
   const { height } = await find()
-  await expect.poll(() => getJson(`${url}/v1/blocks/${height}`), patiently).toMatchObject({ transactions: [sent.id] })
+  await expect.poll(() => getJson(`${url}/v1/blocks/${height}`), patiently).toMatchObject({ transactions: [id] })
 }
 
 test.skipIf(!(await hasClient('geth')))(
@@ -59,10 +63,7 @@ test.skipIf(!(await hasClient('geth')))(
     const head = { stateRoot: 'stateRoot', finalized: '$height - 1' }
     const api = { standard: 'ethereum', head, block: { producer: "'sealer'", transactions: 'transactions' } }
     await cli.up(testnet('1s', { exec: { command, api, setup } }))
-    expect(await sendCanary(cli)).toMatchObject({
-      status: 501,
-      error: { message: expect.stringContaining('cannot pay') },
-    })
+    expect(await walletOf(cli).prepare!({})).toEqual({ state: 'unable', reason: expect.stringContaining('cannot pay') })
 
     const { endpoints, chainId, accounts } = await envOf(cli)
     expect([chainId, accounts]).toEqual(['1337', identities.accounts])

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import type { ExecutionConfig } from '../../../api/execution-config.ts'
 import type { SidecarRoster } from '../../../api/sidecar-config.ts'
 import { WIPE_FILE } from '../../../api/wipe.ts'
+import { StandingLoad } from '../../../chaos/workload/standing-load.ts'
 import { Node } from '../../../node/node.ts'
 import type { NodeReader } from '../../../runtime/http/view.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
@@ -16,11 +17,9 @@ import { NodeObserver, type NodeObserverParts } from '../../observer/node-observ
 import { walletRoutes } from '../../observer/wallet-routes.ts'
 import { ClientLife } from '../../sidecar/client-life.ts'
 import { maintenanceRoutes } from '../../sidecar/maintenance-routes.ts'
-import { runLoad } from '../../workload/load.ts'
 import { EthereumRpc } from '../rpc.ts'
 import { executionApi } from './api.ts'
 import { Engine } from './engine.ts'
-import { ethereumLoad } from './load.ts'
 import { PatientRpc } from './patient-rpc.ts'
 import { decodePayload } from './payload.ts'
 import { KeptRefusal } from './refusal.ts'
@@ -46,6 +45,7 @@ export class ExecutionNode {
   readonly #refusal: KeptRefusal
   readonly #snapSync: SnapSync | undefined
   readonly #node: Node
+  readonly #load: StandingLoad | undefined
   /** The view of the node without its client, once it has started. */
   #own: NodeReader | undefined
   #restarts = 0
@@ -95,6 +95,7 @@ export class ExecutionNode {
         handOver: atExit => host().handOver!(atExit),
       },
       adminRoutes,
+      yieldLoad: ms => this.#load?.yieldFor(ms),
       view: own => {
         this.#own = own
         return executionView(own, { client: this.#life.view, failure, snapSync: this.#snapSync })
@@ -103,7 +104,7 @@ export class ExecutionNode {
     const { events, links } = this.#node
     events.subscribe(({ event }) => event.kind === 'exit' && event.process === client.name && engine.loseClient())
     // The node syncs its client and sends the load. The observer would also do both.
-    const { stateSync: _sync, load: _load, ...observed } = client
+    const { stateSync: _sync, load, ...observed } = client
     const { peerId, p2p } = config.nodes.find(({ name }) => name === config.name)!
     this.#life = new ClientLife({
       ...parts,
@@ -114,6 +115,17 @@ export class ExecutionNode {
       observe: observeQuietly,
     })
     adminRoutes.use(walletRoutes(executionWallet(this.#life.wallet(), engine, id => this.#findBlock(id))))
+    if (!load) return
+    const wallet = executionWallet(this.#life.wallet(load), engine, id => this.#findBlock(id))
+    this.#load = new StandingLoad({
+      ...load,
+      wallet: () => wallet,
+      blockIntervalMs: config.genesis.blockIntervalMs,
+      isReady: () => this.#life.view.ready() && this.#own!.ready(),
+      recent: () => this.#own!.status().recent,
+      metrics: this.#node.metrics,
+      log,
+    })
   }
 
   async #findBlock(id: string | number): Promise<CarryingBlock | undefined> {
@@ -132,7 +144,7 @@ export class ExecutionNode {
     await this.#life.connections.start()
     await this.#life.startClient()
     await this.#node.start()
-    this.#startLoad(this.#own!)
+    this.#load?.run(this.#stopped.signal).catch(error => this.#parts.log.error('the load has stopped', { error }))
   }
 
   async #restartClient(): Promise<void> {
@@ -142,16 +154,6 @@ export class ExecutionNode {
     }
     this.#parts.log.info('restarting the client, which has lost all states but that of its genesis')
     await this.#life.restartClient()
-  }
-
-  #startLoad(own: NodeReader): void {
-    const { config, log } = this.#parts
-    const { load } = config.client
-    if (!load) return
-    const sender = ethereumLoad(this.#rpc, load)
-    const isReady = (): boolean => this.#life.view.ready() && own.ready()
-    const recent = () => own.status().recent
-    void runLoad({ load, sender, isReady, recent, metrics: this.#node.metrics, log }, this.#stopped.signal)
   }
 
   updateRoster(roster: SidecarRoster): void {

@@ -1,6 +1,5 @@
-// What a node with an execution client shows over HTTP: its own chain and peers, with the client's transactions and health.
+// What a node with an execution client shows over HTTP: its own chain and peers, with the client's mempool and health.
 
-import { hashKey } from '../../../api/hash.ts'
 import { HttpError } from '../../../runtime/http/errors.ts'
 import type { NodeReader } from '../../../runtime/http/view.ts'
 import type { SnapSync } from './snap-sync.ts'
@@ -38,15 +37,6 @@ export const executionView = (node: NodeReader, { client, failure, snapSync }: E
   block: id => node.block(id),
   equivocations: () => node.equivocations(),
   account: async () => undefined,
-  async submit(bytes) {
-    const answer = await client.submit(bytes)
-    return 'id' in answer && answer.id ? { ...answer, id: hashKey(answer.id) } : answer
-  },
-  async transaction(id) {
-    const found = await client.transaction(id)
-    // A payload has the height of the block that carries it, but another hash.
-    const block = found && 'height' in found ? await node.block(found.height) : undefined
-    if (!block?.transactions.includes(id)) return found && { id, state: 'pending' }
-    return { id, state: 'included', block: block.hash, height: block.height, finalized: block.finalized }
-  },
+  submit: bytes => client.submit(bytes),
+  transaction: id => client.transaction(id),
 })

@@ -1,8 +1,6 @@
 import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
-import { Transaction } from 'micro-eth-signer'
+import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../../api/access.ts'
-import { CANARY_ACCOUNTS } from '../../../api/testnet.ts'
 import type { ClientNode } from '../../presets/client.ts'
 import { COUNTER_CODE, deriveEthereumAccounts, ethereumAddress } from '../wallet/accounts.ts'
 import { systemContracts } from './contracts.ts'
@@ -13,12 +11,7 @@ export const CHAIN_ID = 7_777
 export const BLOCK_GAS_LIMIT = 60_000_000
 /** 10,000 ether, as in Anvil and Hardhat. */
 const BALANCE_WEI = 10n ** 22n
-/** The most gas that one byte of a transaction costs (EIP-7623). */
-const GAS_PER_BYTE = 40
-const TRANSFER_GAS = 21_000
 const ADDRESS_BYTES = 20
-/** The base fee of an empty testnet falls from 1 gwei. */
-const MAX_FEE_WEI = 100n * 10n ** 9n
 
 /** All forks of mainnet are active from the first block on. Later ones need other engine calls. */
 const blockForks = [
@@ -33,8 +26,6 @@ const blobSchedule = {
   bpo2: { target: 14, max: 21, baseFeeUpdateFraction: 11_684_671 },
 }
 
-const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`canary ${index}`))
-
 const keyBytes = (key: string): Uint8Array => hexToBytes(key.replace(/^0x/, ''))
 
 export const developerAccounts = (): ApplicationAccount[] =>
@@ -46,10 +37,8 @@ export const developerAccounts = (): ApplicationAccount[] =>
   }))
 
 export function ethereumGenesis(chain: ClientNode['chain']) {
-  const canaries = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
-  const old = [...chain.loadKeys.map(keyBytes), ...canaries].map(key => ({ address: ethereumAddress(key) }))
   const { senders, contract } = deriveEthereumAccounts()
-  const funded = [...old, ...developerAccounts(), ...senders, ...deriveEthereumAccounts('', chain.loadKeys).senders]
+  const funded = [...developerAccounts(), ...senders, ...deriveEthereumAccounts('', chain.loadKeys).senders]
   const contracts = { ...systemContracts, [contract]: COUNTER_CODE }
   return {
     config: {
@@ -74,27 +63,3 @@ export const quantity = (value: number | bigint): string => `0x${value.toString(
 /** A validator's address: blocks name it as the recipient of their fees. */
 export const feeRecipient = (publicKey: string): string =>
   `0x${bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ADDRESS_BYTES))}`
-
-/** What the wallet signs once it knows the next nonce of the account. */
-export const canaryText = (runAt: number, index: number): string => `canary ${index} of run ${runAt}`
-const CANARY = /^canary (\d{1,3}) of run \d{1,16}$/
-
-/** Returns the key of the account whose transaction this is; undefined for the bytes of a transaction that is signed already. */
-export function canarySender(bytes: Uint8Array): Uint8Array | undefined {
-  const index = CANARY.exec(Buffer.from(bytes).toString('latin1'))?.[1]
-  return index === undefined ? undefined : canaryKey(Number(index))
-}
-
-/** Returns a signed transaction to the account itself that contains the bytes. The signature has no randomness, so all nodes give it the same id. */
-export const signToSelf = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
-  Transaction.prepare({
-    chainId: BigInt(CHAIN_ID),
-    to: ethereumAddress(key),
-    value: 0n,
-    nonce: BigInt(nonce),
-    maxFeePerGas: MAX_FEE_WEI,
-    gasLimit: BigInt(TRANSFER_GAS + GAS_PER_BYTE * bytes.length),
-    data: `0x${bytesToHex(bytes)}`,
-  })
-    .signBy(key, false)
-    .toHex()

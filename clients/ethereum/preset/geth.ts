@@ -6,7 +6,7 @@ import { MAX_ROSTER } from '../../../api/node-config.ts'
 import type { ClientNode, GoPreset } from '../../presets/client.ts'
 import { enodeId, nodeKey } from '../../presets/secp256k1.ts'
 import { gethPorts } from '../spec.ts'
-import { BLOCK_GAS_LIMIT, CHAIN_ID, canaryText, developerAccounts, ethereumGenesis } from './ethereum.ts'
+import { BLOCK_GAS_LIMIT, CHAIN_ID, developerAccounts, ethereumGenesis } from './ethereum.ts'
 
 /** Blocks that some nodes missed. */
 const CATCH_UP_MS = 30_000
@@ -40,7 +40,6 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   chainId: String(CHAIN_ID),
   accounts: async () => developerAccounts(),
   peerId: enodeId,
-  canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
   peersOverUdp: (_, hasSeeds) => hasSeeds,
   variations: {
     size: true,

@@ -16,6 +16,8 @@ const LEAST_SHARE = 4n
 const LEAST_COST_WEI = 10n ** 6n
 const BLOCK_WITHIN_MS = 60_000
 const MAX_PAYERS = 64
+/** The user, or another node that funds its load, was faster. */
+const NONCE_TAKEN = /nonce too low|replacement/i
 const NO_PAYER = 'write a funded account in `exec.accounts`'
 
 type PricedCall = EthereumCall & { readonly gas: bigint }
@@ -91,7 +93,7 @@ export class EthereumFunding {
     ]
   }
 
-  /** Moves at most a quarter of the richest payer's balance, and half of the budget, to the treasury. */
+  /** Moves at most a quarter of the richest payer's balance to the treasury. */
   async #draw(offer: GasOffer, cost: bigint, budget: bigint | undefined): Promise<WalletPreparation> {
     const sender = this.#sender
     const unlocked = this.#payers ? [] : await unlessRefused(this.#rpc.ask(z.array(z.string()), 'eth_accounts'))
@@ -107,10 +109,13 @@ export class EthereumFunding {
     const to = this.#accounts.treasury.address
     const gas = await sender.gasFor(payer, { to, value: 1n })
     const fee = gas * offer.price
-    const limits = budget === undefined ? [cost * ADVANCE.generous] : [cost * ADVANCE.thrifty, budget / 2n - fee]
+    const limits = budget === undefined ? [cost * ADVANCE.generous] : [cost * ADVANCE.thrifty, budget - fee]
     const value = limits.reduce((lowest, limit) => (limit < lowest ? limit : lowest), balance / 4n)
     if (value < least)
-      return { state: 'unable', reason: `funding takes a budget of ${2n * (least + fee)} wei; raise \`load.budget\`` }
+      return {
+        state: 'unable',
+        reason: `funding takes ${least + fee} wei, and may take ${budget}; raise spec.load.limit.fees`,
+      }
     const sent = await this.#sendAll(payer, await sender.nonceOf(payer, 'pending'), [{ to, value, gas }], offer)
     return { ...sent, cost: String(value + fee), ...(sent.reason && { reason: `${sent.reason}; ${NO_PAYER}` }) }
   }
@@ -128,7 +133,7 @@ export class EthereumFunding {
       // The first attempt may have had a type that the chain does not know.
       const { outcome, reason } = await send().then(sent => (sent.outcome === 'unknown' ? send() : sent))
       if (outcome === 'ok') this.#awaited = { from, nonce: nonce++, until: Date.now() + BLOCK_WITHIN_MS }
-      else if (call.to && nonce > first) break
+      else if (call.to && (nonce > first || NONCE_TAKEN.test(reason!))) return { state: 'waiting' }
       else if (call.to) return { state: 'unable', reason: `${from.address} could not fund the workload: ${reason}` }
     }
     return { state: nonce > first ? 'waiting' : 'ready' }

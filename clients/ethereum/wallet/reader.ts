@@ -11,6 +11,7 @@ import { quantity } from '../preset/ethereum.ts'
 import { ethereumHash, ethereumNumber, unlessRefused } from '../rpc.ts'
 import { COUNTER_SLOTS, COUNTER_TOPIC, type EthereumAccounts } from './accounts.ts'
 import { ethereumAmount as amount, type BatchingRpc } from './batches.ts'
+import type { EthereumCall } from './sender.ts'
 
 const SLOT = 'slot '
 const MAX_LOG_CHARS = 300
@@ -152,18 +153,24 @@ export class EthereumReader {
     return await Promise.all(transactions.map(({ hash }) => byId.get(hash) ?? askSingly(hash)))
   }
 
+  /** Returns what a successful call does to the workload's keys. */
+  effectsOf(from: string, { to, value = 0n, data = '' }: EthereumCall, fee = 0n) {
+    const words = to === this.#contract ? wordsOf(data) : undefined
+    const changes: StateChange[] = []
+    if (this.#senders.has(from)) changes.push({ key: from, add: String(-value - fee) })
+    if (this.#senders.has(to)) changes.push({ key: to!, add: String(value) })
+    if (words) changes.push({ key: `${SLOT}${words[0]}`, add: String(words[1]) })
+    return { changes, events: words ? [describeAddition(words)] : [] }
+  }
+
   /** Returns the effects of a transaction. Only its success and its fee are taken from the receipt. */
   #execution(transaction: Transaction, receipt: Receipt, baseFee: bigint, hasContract: boolean) {
     const { hash: id, from, to, nonce, value, input, data } = transaction
     const [succeeded, isOurs, logs] = [receipt.status !== 0n, this.#senders.has(from), receipt.logs ?? []]
-    const moved = succeeded ? (value ?? 0n) : 0n
-    const fee = isOurs ? feeOf(transaction, receipt, baseFee) : undefined
-    const call = succeeded && hasContract && to === this.#contract ? wordsOf(input ?? data ?? '') : undefined
-    const changes: StateChange[] = []
-    if (fee !== undefined) changes.push({ key: from!, add: String(-moved - fee) })
-    if (this.#senders.has(to)) changes.push({ key: to!, add: String(moved) })
-    if (call) changes.push({ key: `${SLOT}${call[0]}`, add: String(call[1]) })
-    const events = call ? [describeAddition(call)] : []
+    const fee = isOurs ? feeOf(transaction, receipt, baseFee) : 0n
+    const hasEffect = succeeded && to && (hasContract || to !== this.#contract)
+    const call = hasEffect ? { to, value: value ?? 0n, data: input ?? data ?? '' } : {}
+    const { changes, events } = this.effectsOf(from ?? '', call, fee)
     // A chain may add logs of its own, for a payment or a fee.
     const logged = logs.filter(({ address }) => address === this.#contract).map(describeLog)
     const isWrong = isOurs && logged.join() !== events.join()

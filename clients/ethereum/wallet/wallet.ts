@@ -84,7 +84,7 @@ export class EthereumWallet implements Wallet {
     this.#wanted = { payloadBytes, isThrifty: budget !== undefined }
     const quote = await this.#quote().catch((error: Error) => error)
     if (quote instanceof Error) return orders.map(() => unsent(quote.message))
-    if (quote.offer.hasSoared) return orders.map(() => unsent('the price of gas has soared; lower `load.rate`'))
+    if (quote.offer.hasSoared) return orders.map(() => unsent('the price of gas has soared; lower spec.load.rate'))
     const results: (SentTransaction | UnsentOrder)[] = orders.map(() => unsent('the one before it was not accepted'))
     const mostCost = quote.mostGas * quote.offer.price
     let spent = 0n
@@ -107,11 +107,12 @@ export class EthereumWallet implements Wallet {
         const call = this.#callOf(request, index, quote, spare)
         const cost = call.gas * quote.offer.price
         if (budget !== undefined && spent + cost > BigInt(budget))
-          return giveUp(indexes.slice(place), 'the budget is spent; raise `load.budget`')
+          return giveUp(indexes.slice(place), 'it costs more than spec.load.limit.fees has left')
         spent += cost
         next = String(nonce + 1n)
         const result = await this.#sender.send(from, { ...call, nonce }, quote.offer)
-        results[index] = { ...result, spends: `${from.address}/${nonce}`, next, cost: String(cost) }
+        const effects = this.#reader.effectsOf(from.address, call)
+        results[index] = { ...result, ...effects, spends: `${from.address}/${nonce}`, next, cost: String(cost) }
         if (result.outcome !== 'ok') return
       }
     }

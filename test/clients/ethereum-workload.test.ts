@@ -1,0 +1,171 @@
+// The workload on a geth that Trellis has not started, behind a proxy that makes it another chain, or one with a bug.
+// @module-tag full
+// @module-tag judging
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { keccak256, parseEther, parseTransaction, toHex, zeroAddress, zeroHash } from 'viem'
+import { generatePrivateKey, privateKeyToAddress } from 'viem/accounts'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { API_VERSION } from '../../api/metadata.ts'
+import { commandLine } from '../local/command-line.ts'
+import { patiently } from './application.ts'
+import { expectVerdict } from './experiment.ts'
+import { copyProgram, hasClient } from './testnet.ts'
+
+const host = `127.251.${(process.pid >> 8) % 256}.${1 + (process.pid % 250)}`
+const FEES = parseEther('10')
+
+type Json = ReturnType<typeof JSON.parse>
+/** Replaces the results of methods. `real` asks geth. */
+type Rewrites = Record<string, (real: () => Promise<Json>, ...params: Json[]) => unknown>
+
+async function call(method: string, ...params: unknown[]): Promise<Json> {
+  const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
+  const { result, error }: Json = await (await fetch(`http://${host}:8545`, request)).json()
+  return error ? refuse(error.message) : result
+}
+
+function refuse(message: string): never {
+  throw new Error(message)
+}
+
+async function startProxy(rewrites: Rewrites, takesBatches: boolean): Promise<string> {
+  async function answer({ id, method, params }: Json) {
+    const real = () => call(method, ...params)
+    try {
+      return { id, result: await (rewrites[method] ?? real)(real, ...params) }
+    } catch (error) {
+      return { id, error: { code: -32_000, message: (error as Error).message } }
+    }
+  }
+  const server = createServer(async (request, response) => {
+    const asked = JSON.parse(await text(request).catch(() => '[]'))
+    if (!Array.isArray(asked)) response.end(JSON.stringify(await answer(asked)))
+    else if (takesBatches) response.end(JSON.stringify((await Promise.all(asked.map(answer))).reverse()))
+    else response.writeHead(400).end('Bad Request')
+  })
+  await once(server.listen(0, host), 'listening')
+  onTestFinished(() => void server.close().closeAllConnections())
+  return `http://${host}:${(server.address() as AddressInfo).port}`
+}
+
+/** Returns a test that is true for the nth of the different values that it gets, each time that it gets this one. */
+function isNth(nth: number): (value: unknown) => boolean {
+  const seen = new Map<unknown, number>()
+  return value => seen.getOrInsert(value, seen.size + 1) === nth
+}
+
+/** Changes the receipt of the tenth call of the contract. */
+function withOneReceipt(change: (receipt: Json) => object): Rewrites {
+  const isHit = isNth(10)
+  const changed = (receipt: Json) =>
+    receipt?.logs[0]?.address === (receipt?.to ?? '') && isHit(receipt.transactionHash)
+      ? { ...receipt, ...change(receipt) }
+      : receipt
+  return {
+    eth_getBlockReceipts: async real => (await real())?.map(changed) ?? null,
+    eth_getTransactionReceipt: async real => changed(await real()),
+  }
+}
+
+/** A rollup with the oldest transactions only, with one of its own in each block, and without past states. */
+const rollup: Rewrites = {
+  eth_sendRawTransaction: (real, signed) => (parseTransaction(signed).type === 'legacy' ? real() : refuse('bad rlp')),
+  eth_getBlockReceipts: () => refuse('no such method'),
+  eth_getBalance: (real, _, tag) => (tag === 'latest' ? real() : refuse('gone')),
+  async eth_getBlockByHash(real, _, isFull) {
+    const block = await real()
+    block?.transactions.unshift(isFull ? { hash: zeroHash, from: zeroAddress } : zeroHash)
+    return block
+  },
+  async eth_getTransactionReceipt(real) {
+    const receipt = await real()
+    if (!receipt) return null
+    const [gasUsed, price] = [BigInt(receipt.gasUsed), BigInt(receipt.effectiveGasPrice)]
+    // Together these are what geth has taken.
+    const operator = { operatorFeeScalar: toHex(1_000_000), operatorFeeConstant: toHex(7) }
+    const fees = { gasUsed: toHex(100), l1Fee: toHex((gasUsed - 100n) * price - 107n), ...operator }
+    return { ...receipt, ...fees, effectiveGasPrice: undefined }
+  },
+}
+
+/** A chain without contracts, whose receipts have no price. */
+const payments: Rewrites = {
+  eth_estimateGas: (real, { to }) => (to ? real() : refuse('not permitted')),
+  eth_getBlockReceipts: async real => (await real()).map(({ effectiveGasPrice: _, ...receipt }: Json) => receipt),
+}
+
+const bugs: readonly (readonly [string, string, () => Rewrites])[] = [
+  ['a fee that is not that of its receipt', 'reads', () => withOneReceipt(it => ({ gasUsed: toHex(it.gasUsed - 1) }))],
+  ['a receipt without its log', 'results', () => withOneReceipt(() => ({ logs: [] }))],
+  [
+    'a log that a range leaves out',
+    'reads',
+    (isHit = isNth(10)) => ({
+      eth_getLogs: async real => (await real()).filter((log: Json) => !isHit(log.transactionHash)),
+    }),
+  ],
+  [
+    'a transaction that is accepted and dropped',
+    'transactions',
+    (isHit = isNth(50)) => ({ eth_sendRawTransaction: (real, signed) => (isHit(signed) ? keccak256(signed) : real()) }),
+  ],
+]
+
+describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { timeout: 300_000 }, () => {
+  const cli = commandLine()
+  let geth: ReturnType<typeof cli.shell>
+  beforeAll(async () => {
+    const options = `--dev --dev.period=1 --http --http.addr=${host} --ipcdisable --verbosity=0`
+    geth = cli.shell(`exec ${copyProgram(cli, 'geth')} ${options}`)
+    await vi.waitFor(() => call('eth_chainId'), patiently)
+  }, 120_000)
+  afterAll(async () => {
+    geth.child.kill()
+    await geth.ended
+    await cli.remove()
+  })
+
+  async function fundedAccount() {
+    const privateKey = generatePrivateKey()
+    const [address, [from]] = [privateKeyToAddress(privateKey), await call('eth_accounts')]
+    await call('eth_sendTransaction', { from, to: address, value: toHex(10n * FEES) })
+    await expect.poll(() => call('eth_getBalance', address, 'latest'), patiently).not.toBe('0x0')
+    return { address, privateKey }
+  }
+
+  async function run(expected: 'passed' | 'failed', account: object, url: string) {
+    const client = { exec: { api: 'ethereum', accounts: [account] } }
+    const spec = {
+      chain: { blockInterval: '1s', promises: { finality: 'none' } },
+      load: { rate: 10, limit: { fees: String(FEES) } },
+      groups: [{ name: 'node', role: 'miner', nodes: [{ name: 'geth', url }], client }],
+    }
+    const testnet = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'net' }, spec }
+    const experiment = { faults: [], heal: { within: '10s', observe: '10s' } }
+    return await expectVerdict(cli, expected, experiment, '--on', cli.file('net.yaml', JSON.stringify(testnet)))
+  }
+
+  test.each([
+    ['a rollup without batches', rollup],
+    ['a chain without contracts', payments],
+  ])('pays once, within the limit, for a pass of %s', async (_, rewrites) => {
+    const account = await fundedAccount()
+    const { passed, record } = await run('passed', account, await startProxy(rewrites, rewrites !== rollup))
+    expect(passed).toMatchObject({ transactions: true, results: true, lookups: true, reads: true })
+    expect(record.operations!.some(it => it.kind === 'events' && it.events?.length)).toBe(rewrites === rollup)
+    expect(await call('eth_getTransactionCount', account.address, 'latest')).toBe('0x1')
+    expect(BigInt(await call('eth_getBalance', account.address, 'latest'))).toBeGreaterThan(9n * FEES)
+  })
+
+  let shared: Awaited<ReturnType<typeof fundedAccount>> | undefined
+  test.each(bugs)('finds %s, with the funds of the first run', async (_, finding, rewrites) => {
+    shared ??= await fundedAccount()
+    const { cause } = await run('failed', shared, await startProxy(rewrites(), true))
+    expect(cause).toMatchObject({ finding })
+    expect(await call('eth_getTransactionCount', shared.address, 'latest')).toBe('0x1')
+  })
+})
