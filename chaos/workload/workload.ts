@@ -64,6 +64,7 @@ export class Workload {
   #traffic: WorkloadTraffic | undefined
   #whyNotOpen: string | undefined
   #stopped: WorkloadFacts['stopped']
+  #hasSent = false
   #top = { height: 0, at: 0 }
   #closings = { count: 0, dueAt: 0 }
 
@@ -83,7 +84,7 @@ export class Workload {
   /** Sends and reads until the signal aborts. Requests that are open then get the outcome `unknown`. */
   async run(signal: AbortSignal): Promise<void> {
     const { now } = this.#parts
-    const opening = this.#open(signal)
+    const opening = this.#open(signal).then(() => this.#keepFunded(signal))
     for (let recordAt = 0; !signal.aborted; await pause(this.#stepMs, signal)) {
       this.#step()
       if (now() < recordAt) continue
@@ -236,6 +237,18 @@ export class Workload {
     }
   }
 
+  /** Prepares the chain again if the accounts have lost their funds, as in a crash that took the newest blocks. */
+  async #keepFunded(signal: AbortSignal): Promise<void> {
+    for (let turn = 0; this.#traffic && !this.#stopped && !signal.aborted; ) {
+      this.#hasSent = false
+      await pause(REFRESH_MS, signal)
+      const nodes = this.#findNodes().filter(node => canSend(node) && node.isCurrent && node.terms.accounts > 0)
+      const node = nodes[turn % nodes.length]
+      if (this.#hasSent || !node || (await readCursors(node, [0]))?.[0] !== null) continue
+      if ((await this.#desk.prepare(node.wallet)).state !== 'waiting') turn++
+    }
+  }
+
   #begin({ terms }: ReadNode, cursors: readonly (string | null)[], reader: WorkloadReader): void {
     const { record, lengthMs, now } = this.#parts
     const usualRate = Math.min(...this.#findNodes().flatMap(node => node.terms.usualRate ?? []))
@@ -250,6 +263,7 @@ export class Workload {
       onSent: (sent, node, start, isBulk) => {
         this.#log.sent(sent, { node, start, end: now() }, isBulk)
         reader.noteSent(sent, node)
+        this.#hasSent = true
       },
     })
     this.#record()
