@@ -3,7 +3,6 @@
 import { z } from 'zod'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { plural } from '../../foundation/format.ts'
-import { HttpError } from '../../runtime/http/errors.ts'
 import { type CountedBlock, CountedBlocks, MAX_COUNTED_BLOCKS } from '../generic/counted-blocks.ts'
 import type { ApiClient } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
@@ -16,7 +15,6 @@ export interface BeaconApiParts extends Pick<ChainApiParts, 'peerAt'> {
   readonly config: Pick<ObservedNode, 'dataDir' | 'genesis' | 'genesisHash'> & { readonly client: ApiClient }
 }
 
-const NO_TRANSACTIONS = 'Trellis does not know the transactions of this chain'
 /** The work of the validators is read for this many of the blocks that are new in one poll. A client that syncs has thousands. */
 const EXAMINED_BLOCKS = 64
 
@@ -100,8 +98,6 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
     reportsBlocks: false,
     transactions: async () => [],
     pool: async () => ({ count: 0, bytes: 0 }),
-    submit: async () => ({ kind: 'refused', reason: NO_TRANSACTIONS }),
-    transaction: () => Promise.reject(new HttpError('busy', NO_TRANSACTIONS)),
     start: async () => {},
     time: () => askDateHeader(config.client),
     async head(onAnswer = () => {}) {

@@ -5,7 +5,6 @@ import type { ChainParameters } from '../../api/access.ts'
 import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/governance.ts'
 import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { Wallet } from '../../api/wallet.ts'
-import type { Submission, TransactionView } from '../../runtime/http/view.ts'
 import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { ClientLoad, LoadSender } from '../workload/load.ts'
@@ -89,7 +88,6 @@ export interface ChainApi {
   /** Undefined when they are unknown. */
   peers(): Promise<readonly ClientPeer[] | undefined>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
-  submit?(bytes: Uint8Array): Promise<Submission>
   /** Returns a wallet with the accounts of the runs, or with those of this node's share of `spec.load`. */
   wallet?(load?: ClientLoad): Wallet
   /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
@@ -113,8 +111,6 @@ export interface ChainApi {
   crashIn?(line: string): string | undefined
   /** Returns the reason for which the client's process ended, with the field of the Testnet that corrects it, if there is one. */
   withAdvice?(reason: string): string
-  /** undefined when the client does not know it. */
-  transaction?(id: string): Promise<TransactionView | undefined>
   /**
    * Until the signal aborts: calls `onBlock` soon after each new block (best effort), and does what the client does not do by
    * itself, such as making blocks. Resolves when the client is set up.

@@ -3,7 +3,7 @@
 import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observation.ts'
 import { UNKNOWN_PID } from '../../api/observation.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
-import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../runtime/http/view.ts'
+import type { BlockDetail, BlockView, NodeReader } from '../../runtime/http/view.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
 import type { ObservedNode, ObservedProcess } from './observed-node.ts'
@@ -153,25 +153,11 @@ export class ClientView implements NodeReader {
     return undefined
   }
 
-  async transaction(id: string): Promise<TransactionView | undefined> {
-    const { api } = this.#parts
-    if (!api.transaction) throw new HttpError('not-implemented', 'use the API of the client itself')
-    return await api.transaction(id)
+  async transaction(): Promise<never> {
+    throw new HttpError('not-implemented', 'use the API of the client itself')
   }
 
-  async submit(bytes: Uint8Array): Promise<Submission> {
-    const { api, config, watch } = this.#parts
-    if (!api.submit) throw new HttpError('not-implemented', 'use the API of the client itself')
-    if (config.client.isReadOnly)
-      return { kind: 'refused', isUnsendable: true, reason: 'the file has no `exec.submit`' }
-    try {
-      return await api.submit(bytes)
-    } catch (error) {
-      if (error instanceof HttpError && watch.silence === undefined) throw error
-      // The client does not answer, as while it starts or stops.
-      return { kind: 'busy', reason: `${config.client.name}: ${(error as Error).message}` }
-    }
-  }
+  readonly submit = this.transaction
 
   #viewOf(block: ClientBlock): BlockView {
     const { hash, height, parent, headerTime: timestamp = block.timestamp ?? 0, producer, transactionCount } = block

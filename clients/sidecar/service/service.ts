@@ -47,8 +47,6 @@ export class ServiceClient {
     transactions: async () => [],
     peers: async () => undefined,
     pool: async () => ({ count: 0, bytes: 0 }),
-    submit: async () => ({ kind: 'refused', reason: 'a service takes no transactions', isUnsendable: true }),
-    transaction: async () => undefined,
     start: async () => {
       this.#startedAt = Date.now()
     },
