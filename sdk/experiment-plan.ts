@@ -1,8 +1,8 @@
 // The testnet of an experiment, and what each of its runs will do to it, computed before the first begins.
 
 import type { ParsedDocument } from '../api/parse.ts'
-import { builtInLoad, runsClients, type Testnet } from '../api/testnet.ts'
-import { byteCount, milliseconds } from '../api/units.ts'
+import { runsClients, type Testnet } from '../api/testnet.ts'
+import { milliseconds } from '../api/units.ts'
 import { isOfTestnet } from '../api/vary.ts'
 import { checkAgainst } from '../chaos/experiment/check.ts'
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
@@ -116,11 +116,11 @@ function endOf(place: TestnetUnderTest, { spec: { ttl } }: Testnet, now: number)
   return ttl === undefined ? undefined : now + milliseconds(ttl)
 }
 
-export function surroundingsOf({ spec }: Testnet, endsAt: number | undefined, now: number): TestnetOutlook {
-  const load = spec.load ?? builtInLoad
-  const sends = spec.load !== undefined || spec.groups.some(({ role }) => role === 'load')
+export function surroundingsOf(testnet: Testnet, endsAt: number | undefined, now: number): TestnetOutlook {
+  const { spec } = testnet
+  const { rate, modestRate, payloadBytes, whyNoSending } = expand(testnet).load
   return {
-    loadBytes: sends ? load.rate * (byteCount(load.payload) + TRANSACTION_BYTES) : 0,
+    loadBytes: whyNoSending ? 0 : (rate ?? modestRate) * (payloadBytes + TRANSACTION_BYTES),
     hasCompactRelay: spec.network.stack === 'gossipsub' || spec.network.stack === 'websocket',
     ...(endsAt !== undefined && { endsInMs: endsAt - now }),
   }

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { accessVariables } from '../api/access.ts'
+import { maySend } from '../api/attached.ts'
 import { testnetSchema } from '../api/testnet.ts'
 import { experimentSchema } from '../chaos/experiment/schema.ts'
 import { whyNoCommand } from '../chaos/faults/by-commands.ts'
 import { compile } from '../chaos/faults/compile.ts'
-import { canarySource } from './canary.ts'
 import { chainAccess } from './endpoints.ts'
 import { expand } from './expand.ts'
 import { testnetFacts } from './facts.ts'
@@ -26,8 +26,13 @@ test.each([
   [{ api: 'bitcoin', accounts: [{ address: 'a', privateKey: 'b' }] }, false],
   [{ api: 'ethereum', accounts: [{ address: 'a', privateKey: 'b' }] }, true],
   [{ api: 'bitcoin', submit: ['pay'] }, true],
-])('attached nodes with %j get transactions: %s', (exec, sends) => {
-  expect(canarySource(expand(attached(exec))) !== undefined).toBe(sends)
+])('attached nodes with %j can get transactions, once the file asks for them: %s', (exec, sends) => {
+  const { nodes, load } = expand(attached(exec))
+  expect(maySend(nodes[0]!.client!.settings.exec)).toBe(sends)
+  expect(load).toMatchObject({
+    whyNoSending: expect.stringContaining('write spec.load'),
+    limit: { transactions: 10_000 },
+  })
 })
 
 test.each([

@@ -5,7 +5,6 @@ import { fill } from '../api/placeholders.ts'
 import { chooseNetwork } from '../local/network/choice.ts'
 import { readyTimeoutMs } from '../local/ready-timeout.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
-import { canarySource } from './canary.ts'
 import { expand } from './expand.ts'
 import { testnetFacts } from './facts.ts'
 import { clientPorts, podClientPorts, sidecarConfigs } from './sidecar-config.ts'
@@ -142,10 +141,10 @@ test('the sidecar learns how its client shuts down', () => {
 })
 
 test('an application in a process of its own gets no transactions of the key-value application', () => {
-  const canariesOf = (client: object) => canarySource(expand(testnetOf(cometbft, validator(client))))
-  expect(canariesOf(withApplication)).toBeUndefined()
-  expect(canariesOf({ command: './build/cometbft' })).toBeDefined()
-  expect(canariesOf({ exec: { processes: [{ name: 'signer', command: ['signer'] }] } })).toBeDefined()
+  const sendsTo = (client: object) => !expand(testnetOf(cometbft, validator(client))).load.whyNoSending
+  expect(sendsTo(withApplication)).toBe(false)
+  expect(sendsTo({ command: './build/cometbft' })).toBe(true)
+  expect(sendsTo({ exec: { processes: [{ name: 'signer', command: ['signer'] }] } })).toBe(true)
 })
 
 test('the transactions for another build are a guess, unless the file says how to send them', () => {

@@ -191,14 +191,6 @@ export interface CommandEnd {
   readonly problem?: string | undefined
 }
 
-/** Signs transactions of accounts reserved for canaries; the runner has no keys. */
-export interface CanarySource {
-  /** One entry for each transaction: the address of a funded account, hex, or null where transactions have no nonce. */
-  readonly addresses: readonly (string | null)[]
-  /** The account's transaction with this nonce (0 without an address), encoded for POST /v1/transactions. */
-  sign(index: number, nonce: number): Promise<Uint8Array>
-}
-
 /** The calls to a node that faults make themselves. */
 export type NodeControls = Pick<
   NodeClient,

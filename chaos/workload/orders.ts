@@ -39,7 +39,7 @@ export class OrderDesk {
   }
 
   /** Lets the wallet take its next step towards the first order, with half of the remaining fees at most. */
-  async prepare(wallet: Wallet): Promise<WalletPreparation> {
+  async prepare(wallet: Wallet): Promise<WalletPreparation | { state: 'silent'; reason: string }> {
     const budget = this.#fees / 2n
     try {
       const step = (await wallet.prepare?.(this.#limit ? { budget: String(budget) } : {})) ?? { state: 'ready' }
@@ -47,7 +47,7 @@ export class OrderDesk {
       return step
     } catch (error) {
       this.#fees -= budget
-      return { state: 'unable', reason: reasonOf(error) }
+      return { state: 'silent', reason: reasonOf(error) }
     }
   }
 

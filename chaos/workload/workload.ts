@@ -62,7 +62,8 @@ export class Workload {
   readonly #wallets = new Map<string, { readonly wallet: Wallet; terms?: WalletTerms; dueAt: number }>()
   #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
   #traffic: WorkloadTraffic | undefined
-  #whyNotOpen: string | undefined
+  /** Why sending has not begun. Only what a wallet says itself can excuse that; a failure leaves a promise untested. */
+  #obstacle: Pick<WorkloadFacts, 'whyNoSending' | 'whyUnsent'> | undefined
   #stopped: WorkloadFacts['stopped']
   #hasSent = false
   #top = { height: 0, at: 0 }
@@ -99,7 +100,7 @@ export class Workload {
 
   /** Whether it is on its way to the first transaction, for which the faults should wait. */
   get isOpening(): boolean {
-    return this.#streams.length > 0 && this.#wallets.size > 0 && !this.#traffic && this.#whyNotOpen === undefined
+    return this.#streams.length > 0 && this.#wallets.size > 0 && !this.#traffic && !this.#obstacle?.whyNoSending
   }
 
   /** Notes a head, which may be replaced before a sample shows it. */
@@ -210,9 +211,9 @@ export class Workload {
     try {
       known.terms = await known.wallet.terms()
       if (known.terms.whyNoSending === undefined) return
-      this.#whyNotOpen = known.terms.whyNoSending
+      if (!this.#findNodes().some(canSend)) this.#obstacle = { whyNoSending: known.terms.whyNoSending }
     } catch (error) {
-      this.#whyNotOpen ??= `the wallet of ${node} does not answer: ${reasonOf(error)}`
+      this.#obstacle ??= { whyUnsent: `the wallet of ${node} does not answer: ${reasonOf(error)}` }
     }
     known.dueAt = this.#parts.now() + REFRESH_MS * this.#factor
   }
@@ -229,9 +230,9 @@ export class Workload {
       const cursors = state === 'ready' && (await readCursors(node, [...Array(node.terms.accounts).keys()]))
       if (signal.aborted) return
       const canPay = cursors && (cursors.length === 0 || cursors.some(cursor => cursor !== null))
-      this.#whyNotOpen =
-        canPay || state === 'waiting' ? undefined : (reason ?? `${node.name} shows no account that can pay`)
-      if (this.#whyNotOpen) failures++
+      const why = reason ?? `${node.name} shows no account that can pay`
+      this.#obstacle = state === 'unable' ? { whyNoSending: why } : { whyUnsent: why }
+      if (!canPay && state !== 'waiting') failures++
       const { reader } = this.#reading
       if (canPay && ((await reader.open(nodes)) || ++tries === OPENING_TRIES)) return this.#begin(node, cursors, reader)
     }
@@ -271,11 +272,11 @@ export class Workload {
 
   #record(): void {
     const whyNoWallet = this.#wallets.size === 0 ? 'Trellis has no wallet for these nodes' : undefined
-    const whyNoSending = this.#parts.record.testnet.load?.whyNoSending ?? whyNoWallet ?? this.#whyNotOpen
+    const whyNoSending = this.#parts.record.testnet.load?.whyNoSending ?? whyNoWallet
     this.#log.flush()
     this.#parts.setFacts({
       rate: this.#streams.reduce((sum, { rate }) => sum + rate, 0),
-      ...(!this.#traffic && whyNoSending && { whyNoSending }),
+      ...(!this.#traffic && (whyNoSending ? { whyNoSending } : this.#obstacle)),
       queries: [...new Set(this.#wallets.values().flatMap(({ terms }) => terms?.queries ?? []))],
       ...(this.#reading && { fromHeight: this.#reading.blocks.fromHeight }),
       skipped: this.#traffic?.skipped ?? 0,

@@ -7,6 +7,8 @@ metadata: { name: attached }
 spec:
   # A node that restarts alone may sync before Trellis can see what it has kept. A kill of all nodes does test that.
   chain: { promises: { acceptGaps: [durability] } }
+  # Without this and `submit`, Trellis sends no transactions.
+  load: { rate: 5 }
   groups:
     - name: validators
       role: validator
@@ -18,7 +20,6 @@ spec:
       client:
         exec:
           api: cometbft
-          # Without this, Trellis sends no transactions.
           submit: { rpc: broadcast_tx_sync, params: { tx: "$base64encode($transaction & '=1')" }, id: hash, refused: code != 0 }
       # Without these, experiments can only watch.
       commands:

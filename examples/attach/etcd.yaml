@@ -6,6 +6,7 @@ metadata: { name: attached-etcd }
 spec:
   chain:
     promises: { emptyBlocks: false, freshReads: true }
+  load: { rate: 5 }
   groups:
     - name: members
       role: validator

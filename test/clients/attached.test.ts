@@ -75,10 +75,13 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     return `https://me:${PASSWORD}@${host}:${await listen(proxy)}/${PATH_KEY}`
   }
 
-  const testnetWith = (group: object): string =>
+  const testnetWith = (group: object, spec: object = {}): string =>
     cli.file(
       'net.yaml',
-      JSON.stringify({ ...example, spec: { ...example.spec, groups: [{ ...example.spec.groups[0], ...group }] } }),
+      JSON.stringify({
+        ...example,
+        spec: { ...example.spec, ...spec, groups: [{ ...example.spec.groups[0], ...group }] },
+      }),
     )
   const experiment = (...faults: object[]): string =>
     cli.file('run.yaml', JSON.stringify({ ...parse(cli.read('watch.yaml')), spec: { testnet: 'attached', faults } }))
@@ -87,8 +90,8 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
   const answers = (number: number): Promise<boolean> =>
     fetch(`http://${host}:266${number}7/health`, { signal: AbortSignal.timeout(2_000) }).then(Boolean, () => false)
 
-  async function verdictOn(file: string, group: object = {}): Promise<Verdict> {
-    const { stdout, stderr } = await cli.run('chaos', 'run', file, '--on', testnetWith(group), '-o', 'json')
+  async function verdictOn(file: string, group: object = {}, spec: object = {}): Promise<Verdict> {
+    const { stdout, stderr } = await cli.run('chaos', 'run', file, '--on', testnetWith(group, spec), '-o', 'json')
     expect(stdout, stderr).not.toBe('')
     return JSON.parse(stdout)
   }
@@ -131,9 +134,11 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     expect(stderr).toContain('node0 and again both report the id')
   })
 
-  test('pass where only a part is listed, and get no transaction unless the file says how', async () => {
-    const group = { nodes: example.spec.groups[0].nodes.slice(0, 2), client: { exec: { api: 'cometbft' } } }
-    const verdict = await verdictOn(experiment({ ...onNode3, select: { names: ['node1'] }, pause: {} }), group)
+  test('pass where only a part is listed, and get no transaction unless the file asks', async () => {
+    const group = { nodes: example.spec.groups[0].nodes.slice(0, 2) }
+    const verdict = await verdictOn(experiment({ ...onNode3, select: { names: ['node1'] }, pause: {} }), group, {
+      load: undefined,
+    })
     expectResult(verdict, 'passed')
     expect(unmeasured(verdict)).toEqual(expect.arrayContaining(['transactions', 'crash']))
     expect(verdict.findings.find(({ id }) => id === 'validators')?.checked).toEqual({ count: 2, unit: 'validator' })
