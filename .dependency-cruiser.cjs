@@ -6,7 +6,7 @@ const world = [...base, ...presets, 'testnet', 'runtime', 'chaos']
 const recorded = [...base, 'chaos/(model|journal|history)']
 const judged = [...recorded, 'chaos/(faults|verdict)']
 const serving = [...base, 'runtime/(config|http|observe|node-child)', 'chaos/workload/standing-load']
-const reading = [...serving, 'clients/(observer|workload|presets|generic)']
+const reading = [...serving, 'clients/(observer|presets|generic)']
 
 /** What each folder or file may import beside itself. A file follows the last row that matches it, and needs one. */
 const layers = {
@@ -39,8 +39,7 @@ const layers = {
   'clients/spec': [],
   'clients/presets': base,
   'clients/setup': [...base, 'runtime/node-process', 'clients/families/recipes'],
-  'clients/workload': serving,
-  'clients/observer': [...serving, 'clients/workload'],
+  'clients/observer': serving,
   'clients/generic': [...reading, 'runtime/host'],
   'clients/checks': reading,
   [family]: reading,

@@ -28,8 +28,8 @@ const MAX_REGIONS = 64
 export const MAX_STATIC_PEERS = 64
 /** Highest height at which a group may join: years of the fastest chain. */
 const MAX_JOIN_HEIGHT = 1_000_000_000
-/** Funded accounts from which chaos experiments send canary transactions. */
-export const CANARY_ACCOUNTS = 64
+/** Funded accounts from which chaos experiments send their workload. */
+export const FUNDED_RUN_ACCOUNTS = 64
 /** On our own chain the last of them are left to applications. */
 export const APPLICATION_ACCOUNTS = 8
 
@@ -100,7 +100,7 @@ const chain = z.strictObject({
       balance: amount
         .default(1_000_000_000)
         .describe(
-          'Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications.',
+          'Initial balance of each account that Trellis funds on its own chain: for load, runs and applications.',
         ),
       accounts: z
         .array(

@@ -11,6 +11,7 @@ import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { compile } from '../chaos/faults/compile.ts'
 import type { TestnetOutlook } from '../chaos/faults/fault-type.ts'
 import { traitsOf } from '../chaos/faults/table.ts'
+import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../chaos/model/values.ts'
 import { gapWarnings } from '../chaos/verdict/gaps.ts'
 import { listed } from '../foundation/listed.ts'
@@ -86,6 +87,7 @@ export function planRuns(
     if (violations.length > 0) return violations
     const around = surroundingsOf(
       testnet,
+      facts,
       endOf(place, testnet, now),
       now + (run.assignments.some(isOfTestnet) ? 0 : spentMs),
     )
@@ -116,9 +118,13 @@ function endOf(place: TestnetUnderTest, { spec: { ttl } }: Testnet, now: number)
   return ttl === undefined ? undefined : now + milliseconds(ttl)
 }
 
-export function surroundingsOf(testnet: Testnet, endsAt: number | undefined, now: number): TestnetOutlook {
-  const { spec } = testnet
-  const { rate, modestRate, payloadBytes, whyNoSending } = expand(testnet).load
+export function surroundingsOf(
+  { spec }: Testnet,
+  { load }: TestnetFacts,
+  endsAt: number | undefined,
+  now: number,
+): TestnetOutlook {
+  const { rate, modestRate, payloadBytes, whyNoSending } = load!
   return {
     loadBytes: whyNoSending ? 0 : (rate ?? modestRate) * (payloadBytes + TRANSACTION_BYTES),
     hasCompactRelay: spec.network.stack === 'gossipsub' || spec.network.stack === 'websocket',

@@ -7,7 +7,7 @@ import type { ConfigLayer } from '../api/config-layers.ts'
 import { addressStandIn } from '../api/pod-address.ts'
 import type { ClientSettings } from '../api/protocols.ts'
 import { type ClientConfig, type SidecarConfig, sidecarConfigSchema } from '../api/sidecar-config.ts'
-import { CANARY_ACCOUNTS } from '../api/testnet.ts'
+import { FUNDED_RUN_ACCOUNTS } from '../api/testnet.ts'
 import { clients } from '../clients/families/presets.ts'
 import { type FamilySettings, pickFamilySettings } from '../clients/families/specs.ts'
 import { withExec } from '../clients/families/with-exec.ts'
@@ -141,7 +141,7 @@ function chainOf({ genesis, launch }: PlannedClient, members: readonly ClientMem
     blockIntervalMs: genesis.blockIntervalMs,
     maxBlockBytes: genesis.maxBlockBytes,
     validators: genesis.validators.map(each => ({ ...each, name: byKey.get(each.publicKey) ?? '' })),
-    loadKeys: genesis.accounts.slice(0, -CANARY_ACCOUNTS).map(({ address }) => address),
+    loadKeys: genesis.accounts.slice(0, -FUNDED_RUN_ACCOUNTS).map(({ address }) => address),
     ...pickFamilySettings(launch),
   }
 }

@@ -3,7 +3,7 @@
 import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints } from '../api/access.ts'
 import { isAttached } from '../api/attached.ts'
 import { fill } from '../api/placeholders.ts'
-import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
+import { APPLICATION_ACCOUNTS, FUNDED_RUN_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../clients/presets/endpoints.ts'
 import { clientOf } from './expand.ts'
 import { chainIdOf } from './genesis.ts'
@@ -68,6 +68,6 @@ export const commandSecrets = (testnet: Testnet, { accounts }: ChainAccess): str
 
 const ownAccounts = (testnet: Testnet): ApplicationAccount[] =>
   Array.from({ length: APPLICATION_ACCOUNTS }, (_, index) => {
-    const { publicKey, seed } = derive(seedOf(testnet), `canary/${CANARY_ACCOUNTS - APPLICATION_ACCOUNTS + index}`)
+    const { publicKey, seed } = derive(seedOf(testnet), `canary/${FUNDED_RUN_ACCOUNTS - APPLICATION_ACCOUNTS + index}`)
     return { address: publicKey, privateKey: seed }
   })

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { type Genesis, genesisSchema } from '../api/node-config.ts'
 import { parseDocuments } from '../api/parse.ts'
-import { CANARY_ACCOUNTS } from '../api/testnet.ts'
+import { FUNDED_RUN_ACCOUNTS } from '../api/testnet.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
 import { DEFAULT_REGION, expand } from './expand.ts'
 import { publicKey } from './identity.ts'
@@ -39,7 +39,8 @@ test('the same seed gives the same bytes on every machine', () => {
     load: _load,
     ...rest
   } = expanded(everything)
-  const digest = bytesToHex(sha256(utf8ToBytes(JSON.stringify(rest))))
+  // The digest is from when one field had another name.
+  const digest = bytesToHex(sha256(utf8ToBytes(JSON.stringify(rest).replace('runAccounts', 'canaries'))))
   expect(digest).toBe('fb46b77885d77942d38363bb057762a07c7106ea723c8608a7e29fdc5c4f700d')
 })
 
@@ -53,18 +54,18 @@ test('identities follow from the seed and the node, not from the name of the tes
 })
 
 test('no key is used twice', () => {
-  const { nodes, canaries } = expanded(everything)
+  const { nodes, runAccounts } = expanded(everything)
   const seeds = [
     ...nodes.flatMap(({ keys, load: own }) => [keys.network, keys.validator, ...(own?.accounts ?? [])]),
-    ...canaries.map(({ seed }) => seed),
+    ...runAccounts.map(({ seed }) => seed),
   ].filter(seed => seed !== undefined)
-  expect(seeds).toHaveLength(7 + 3 + 6 + CANARY_ACCOUNTS)
+  expect(seeds).toHaveLength(7 + 3 + 6 + FUNDED_RUN_ACCOUNTS)
   expect(new Set(seeds).size).toBe(seeds.length)
   expect(new Set(nodes.map(({ peerId }) => peerId)).size).toBe(nodes.length)
 })
 
-test('genesis has all miners as validators, and all accounts of load nodes and canaries', () => {
-  const { genesis, nodes, canaries } = expanded({
+test('genesis has all miners as validators, and all accounts of load nodes and runs', () => {
+  const { genesis, nodes, runAccounts } = expanded({
     ...everything,
     chain: {
       blockInterval: '1m30s',
@@ -86,9 +87,9 @@ test('genesis has all miners as validators, and all accounts of load nodes and c
   expect(genesis.validators[2]).toEqual({ publicKey: publicKey(miner.keys.validator ?? ''), weight: 100 })
   const balances = new Map(genesis.accounts.map(({ address, balance }) => [address, balance]))
   expect(balances.get('ab'.repeat(32))).toBe(5)
-  for (const { seed } of canaries) expect(balances.get(publicKey(seed))).toBe(9)
+  for (const { seed } of runAccounts) expect(balances.get(publicKey(seed))).toBe(9)
   for (const node of nodes) for (const seed of node.load?.accounts ?? []) expect(balances.get(publicKey(seed))).toBe(9)
-  expect(balances.size).toBe(1 + 6 + CANARY_ACCOUNTS)
+  expect(balances.size).toBe(1 + 6 + FUNDED_RUN_ACCOUNTS)
 })
 
 test.each([

@@ -12,7 +12,7 @@ import { firstSnapshotHeight } from '../api/state-sync.ts'
 import {
   blockIntervalOf,
   builtInLoad,
-  CANARY_ACCOUNTS,
+  FUNDED_RUN_ACCOUNTS,
   MAX_DEFAULT_SENDERS,
   protocolOf,
   runsClients,
@@ -113,7 +113,8 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     }
   })
 
-  const canaries = Array.from({ length: CANARY_ACCOUNTS }, (_, index): FundedAccount => {
+  const runAccounts = Array.from({ length: FUNDED_RUN_ACCOUNTS }, (_, index): FundedAccount => {
+    // Another word here would change the genesis of every existing testnet.
     const { seed: key, publicKey } = derive(seed, `canary/${index}`)
     return { seed: key, address: publicKey }
   })
@@ -126,7 +127,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     const sent = senders.flatMap(({ name }) =>
       Array.from({ length: load.accounts }, (_, index) => derive(seed, `load/${name}/${index}`).publicKey),
     )
-    return genesisOf(testnet, validators, [...sent, ...canaries.map(({ address }) => address)])
+    return genesisOf(testnet, validators, [...sent, ...runAccounts.map(({ address }) => address)])
   }
   const genesis = given ?? ownGenesis()
   return {
@@ -150,7 +151,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
         ({ role, weight, load }) => (isProducer({ role }) && weight === 0) || (role === 'load' && load === undefined),
       )
       .map(({ name }) => name),
-    canaries,
+    runAccounts,
   }
 }
 

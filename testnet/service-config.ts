@@ -88,11 +88,13 @@ function linksOf(
 }
 
 /** As for `trellis env`, the client of the first group counts. */
-function chainOf({ nodes: [first], genesis, canaries }: ExpandedTestnet): ServiceConfig['chain'] {
+function chainOf({ nodes: [first], genesis, runAccounts }: ExpandedTestnet): ServiceConfig['chain'] {
   const { client, settings } = first!.client ?? {}
   const chainId = client?.chainId ?? genesis.chainId
   if (!client) {
-    const accounts = canaries.slice(-APPLICATION_ACCOUNTS).map(({ address, seed }) => ({ address, privateKey: seed }))
+    const accounts = runAccounts
+      .slice(-APPLICATION_ACCOUNTS)
+      .map(({ address, seed }) => ({ address, privateKey: seed }))
     return { chainId, accounts }
   }
   const { api, accounts } = settings?.exec ?? {}

@@ -111,6 +111,6 @@ export interface ExpandedTestnet extends FamilySettings {
    * full nodes, and load nodes without funds, which send nothing. Empty without a given genesis.
    */
   readonly joinedAfterGenesis: readonly string[]
-  /** Accounts funded in genesis for the chaos runner's canary transactions. */
-  readonly canaries: readonly FundedAccount[]
+  /** Accounts funded in genesis for the workload of runs. */
+  readonly runAccounts: readonly FundedAccount[]
 }

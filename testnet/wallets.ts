@@ -33,8 +33,8 @@ export function walletsOf(
 }
 
 /** Returns a function that makes wallets with the same keys. */
-function builtInWallets({ canaries, genesis }: ExpandedTestnet): (node: WalletNode) => Wallet {
-  const signers = canaries.slice(0, -APPLICATION_ACCOUNTS).map(({ seed }) => signingKey(seed))
+function builtInWallets({ runAccounts, genesis }: ExpandedTestnet): (node: WalletNode) => Wallet {
+  const signers = runAccounts.slice(0, -APPLICATION_ACCOUNTS).map(({ seed }) => signingKey(seed))
   const { root } = genesisBlock(genesis)
   return node => new BuiltInWallet(node, signers, root)
 }

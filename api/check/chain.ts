@@ -3,8 +3,8 @@ import type { RuleViolation } from '../errors.ts'
 import { MAX_GENESIS_ACCOUNTS } from '../genesis-limits.ts'
 import {
   builtInLoad,
-  CANARY_ACCOUNTS,
   DAG_STACK,
+  FUNDED_RUN_ACCOUNTS,
   MAX_DEFAULT_SENDERS,
   runsClients,
   sendsByDefault,
@@ -41,7 +41,7 @@ export function checkChain({ spec }: Testnet): RuleViolation[] {
   const defaultSenders =
     spec.load && runsClients(spec) ? Math.min(MAX_DEFAULT_SENDERS, countOf(spec.groups.filter(sendsByDefault))) : 0
   const loadNodes = countOf(spec.groups.filter(({ role }) => role === 'load')) || defaultSenders
-  const own = loadNodes * (spec.load ?? builtInLoad).accounts + CANARY_ACCOUNTS
+  const own = loadNodes * (spec.load ?? builtInLoad).accounts + FUNDED_RUN_ACCOUNTS
   const accounts = own + genesis.accounts.length
   if (accounts > MAX_GENESIS_ACCOUNTS) {
     violations.push({

@@ -5,7 +5,14 @@
 import { familyRules } from '../../clients/families/specs.ts'
 import { MAX_GENESIS_ACCOUNTS, MAX_VALIDATORS } from '../genesis-limits.ts'
 import { builtInSettings } from '../settings.ts'
-import { builtInLoad, CANARY_ACCOUNTS, DAG_STACK, linkEntrySchema, MAX_NODES, MAX_STATIC_PEERS } from '../testnet.ts'
+import {
+  builtInLoad,
+  DAG_STACK,
+  FUNDED_RUN_ACCOUNTS,
+  linkEntrySchema,
+  MAX_NODES,
+  MAX_STATIC_PEERS,
+} from '../testnet.ts'
 import { attackerRules } from './attackers.ts'
 import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'
@@ -27,7 +34,7 @@ const nodes = sum()
 /** Light nodes are not part of the topology. */
 const peered = "self.groups.filter(g, g.role != 'light').map(g, g.count).sum()"
 const SHAPE = 'self.network.topology.shape'
-const OWN_ACCOUNTS = `(${sum('load')} * self.?load.?accounts.orValue(${builtInLoad.accounts}) + ${CANARY_ACCOUNTS})`
+const OWN_ACCOUNTS = `(${sum('load')} * self.?load.?accounts.orValue(${builtInLoad.accounts}) + ${FUNDED_RUN_ACCOUNTS})`
 
 const groups: readonly Rule[] = [
   {

@@ -70,8 +70,6 @@ export interface NodeCallOptions {
 
 const faultsSchema = z.object({ faults: z.array(faultStatusSchema) })
 const appliedSchema = z.object({ height: z.int().min(0) })
-const submissionSchema = z.object({ id: z.string() })
-const accountSchema = z.object({ nonce: z.int().min(0), nextNonce: z.int().min(0) })
 const blockSchema = z.object({
   hash: z.string(),
   height: z.int().min(0),
@@ -88,12 +86,6 @@ const blocksSchema = z.object({
     }),
   ),
 })
-const transactionSchema = z.discriminatedUnion('state', [
-  z.object({ state: z.literal('pending') }),
-  z.object({ state: z.literal('included'), block: z.string(), height: z.int().min(0) }),
-  z.object({ state: z.literal('failed'), block: z.string(), height: z.int().min(0), reason: z.string().max(512) }),
-])
-export type TransactionState = z.infer<typeof transactionSchema>
 
 /** Methods reject with NodeRefused when the node answers with an error, and with a network error when it does not answer in time. */
 export class NodeClient {
@@ -233,25 +225,6 @@ export class NodeClient {
   async appliedHeight(plan: string, options: NodeCallOptions): Promise<number> {
     const answer = await this.#admin('GET', `/v1/plans/${encodeURIComponent(plan)}`, options)
     return appliedSchema.parse(JSON.parse(answer)).height
-  }
-
-  /** Id of the transaction. Rejects with NodeRefused when the pool does not take it. */
-  async submit(bytes: Uint8Array, options: NodeCallOptions): Promise<string> {
-    const answer = await this.#public('POST', '/v1/transactions', options, bytes)
-    return submissionSchema.parse(JSON.parse(answer)).id
-  }
-
-  /** undefined when the node knows no such transaction. */
-  async transaction(id: string, options: NodeCallOptions): Promise<TransactionState | undefined> {
-    return await unlessMissing(
-      transactionSchema,
-      this.#public('GET', `/v1/transactions/${encodeURIComponent(id)}`, options),
-    )
-  }
-
-  /** Returns the account's nonce at the head, and the one for its next transaction; undefined when it never had a balance. */
-  async account(address: string, options: NodeCallOptions): Promise<z.infer<typeof accountSchema> | undefined> {
-    return await unlessMissing(accountSchema, this.#public('GET', `/v1/accounts/${address}`, options))
   }
 
   /** Returns a block with the ids of its transactions, by its hash or its height on the main chain; undefined when the node has none. */

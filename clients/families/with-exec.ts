@@ -1,17 +1,16 @@
 // Applies the `exec` of a file to a client of any family.
 
 import { apiSettingsOf } from '../../api/client-api.ts'
-import { commandIn, type ExecSettings, hasOwnQuery, parsePort, sendsTransactions } from '../../api/exec.ts'
+import { commandIn, type ExecSettings, parsePort, sendsTransactions } from '../../api/exec.ts'
 import { milliseconds } from '../../api/units.ts'
 import { regtestCoins } from '../bitcoin/preset/btcd.ts'
 import type { Client } from '../presets/client.ts'
 import { portsIn, usualEndpoint } from '../presets/endpoints.ts'
-import { textCanary } from '../presets/exec.ts'
 
 /** Returns the client with the program, ports, timers and transactions that the file gives it. */
 export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   if (!exec) return base
-  const { canary: presetCanary, hasOtherApplication, ...rest } = base
+  const { hasOtherApplication, ...rest } = base
   const ports = Object.entries(exec.ports ?? {}).map(([name, port]) => ({ name, ...parsePort(port) }))
   const udp = ports.flatMap(({ name, isUdp }) => (isUdp ? [name] : []))
   // In a pod the heal begins while a restarted client still shuts down.
@@ -43,14 +42,10 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     ([name, url]) => [name, usesTls(url) ? url.replace(/^(http|ws):/, '$1s:') : url] as const,
   )
   const endpoints = { ...Object.fromEntries(defaults), ...given }
-  // The file's own query may not list transactions, and those of the preset would then count as lost.
   const hasCoins = apiSettingsOf(exec.api).startingBlocks
-  const ownCanary = sendsTransactions(exec) ? textCanary : undefined
-  const canary = ownCanary ?? (hasOwnQuery(exec) ? undefined : presetCanary)
   return {
     ...rest,
-    ...(canary && { canary }),
-    ...(hasOtherApplication && !ownCanary && { hasOtherApplication }),
+    ...(hasOtherApplication && !sendsTransactions(exec) && { hasOtherApplication }),
     ...(exec.setup && { hasSetup: true }),
     ...(exec.produce && { isTriggered: true }),
     ...(hasCoins && { chainId: regtestCoins.chainId, accounts: regtestCoins.accounts }),

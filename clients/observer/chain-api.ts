@@ -4,10 +4,10 @@
 import type { ChainParameters } from '../../api/access.ts'
 import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/governance.ts'
 import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { Wallet } from '../../api/wallet.ts'
 import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { Log } from '../../runtime/observe/log.ts'
-import type { ClientLoad, LoadSender } from '../workload/load.ts'
 import type { ClientTime } from './client-times.ts'
 import type { ValidatorFinder } from './known-nodes.ts'
 import type { ObservedNode } from './observed-node.ts'
@@ -90,8 +90,6 @@ export interface ChainApi {
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   /** Returns a wallet with the accounts of the runs, or with those of this node's share of `spec.load`. */
   wallet?(load?: ClientLoad): Wallet
-  /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
-  load?(load: ClientLoad): LoadSender
   /**
    * Adds a block to the head, and returns its hash if that is known, or null if it was not its turn. Absent where the client makes blocks by itself.
    * @throws ContractError when the client refuses
@@ -132,3 +130,6 @@ export interface ChainApiParts {
 }
 
 export type ChainApiFactory = (parts: ChainApiParts) => ChainApi
+
+/** A node's share of `spec.load`. */
+export type ClientLoad = NonNullable<SidecarConfig['client']['load']>

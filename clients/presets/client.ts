@@ -145,11 +145,6 @@ export interface Client<Port extends string = never> {
   readonly intendedPanic?: string
   /** Times of silence after which it treats a peer differently, in milliseconds. A search draws faults that end around them. */
   readonly timersMs?: readonly number[]
-  /**
-   * The transaction of an index for the chaos runner; absent where none can be sent. `runAt`: when the run began, milliseconds
-   * since the epoch.
-   */
-  readonly canary?: (runAt: number, index: number) => Promise<Uint8Array>
 }
 
 /** A client that Trellis describes in code, and that `trellis fetch` builds from its Go module. */

@@ -1,5 +1,4 @@
 // A preset is a filled-in `exec`: the testnet's file changes any part of it, or fills in the empty one (docs/guides/own-client.md).
-import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { commandIn, type ExecSettings } from '../../api/exec.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import { knownClients } from '../../api/protocols.ts'
@@ -30,13 +29,6 @@ export function anyProgram(settings: { readonly exec?: ExecSettings | undefined 
   const hasApi = hasRequests || ports?.api !== undefined || placeholdersIn(settings).includes('port.api')
   return hasApi ? withApi : { ...withApi, endpoints: {} }
 }
-
-/** A canary that is plain text, from which a command or a sidecar makes the transaction. */
-export const textCanary = async (runAt: number, index: number): Promise<Uint8Array> =>
-  utf8ToBytes(`trellis-${runAt}-${index}`)
-
-/** Whether the bytes are those of `textCanary`, and not a transaction. */
-export const isTextCanary = (bytes: Uint8Array): boolean => /^trellis-\d+-\d+$/.test(new TextDecoder().decode(bytes))
 
 /** Returns the content of `CHAIN_FILE`. `secp256k1Of` gives the compressed public key that belongs to an ed25519 one. */
 export const chainDocument = (chain: ClientNode['chain'], secp256k1Of: (publicKey: string) => string) => ({

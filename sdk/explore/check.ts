@@ -88,7 +88,7 @@ export function planCandidate(candidate: Candidate, { cluster, simulated }: Comm
   const [onlyKernel] = (chaos?.kernel ?? !cluster) ? [] : values.faults.flatMap(fault => whyOnlyKernel(fault) ?? [])
   if (onlyKernel) return `${onlyKernel}, and the testnet does not have \`chaos.kernel: true\``
   const { warnings } = planExperiment(values, facts, {
-    ...surroundingsOf(testnet, ttl === undefined || simulated ? undefined : milliseconds(ttl), 0),
+    ...surroundingsOf(testnet, facts, ttl === undefined || simulated ? undefined : milliseconds(ttl), 0),
     unsupported: cluster || simulated ? {} : unsupportedHere(runsClients(testnet.spec)),
   })
   const fatal = warnings.find(warning => warning.fatal)

@@ -91,7 +91,7 @@ export interface TestnetDocument {
          */
         time?: string
         /**
-         * Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications. Default: `1000000000`. At least 0.
+         * Initial balance of each account that Trellis funds on its own chain: for load, runs and applications. Default: `1000000000`. At least 0.
          */
         balance?: number
         /**
@@ -778,7 +778,7 @@ export interface TestnetDocument {
                */
               closedMethods?: string[]
               /**
-               * The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. With `api: ethereum`, and with `api: cometbft` on a chain of the Cosmos SDK, they pay for Trellis' transactions. Default: the preset's. At most 64 items.
+               * The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. With `api: ethereum`, and with `api: cometbft` on a chain of the Cosmos SDK, the richest one moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. Default: the preset's. At most 64 items.
                *
                * @maxItems 64
                */

@@ -27,10 +27,10 @@ const structuralFields: ReadonlySet<string> = new Set([
 
 /** Returns the seed of a testnet, and the private keys and the password that derive from it. */
 export function keysOfTestnet(testnet: Testnet): string[] {
-  const { nodes, canaries } = expand(testnet)
+  const { nodes, runAccounts } = expand(testnet)
   return [
     ...nodes.flatMap(node => [...clientKeysOf(node), node.keys.network, node.keys.validator ?? '']),
-    ...canaries.map(({ seed }) => seed),
+    ...runAccounts.map(({ seed }) => seed),
     apiPassword(seedOf(testnet)),
     secretSeedOf(testnet),
   ]

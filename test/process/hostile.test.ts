@@ -192,7 +192,7 @@ const frames: readonly Frame[] = [
     make: (_, domain) =>
       encodeBody([
         signTransaction(liar, domain, {
-          sender: fromHex(network.expanded.canaries[0]!.address),
+          sender: fromHex(network.expanded.runAccounts[0]!.address),
           payload: randomBytes(8),
         }),
       ]),

@@ -41,7 +41,7 @@ afterAll(() => network?.stop())
 
 it('follows head and finality, forwards a transaction, and answers like a full node', async () => {
   const phone = network.wallet('phone-0')
-  const { address } = network.expanded.canaries[0]!
+  const { address } = network.expanded.runAccounts[0]!
   const [sent] = await phone.send({ run: 'test', orders: [{ serial: 0, account: 0, cursor: '0' }], payloadBytes: 0 })
   const id = (sent as SentTransaction).id!
   const lookUp = async (id: string) => (await phone.query([{ kind: 'lookup', id }]))[0]
@@ -109,7 +109,7 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
     const bodies = liar.stack.request(phone.peer.peerId, 'bodies', wanted, { timeoutMs: 5_000 })
     await expect(Array.fromAsync(bodies)).rejects.toThrow('a light node has no bodies')
 
-    const address = network.expanded.canaries[1]!.address
+    const address = network.expanded.runAccounts[1]!.address
     const truth = JSON.parse((await answerOf('miner-0', `/v1/accounts/${address}`)).slice(4)) as { balance: number }
     await until(
       'the lie to be noticed',

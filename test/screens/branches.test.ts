@@ -124,7 +124,7 @@ describe.each([
     const { sides, targets, fault: name } = run.record.windows[0]!
     const lines = rounds.map(({ at, views, silent }) => {
       const faults = [{ name, state: at < run.faults!.to ? 'active' : 'over', until: null, targets, sides } as const]
-      const rest = { message: '', until: null, canaries: { sent: 0, refused: 0 }, notes: [] }
+      const rest = { message: '', until: null, notes: [] }
       return progressLine({ phase: 'heal', heads: names.of(views), views, silent, faults, ...rest }, at)
     })
     const inLine = (line: string, node: string) => {

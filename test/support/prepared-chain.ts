@@ -92,14 +92,14 @@ ${fullNodes > 0 ? `    - { name: full, role: full, count: ${fullNodes} }\n` : ''
 
 async function fill(
   dataDir: string,
-  { genesis, nodes, canaries }: ExpandedTestnet,
+  { genesis, nodes, runAccounts }: ExpandedTestnet,
   { blocks, transactionsPerBlock = 0, payloadBytes = 0 }: PreparedOptions,
 ): Promise<PreparedChain['head']> {
   const chain = new Chain(genesis)
   const store = await Store.open(dataDir, chain.genesisHash)
   const snapshots = new Snapshots(chain, store)
   const validator = keyOf(nodes.find(({ keys }) => keys.validator !== undefined)!.keys.validator!)
-  const senders = canaries.map(({ seed }) => keyOf(seed))
+  const senders = runAccounts.map(({ seed }) => keyOf(seed))
   const nonces = new Array<number>(senders.length).fill(0)
   const payload = new Uint8Array(payloadBytes)
   const last = new Map<Address, Vote>()

@@ -5,7 +5,6 @@ import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../../api/node-config.ts'
 import { isOlder } from '../../../foundation/versions.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from '../../presets/client.ts'
-import { textCanary } from '../../presets/exec.ts'
 import { cometbftPorts, E2E_SNAPSHOT_INTERVAL } from '../spec.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
@@ -82,7 +81,6 @@ export const cometbft: GoPreset<'metrics'> = {
     metrics: 'http://{host}:{port.metrics}/metrics',
   },
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
-  canary: textCanary,
   // It drops a peer whose message it rejects, such as a late answer, by a panic that the connection recovers (p2p/peer.go).
   // Its RPC server ends a request in the same way when a shutdown has closed the store, and that is often a poll of the sidecar.
   intendedPanic: 'rejected msg on chID |in RPC HTTP handler.*leveldb: closed',

@@ -6,7 +6,6 @@ import { mergeLayers } from '../../../api/config-layers.ts'
 import type { Variations } from '../../../api/variations.ts'
 import { cometbft } from '../../cometbft/preset/cometbft.ts'
 import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
-import { textCanary } from '../../presets/exec.ts'
 import type { CosmosSettings } from '../spec.ts'
 import { cosmosPorts, USUAL_SNAPSHOT_INTERVAL } from '../spec.ts'
 
@@ -80,7 +79,6 @@ export const cosmos: GoPreset<Port> = {
     return evmDenom ? await evmAccounts(prefix) : userAccounts(prefix)
   },
   // The sidecar signs a transfer for it, because only a node knows the sequence and the fee.
-  canary: textCanary,
   variations: {
     size: true,
     weights: true,

@@ -191,7 +191,7 @@ spec:
                           pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                         balance:
                           default: 1000000000
-                          description: "Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications. Default: `1000000000`. At least 0."
+                          description: "Initial balance of each account that Trellis funds on its own chain: for load, runs and applications. Default: `1000000000`. At least 0."
                           type: integer
                           minimum: 0
                           maximum: 9007199254740991
