@@ -44,6 +44,13 @@ test('another build replaces the program in every command that runs it, and furt
   expect([client!.command, ...client!.prepare]).toEqual([['./new', 'start', '-v'], ['./new', 'init'], ['other']])
 })
 
+test('`{key}` and `{id}` in the requests of the workload are not those of the node', () => {
+  const mapped = { submit: ['set', '{key}', '{value}'], lookup: { get: '/{id}' }, read: { get: '/{key}' } }
+  expect(clientsOf(program, validator({ exec: { ...running(), ...mapped } }))).toMatchObject([mapped])
+  const [signing] = clientsOf(program, validator({ exec: { ...running(), submit: ['sign', '{key}'] } }))
+  expect(signing!.submit).toEqual(['sign', expect.stringMatching(/^[0-9a-f]{64}$/)])
+})
+
 test('JSON, JSONata and shell texts keep their braces, and double braces become single ones', () => {
   const kept = ['{"a":{"b":1}}', '$map(x, function($v){$v.y})', `$\{host} {a,b} {a..z} {} { ls; } %{http_code}`]
   const exec = { ...running(...kept, '{{print}} {{host}} {"a":{"b":{port.api}}}'), status: ['s', '{{from}}{from}'] }

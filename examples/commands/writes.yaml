@@ -8,5 +8,6 @@ spec:
   testnet: etcd
   workload:
     command: [node, ./writes.mjs]
+    image: registry.example.com/writes:1    # only for a cluster: your image with the script
   faults:
     - { name: cut, duration: 10s, partition: { shape: halves } }

@@ -66,6 +66,7 @@ const examples: Readonly<Record<string, { faults: object[] }>> = {
   'faults[].upgrade.command': upgrading({ image: allowedImage, command: 'true' }),
   'faults[].upgrade.args': upgrading({ image: allowedImage, args: ['-v'] }),
   'faults[].upgrade.image': upgrading({ image: 'other:1' }),
+  workload: { faults: [cut], ...{ workload: command } },
   'checks[]': { faults: [cut], ...{ checks: [{ name: 'it', node: 'miners-0', request: { rpc: 'a' } }] } },
 }
 const guarded = [...privilegedFields, ...imageFields]

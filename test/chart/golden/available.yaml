@@ -1039,6 +1039,8 @@ spec:
             variables.varied.exists(path, path.matches('^faults[.][^.]+[.]upgrade[.]args([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.faults[].upgrade.args' : '',
           (has(variables.spec.checks) && variables.spec.checks.exists(item, true) ||
             variables.varied.exists(path, path.matches('^checks[.][^.]+([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.checks[]' : '',
+          (has(variables.spec.workload) && true ||
+            variables.varied.exists(path, path.matches('^workload([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.workload' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.replace) && has(item.replace.image) && !string(item.replace.image).matches(variables.images)) ||
             variables.varied.exists(path, path.matches('^faults[.][^.]+[.]replace[.]image([.]|$)') && variables.varied[path].exists(value, !string(value).matches(variables.images)))) ? 'spec.faults[].replace.image' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.upgrade) && has(item.upgrade.image) && !string(item.upgrade.image).matches(variables.images)) ||
