@@ -251,7 +251,7 @@ export const experimentSpecSchema = z.strictObject({
       lostTransactions: limit
         .optional()
         .describe(
-          'Maximum number of canary transactions that a node may accept and the chain never include. If it is set and Trellis cannot send transactions, the run is inconclusive. Not with `expect: apart`. Default: none may be lost, except with a node that a fault stopped.',
+          'Maximum number of transactions that a node may accept and the chain never include, whatever the cause. The loser of a conflict does not count, nor does one behind a transaction that was not executed. If it is set and Trellis cannot send transactions, the run is inconclusive. Not with `expect: apart`. Default: none may be lost, except as `chain.promises.losesTransactionsOn` and `offersTransactionsOnce` allow.',
         ),
       lostBlocks: limit
         .default(0)
@@ -259,7 +259,7 @@ export const experimentSpecSchema = z.strictObject({
       includedWithin: duration({ min: '1s', max: '2h' })
         .optional()
         .describe(
-          'Time limit from the end of the last fault until every accepted canary transaction is in a block. Default: until the longest observation of the healed network ends (docs/how-it-works/verdicts.md).',
+          'Time limit from the end of the last fault until every accepted transaction is in a block. For a later transaction it counts from its acceptance. Default: until the longest observation of the healed network ends (docs/how-it-works/verdicts.md).',
         ),
       validators: z
         .strictObject({

@@ -203,11 +203,8 @@ export const hasEventGap = (history: RunHistory, node: string, time: TimeSpan): 
 
 /** Returns when a fault ended a process of the node, or allowed it to end. It may run until the next one has started. */
 export function processEnds({ stops, mayEnd, partlyEnded, processes }: NodeTimeline): TimeSpan[] {
-  const moments = [
-    ...stops.flatMap(({ how, from }) => (how === 'pause' ? [] : from)),
-    ...processes.flatMap(({ cause, startedAt }) => (cause === 'fault' ? startedAt : [])),
-  ]
-  return [...mayEnd, ...partlyEnded, ...moments.map(at => ({ from: at, to: at }))]
+  const starts = processes.flatMap(({ cause, startedAt: at }) => (cause === 'fault' ? { from: at, to: at } : []))
+  return [...stops.filter(({ how }) => how !== 'pause'), ...mayEnd, ...partlyEnded, ...starts]
 }
 
 /** Whether a fault kept the node from running in all of these times, apart from their edges. */

@@ -23,4 +23,3 @@ spec:
     - { figure: reorgDepth, during: recovery, atMost: 30 }
   heal:
     within: 30s
-    lostTransactions: 0

@@ -15,4 +15,3 @@ spec:
     within: 40s
     # Processes that have just started are slow at first.
     observe: 15s
-    lostTransactions: 0

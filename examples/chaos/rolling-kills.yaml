@@ -17,4 +17,3 @@ spec:
     - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 30s
-    lostTransactions: 0

@@ -245,6 +245,7 @@ export const defects = {
     return story(
       chance,
       {
+        promises: { offersTransactionsOnce: false },
         acts: { inject: simulation => sendFew(simulation, waitMs) },
         after: simulation => {
           const { rounds, healedAt, findings, enteredAt } = simulation

@@ -50,7 +50,7 @@ export const unreadPart = oncePerHistory(history => {
     holes,
     /** A transaction that was sent until then may be in an unread block. */
     unclearUntil: isBehind || !last ? Infinity : (holes.at(-1)?.seenAt ?? -Infinity) + CLOCK_MS,
-    readUntil: last && last !== chain.at(-1) ? Math.min(last.seenAt, history.ended) : history.ended,
+    readUntil: last && last !== chain.at(-1) ? last.seenAt : Math.max(history.lastRoundAt, last?.seenAt ?? 0),
   }
 })
 
@@ -69,7 +69,7 @@ const droppedFinalBlocks = oncePerHistory((history): Set<string> => {
 /** Tells whether a node has shown the transaction as executed for good. What befalls a mempool cannot take it then. */
 function wasFinal(history: RunHistory, { sends, executions }: TransactionFacts): boolean {
   const { finality, survivesCrash } = history.record.testnet
-  if (survivesCrash === 'nothing') return false
+  if (survivesCrash === 'nothing' || history.record.experiment.heal.lostBlocks > 0) return false
   if (finality === 'instant') return executions.length > 0 || sends.some(({ height }) => height !== undefined)
   return executions.some(({ block }) => droppedFinalBlocks(history).has(block.hash))
 }

@@ -240,7 +240,7 @@ testFinding('transactions', [
   ['inclusion after the limit', 'promise', 'waited 9.8 s for block 40', within(9_000)],
   ['inclusion within it', 'passed', '4 of 4 included', within(10_000)],
   ['the header of a block does not make it late', 'passed', '', within(10_000), seenLate],
-  ['one waits beyond the limit', 'promise', `after 19.4 s`, waiting, short, within(15_000)],
+  ['one waits beyond the limit', 'promise', `after 19.8 s`, waiting, short, within(15_000)],
   ['the limit counts from a later sending', 'too-short', waits, waitingAt(50_000), within(15_000)],
 
   ['a node refuses all since the heal', 'promise', /a refused all 3 transactions .*: pool full/, refuses],

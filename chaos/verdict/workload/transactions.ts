@@ -41,7 +41,7 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const { lostTransactions, includedWithinMs } = record.experiment.heal
   const within = includedWithinMs === undefined ? '' : ` within ${span(includedWithinMs)}`
   const once = record.testnet.repeatsTransactions ? '' : 'none twice, '
-  const fields = '(`heal.lostTransactions`, `heal.includedWithin`)'
+  const fields = '(`heal.lostTransactions`, `heal.includedWithin`, `promises.losesTransactionsOn`)'
   const limit = `at most ${lostTransactions ?? 0} lost, ${once}the others included${within} ${fields}`
   const counts = countTransactions(history)
   const { included, failed, refused, unanswered, missing } = counts
@@ -166,7 +166,7 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
   const height = transaction.executions[0]?.block.height ?? send.height
   const where = fate === 'lost' ? 'is lost' : isPooled ? 'still waits in a pool' : 'is in no block'
   const state = height === undefined ? where : `${where}, although a node had executed it at height ${height}`
-  const to = Math.min(lastRoundAt, unreadPart(history).readUntil)
+  const to = unreadPart(history).readUntil
   if (fate === 'waiting')
     return doubts('too-short', say(isDraining(history, to) ? `${state}, and a backlog is still draining` : state))
   const { includedWithinMs } = record.experiment.heal
@@ -219,15 +219,17 @@ function refusalsSinceHeal(history: RunHistory): Answer[] {
   const { record, expected, deadline, nodeOf } = history
   const observedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? Infinity
   const [tookAt, refusals] = [new Map<string, number>(), new Map<string, Send[]>()]
-  for (const { sends, executions } of workloadOf(history).log.sent)
+  for (const { sends, executions } of workloadOf(history).log.sent) {
+    const wasTaken = sends.some(isAccepted)
     for (const send of sends) {
       const { node, start, isReplacement } = send
       if (isAccepted(send) || (sends.length === 1 && executions.length > 0))
         tookAt.set(node, Math.max(start, tookAt.get(node) ?? start))
       // A node rightly refuses what it already has, and a rival of that.
-      else if (start >= observedAt && !isReplacement && !sends.some(isAccepted))
+      else if (start >= observedAt && !isReplacement && !wasTaken)
         refusals.getOrInsert(node, []).push(send)
     }
+  }
   const taking = new Set(tookAt.keys().map(node => nodeOf(node)?.group))
   return [...refusals].flatMap(([node, own]) => {
     if (!expected.includes(node) || (tookAt.get(node) ?? -Infinity) >= observedAt) return []

@@ -1358,7 +1358,7 @@ spec:
                       minimum: 2
                       maximum: 100
                     lostTransactions:
-                      description: "Maximum number of canary transactions that a node may accept and the chain never include. If it is set and Trellis cannot send transactions, the run is inconclusive. Not with `expect: apart`. Default: none may be lost, except with a node that a fault stopped. From 0 to 1000000."
+                      description: "Maximum number of transactions that a node may accept and the chain never include, whatever the cause. The loser of a conflict does not count, nor does one behind a transaction that was not executed. If it is set and Trellis cannot send transactions, the run is inconclusive. Not with `expect: apart`. Default: none may be lost, except as `chain.promises.losesTransactionsOn` and `offersTransactionsOnce` allow. From 0 to 1000000."
                       type: integer
                       minimum: 0
                       maximum: 1000000
@@ -1369,7 +1369,7 @@ spec:
                       minimum: 0
                       maximum: 1000000
                     includedWithin:
-                      description: "Time limit from the end of the last fault until every accepted canary transaction is in a block. Default: until the longest observation of the healed network ends (docs/how-it-works/verdicts.md). A duration, from `1s` to `2h`."
+                      description: "Time limit from the end of the last fault until every accepted transaction is in a block. For a later transaction it counts from its acceptance. Default: until the longest observation of the healed network ends (docs/how-it-works/verdicts.md). A duration, from `1s` to `2h`."
                       type: string
                       maxLength: 32
                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
