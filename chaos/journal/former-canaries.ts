@@ -27,7 +27,7 @@ export const canaryEntrySchema = z.object({ canary: canarySchema })
 
 /** Returns the record with operations and results of blocks that lead to the same fates. */
 export function upgradeCanaries(record: RunRecord, former: FormerCanaries | undefined): RunRecord {
-  if (!former || record.workload) return record
+  if (!former || record.operations) return record
   const canaries = former.canaries.filter(({ isUnsendable }) => !isUnsendable)
   if (canaries.length === 0 && (former.canaryAccounts === 0 || former.canaries.length > 0)) {
     const counts = { rate: 0, skipped: 0, unchecked: 0, lookups: { due: 0, made: 0 } }

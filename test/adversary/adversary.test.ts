@@ -15,6 +15,10 @@ test.each(inHundreds(1, 600))('the judge says of the simulated runs %i to %i wha
   expect(explainDisagreements(first, last)).toEqual([])
 })
 
+test('finds one mishandled transaction among thousands, and takes no odd answer for one', () => {
+  expect(explainDisagreements(1, 30, 'mishandles-one')).toEqual([])
+})
+
 test.for(regressions)('judges %s, seed %i, correctly; once it %s', ([kind, seed, , chain = 'lottery-checkpoints']) => {
   const tried = trial(seed, kind, chain)
   expect(tried.allowed, explained(tried).join('\n')).toContain(tried.result)

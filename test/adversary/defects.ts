@@ -246,7 +246,7 @@ export const defects = {
       chance,
       {
         promises: { offersTransactionsOnce: false },
-        acts: { inject: simulation => sendFew(simulation, waitMs) },
+        acts: { inject: simulation => sendFew(simulation, waitMs, chance.pick(['', '0x'])) },
         after: simulation => {
           const { rounds, healedAt, findings, enteredAt } = simulation
           if (simulatedSends(simulation).every(send => includedAt(simulation, send))) return

@@ -126,8 +126,8 @@ describe('a simulated record looks like a real one', () => {
     return fields
   }
   const simulated: Record<string, Set<string>> = {}
-  for (let seed = 1; seed <= 40; seed++)
-    for (const [sort, names] of Object.entries(fieldsOf(caseOf(seed, 'heals').record)))
+  for (let seed = 1; seed <= 41; seed++)
+    for (const [sort, names] of Object.entries(fieldsOf(caseOf(seed, seed > 40 ? 'includes-nothing' : 'heals').record)))
       simulated[sort] = simulated[sort]?.union(names) ?? names
 
   test.each(recordedRuns)('%s', (_, copy) => {

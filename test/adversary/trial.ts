@@ -26,8 +26,11 @@ export type TrialKind = (typeof trialKinds)[number]
 
 export const disagrees = ({ allowed, result }: Pick<Trial, 'allowed' | 'result'>): boolean => !allowed.includes(result)
 
+/** The story with thousands of transactions has seeds of its own, so that the others keep their kinds. */
+const kindsInTurn = trialKinds.filter(kind => kind !== 'mishandles-one')
+
 /** The default kind of a seed. */
-export const kindOf = (seed: number): TrialKind => trialKinds[seed % trialKinds.length]!
+export const kindOf = (seed: number): TrialKind => kindsInTurn[seed % kindsInTurn.length]!
 
 /** The record of a seed, the same on every machine, and the truth about it. It runs on the `wanted` chain if its story fits that. */
 export function caseOf(

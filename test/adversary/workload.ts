@@ -54,14 +54,14 @@ export class SimulatedWorkload {
   }
 }
 
-/** Sends a few transactions early in the first fault. */
-export function sendFew(simulation: Simulation, waitMs: () => number): void {
+/** Sends a few transactions early in the first fault. Their ids have the prefix only in the nodes' answers. */
+export function sendFew(simulation: Simulation, waitMs: () => number, prefix = ''): void {
   const { agenda, chance, network, record } = simulation
   const workload = new SimulatedWorkload(simulation)
   for (let index = 0; index < FEW; index++)
     agenda.after(record.experiment.faults[0]!.atMs + chance.between(...SENT_MS), () => {
       const id = `${index}`.repeat(64)
-      workload.send(chance.pick(network.nodes), id)
+      workload.send(chance.pick(network.nodes), prefix + id)
       workload.execute(id, waitMs())
     })
 }
@@ -81,4 +81,4 @@ export function executionTimes({ network, record }: Simulation): Map<string | un
 
 /** Returns when the block with the transaction was made; undefined when it is in none. */
 export const includedAt = (simulation: Simulation, { id }: OperationOf<'send'>): number | undefined =>
-  executionTimes(simulation).get(id)?.[0]
+  executionTimes(simulation).get(id?.replace(/^0x/, ''))?.[0]

@@ -15,8 +15,10 @@ import type { Violation } from '../answer.ts'
 const verbs = { ok: 'took', failed: 'refused', unknown: 'was sent' } as const
 
 /** Returns the subject of a sentence about a transaction. */
-export const transactionName = (history: RunHistory, { id, node, start, outcome }: OperationOf<'send'>): string =>
-  `transaction ${id === undefined ? 'without an id' : shortHash(id)}, which ${node} ${verbs[outcome]} ${moment(history, start)},`
+export function transactionName(history: RunHistory, { id, node, start, outcome }: OperationOf<'send'>): string {
+  const name = id === undefined ? 'without an id' : shortHash(id)
+  return `transaction ${name}, which ${node} ${verbs[outcome]} ${moment(history, start)},`
+}
 
 /** Returns one violation of each kind, with the number of its like, and how many transactions were executed twice. */
 export function forbiddenExecutions(history: RunHistory): { violations: Violation[]; doubled: number } {

@@ -226,8 +226,7 @@ function refusalsSinceHeal(history: RunHistory): Answer[] {
       if (isAccepted(send) || (sends.length === 1 && executions.length > 0))
         tookAt.set(node, Math.max(start, tookAt.get(node) ?? start))
       // A node rightly refuses what it already has, and a rival of that.
-      else if (start >= observedAt && !isReplacement && !wasTaken)
-        refusals.getOrInsert(node, []).push(send)
+      else if (start >= observedAt && !isReplacement && !wasTaken) refusals.getOrInsert(node, []).push(send)
     }
   }
   const taking = new Set(tookAt.keys().map(node => nodeOf(node)?.group))
