@@ -5,6 +5,7 @@ import { attackFiguresSchema } from './attack.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_SERVICES } from './service.ts'
 import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
+import { trafficSchema } from './traffic.ts'
 import { MAX_CHECKS } from './user-checks.ts'
 import { causeKinds, findingIds } from './verdict.ts'
 
@@ -126,9 +127,9 @@ const VERDICT_HEADINGS = 6
 
 /**
  * The operator and the runner write different fields. The operator: conditions, plan, waitingSince, runs. The runner: faults,
- * healTime, deepestReorg, attack, fidelity, record, evidence, startedAt, dueAt. Phase, reason, message, endedAt, cause
- * and verdict: the operator until the runner has started, then the runner, and the operator again if the runner ended
- * without a result.
+ * traffic, healTime, deepestReorg, attack, fidelity, record, evidence, startedAt, dueAt. Phase, reason, message,
+ * endedAt, cause and verdict: the operator until the runner has started, then the runner, and the operator again if the
+ * runner ended without a result.
  */
 export const experimentStatusSchema = z
   .strictObject({
@@ -219,6 +220,7 @@ export const experimentStatusSchema = z
       .max(MAX_FAULTS)
       .optional()
       .describe('Progress of each fault.'),
+    traffic: trafficSchema.optional().describe('Throughput, errors and waiting times of the workload over the run.'),
     healTime: z
       .string()
       .max(16)

@@ -1,6 +1,7 @@
 // The verdict on a recorded run.
 
 import type { Operation } from './operations.ts'
+import type { Waits } from './traffic.ts'
 
 /** In the order of the report. */
 export const findingIds = [
@@ -157,8 +158,11 @@ export interface PhaseFigures {
   readonly missedSlots: number | null
   /** The rate in the blocks of the final chain; null when no block of the run had transactions. */
   readonly transactionsPerSecond: number | null
-  /** Time until inclusion of the canary transactions that were sent in the phase. */
-  readonly inclusion: { readonly medianMs: number; readonly p99Ms: number } | null
+  /** The share of the transactions sent in the phase that got a refusal or no answer. */
+  readonly errorRate: number | null
+  /** The time until those that were sent in the phase were in a block of the final chain, and until that was final. */
+  readonly inclusion: Waits | null
+  readonly finality: Waits | null
   /** The usage of each node that reported it; empty in a simulated run. */
   readonly usage: readonly NodeUsageFigures[]
 }

@@ -37,7 +37,7 @@ export function seenTestnet(
 
 /** Returns the figures of the running experiment. It has no `fold` until its journal begins. */
 export function seenExperiment(testnet: string, experiment: string, fold: ProgressFold | undefined): SeenExperiment {
-  const { phase, faults = [] } = fold?.read() ?? {}
+  const { phase, faults = [], traffic } = fold?.read() ?? {}
   return {
     namespace: LOCAL_NAMESPACE,
     testnet,
@@ -45,6 +45,7 @@ export function seenExperiment(testnet: string, experiment: string, fold: Progre
     phase: phase ? experimentPhaseOf[phase] : 'Pending',
     faults: faults.filter(({ state }) => state === 'active' || state === 'lifting').length,
     endsAt: fold?.endsBy(),
+    traffic,
   }
 }
 

@@ -54,6 +54,7 @@ function seenExperiment(stored: StoredExperiment): SeenExperiment | undefined {
     phase: status.phase ?? 'Pending',
     faults: (status.faults ?? []).filter(({ injected, recovered }) => injected > recovered).length,
     endsAt: latestEnd(stored),
+    traffic: status.traffic,
   }
 }
 

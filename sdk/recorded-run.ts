@@ -1,24 +1,44 @@
-// Reads what an earlier run wrote.
+// Reads and writes the files with the record of a run. They may be longer than a string can be.
 
-import { readFileSync } from 'node:fs'
+import { closeSync, openSync, readSync, writeFileSync } from 'node:fs'
 import { join, parse } from 'node:path'
+import { StringDecoder } from 'node:string_decoder'
 import { faultTypeOf } from '../chaos/faults/table.ts'
-import { isJournal, parseJournal } from '../chaos/journal/lines.ts'
+import { isJournal, JournalReader } from '../chaos/journal/lines.ts'
 import type { RunRecord } from '../chaos/journal/record.ts'
 import { parseRunRecord } from '../chaos/journal/record-file.ts'
+import { recordTexts } from '../chaos/journal/record-pieces.ts'
+import { runJson } from '../chaos/report/json.ts'
 import { UsageError } from './errors.ts'
+
+const PIECE_BYTES = 4 * 1_024 ** 2
 
 /** Returns the recorded run in a file. @throws UsageError */
 export const readRun = (file: string): RunRecord => parseRun(readOutput(file), file)
 
-/** Parses a journal or an exported record. `source` is for messages only. @throws UsageError */
-export function parseRun(text: string, source: string): RunRecord {
+/** Writes what `readRun` reads back. @throws the system's error */
+export function writeRun(file: string, record: RunRecord): void {
+  using cleanup = new DisposableStack()
+  const opened = cleanup.adopt(openSync(file, 'w'), closeSync)
+  for (const text of recordTexts(record, runJson)) writeFileSync(opened, text)
+}
+
+/** Parses the pieces of a journal or of an exported record. `source` is for messages only. @throws UsageError */
+export function parseRun(pieces: Iterable<string>, source: string): RunRecord {
   try {
-    const record = isJournal(text) ? parseJournal(text) : parseRunRecord(text)
+    let document = ''
+    let journal: JournalReader | undefined
+    for (const text of pieces) {
+      if (document === '' && isJournal(text)) journal ??= new JournalReader()
+      if (journal) journal.feed(text)
+      else document += text
+    }
+    const record = journal?.finish() ?? parseRunRecord(document)
     // The journal knows no faults, so an unknown one is refused here.
     for (const { action } of record.experiment.faults) faultTypeOf(action)
     return record
   } catch (error) {
+    if (error instanceof UsageError) throw error
     const fix = 'name the journal of a run, or a file that `trellis chaos run --record` wrote'
     throw new UsageError(`${source}: ${(error as Error).message}`, fix, 'invalid-input')
   }
@@ -30,9 +50,13 @@ export function secondsOf(phases: readonly { readonly at: number }[]): number {
   return first && last ? (last.at - first.at) / 1_000 : 0
 }
 
-function readOutput(file: string): string {
+function* readOutput(file: string): Generator<string> {
   try {
-    return readFileSync(file, 'utf8')
+    using cleanup = new DisposableStack()
+    const opened = cleanup.adopt(openSync(file, 'r'), closeSync)
+    const [piece, decoder] = [Buffer.allocUnsafe(PIECE_BYTES), new StringDecoder()]
+    for (let bytes = readSync(opened, piece); bytes > 0; bytes = readSync(opened, piece))
+      yield decoder.write(piece.subarray(0, bytes))
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     if (code === 'ENOENT')

@@ -1,16 +1,14 @@
 // One run of an experiment, in any world: the driver records it, its journal goes into the run's folder, and only then it is judged.
 
-import { writeFileSync } from 'node:fs'
 import type { LogLine } from '../api/log-line.ts'
 import { type Verdict, worst } from '../api/verdict.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { RunRecord } from '../chaos/journal/record.ts'
-import { runJson } from '../chaos/report/json.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import { judge } from '../chaos/verdict/judge.ts'
 import type { Recording, RunDriver, RunOrigin, RunRequest, StepListener } from './driver.ts'
 import { UsageError } from './errors.ts'
-import { secondsOf } from './recorded-run.ts'
+import { secondsOf, writeRun } from './recorded-run.ts'
 import { EvidenceKeeper, type KeptEvidence } from './run-folder/keeper.ts'
 
 export interface RunResult extends KeptEvidence, Pick<Recording, 'whyNoRecord'> {
@@ -97,7 +95,7 @@ export function judgeRecording(recording: Recording, progress: StepListener): Ru
 /** Writes the file of `--record`. A full disk must not cost the verdict, so a failure is only reported. */
 export function storeRecord(record: RunRecord, file: string, progress: StepListener): void {
   try {
-    writeFileSync(file, runJson(record))
+    writeRun(file, record)
   } catch (error) {
     progress.line(`the record cannot be written to ${file}: ${(error as Error).message}`)
   }

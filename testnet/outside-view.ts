@@ -2,6 +2,7 @@
 // machine. Pure.
 import type { Branch } from '../api/branch.ts'
 import type { TestnetMetrics } from '../api/metrics/testnet.ts'
+import { presentWait, type TrafficSeries, trafficCounts, trafficRates, waitRanks, waitStages } from '../api/traffic.ts'
 import { branchByNode, branchNumber, chainsOf, FAR_APART_BLOCKS } from '../chaos/model/branches.ts'
 
 interface SeenNode {
@@ -32,6 +33,7 @@ export interface SeenExperiment {
   readonly faults: number
   /** The latest end, milliseconds since the epoch; undefined before it is planned. */
   readonly endsAt: number | undefined
+  readonly traffic?: TrafficSeries | undefined
 }
 
 /** Names of the gauges; the other series are counters. */
@@ -90,6 +92,7 @@ export function experimentSamples({
   phase,
   faults,
   endsAt,
+  traffic,
 }: SeenExperiment): GaugeSample[] {
   const labels = { namespace, testnet, experiment }
   return [
@@ -98,7 +101,21 @@ export function experimentSamples({
     ...(endsAt === undefined
       ? []
       : [{ name: 'trellis_experiment_end_timestamp_seconds', labels, value: endsAt / 1_000 } as const]),
+    ...(traffic ? trafficSamples(traffic, labels) : []),
   ]
+}
+
+function* trafficSamples(traffic: TrafficSeries, labels: GaugeSample['labels']): Generator<GaugeSample> {
+  for (const state of trafficCounts) {
+    const value = trafficRates(traffic, state).at(-1) ?? 0
+    yield { name: 'trellis_experiment_transaction_rate', labels: { ...labels, state }, value }
+  }
+  const name = 'trellis_experiment_transaction_wait_seconds'
+  for (const until of waitStages)
+    for (const percentile of waitRanks) {
+      const wait = presentWait(traffic, until, percentile)
+      if (wait) yield { name, labels: { ...labels, until, percentile }, value: wait.ms / 1_000 }
+    }
 }
 
 const least = (values: readonly number[]): number =>

@@ -48,6 +48,17 @@ export const testnetMetrics = {
     labels: experiment,
     help: 'Latest Unix time at which the experiment ends, including the wait for the heal',
   },
+  trellis_experiment_transaction_rate: {
+    type: 'gauge',
+    labels: [...experiment, 'state'],
+    help: 'Transactions of the workload per second; state is sent, included or errors',
+  },
+  trellis_experiment_transaction_wait_seconds: {
+    type: 'gauge',
+    unit: 'seconds',
+    labels: [...experiment, 'until', 'percentile'],
+    help: 'Time that the latest transactions took, or have waited if that is longer; until is inclusion or finality, percentile is p50 or p99',
+  },
   trellis_experiments_total: {
     type: 'counter',
     labels: [...testnet, 'verdict'],

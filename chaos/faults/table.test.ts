@@ -27,5 +27,5 @@ test('every fault that a search draws matches the schema of its module', () => {
 
 test.each(['meteor', 'constructor'])('refuses a record with the unknown fault %s', kind => {
   const text = JSON.stringify(healthyRun()).replace('"kind":"partition"', `"kind":"${kind}"`)
-  expect(() => parseRun(text, 'run.json')).toThrow(`run.json: the fault \`${kind}\` is unknown`)
+  expect(() => parseRun([text], 'run.json')).toThrow(`run.json: the fault \`${kind}\` is unknown`)
 })

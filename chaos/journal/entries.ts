@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { consensusRoundSchema, validatorSetSchema } from '../../api/read-node.ts'
+import { trafficSchema } from '../../api/traffic.ts'
 import { checkRunSchema } from '../../api/user-checks.ts'
 import { digestSchema, type FaultStart, type FaultWindow, runRecordSchema } from './record.ts'
 
@@ -52,6 +53,8 @@ export const entrySchema = z.discriminatedUnion('kind', [
     message: shape.notes.element,
     until: z.number().nullable(),
   }),
+  /** The figures of the workload so far. Only the screens read it, which skip the operations. */
+  entry('traffic', { traffic: trafficSchema }),
   entry('note', { text: shape.notes.element }),
   entry('start', { fault, start: shape.starts.unwrap().element.omit({ fault: true }) }),
   entry('window', { window: shape.windows.element }),

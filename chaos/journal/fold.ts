@@ -13,6 +13,7 @@ import {
   type RunRecord,
   type StatusDigest,
 } from './record.ts'
+import { addPiece } from './record-pieces.ts'
 
 /** All nodes report a block at about the same time, so the latest texts are enough to share their hashes. */
 const MAX_SHARED_TEXTS = 4_096
@@ -47,6 +48,7 @@ export class RecordFold {
         record.phases.push({ phase: entry.phase, at: entry.at })
         break
       case 'wait':
+      case 'traffic':
         break
       case 'note':
         record.notes.push(entry.text)
@@ -73,12 +75,8 @@ export class RecordFold {
         break
       }
       case 'operations':
-        record.operations ??= []
-        for (const operation of entry.operations) record.operations.push(operation)
-        break
       case 'block-reading':
-        record.blockReadings ??= []
-        record.blockReadings.push(entry.reading)
+        addPiece(record, entry)
         break
       case 'interruption':
         record.interruptions = (record.interruptions ?? []).toSpliced(entry.position, 1, entry.interruption)

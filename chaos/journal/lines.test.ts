@@ -1,10 +1,12 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { busyRun } from '../../test/fixtures/chaos/busy-run.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { entriesOf, linesOf } from '../../test/support/journal-of-record.ts'
 import { judge } from '../verdict/judge.ts'
 import { RecordFold } from './fold.ts'
 import { JournalReader, parseJournal, RUNNER_LOST } from './lines.ts'
+import { recordTexts, splitRecord } from './record-pieces.ts'
 import { SamplePacker } from './sample-packer.ts'
 
 const run = healthyRun()
@@ -67,4 +69,22 @@ test('any lists of blocks come back as the nodes reported them', () => {
     expect(fold.record.samples.map(({ node, status }) => [node, status!.recent])).toEqual(reports)
   })
   fc.assert(property)
+})
+
+test('a record that is too long for one string is written as a journal', () => {
+  const busy = busyRun(2_500)
+  expect(parseJournal([...recordTexts(busy, () => 'x'.repeat(2 ** 30))].join(''))).toEqual(busy)
+})
+
+test('a reader with little memory drops all operations or none', () => {
+  const busy = busyRun(2_500)
+  const { rest, pieces } = splitRecord(busy)
+  const read = (maxWorkloadChars: number) => {
+    const reader = new JournalReader({ maxWorkloadChars })
+    reader.feed(linesOf([{ kind: 'run', record: rest }, ...pieces, { kind: 'end' }]).join(''))
+    return reader.finish()
+  }
+  expect(read(2_000_000)).toEqual(busy)
+  expect(read(1_000_000)).toEqual({ ...busy, operations: [], blockReadings: [] })
+  expect(judge(read(1_000_000)).result).not.toBe('failed')
 })

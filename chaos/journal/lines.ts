@@ -9,6 +9,9 @@ import { MAX_RUN_BYTES, type RunRecord } from './record.ts'
 
 export const RUNNER_LOST = 'the journal ends before the run did, so its runner was lost or is still running'
 
+/** The most operations of a run take this much with the results of their blocks. */
+const MAX_JOURNAL_CHARS = 4 * MAX_RUN_BYTES
+
 const compiledEntry = compileLazily(entrySchema)
 
 /** Returns a journal that passes the line of each entry to `write`. */
@@ -39,12 +42,15 @@ export function parseJournal(text: string): RunRecord {
 /** The lines with what the nodes have shown, which are nearly all of a journal. */
 const OBSERVED =
   /^\{"line":\d+,"kind":"(round|recent|members|missing|event|usage|contention|reading|operations|block-reading)"/
+const OF_WORKLOAD = /^\{"line":\d+,"kind":"(operations|block-reading)"/
 
 interface ReaderOptions {
   /** Called after each entry has changed the record. */
   readonly onEntry?: ((entry: JournalEntry, record: RunRecord) => void) | undefined
   /** Leaves the samples and events unread. Such a record is small, and cannot be judged. */
   readonly skipsObservations?: boolean
+  /** Drops all operations and results of blocks if their lines are longer. Such a record proves only other failures. */
+  readonly maxWorkloadChars?: number
 }
 
 /** Folds a journal that comes in pieces, which may end anywhere. */
@@ -54,6 +60,7 @@ export class JournalReader {
   #former: FormerCanaries | undefined
   #lines = 0
   #chars = 0
+  #workloadChars = 0
   #partial = ''
 
   constructor(options: ReaderOptions = {}) {
@@ -63,7 +70,7 @@ export class JournalReader {
   /** Reads the lines that this piece completes. @throws Error with the line that is damaged */
   feed(text: string): void {
     this.#chars += text.length
-    if (this.#chars > MAX_RUN_BYTES) throw new Error(`the journal has more than ${MAX_RUN_BYTES} characters`)
+    if (this.#chars > MAX_JOURNAL_CHARS) throw new Error(`the journal has more than ${MAX_JOURNAL_CHARS} characters`)
     let from = 0
     for (let to = text.indexOf('\n'); to >= 0; to = text.indexOf('\n', from)) {
       this.#read(this.#partial + text.slice(from, to))
@@ -85,6 +92,12 @@ export class JournalReader {
   #read(text: string): void {
     const line = ++this.#lines
     if (this.#options.skipsObservations && OBSERVED.test(text)) return
+    if (this.#fold && OF_WORKLOAD.test(text)) {
+      this.#workloadChars += text.length
+      // A part of them could lack what excuses a loss.
+      if (this.#workloadChars > (this.#options.maxWorkloadChars ?? Infinity))
+        return void Object.assign(this.#fold.record, { operations: [], blockReadings: [] })
+    }
     try {
       const value = tryParseJson(text)
       const canary = this.#former && canaryEntrySchema.safeParse(value).data?.canary

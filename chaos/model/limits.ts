@@ -62,6 +62,8 @@ const ofChain = (title: string, unit: Unit, bounds: FigureTraits['bounds'], mean
 })
 const perNode: typeof ofChain = (...traits) => ({ ...ofChain(...traits), isPerNode: true })
 const ON_LINUX = 'Measured on Linux, and not in a simulated run.'
+const untilIn = (block: string): string =>
+  `of the time until a node shows a transaction that was sent in the phase in ${block}. One that was accepted and never arrives counts until the end of the run, and a value that depends on it keeps no upper bound.`
 
 export const figures = {
   finality: ofChain(
@@ -110,18 +112,16 @@ export const figures = {
     range,
     'Mean number of transactions in the blocks that each validator produced and that stayed on the chain.',
   ),
-  medianInclusion: ofChain(
-    'median time to inclusion',
-    time,
-    range,
-    'Median time until a canary transaction that was sent in the phase is in a block.',
+  errorRate: ofChain(
+    'error rate',
+    share('100%'),
+    ['atMost'],
+    'Share of the transactions sent in the phase that a node refused or did not answer, without the losers of deliberate conflicts.',
   ),
-  p99Inclusion: ofChain(
-    'p99 time to inclusion',
-    time,
-    range,
-    '99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.',
-  ),
+  medianInclusion: ofChain('median time to inclusion', time, range, `Median ${untilIn('a block that stays')}`),
+  p99Inclusion: ofChain('p99 time to inclusion', time, range, `99th percentile ${untilIn('a block that stays')}`),
+  medianFinality: ofChain('median time to finality', time, range, `Median ${untilIn('a final block')}`),
+  p99Finality: ofChain('p99 time to finality', time, range, `99th percentile ${untilIn('a final block')}`),
   memory: perNode(
     'memory',
     { ...size, schema: bytes().refine(isMemory, 'has no unit, and no node is so small') },

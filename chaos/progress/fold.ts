@@ -32,6 +32,7 @@ export class ProgressFold {
   readonly #names = new BranchNames()
   #lapse: TimeLapse | undefined
   #wait: EntryOf<'wait'> | undefined
+  #traffic: JournalProgress['traffic']
   #end: EntryOf<'end'> | undefined
   /** These two are undefined when an entry has put them out of date. */
   #compiled: readonly CompiledFault[] | undefined
@@ -51,6 +52,7 @@ export class ProgressFold {
     if (!steady) this.#planned = experiment
     if (entry.kind === 'run' && factor && entry.lapseOrigin) this.#lapse = { factor, origin: entry.lapseOrigin }
     if (entry.kind === 'wait') this.#wait = entry
+    if (entry.kind === 'traffic') this.#traffic = entry.traffic
     if (entry.kind === 'end') this.#end = entry
     if (entry.kind === 'facts' ? entry.facts.experiment : entry.kind === 'start' && entry.start.picked)
       this.#compiled = undefined
@@ -84,6 +86,7 @@ export class ProgressFold {
       notes: record.notes,
       fidelity: record.injector,
       injectingAt: injectingAt && this.#trueTime(injectingAt),
+      traffic: this.#traffic,
       isAborted: this.#end?.isRequested ?? false,
     }
   }

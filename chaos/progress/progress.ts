@@ -2,6 +2,7 @@
 
 import type { Branch } from '../../api/branch.ts'
 import type { faultStates } from '../../api/status.ts'
+import type { TrafficSeries } from '../../api/traffic.ts'
 import type { PhaseName, RunRecord } from '../journal/record.ts'
 import type { NodeChain } from '../model/convergence.ts'
 import type { Repetition } from '../model/values.ts'
@@ -44,6 +45,8 @@ export interface JournalProgress extends RunProgress {
   readonly fidelity: RunRecord['injector']
   /** When the faults began; undefined before that. */
   readonly injectingAt: number | undefined
+  /** Absent until the workload has sent something. */
+  readonly traffic?: TrafficSeries | undefined
   /** Whether the run has ended because its caller aborted it. */
   readonly isAborted: boolean
 }

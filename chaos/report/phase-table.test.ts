@@ -12,7 +12,7 @@ const phase = (a: number | null, b: number | null): PhaseFigures => ({
     longestPauseMs: null,
     finalityLag: null,
   },
-  ...{ missedSlots: null, transactionsPerSecond: null, inclusion: null, usage: [] },
+  ...{ missedSlots: null, transactionsPerSecond: null, errorRate: null, inclusion: null, finality: null, usage: [] },
   producers: [
     { node: 'a', blocks: 3, transactions: a },
     { node: 'b', blocks: 3, transactions: b },

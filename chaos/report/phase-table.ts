@@ -1,5 +1,6 @@
 // The figures before, during and after the faults and the targets of each fault, as texts for all reports.
 
+import { waitAt, waitStages, waitText } from '../../api/traffic.ts'
 import type { FaultTargets, PhaseFigures, Verdict } from '../../api/verdict.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -56,10 +57,13 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
     ),
     ...optional('fullest blocks', phase => byTransactions(phase).at(0), transactionsText),
     ...optional('emptiest blocks', phase => byTransactions(phase).at(-1), transactionsText),
-    ...optional(
-      'time to inclusion',
-      ({ inclusion }) => inclusion,
-      ({ medianMs, p99Ms }) => `${span(medianMs)}, p99 ${span(p99Ms)}`,
+    ...optional('error rate', ({ errorRate }) => errorRate, percentText),
+    ...waitStages.flatMap(stage =>
+      optional(
+        `time to ${stage}`,
+        phase => phase[stage],
+        waits => `${waitText(waitAt(waits, 'p50'))}, p99 ${waitText(waitAt(waits, 'p99'))}`,
+      ),
     ),
     ...(['memory', 'cpu', 'disk', ...countedFigures] as const).flatMap(most),
     ...(each ? producersOf(phases) : []).map(node =>

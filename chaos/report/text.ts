@@ -6,6 +6,7 @@ import { clockText } from '../history/wording.ts'
 import { fidelityDetails, fidelityLines } from './fidelity.ts'
 import { imageLines } from './image-lines.ts'
 import { aligned, type LineOptions, page, type ResultTone } from './lines.ts'
+import { proofLines } from './operation-text.ts'
 import { causeSuffix, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
 import { PHASES_NOTE, phaseTable, targetTexts } from './phase-table.ts'
 import { type SummaryOptions, summaryLines } from './summary.ts'
@@ -40,7 +41,7 @@ function allLines(verdict: Verdict, options: LineOptions): string[] {
     const [first = '', ...rest] = [
       `${wordOf(finding)}${value}${finding.passed ? causeSuffix(finding) : ''}${at === undefined ? '' : ` (${clockText(at)})`}`,
       ...(limit ? [`limit: ${limit}`] : []),
-      ...evidence.map(line => `- ${line}`),
+      ...[...evidence, ...proofLines(finding)].map(line => `- ${line}`),
     ].flatMap(text => wrap(text, columns - indent))
     return [
       `${paint(tone, marks[tone])} ${title.padEnd(titles)}  ${first}`,

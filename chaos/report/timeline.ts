@@ -15,6 +15,7 @@ import { healSteps } from '../verdict/liveness/heal-steps.ts'
 import { eventTexts } from './event-text.ts'
 import { entriesOfNewKinds, type LogEntry } from './log-kinds.ts'
 import type { Severity } from './log-message.ts'
+import { operationText } from './operation-text.ts'
 import { figureOf } from './outcome.ts'
 
 export interface RunEntry {
@@ -65,6 +66,9 @@ export function runTimelineOf(history: RunHistory, verdict: Verdict, log: readon
       level: entry.level,
       ...(ofNewKinds.has(entry) && { isNew: true as const }),
     })),
+    ...verdict.findings.flatMap(({ operations = [] }) =>
+      operations.map(each => ({ at: each.start, node: each.node, kind: 'operation', text: operationText(each) })),
+    ),
     ...findingEntries(verdict),
   ]
   return entries.sort((a, b) => a.at - b.at)

@@ -1,9 +1,11 @@
 // What the runner does during the whole run, beside its samples. Each function resolves when the signal aborts.
 
 import type { MetricsQuery } from '../../api/usage.ts'
+import { MAX_LIVE_INTERVALS } from '../../api/traffic.ts'
 import { pause } from '../../foundation/pause.ts'
 import { readOwnSchedule } from '../../foundation/process-usage.ts'
 import { MIN_LEAK_REPETITIONS } from '../history/leaks.ts'
+import { trafficSeriesOf } from '../history/traffic.ts'
 import { MAX_USAGE_SAMPLES } from '../journal/record.ts'
 import { namedMetrics } from '../model/limits.ts'
 import { runLength } from '../model/run-length.ts'
@@ -17,6 +19,26 @@ const USAGE_TIMEOUT_MS = 10_000
 /** A sample with all gauges has some kilobytes. */
 const MAX_GAUGE_SAMPLES = 1_000
 const LOAD_LEASE = { lastsMs: 10_000, renewalMs: 2_000 }
+
+/** The figures of the workload take time with the length of the run, so a long run publishes them more rarely. */
+const TRAFFIC_EVERY_MS = { least: 3_000, most: 30_000 }
+
+/** Publishes the figures of the workload for `trellis watch` and Grafana, which do not follow a simulation. */
+export async function publishTraffic(session: Session, signal: AbortSignal): Promise<void> {
+  const { least, most } = TRAFFIC_EVERY_MS
+  for (let everyMs = least; !signal.aborted && session.record.injector !== 'simulated'; ) {
+    await pause(everyMs, signal)
+    try {
+      const traffic = session.record.operations && trafficSeriesOf(session.history(), MAX_LIVE_INTERVALS)
+      if (!traffic) continue
+      session.recorder.append({ kind: 'traffic', traffic })
+      everyMs = Math.min(most, Math.max(least, traffic.intervalMs / (session.record.timeLapse ?? 1)))
+    } catch (error) {
+      // A chart must not end a run whose faults are in force.
+      return session.recorder.note(`the figures of the workload are no longer shown: ${error}`)
+    }
+  }
+}
 
 /** Records the usage of each node that reports it, also while it has no status, and how busy the machine is. A silent node does not delay the others. */
 export async function sampleUsage(

@@ -8,7 +8,7 @@ import type { Experiment } from '../model/values.ts'
 import type { JournalProgress } from '../progress/progress.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
-import { holdStandingLoad, sampleUsage } from './background.ts'
+import { holdStandingLoad, publishTraffic, sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
 import { OwnWorkload } from './own-workload.ts'
@@ -117,7 +117,7 @@ async function record(
     collectEvents(client, recorder, { signal: collecting.signal, history, triggers, now }),
   )
   collectors.push(sampleUsage(session, collecting.signal), holdStandingLoad(session, collecting.signal))
-  collectors.push(services.watch(collecting.signal))
+  collectors.push(services.watch(collecting.signal), publishTraffic(session, collecting.signal))
   let silentRounds = 0
   sampler.start(round => {
     session.sampled(round)

@@ -1,3 +1,4 @@
+import { waitStages } from '../../api/traffic.ts'
 import { atLeast, exactly } from './meaning.ts'
 import { activeFaults, partitionMap } from './overview.ts'
 import { type DashboardSource, heat, lines, number, onlyIf, states } from './panel.ts'
@@ -100,6 +101,27 @@ export const chaos: DashboardSource = {
         }),
         ...partitionMap,
       ],
+    },
+    {
+      title: 'What users felt',
+      panels: onlyIf(inRange, [
+        lines({
+          title: 'Throughput and errors',
+          description: 'Transactions per second that were sent, that entered the chain, and that no node accepted.',
+          unit: 'tx/s',
+          of: { '{{state}}': max('state', seen.gauge('trellis_experiment_transaction_rate')) },
+        }),
+        ...waitStages.map(until =>
+          lines({
+            title: `Time to ${until}`,
+            description: 'Time that the latest transactions took. It grows while they do not arrive.',
+            unit: 's',
+            of: {
+              '{{percentile}}': max('percentile', seen.gauge('trellis_experiment_transaction_wait_seconds', { until })),
+            },
+          }),
+        ),
+      ]),
     },
     {
       title: 'Effects',

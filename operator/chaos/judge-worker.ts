@@ -5,7 +5,8 @@ import { JournalReader } from '../../chaos/journal/lines.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { statusAfter } from '../runner/outcome.ts'
 
-const reader = new JournalReader()
+// The judge needs about three times as much memory for them, and this thread has 192 MiB.
+const reader = new JournalReader({ maxWorkloadChars: 32 * 1_024 ** 2 })
 for await (const text of createGunzip().end(workerData).setEncoding('utf8')) reader.feed(text)
 const record = reader.finish()
 const ended = { at: Date.now(), aborted: false, testnetGone: false, notes: [] }

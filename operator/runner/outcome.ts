@@ -23,6 +23,7 @@ export type RunnerStatus = Pick<
   | 'dueAt'
   | 'endedAt'
   | 'faults'
+  | 'traffic'
   | 'healTime'
   | 'deepestReorg'
   | 'attack'
@@ -50,6 +51,7 @@ export const statusWhile = ({
   faults,
   fidelity,
   injectingAt,
+  traffic,
 }: JournalProgress): RunnerStatus => ({
   phase: experimentPhaseOf[phase],
   reason: reasons[phase],
@@ -58,6 +60,7 @@ export const statusWhile = ({
   ...dueAt(until),
   ...((fidelity === 'kernel' || fidelity === 'userspace') && { fidelity }),
   faults: faults.map(faultStatus),
+  ...(traffic && { traffic }),
 })
 
 /** The final status. `notes` are added to the message. `aborted`: the run was ended by request. */
@@ -69,6 +72,7 @@ export function statusAfter(
     /** Its testnet was deleted. */
     readonly testnetGone: boolean
     readonly notes: readonly string[]
+    readonly traffic?: RunnerStatus['traffic']
   },
 ): RunnerStatus {
   const { result, reason, cause } = verdict
@@ -79,7 +83,7 @@ export function statusAfter(
   const attack = attackFiguresOf(verdict)
   const message = [reason, ...ended.notes].join('; ')
   return {
-    ...statusWhile(fold.read()),
+    ...statusWhile({ ...fold.read(), traffic: ended.traffic }),
     ...endPhase(record, result, ended),
     message: message.slice(0, MAX_CONDITION_MESSAGE_CHARS),
     endedAt: time(ended.at),

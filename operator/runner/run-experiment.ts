@@ -156,6 +156,7 @@ interface RunState {
   /** Whether the experiment was aborted or deleted. */
   isAborted: boolean
   testnetGone: boolean
+  traffic?: RunnerStatus['traffic']
   /** They are added to the final message. */
   readonly notes: string[]
 }
@@ -329,6 +330,7 @@ async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts:
     signal: stop,
     journal: { ...run.openJournal(storage.begin()), flush },
     onProgress: progress => {
+      state.traffic = progress.traffic
       meters.show(progress.faults, kinds)
       if (storage.isHeld) status.say(statusWhile(progress))
     },

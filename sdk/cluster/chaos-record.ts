@@ -1,6 +1,6 @@
 // The runs that the store of results keeps: their folders, and their experiments once those are deleted.
 
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { LogLine } from '../../api/log-line.ts'
@@ -10,7 +10,7 @@ import { SERIES_LABEL, VALUES_ANNOTATION } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { type KeptResult, STORE_RESTART_MS } from '../../operator/results/protocol.ts'
 import { readStoredJournal } from '../../operator/runner/journal-storage.ts'
-import { readRunFolder, recordFiles, runFiles } from '../run-folder/files.ts'
+import { readRunFolder, readShortJournal, recordFiles, runFiles } from '../run-folder/files.ts'
 import { pruneRunFolders } from '../run-folder/store.ts'
 import type { Cluster } from './connect.ts'
 import { ResultReader } from './result-reader.ts'
@@ -45,8 +45,7 @@ export async function fetchRecord(
     await reader.download({ ...kept, parts: wanted }, draft, signal)
     const { record, logs = [] } = readRunFolder(draft)
     if (!record) return { none: `${kept.id} has no ${runFiles.journal}` }
-    const journal = join(draft, runFiles.journal)
-    if (!runsFolder) return { record, logs, journal: existsSync(journal) ? readFileSync(journal, 'utf8') : undefined }
+    if (!runsFolder) return { record, logs, journal: readShortJournal(draft) }
     const folder = join(runsFolder, kept.id)
     if (!existsSync(folder)) renameSync(draft, folder)
     pruneRunFolders(runsFolder, folder, Date.now())

@@ -40,6 +40,7 @@ export function clusterExperiment(stored: StoredExperiment, nodes: readonly Sele
           targets,
           sides: [],
         })),
+    traffic: status.traffic,
     verdict: status.verdict ?? [],
     timeline: timeline(metadata.creationTimestamp, status),
   }

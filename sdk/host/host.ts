@@ -8,6 +8,8 @@ import { API_VERSION } from '../../api/metadata.ts'
 import type { SearchReport } from '../../api/search.ts'
 import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
+import { recordTexts } from '../../chaos/journal/record-pieces.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { verdictJunit } from '../../chaos/report/junit.ts'
 import { verdictText } from '../../chaos/report/text.ts'
@@ -175,7 +177,10 @@ export class LibraryHost implements Handlers {
   }
 
   async judge({ record: input, own, earlier, folder }: Request<'judge'>, signal: AbortSignal): Promise<JudgedRun> {
-    const record = typeof input === 'string' ? readRun(input) : parseRun(JSON.stringify(input), 'the object')
+    const record =
+      typeof input === 'string'
+        ? readRun(input)
+        : parseRun(recordTexts(input as RunRecord, JSON.stringify), 'the object')
     const verdict = worseOf(judge(record, own), earlier, silent)
     const ended = folder === undefined ? undefined : this.#ended.get(folder)
     return this.#judged((await ended?.revise(verdict)) ?? { record, verdict, folder }, signal)

@@ -1,11 +1,11 @@
 // Carries the calls of the parent process to a `LibraryHost`.
 
-import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { InterruptedError } from '../errors.ts'
 import { describeFailure } from '../failure.ts'
 import { TrellisError } from '../library/error.ts'
 import type { HostRpc } from '../library/protocol.ts'
+import { recordChannel } from '../library/record-channel.ts'
 import { LibraryHost } from './host.ts'
 
 export function serveParent(): void {
@@ -31,7 +31,7 @@ export function serveParent(): void {
     },
     abort: id => calls.get(id)?.abort.abort(reason),
   }
-  void connectRpc(ipcChannel(process), served).closed.then(exit)
+  void connectRpc(recordChannel(process), served).closed.then(exit)
   process.stderr.on('error', () => {})
   // `trellis chaos abort` sends it to the process that runs the experiment.
   process.on('SIGTERM', () => host.abortExperiments() || exit())

@@ -5,10 +5,10 @@ import { type ChildProcess, fork } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { findRuntime } from '../../foundation/node-runtime.ts'
-import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { TrellisError } from './error.ts'
 import type { HostCalls, HostRpc } from './protocol.ts'
+import { recordChannel } from './record-channel.ts'
 
 /** The end of what a host that crashed has printed. */
 const MAX_STDERR_CHARS = 4_096
@@ -42,7 +42,7 @@ export class HostProcess {
       this.#child.on('error', error => resolve(this.#endError(`cannot run: ${error.message}`)))
       this.#child.on('exit', (code, signal) => resolve(this.#endError(`ended with ${signal ?? `exit code ${code}`}`)))
     })
-    this.#rpc = connectRpc(ipcChannel(this.#child, ended), {}, { errors: { TrellisError } })
+    this.#rpc = connectRpc(recordChannel(this.#child, ended), {}, { errors: { TrellisError } })
   }
 
   /** Sends a call and returns its result. An aborted one rejects only after the host has undone it. */

@@ -3,6 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type Finding, MAX_EVIDENCE } from '../../api/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
+import { recordTexts } from '../../chaos/journal/record-pieces.ts'
 import { TrellisError } from './error.ts'
 import { type HostProcess, withHost } from './host-process.ts'
 import type { JudgedRun } from './protocol.ts'
@@ -62,7 +63,8 @@ async function save({ record, verdict, folder, yaml }: JudgedRun, files: Verdict
     throw new TrellisError('refused', 'a record that is judged again has no experiment file; save it after the run')
   const needsHost = files.report !== undefined || files.junit !== undefined
   const reports = needsHost ? await withHost(host => host.call('reports', { record, verdict, folder })) : undefined
-  const texts = { ...reports, record: record && `${JSON.stringify(record)}\n`, experiment: yaml }
+  const toDocument = (whole: RunRecord): string => `${JSON.stringify(whole)}\n`
+  const texts = { ...reports, record: record && recordTexts(record, toDocument), experiment: yaml }
   for (const kind of ['report', 'junit', 'record', 'experiment'] as const) {
     const file = files[kind]
     const text = texts[kind]

@@ -10,9 +10,16 @@ export function localExperiments(runs: ListedRuns, testnet: string): WatchedExpe
   const fold = run?.follow()
   const known = claim ?? run?.listed
   if (!known) return []
-  const { phase, message, until = null, faults = [] } = fold?.read() ?? {}
+  const { phase, message, until = null, faults = [], traffic } = fold?.read() ?? {}
   const timeline = fold?.timeline() ?? []
-  const shown = { name: known.experiment, testnet, startedAt: known.since, faults: faults.map(watchedFault), timeline }
+  const shown = {
+    name: known.experiment,
+    testnet,
+    startedAt: known.since,
+    faults: faults.map(watchedFault),
+    timeline,
+    traffic,
+  }
   if (claim) {
     const now = phase
       ? { phase: phases[phase], message: message ? `waiting for ${message}` : '' }

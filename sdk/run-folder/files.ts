@@ -1,6 +1,6 @@
 // The files in the folder of a run (docs/guides/reports.md). A find of a search has the same.
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { Document, isCollection, visit } from 'yaml'
 import { z } from 'zod'
@@ -9,16 +9,16 @@ import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
-import { runJson, verdictJson } from '../../chaos/report/json.ts'
+import { verdictJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
-import { readRun } from '../recorded-run.ts'
+import { readRun, writeRun } from '../recorded-run.ts'
 
 export const runFiles = {
   testnet: 'testnet.yaml',
   experiment: 'experiment.yaml',
   journal: 'journal.jsonl',
-  /** A run of an earlier version has this in place of a journal. */
+  /** A run of an earlier version has this in place of a journal, and so has a very large find. */
   record: 'run.json',
   logs: 'logs',
   report: 'report.html',
@@ -28,6 +28,9 @@ export const runFiles = {
 
 /** The files from which a record can be read. */
 export const recordFiles: readonly string[] = [runFiles.journal, runFiles.record]
+
+/** The longest journal that is held as text until it gets a folder. A longer one is replaced by its record. */
+export const MAX_CARRIED_JOURNAL = 128 * 1_024 ** 2
 
 /** What a run has shown. */
 export interface RunEvidence {
@@ -46,7 +49,7 @@ export function writeRecording(folder: string, documents: Candidate, { record, j
   writeFileSync(join(folder, runFiles.experiment), yamlOf(documents.experiment))
   writeFileSync(join(folder, runFiles.testnet), yamlOf(documents.testnet))
   if (journal) writeFileSync(join(folder, runFiles.journal), journal)
-  else if (record) writeFileSync(join(folder, runFiles.record), runJson(record))
+  else if (record) writeRun(join(folder, runFiles.record), record)
 }
 
 /** Writes the logs, the report and the verdict. A folder is complete when it has verdict.json. @throws the system's error */
@@ -94,6 +97,12 @@ export function readRunLogs(folder: string): LogLine[] {
     .filter(file => file.endsWith('.log'))
     .flatMap(file => parseLog(readFileSync(join(logs, file), 'utf8'), basename(file, '.log')))
     .sort((a, b) => a.at - b.at)
+}
+
+/** Returns the journal in a folder, unless it is too long to pass on as text. @throws the system's error */
+export function readShortJournal(folder: string): string | undefined {
+  const file = join(folder, runFiles.journal)
+  return existsSync(file) && statSync(file).size <= MAX_CARRIED_JOURNAL ? readFileSync(file, 'utf8') : undefined
 }
 
 /** Returns what the folder has. @throws UsageError when its record is damaged */

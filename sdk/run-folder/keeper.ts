@@ -1,6 +1,6 @@
 // Keeps the evidence of one run: it removes the secrets, collects the logs, and fills the run's folder.
 
-import { appendFileSync, closeSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { appendFileSync, closeSync, openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LogLine } from '../../api/log-line.ts'
 import { seedOf } from '../../api/testnet.ts'
@@ -11,7 +11,7 @@ import { journalInto } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { RunPaths } from '../../local/runs.ts'
 import type { Recording, RunOrigin, RunRequest, StepListener } from '../driver.ts'
-import { type RunEvidence, runFiles, writeEvidence, writeRecording } from './files.ts'
+import { type RunEvidence, readShortJournal, runFiles, writeEvidence, writeRecording } from './files.ts'
 import { withPaths } from './paths.ts'
 import { keysOfTestnet, RunSecrets } from './secrets.ts'
 import { createRunFolder, pruneRunFolders } from './store.ts'
@@ -160,7 +160,7 @@ export class EvidenceKeeper {
   #readJournal(): string | undefined {
     let { journal } = this.#recording
     this.#attempt('the journal cannot be read', () => {
-      if (this.#folder) journal = readFileSync(join(this.#folder, runFiles.journal), 'utf8')
+      if (this.#folder) journal = readShortJournal(this.#folder)
     })
     return journal
   }
@@ -189,6 +189,7 @@ export class EvidenceKeeper {
 }
 
 function withoutSecrets(entry: JournalEntry, secrets: RunSecrets): JournalEntry {
+  if (entry.kind === 'block-reading') return { ...entry, reading: secrets.reading(entry.reading) }
   if (entry.kind === 'run') return { ...entry, record: secrets.recorded(entry.record) }
   return entry.kind === 'facts' ? { ...entry, facts: secrets.recorded(entry.facts) } : secrets.recorded(entry)
 }

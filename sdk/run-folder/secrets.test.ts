@@ -158,3 +158,13 @@ test('no key of a client is left in its commands, its files or its log, and its 
   for (const file of ['config/node_key.json', 'config/priv_validator_key.json'])
     expect(JSON.stringify(secrets.documents(config))).not.toContain(JSON.parse(files[file]!).priv_key.value)
 })
+
+test('what a node says about a transaction is redacted, and what the judge replays is not', () => {
+  const secret = '123456789012345'
+  const changes = [{ key: 'a', add: secret }]
+  const lists = (said: string) => ({
+    operations: [{ changes, reason: said }],
+    blockReadings: [{ transactions: [{ changes, failure: said }] }],
+  })
+  expect(new RunSecrets({}, [secret]).recorded(lists(secret))).toEqual(lists(REDACTED))
+})

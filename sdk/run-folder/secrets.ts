@@ -1,8 +1,10 @@
 // Keeps tokens, keys and the user's secrets out of all that a run leaves. Pure.
 
 import type { LogLine } from '../../api/log-line.ts'
+import type { BlockReading } from '../../api/operations.ts'
 import { seedOf, type Testnet } from '../../api/testnet.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
+import type { WorkloadLists } from '../../chaos/journal/record-pieces.ts'
 import { MAX_RUN_NODES } from '../../chaos/model/testnet-facts.ts'
 import { apiPassword } from '../../clients/presets/endpoints.ts'
 import { anyOf, REDACTED, Redactor } from '../../foundation/redaction.ts'
@@ -106,13 +108,30 @@ export class RunSecrets {
   /** Returns a record, one entry of a journal or a verdict without secrets. Its names and hashes never change. */
   recorded<T extends object>(value: T): T {
     const experiment = 'experiment' in value && { experiment: this.documents(value.experiment) }
-    const redact = (text: string): string => {
-      const safe = this.#redactor.text(text)
-      // A text that grows beyond its limit would make the whole record unreadable.
-      const fits = safe.length <= Math.max(text.length, MIN_TEXT_LIMIT)
-      return fits ? safe : safe.replaceAll(REDACTED, '***').slice(0, text.length)
-    }
-    return mapTexts({ ...value, ...experiment }, redact, structuralFields)
+    const { operations, blockReadings, ...rest } = value as WorkloadLists
+    return {
+      ...mapTexts({ ...rest, ...experiment }, this.#redact, structuralFields),
+      ...(operations && { operations: this.#withSafe('reason', operations) }),
+      ...(blockReadings && { blockReadings: blockReadings.map(reading => this.reading(reading)) }),
+    } as T
+  }
+
+  /** Returns the results of a block without secrets. */
+  reading(reading: BlockReading): BlockReading {
+    const { transactions } = reading
+    return transactions ? { ...reading, transactions: this.#withSafe('failure', transactions) } : reading
+  }
+
+  /** Redacts the one field that quotes a node. The others are data of the chain, which the judge replays. */
+  #withSafe<Field extends string, T extends { [Name in Field]?: string }>(field: Field, items: readonly T[]): T[] {
+    return items.map(item => (item[field] ? { ...item, [field]: this.#redact(item[field]) } : item))
+  }
+
+  readonly #redact = (text: string): string => {
+    const safe = this.#redactor.text(text)
+    // A text that grows beyond its limit would make the whole record unreadable.
+    const fits = safe.length <= Math.max(text.length, MIN_TEXT_LIMIT)
+    return fits ? safe : safe.replaceAll(REDACTED, '***').slice(0, text.length)
   }
 
   /** Returns what a program has printed without secrets. */

@@ -6,6 +6,7 @@ import { JournalReader } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { ProgressFold } from '../../chaos/progress/fold.ts'
 import type { RunRequest } from '../driver.ts'
+import { MAX_CARRIED_JOURNAL } from '../run-folder/files.ts'
 
 /** The least real time between two reports of progress. */
 const SHOW_EVERY_MS = 200
@@ -20,7 +21,7 @@ export function receiveJournal({ onProgress, openJournalFile, needsFolder }: Run
       // Of thousands of runs, only a few get a folder, at their end.
       if (!needsFolder) append ??= openJournalFile?.()
       append?.(text)
-      journal += text
+      if (journal.length <= MAX_CARRIED_JOURNAL) journal += text
       try {
         if (!damage) reader.feed(text)
       } catch (error) {
@@ -30,7 +31,8 @@ export function receiveJournal({ onProgress, openJournalFile, needsFolder }: Run
     /** Returns what has come; undefined when that is no whole entry. @throws Error when the journal is damaged */
     finish: () => {
       if (damage) throw damage
-      return journal.includes('\n') ? { journal, record: reader.finish() } : undefined
+      if (!journal.includes('\n')) return undefined
+      return { journal: journal.length <= MAX_CARRIED_JOURNAL ? journal : undefined, record: reader.finish() }
     },
   }
 }

@@ -1,5 +1,6 @@
 // The data from a feed: complete pictures, not differences, so that a lost one does no harm.
 import type { BlockRef, NodeEvent, PeerStatus } from '../../api/observation.ts'
+import type { TrafficSeries } from '../../api/traffic.ts'
 import type { FaultProgress } from '../../chaos/progress/progress.ts'
 import type { NodeRow } from '../model/node-rows.ts'
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
@@ -56,6 +57,7 @@ export interface WatchedExperiment {
   readonly until: number | null
   readonly over: boolean
   readonly faults: readonly WatchedFault[]
+  readonly traffic?: TrafficSeries | undefined
   /** The findings that decided the verdict, one line each. */
   readonly verdict: readonly string[]
   /** The oldest first. */

@@ -12,6 +12,7 @@ import { line, rule, type ScreenLine } from './line.ts'
 import { branchBars, chainsTitle, faultLines, spreadLine, verdictLines } from './partition.ts'
 import { progressLines } from './progress.ts'
 import { countOf, tableLines } from './table.ts'
+import { trafficLines } from './traffic.ts'
 
 export interface BodyArea {
   readonly columns: number
@@ -49,13 +50,16 @@ export function testnetBody(state: DashboardState, { columns, height, now }: Bod
   ]
   const room = height - MIN_TABLE - why.length - faults.length - 2
   const band = branchBars(branches, columns, Math.max(1, Math.min(MAX_BRANCH_LINES, room)))
+  const progress = progressLines(picture.progress, columns, room - band.length)
+  const running = picture.experiments.find(({ over, traffic }) => traffic && !over)
   const above = [
     ...why,
     rule(chainsTitle(branches, picture.experiments), columns),
     ...band,
     spreadLine(spreads, columns),
     ...faults,
-    ...progressLines(picture.progress, columns, room - band.length),
+    ...progress,
+    ...trafficLines(running?.traffic, columns, room - band.length - progress.length),
   ]
   const listing = nodeListing(state)
   const rows = listing.rows.length + 2

@@ -12,6 +12,7 @@ import { type BodyArea, filterText } from './bodies.ts'
 import { line, rule, type ScreenLine } from './line.ts'
 import { faultLines } from './partition.ts'
 import { countOf, tableLines } from './table.ts'
+import { trafficLines } from './traffic.ts'
 
 const MIN_TABLE = 2
 
@@ -27,6 +28,7 @@ export function experimentsBody(state: DashboardState, { columns, height, now }:
     ...tableLines(listing, topOf(state).list, columns, rows),
     ...details,
   ]
+  above.push(...trafficLines(chosen?.traffic, columns, height - above.length))
   // When there is no room for all, the latest entries.
   const timeline = chosen?.timeline.slice(-Math.max(0, height - above.length - 1)) ?? []
   if (timeline.length === 0 || above.length + 2 > height) return above.slice(0, height)

@@ -1,6 +1,7 @@
 // The finding that decided, the others that did not pass folded under it, the rest by group, and the remarks.
 import type { Finding, KnownFind, Verdict } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
+import { proofLines } from '../operation-text.ts'
 import {
   causeSuffix,
   type FindingOutcome,
@@ -68,7 +69,7 @@ function finding(found: Finding, prefix: string): string {
   const outcome = findingOutcome(found)
   const [tone, mark] = looks[outcome]
   const word = outcome + causeSuffix(found)
-  const items = evidence.map(line => textElement('li', {}, line))
+  const items = [...evidence, ...proofLines(found)].map(line => textElement('li', {}, line))
   const list = element('ul', {}, ...items) + (output ? textElement('pre', {}, output) : '')
   const shown = passed ? element('details', {}, textElement('summary', {}, 'evidence'), list) : list
   return element(
@@ -81,7 +82,7 @@ function finding(found: Finding, prefix: string): string {
       { class: 'body' },
       textElement('p', {}, value),
       limit ? textElement('p', { class: 'note' }, `limit: ${limit}`) : '',
-      evidence.length > 0 || output ? shown : '',
+      items.length > 0 || output ? shown : '',
     ),
   )
 }

@@ -19,7 +19,15 @@ import { patterns } from './key.ts'
 import { element, escaped, textElement } from './markup.ts'
 import { phasesSection } from './phases.ts'
 import { replayFigure } from './replay.ts'
-import { delaySection, headsSection, heightsSection, peersSection, reorgSection, usageSections } from './sections.ts'
+import {
+  delaySection,
+  headsSection,
+  heightsSection,
+  peersSection,
+  reorgSection,
+  trafficSections,
+  usageSections,
+} from './sections.ts'
 import { timelineParts } from './timeline.ts'
 
 const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
@@ -48,6 +56,7 @@ export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly 
     // The reader of a failure looks for its cause, and that of a pass for its figures. The chart grows with the number of nodes,
     // so it would push the bad moment off the first screen.
     ...(lead ? [newKinds, timeline, heads, findings, figures] : [figures, heads, timeline, newKinds, findings]),
+    ...trafficSections(history, axis),
     phasesSection(verdict),
     replayFigure(history, branches, axis),
     heightsSection(history, branches, axis),

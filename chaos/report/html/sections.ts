@@ -1,8 +1,10 @@
 // The charts of a report with their titles, keys and notes.
 
-import { plural } from '../../../foundation/format.ts'
+import { trafficCounts, trafficRates, trafficWaits, waitRanks, waitStages } from '../../../api/traffic.ts'
+import { plural, span } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { findLeaks, usageSeries } from '../../history/leaks.ts'
+import { trafficSeriesOf } from '../../history/traffic.ts'
 import type { BranchHistory } from '../../model/branch-history.ts'
 import { namedMetrics } from '../../model/limits.ts'
 import type { TimeAxis } from './axes.ts'
@@ -99,6 +101,40 @@ export function reorgSection(history: RunHistory, limit: number | undefined): st
     picture ?? textElement('p', {}, 'No node had a reorg since the faults began.'),
     note(limit === undefined ? 'No limit was set.' : `The limit is ${plural(limit, 'block')}.`),
   )
+}
+
+/** More would not be told apart at the width of a chart. */
+const MAX_TRAFFIC_INTERVALS = 200
+
+/** Returns the charts of the workload. Their size does not depend on the number of operations. */
+export function trafficSections(history: RunHistory, axis: TimeAxis): string[] {
+  const series = trafficSeriesOf(history, MAX_TRAFFIC_INTERVALS)
+  if (!series) return [section('Transactions', note(history.record.workload?.whyNoSending ?? 'None was sent.'))]
+  const chartOf = (title: string, rows: (readonly [string, (number | undefined)[]])[], text: string): string => {
+    const timeOf = (index: number): number => history.began + (index + 0.5) * series.intervalMs
+    const lines = rows.map(([name, values], row) => ({
+      name,
+      style: `l${row}`,
+      points: values.flatMap((value, index) => (value === undefined ? [] : { at: timeOf(index), value })),
+      steps: false,
+    }))
+    return figure(title, lineChart(title, history, lines, axis, 0), lineKey(lines), note(text))
+  }
+  const rates = trafficCounts.map(name => [name, trafficRates(series, name)] as const)
+  const errors = `An error is a refusal or no answer. Each point stands for ${span(series.intervalMs)}.`
+  const times = waitStages.flatMap(stage => {
+    const ranks = waitRanks.map(rank => ({ rank, waits: trafficWaits(series, stage, rank) }))
+    const all = ranks.flatMap(({ waits }) => waits.flatMap(wait => wait ?? []))
+    if (all.length === 0) return []
+    const [unit, unitMs] = all.some(({ ms }) => ms > 5_000) ? ['seconds', 1_000] : ['milliseconds', 1]
+    const open = ' Some never arrived and count until the end of the run, so those points are lower bounds.'
+    return chartOf(
+      `Time to ${stage}, in ${unit}`,
+      ranks.map(({ rank, waits }) => [rank, waits.map(wait => wait && wait.ms / unitMs)]),
+      `Transactions are shown at the time when they were sent.${all.some(({ isOpen }) => isOpen) ? open : ''}`,
+    )
+  })
+  return [chartOf('Transactions a second', rates, errors), ...times]
 }
 
 export const delaySection = (history: RunHistory): string =>

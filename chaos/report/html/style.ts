@@ -54,7 +54,7 @@ a.entry>:first-child{text-decoration:underline}
 .entry.is-error,.entry.is-fatal{border-left-color:var(--bad);color:var(--bad)}
 .entry.is-fault,.entry.is-finding,.entry.is-process,.entry.is-fatal{font-weight:700}
 .entry.is-fault,.entry.is-phase{background:var(--band)}
-.entry.is-finding,a.entry:hover{background:var(--silent)}
+.entry.is-finding,.entry.is-operation,a.entry:hover{background:var(--silent)}
 .entry.chosen{outline:2px solid var(--ink);outline-offset:-2px}
 .live,.scripted .excerpt{display:none}
 .scripted .live{display:block}
@@ -93,7 +93,6 @@ svg text.fault-name{fill:#16181d}
 .marker{stroke-width:1.5;stroke-dasharray:none;fill:var(--page)}
 .bar{fill:var(--b0)}.bar.over{fill:var(--b1)}.limit{stroke:var(--bad);stroke-width:2;stroke-dasharray:5 3}
 .whisker{stroke:var(--soft);stroke-width:1.5}.median{stroke:var(--ink);stroke-width:2.5}
-.canary .full{fill:var(--b0)}.canary .open{fill:var(--page);stroke:var(--b0);stroke-width:2}.canary .cross{stroke:var(--b1);stroke-width:3;fill:none}
 .key{display:flex;flex-wrap:wrap;gap:4px 18px;margin:6px 0 0;padding:0;list-style:none;font-size:13px;color:var(--soft)}
 .key li{display:flex;align-items:center;gap:6px}
 .key svg{width:26px;height:14px;flex:none}

@@ -19,6 +19,8 @@ const timeFigures: Partial<Record<Figure, 'time' | 'blocks' | 'rate'>> = {
   longestPause: 'time',
   medianInclusion: 'time',
   p99Inclusion: 'time',
+  medianFinality: 'time',
+  p99Finality: 'time',
   lag: 'blocks',
   finalityLag: 'blocks',
   missedSlots: 'blocks',
@@ -86,7 +88,7 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
 }
 
 function judgeValue(
-  { value, total, hidden = 0, mayBeHigher, mayBeLower }: Measure & { readonly value: number },
+  { value, total, hidden = 0, mayBeHigher, mayBeLower, isPending }: Measure & { readonly value: number },
   { atLeast = -Infinity, atMost = Infinity }: Bounds,
   { figure, during }: Limit,
   { history, spans, phase }: JudgedPhase,
@@ -97,7 +99,7 @@ function judgeValue(
   const unseen =
     (isLow || (!isHigh && atMost < Infinity) ? mayBeHigher : undefined) ??
     (isHigh || (!isLow && atLeast > 0) ? mayBeLower : undefined)
-  if (unseen) return doubts('missing-data', `${text}, but ${unseen}`)
+  if (unseen) return doubts('missing-data', `${text}, but ${unseen}`, isPending)
   if (!isLow && !isHigh) return passes(text)
   const count = Math.round(value * (total ?? 0))
   const p =

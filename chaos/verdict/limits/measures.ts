@@ -1,6 +1,7 @@
 // Measures a figure in a phase, with what the record leaves open about it. A figure without an entry in `measures` does not compile.
 
 import { hasRotation } from '../../../api/promises.ts'
+import { type WaitRank, type WaitStage, waitAt } from '../../../api/traffic.ts'
 import type { PhaseFigures } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
@@ -42,6 +43,8 @@ export interface Measure {
   /** Why the true value may be higher, or lower, by any amount. */
   readonly mayBeHigher?: string | undefined
   readonly mayBeLower?: string | undefined
+  /** A longer run may settle that. */
+  readonly isPending?: boolean | undefined
   /** By how much it may have been higher between two answers. */
   readonly hidden?: number
 }
@@ -101,8 +104,11 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
     value: phase.producers?.find(producer => producer.node === node)?.transactions ?? null,
   }),
   transactionRate: ({ phase }) => ({ value: phase.transactionsPerSecond }),
-  medianInclusion: ({ phase }) => ({ value: phase.inclusion?.medianMs ?? null }),
-  p99Inclusion: ({ phase }) => ({ value: phase.inclusion?.p99Ms ?? null }),
+  errorRate: judged => ({ value: judged.phase.errorRate, mayBeHigher: whyStopped(judged) }),
+  medianInclusion: waitMeasure('inclusion', 'p50'),
+  p99Inclusion: waitMeasure('inclusion', 'p99'),
+  medianFinality: waitMeasure('finality', 'p50'),
+  p99Finality: waitMeasure('finality', 'p99'),
   memory: usageMeasure('memory'),
   cpu: usageMeasure('cpu'),
   disk: usageMeasure('disk'),
@@ -127,6 +133,25 @@ function unanswered({ history, spans }: JudgedPhase, node?: string, when?: 'at t
     spans.some(time => isLong(timelineOf(history, name).silences, time)),
   )
   return silent.length > 0 ? `${listed(silent)} did not answer` : undefined
+}
+
+function waitMeasure(stage: WaitStage, rank: WaitRank) {
+  return (judged: JudgedPhase): Measure => {
+    const waits = judged.phase[stage]
+    if (!waits) return { value: null, detail: judged.history.record.workload?.whyNoSending }
+    const { ms, isOpen } = waitAt(waits, rank)
+    return {
+      value: ms,
+      isPending: isOpen,
+      mayBeHigher: isOpen ? 'some transactions were not seen to arrive' : whyStopped(judged),
+    }
+  }
+}
+
+/** Says why the workload sent nothing in the last part of the phase, if it stopped early. */
+function whyStopped({ history, spans }: JudgedPhase): string | undefined {
+  const { stopped } = history.record.workload ?? {}
+  return stopped && spans.some(({ to }) => to > stopped.at) ? `the workload stopped: ${stopped.reason}` : undefined
 }
 
 /** Without a node, the one that uses the most decides. */

@@ -1,7 +1,4 @@
-// Further figures of a phase: pauses, the distance of finality, and transactions.
-
-import type { PhaseFigures } from '../../../api/verdict.ts'
-import { largest, nearestRank } from '../../../foundation/statistics.ts'
+import { largest } from '../../../foundation/statistics.ts'
 import { keptBlocks } from '../../history/blocks.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { distance, type EmptySlot, emptySlots } from '../../history/slots.ts'
@@ -49,15 +46,4 @@ export function transactionRateIn(history: RunHistory, spans: readonly TimeSpan[
   if (ms <= 0 || blocks.known.values().every(({ transactions }) => transactions === 0)) return null
   const kept = keptBlocks(history)
   return (1_000 * kept.reduce((sum, block) => sum + (isWithin(spans, block.madeAt) ? block.transactions : 0), 0)) / ms
-}
-
-/** Returns the times until inclusion of the canaries that were sent in the spans. One that still waits counts until the end. */
-export function inclusionIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigures['inclusion'] {
-  const { log, includedIn } = workloadOf(history)
-  const times = log.sent.flatMap(each => {
-    const { start, outcome } = each.sends[0]!
-    const at = includedIn(each)?.seenAt ?? history.ended
-    return outcome === 'ok' && isWithin(spans, start) ? Math.round(Math.max(0, at - start)) : []
-  })
-  return times.length > 0 ? { medianMs: nearestRank(times, 0.5)!, p99Ms: nearestRank(times, 0.99)! } : null
 }

@@ -1,5 +1,6 @@
 // The figures of a phase.
 import { describe, expect, test } from 'vitest'
+import { busyRun } from '../../../test/fixtures/chaos/busy-run.ts'
 import {
   all,
   anotherFault,
@@ -78,7 +79,9 @@ test('the CPU time of a node adds up over its processes, within the phase', () =
 
 describe('limits on the figures of a phase', () => {
   const counts = { openFiles: 30, sockets: 20, threads: 10 }
+  const send = { kind: 'send', node: 'a', start: 30_000, end: 30_005 } as const
   const measured: RecordChange = run => {
+    Object.assign(run, busyRun(480)).operations.push({ ...send, outcome: 'failed' })
     testnet({ blocks: 'slots' })(run)
     for (const { event } of run.events) if (event.kind === 'block') Object.assign(event, { transactions: 10 })
     for (const at of [22_000, 32_000])
@@ -101,8 +104,11 @@ describe('limits on the figures of a phase', () => {
     finalityLag: [17, 'finality lag: 17 blocks'],
     missedSlots: [10, 'missed slots: 10'],
     transactionRate: [5, 'transactions a second: 5'],
-    medianInclusion: [25_000, 'median time to inclusion: 25.0 s'],
-    p99Inclusion: [25_000, 'p99 time to inclusion: 25.0 s'],
+    errorRate: [1 / 81, 'error rate: 1'],
+    medianInclusion: [500, 'median time to inclusion: 500 ms'],
+    p99Inclusion: [900, 'p99 time to inclusion: 900 ms'],
+    medianFinality: [18_900, 'median time to finality: 18.9 s'],
+    p99Finality: [28_900, 'p99 time to finality: 28.9 s'],
     memory: [320_000, 'memory of b: 320 kB'],
     cpu: [0.25, 'CPU time of a: 25 %'],
     disk: [5_000, 'disk space of a: 5.0 kB'],
@@ -121,6 +127,17 @@ describe('limits on the figures of a phase', () => {
     const at = (atMost: number) => finding('limits', limitOf({ figure: name as Figure, atMost }))
     expect(at(value)).toMatchObject({ passed: true, value: expect.stringContaining(text) })
     expect(at(value * 0.99)).toMatchObject({ passed: false })
+  })
+
+  test('a transaction that never arrives breaks a limit that it has outwaited, and keeps no other', () => {
+    const lost: RecordChange = run => void run.operations!.push({ ...send, outcome: 'ok', id: 'lost' })
+    const at = (atMost: number) => finding('limits', all(limitOf({ figure: 'p99Inclusion', atMost }), lost)).passed
+    expect([at(29_000), at(31_000)]).toEqual([false, null])
+  })
+
+  test.each(['errorRate', 'p99Inclusion', 'p99Finality'] as const)('%s keeps no limit without transactions', figure => {
+    const silent: RecordChange = run => void run.operations!.splice(0)
+    expect(finding('limits', all(limitOf({ figure, atMost: 1e9 }), silent)).passed).toBeNull()
   })
 
   test('a limit on the memory of one node ignores the others', () => {

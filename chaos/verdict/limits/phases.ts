@@ -1,6 +1,5 @@
 // The figures of a phase: finalized heights, lag of the nodes, block rate and producers.
 
-import { isFinalByVotes } from '../../../api/promises.ts'
 import type { PhaseFigures } from '../../../api/verdict.ts'
 import { meanOf } from '../../../foundation/significance.ts'
 import { type BlockFacts, lastChain } from '../../history/blocks.ts'
@@ -8,11 +7,12 @@ import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import { inFlightMs, isWithin, totalMs, unionOf } from '../../history/spans.ts'
+import { hasFinality, trafficIn } from '../../history/traffic.ts'
 import { usageIn } from '../../history/usage-figures.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { lagIn } from './lag.ts'
-import { emptySlotsIn, finalityLagIn, inclusionIn, longestPauseIn, transactionRateIn } from './phase-figures.ts'
+import { emptySlotsIn, finalityLagIn, longestPauseIn, transactionRateIn } from './phase-figures.ts'
 
 /** The steady state, the time in which any fault was in force, and the time after the last one. */
 export function phasesOf(history: RunHistory): PhaseFigures[] {
@@ -56,6 +56,7 @@ export function phaseOf(
   spans: readonly TimeSpan[],
   nodes = history.names,
 ): PhaseFigures {
+  const { sent, errors, inclusion = null, finality = null } = trafficIn(history, spans)
   return {
     name,
     ms: Math.round(totalMs(spans)),
@@ -68,7 +69,9 @@ export function phaseOf(
     ...(history.record.testnet.blocks === 'duties' && { finalityLagUnit: 'slot' }),
     missedSlots: emptySlotsIn(history, spans)?.length ?? null,
     transactionsPerSecond: transactionRateIn(history, spans),
-    inclusion: inclusionIn(history, spans),
+    errorRate: sent > 0 ? errors / sent : null,
+    inclusion,
+    finality,
     usage: usageIn(history.record, spans),
   }
 }
@@ -89,10 +92,6 @@ function blockRateIn({ rounds, record, blocksBetween }: RunHistory, spans: reado
   }
   return ms > 0 ? (Math.max(0, blocks) * record.testnet.blockIntervalMs) / ms : null
 }
-
-/** Clients that report no final block may have none. */
-const hasFinality = ({ record, rounds }: RunHistory): boolean =>
-  isFinalByVotes(record.testnet.finality) || (record.testnet.finality === 'reported' && highestFinalized(rounds) > 0)
 
 /**
  * Heights finalized by any node in the time, according to the samples; null when there are too few. Earlier votes may still

@@ -1,0 +1,39 @@
+// The operations that prove a finding, as text for all reports.
+
+import type { Operation } from '../../api/operations.ts'
+import type { Finding } from '../../api/verdict.ts'
+import { plural, span } from '../../foundation/format.ts'
+import { clockText } from '../history/wording.ts'
+
+/** Returns the request and its answer. Ids are whole, so that the reader can search the journal and the logs. */
+export function operationText(operation: Operation): string {
+  const { outcome, reason, start, end } = operation
+  const [request, answer] = exchangeOf(operation)
+  const result = { ok: answer, failed: 'refused', unknown: 'no definite answer' }[outcome]
+  return `${request}: ${result}${reason ? ` (${reason})` : ''}, after ${span(end - start)}`
+}
+
+/** Returns a line with time and node for each operation of the finding. */
+export const proofLines = ({ operations = [] }: Pick<Finding, 'operations'>): string[] =>
+  operations.map(operation => `${clockText(operation.start)} ${operation.node}: ${operationText(operation)}`)
+
+function exchangeOf(operation: Operation): [request: string, answer: string] {
+  const where = 'height' in operation && operation.height !== undefined ? ` at height ${operation.height}` : ''
+  switch (operation.kind) {
+    case 'send':
+      return [`send ${operation.id ?? 'a transaction'}`, where ? `executed${where}` : 'accepted']
+    case 'lookup': {
+      const block = `${operation.succeeded === false ? 'failed ' : ''}in a block${where}`
+      const answers = { nowhere: 'not found', pool: 'in the mempool', block }
+      return [`look up ${operation.id}`, operation.found ? answers[operation.found] : 'answered']
+    }
+    case 'lookups':
+      return [`look up ${plural(operation.count, 'transaction')}`, `in the block${where}`]
+    case 'read':
+      return [`read ${operation.key}${where}`, operation.value ?? 'no value']
+    case 'events': {
+      const { fromHeight, toHeight, events = [] } = operation
+      return [`read the events of heights ${fromHeight} to ${toHeight}`, plural(events.length, 'event')]
+    }
+  }
+}
