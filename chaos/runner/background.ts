@@ -1,7 +1,7 @@
 // What the runner does during the whole run, beside its samples. Each function resolves when the signal aborts.
 
-import type { MetricsQuery } from '../../api/usage.ts'
 import { MAX_LIVE_INTERVALS } from '../../api/traffic.ts'
+import type { MetricsQuery } from '../../api/usage.ts'
 import { pause } from '../../foundation/pause.ts'
 import { readOwnSchedule } from '../../foundation/process-usage.ts'
 import { MIN_LEAK_REPETITIONS } from '../history/leaks.ts'

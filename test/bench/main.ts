@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts`, `worlds` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts`, `worlds` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size`, `workload` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed, and so is everything with `--dry-run`, and a speed that was measured on a busy machine.
 
 import { parseArgs } from 'node:util'
@@ -26,6 +26,7 @@ import { runCost } from './run-cost.ts'
 import { simulation } from './simulation.ts'
 import { verdicts } from './verdicts/index.ts'
 import { versus } from './versus/index.ts'
+import { workloadBench } from './workload/index.ts'
 import { worldFigures } from './world-figures.ts'
 import { worlds } from './worlds.ts'
 
@@ -51,6 +52,7 @@ const benches: Readonly<Record<string, Bench>> = {
   verdicts,
   explore,
   'run-cost': runCost,
+  workload: workloadBench,
 }
 /** These run in virtual time or only count verdicts, so other work cannot flatter or spoil a speed in their tables. */
 const withoutSpeeds: ReadonlySet<Bench> = new Set([attacks, mutants, worlds])

@@ -24,7 +24,7 @@ const logsUntil = (end: number): LogLine[] =>
   }))
 
 /** An expression for the time of the page once it has painted the timeline with all its entries. */
-const painted = `(async () => {
+export const painted = `(async () => {
   do await new Promise(requestAnimationFrame)
   while (!document.querySelector('#matches')?.textContent.includes(' of '))
   await new Promise(done => setTimeout(done))

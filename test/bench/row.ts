@@ -22,7 +22,7 @@ export interface Row {
 export interface BenchOptions {
   /** The whole measurement instead of the version of a few minutes. */
   readonly long: boolean
-  /** For `clients`, `mutants` and `explore`: the rows to measure, by their names up to a colon. For `versus` and `verdicts`: its parts. */
+  /** For `clients`, `mutants` and `explore`: the rows to measure, by their names up to a colon. For `versus`, `verdicts` and `workload`: its parts. */
   readonly only: RegExp
   /** For `clients`: how often to measure each, for `mutants` each sound chain and for `explore` each bug, instead of the usual number. */
   readonly trials?: number | undefined
@@ -31,6 +31,15 @@ export interface BenchOptions {
 }
 
 export type Bench = (options: BenchOptions) => Promise<Row[]>
+
+/** Returns a benchmark that runs the parts which `--only` selects by their names. */
+export const inParts =
+  (parts: Readonly<Record<string, Bench>>): Bench =>
+  async options => {
+    const rows: Row[] = []
+    for (const [name, part] of Object.entries(parts)) if (options.only.test(name)) rows.push(...(await part(options)))
+    return rows
+  }
 
 /** A row against its floor. */
 export const against = (floor: number, row: Omit<Row, 'floor' | 'ratio'>): Row => ({

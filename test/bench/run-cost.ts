@@ -13,7 +13,7 @@ import { against, type Bench, type BenchOptions, median, type Row } from './row.
 import { checkoutOf } from './versus/builds.ts'
 
 /** The build in which each client had a sidecar that ended with it. */
-const OLDER_COMMIT = 'ee3a2048'
+export const OLDER_COMMIT = 'ee3a2048'
 const FAULTS = 60
 /** As many faults and repetitions as a run may have, over more than half an hour. */
 const LONG_RUN = { faults: 64, timing: { repeat: { times: 4, every: '18s' } } }
@@ -43,10 +43,15 @@ function prepareRun(cli: CommandLine, count: number, timing = {}): string[] {
     select: { names: [`validator-${index % 5}`] },
     ...actions[index % actions.length],
   }))
+  return runArguments(cli, testnet, { faults, heal: { within: '60s' } })
+}
+
+/** Writes the two specs into files, and returns the arguments that run them and leave the record in the file `run`. */
+export function runArguments(cli: CommandLine, testnetSpec: object, experimentSpec: object): string[] {
   const write = (kind: string, spec: object): string =>
     cli.file(`${kind}.json`, JSON.stringify({ apiVersion: API_VERSION, kind, metadata: { name: 'cost' }, spec }))
-  const experiment = write('ChaosExperiment', { testnet: 'cost', faults, heal: { within: '60s' } })
-  return ['chaos', 'run', experiment, '--on', write('Testnet', testnet), '--record', 'run', '-o', 'json']
+  const experiment = write('ChaosExperiment', { testnet: 'cost', ...experimentSpec })
+  return ['chaos', 'run', experiment, '--on', write('Testnet', testnetSpec), '--record', 'run', '-o', 'json']
 }
 
 async function cpuRows(checkout: string, column: string, { say, trials = FAULTS }: BenchOptions): Promise<Row[]> {

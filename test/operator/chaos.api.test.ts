@@ -74,12 +74,16 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
     })
     const now = new Date().toISOString()
     const faults = [{ name: 'cut', targets: 3, injected: 3, recovered: 0 }]
-    await cut.say({ phase: 'Injecting', reason: 'FaultsInForce', message: 'x', startedAt: now, faults })
+    const interval = { hasFault: true, sent: 20, included: 14, errors: 0, inclusion: { medianMs: 500, p99Ms: 900 } }
+    const traffic = { intervalMs: 2_000, intervals: [interval] }
+    await cut.say({ phase: 'Injecting', reason: 'FaultsInForce', message: 'x', startedAt: now, faults, traffic })
     await cut.until('Complete says Injecting', async () =>
       (await cut.status()).conditions?.some(({ type, reason }) => type === 'Complete' && reason === 'Injecting'),
     )
     expect(await metric('trellis_experiment_active', { experiment: 'cut', phase: 'Injecting' })).toBe(1)
     expect(await metric('trellis_experiment_faults_active', { experiment: 'cut' })).toBe(1)
+    expect(await metric('trellis_experiment_transaction_rate', { state: 'included' })).toBe(7)
+    expect(await metric('trellis_experiment_transaction_wait_seconds', { percentile: 'p99' })).toBe(0.9)
     // Ten seconds of cut, the wait for the heal and what follows it; not what a runner may need to start.
     const leftSeconds = (await metric('trellis_experiment_end_timestamp_seconds'))! - Date.parse(now) / 1_000
     expect(leftSeconds).toBeGreaterThan(10)

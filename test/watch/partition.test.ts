@@ -42,6 +42,7 @@ test.skipIf(missing)('starts a partition of real nodes and shows it and its heal
         .sort(),
     ).toEqual(['boot-0', 'miner-0', 'miner-1', 'miner-2'])
 
+    await screen.shows(/ included +[\d.]+\/s .* inclusion p99 +[≥\d]/s)
     await screen.shows(/── one chain/)
     await screen.shows(/ halves \w+ .*x shows the findings/)
     // A busy machine makes the run inconclusive, and the dashboard must show that as well.

@@ -117,6 +117,7 @@ spec:
       reason: 'FaultsInForce',
       message: 'waiting for the end of the last fault',
       startedAt: stamp,
+      traffic: { intervalMs: 2_000, intervals: [{ hasFault: true, sent: 20, included: 14, errors: 0 }] },
       faults: [
         {
           name: 'split',
@@ -131,6 +132,7 @@ spec:
     await screen.shows(
       /▲ Injecting[\s\S]*▲ split active, \d+ s left, cuts 2 from 1[\s\S]*── timeline[\s\S]*split ends, in/,
     )
+    await screen.shows(/ included +7\/s/)
     await screen.keys('C-d')
     await screen.shows(/abort cut and lift its faults\? y yes/)
     await screen.keys('y')

@@ -15,6 +15,8 @@ import { countOf, tableLines } from './table.ts'
 import { trafficLines } from './traffic.ts'
 
 const MIN_TABLE = 2
+/** Rows that the timeline keeps beside the figures of the workload. */
+const MIN_TIMELINE = 8
 
 export function experimentsBody(state: DashboardState, { columns, height, now }: BodyArea): ScreenLine[] {
   const listing = experimentListing(state)
@@ -28,7 +30,7 @@ export function experimentsBody(state: DashboardState, { columns, height, now }:
     ...tableLines(listing, topOf(state).list, columns, rows),
     ...details,
   ]
-  above.push(...trafficLines(chosen?.traffic, columns, height - above.length))
+  above.push(...trafficLines(chosen?.traffic, columns, height - above.length - MIN_TIMELINE))
   // When there is no room for all, the latest entries.
   const timeline = chosen?.timeline.slice(-Math.max(0, height - above.length - 1)) ?? []
   if (timeline.length === 0 || above.length + 2 > height) return above.slice(0, height)

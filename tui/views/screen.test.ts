@@ -46,6 +46,24 @@ describe('a testnet at 80x24', () => {
     expect(shownWith(false)).toMatch(/^ ▲ not finalizing {2}3\/3 ready · height 100/)
   })
 
+  test('shows the figures of the workload with the faults, or in one line where they do not fit', () => {
+    const calm = { hasFault: false, sent: 20, included: 20, errors: 0, inclusion: { medianMs: 500, p99Ms: 900 } }
+    const inclusion = { medianMs: 500, p99Ms: 2_000, isP99Open: true }
+    const traffic = {
+      intervalMs: 2_000,
+      intervals: [calm, { ...calm, hasFault: true, included: 0, errors: 5, inclusion }],
+    }
+    const state = watching({ ...picture([names(3)]), experiments: [{ ...experiment, traffic }] })
+    expect(shown(state)).toEqual(
+      expect.arrayContaining([
+        ' included            0/s █▁ max 10/s',
+        ' inclusion p99   ≥ 2.0 s ▄█ max 2.0 s',
+        ' faults                   ━',
+      ]),
+    )
+    expect(shown(state, 80, 18)).toContain(' included 0/s  errors 2.5/s  inclusion p99 ≥ 2.0 s ')
+  })
+
   test('one chain', () => {
     const lines = shown(watching(picture([names(3)])))
     expect(lines).toHaveLength(24)

@@ -121,7 +121,12 @@ export function trafficSections(history: RunHistory, axis: TimeAxis): string[] {
     return figure(title, lineChart(title, history, lines, axis, 0), lineKey(lines), note(text))
   }
   const rates = trafficCounts.map(name => [name, trafficRates(series, name)] as const)
-  const errors = `An error is a refusal or no answer. Each point stands for ${span(series.intervalMs)}.`
+  const { skipped = 0, unchecked = 0 } = history.record.workload ?? {}
+  const notes = [
+    `An error is a refusal or no answer. Each point stands for ${span(series.intervalMs)}.`,
+    skipped > 0 ? ` ${skipped} more were due and not sent, because no node, account or request was free.` : '',
+    unchecked > 0 ? ` ${unchecked} more are not shown, because the journal had no room for them.` : '',
+  ]
   const times = waitStages.flatMap(stage => {
     const ranks = waitRanks.map(rank => ({ rank, waits: trafficWaits(series, stage, rank) }))
     const all = ranks.flatMap(({ waits }) => waits.flatMap(wait => wait ?? []))
@@ -134,7 +139,7 @@ export function trafficSections(history: RunHistory, axis: TimeAxis): string[] {
       `Transactions are shown at the time when they were sent.${all.some(({ isOpen }) => isOpen) ? open : ''}`,
     )
   })
-  return [chartOf('Transactions a second', rates, errors), ...times]
+  return [chartOf('Transactions a second', rates, notes.join('')), ...times]
 }
 
 export const delaySection = (history: RunHistory): string =>

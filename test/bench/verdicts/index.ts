@@ -2,7 +2,8 @@
 // number of live runs in each half, of seeds, or of timed runs of each build. live.ts describes the variables of the live runs.
 import { runSeeds } from '../../adversary/parallel.ts'
 import { disagrees } from '../../adversary/trial.ts'
-import type { Bench, Row } from '../row.ts'
+import type { Bench } from '../row.ts'
+import { inParts } from '../row.ts'
 import { soundClients } from './live.ts'
 import { presetsAsShipped, withoutSyncs } from './no-sync.ts'
 import { overhead } from './overhead.ts'
@@ -33,8 +34,4 @@ const parts: Readonly<Record<string, Bench>> = {
   overhead,
 }
 
-export const verdicts: Bench = async options => {
-  const rows: Row[] = []
-  for (const [name, part] of Object.entries(parts)) if (options.only.test(name)) rows.push(...(await part(options)))
-  return rows
-}
+export const verdicts = inParts(parts)

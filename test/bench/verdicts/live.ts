@@ -10,6 +10,9 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Verdict } from '../../../api/verdict.ts'
+import { historyOf } from '../../../chaos/faults/history-of.ts'
+import { timelinesOf } from '../../../chaos/history/timeline.ts'
+import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../../chaos/journal/record-file.ts'
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { type CommandLine, commandLine, realNodes } from '../../local/command-line.ts'
@@ -133,17 +136,33 @@ function copyLogs(testnetFolder: string, target: string): void {
     copyFileSync(join(testnetFolder, log), join(target, log.replace('nodes/', '').replaceAll('/', '.')))
 }
 
+/** What makes it hard to judge transactions. The table says how many runs really had each. */
+const hardships: Readonly<Record<string, (record: RunRecord) => boolean>> = {
+  'a reorg': ({ events }) => events.some(({ event }) => event.kind === 'reorg'),
+  'a restart': record => [...timelinesOf(historyOf(record)).values()].some(({ processes }) => processes.length > 1),
+  'a full mempool': ({ operations = [] }) => operations.some(each => each.kind === 'send' && each.isPoolFull),
+}
+
 function rowsOf(half: Half, folder: string, { say }: BenchOptions): Row[] {
   const files = globSync(`*.${half}.outcome.json`, { cwd: folder }).sort()
+  const seen: string[] = []
   const results = files.map((file): CountedAs => {
     const name = file.replace('.outcome.json', '')
     const { client, experiment, verdict }: LiveOutcome = JSON.parse(readFileSync(join(folder, file), 'utf8'))
     if (!verdict) return 'without a verdict'
     const text = gunzipSync(readFileSync(join(folder, `${name}.json.gz`))).toString('utf8')
-    const { result, reason, findings } = judge(parseRunRecord(text))
+    const record = parseRunRecord(text)
+    seen.push(...Object.keys(hardships).filter(what => hardships[what]!(record)))
+    const { result, reason, findings } = judge(record)
     const own = findOwnFailure({ client, experiment }, { findings })
     if (result !== 'passed') say(`${name}, judged again: ${result}: ${own?.what ?? reason}`)
     return own ? "the client's own failures" : result
   })
-  return countsOf(`sound real clients, ${half} machine`, results, ["the client's own failures", 'without a verdict'])
+  const title = `sound real clients, ${half} machine`
+  const had = Object.keys(hardships).map(what => ({
+    name: `${title}: with ${what}`,
+    value: seen.filter(each => each === what).length,
+    unit: 'runs',
+  }))
+  return [...countsOf(title, results, ["the client's own failures", 'without a verdict']), ...had]
 }

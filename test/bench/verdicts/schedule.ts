@@ -17,32 +17,48 @@ export type Half = 'quiet' | 'busy'
 export interface MoreSettings {
   readonly args?: readonly string[]
   readonly env?: Readonly<Record<string, string>>
+  readonly files?: object
 }
 
 interface SoundClient {
-  readonly program: 'cometbft' | 'cosmos' | 'btcd' | 'geth' | Parameters<typeof debianClient>[0]
+  /** Absent for the built-in node. */
+  readonly program?: 'cometbft' | 'cosmos' | 'btcd' | 'geth' | Parameters<typeof debianClient>[0]
   /** Its runs among a hundred. Clients that need less CPU time get more. */
   readonly share: number
   readonly nodes: number
   readonly chain?: object
   readonly settings?: MoreSettings
+  /** Settings with which FILLING_LOAD fills its mempool. */
+  readonly smallPool?: MoreSettings
 }
 
 const blockInterval = '1s'
+const FILLING_LOAD = { rate: 60 }
+/** Every client begins with those that fit it, so that few runs have reorgs and restarts of all. */
+const FIRST_EXPERIMENTS = ['halves', 'rolling-kills', 'reorg-of-six', 'restart-all']
+const smallPool = { files: { 'config/config.toml': { mempool: { size: 20 } } } }
 const soundClients: Readonly<Record<string, SoundClient>> = {
   cometbft: {
     program: 'cometbft',
-    share: 19,
+    share: 16,
     nodes: 4,
     chain: { protocol: 'cometbft', blockInterval },
     settings: { args: ['--proxy_app', 'persistent_kvstore'] },
+    smallPool,
   },
-  cosmos: { program: 'cosmos', share: 14, nodes: 4, chain: { protocol: 'cosmos', blockInterval } },
-  btcd: { program: 'btcd', share: 18, nodes: 4, chain: { protocol: 'bitcoin', blockInterval } },
-  litecoin: { program: 'bitcoind', share: 17, nodes: 4, chain: { blockInterval } },
+  cosmos: { program: 'cosmos', share: 14, nodes: 4, chain: { protocol: 'cosmos', blockInterval }, smallPool },
+  btcd: { program: 'btcd', share: 15, nodes: 4, chain: { protocol: 'bitcoin', blockInterval } },
+  litecoin: { program: 'bitcoind', share: 15, nodes: 4, chain: { blockInterval } },
   monero: { program: 'monero', share: 8, nodes: 3 },
-  etcd: { program: 'etcd', share: 16, nodes: 3 },
-  geth: { program: 'geth', share: 8, nodes: 4, chain: { execution: 'geth', blockInterval } },
+  etcd: { program: 'etcd', share: 14, nodes: 3 },
+  geth: {
+    program: 'geth',
+    share: 8,
+    nodes: 4,
+    chain: { execution: 'geth', blockInterval },
+    smallPool: { args: ['--txpool.globalslots=16', '--txpool.globalqueue=4', '--txpool.accountslots=1'] },
+  },
+  trellis: { share: 10, nodes: 4, chain: { blockInterval } },
 }
 
 export interface ScheduledRun {
@@ -70,18 +86,23 @@ export async function scheduleOf(wanted: Half, count: number, say: (line: string
     const spec = await specOf(client, say)
     const fitting = fittingExperiments(library, testnetText(name, spec))
     say(`${name} fits ${fitting.toSorted().join(', ')}`)
-    clients.push({ name, share: client.share, spec, fitting })
+    const crowded = client.smallPool ? { ...(await specOf(client, say, client.smallPool)), load: FILLING_LOAD } : spec
+    clients.push({ name, share: client.share, specs: [crowded, spec, spec], fitting })
   }
   const runs: ScheduledRun[] = []
   const times = (client?: string, experiment?: string): number =>
     runs.filter(run => run.client === (client ?? run.client) && run.experiment === (experiment ?? run.experiment))
       .length
   for (let number = 1; number <= count; number++) {
-    const { name, spec, fitting } = clients.toSorted((a, b) => times(a.name) / a.share - times(b.name) / b.share)[0]!
+    const { name, specs, fitting } = clients.toSorted((a, b) => times(a.name) / a.share - times(b.name) / b.share)[0]!
+    const turn = times(name) / 2
+    const spec = specs[turn % specs.length]
+    const first = FIRST_EXPERIMENTS.filter(experiment => fitting.includes(experiment))[turn]
     for (const half of ['quiet', 'busy'] as const) {
-      const [experiment] = fitting.toSorted(
+      const [rarest] = fitting.toSorted(
         (a, b) => times(name, a) - times(name, b) || times(undefined, a) - times(undefined, b),
       )
+      const experiment = (half === 'quiet' && first) || rarest
       // The name is the seed of the testnet, so each run has other keys.
       const testnetName = `${name}-${half}-${number}`
       const chaos = experiment === 'power-loss' ? { watchWrites: true } : undefined
@@ -103,7 +124,7 @@ export const writeClientTestnet = async (
 async function specOf(
   { program, nodes, chain, settings }: SoundClient,
   say: (line: string) => void,
-  { args, env }: MoreSettings = {},
+  { args, env, files }: MoreSettings = {},
 ): Promise<object> {
   const specWith = (client: SoundClient['settings']) => ({
     chain,
@@ -114,7 +135,9 @@ async function specOf(
         count: nodes,
         client: args
           ? { ...client, args: [...(client?.args ?? []), ...args], env: { ...client?.env, ...env } }
-          : client,
+          : files
+            ? { ...client, files }
+            : client,
       },
     ],
   })
@@ -123,7 +146,7 @@ async function specOf(
     if ('missing' in found) throw new Error(found.missing)
     return specWith(found.client)
   }
-  if (!(await hasClient(program))) throw new Error(`${program} is not installed`)
+  if (program && !(await hasClient(program))) throw new Error(`${program} is not installed`)
   return specWith(settings)
 }
 
