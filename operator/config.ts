@@ -71,7 +71,7 @@ export const operatorConfigSchema = z.strictObject({
       commands: name.optional(),
       /** The URL of the store of results. Without it no evidence is kept. */
       results: z.url().optional(),
-      resources: resources({ cpu: '100m', memory: '192Mi', memoryLimit: '1Gi' }),
+      resources: resources({ cpu: '100m', memory: '192Mi', memoryLimit: '2Gi' }),
       /** The port of the net agent on every machine. Without it the cluster has no agents. */
       agentPort: z.int().min(1).max(65_535).optional(),
       /** With `serviceAccountName`, runs share that account instead of each having its own. */

@@ -103,7 +103,7 @@ runner:
       cpu: 100m
       memory: 192Mi
     limits:
-      memory: 1Gi
+      memory: 2Gi
 
 # The store of the records, reports and logs of runs, and of the finds of searches (docs/guides/kubernetes/results.md). It has the operator's image and placement.
 results:

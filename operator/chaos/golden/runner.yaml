@@ -176,7 +176,7 @@ spec:
               cpu: 100m
               memory: 192Mi
             limits:
-              memory: 1Gi
+              memory: 2Gi
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false

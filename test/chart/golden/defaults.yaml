@@ -178,7 +178,7 @@ data:
         "imagePullSecrets": [],
         "resources": {
           "limits": {
-            "memory": "1Gi"
+            "memory": "2Gi"
           },
           "requests": {
             "cpu": "100m",

@@ -180,7 +180,7 @@ data:
         "imagePullSecrets": [],
         "resources": {
           "limits": {
-            "memory": "1Gi"
+            "memory": "2Gi"
           },
           "requests": {
             "cpu": "100m",
