@@ -34,6 +34,8 @@ const timeFigures: readonly Limit['figure'][] = [
   'transactionRate',
   'medianInclusion',
   'p99Inclusion',
+  'medianFinality',
+  'p99Finality',
 ]
 
 export function drawLimits(simulation: Simulation): void {

@@ -92,6 +92,23 @@ const inclusion =
     return range(simulation, [ms - CLOCKS_MS, ms + CLOCKS_MS])
   }
 
+const finality =
+  (part: number): Draw =>
+  (simulation, phase) => {
+    const sent = simulatedSends(simulation).filter(({ start }) => isIn(phase, start))
+    const percentile = (finals: readonly { readonly at: number; readonly block: SimulatedBlock }[]): number => {
+      const times = sent.map(send => {
+        const madeAt = includedAt(simulation, send) ?? Infinity
+        return (finals.find(({ block }) => block.madeAt >= madeAt)?.at ?? Infinity) - send.start
+      })
+      return times.includes(Infinity) ? Infinity : times.sort((a, b) => a - b)[Math.ceil(part * times.length) - 1]!
+    }
+    // The judge learns of a final block between the moment itself and the next sample.
+    const most = percentile(simulation.watcher.sightings.map(({ at, finalized: block }) => ({ at, block })))
+    if (!Number.isFinite(most) || !hasPromptAnswers(simulation)) return undefined
+    return range(simulation, [percentile(simulation.network.finalizations) - CLOSE_MS, most + EDGE_MS])
+  }
+
 const usage =
   (bytesOfBlock: number): Draw =>
   (simulation, { to }) => {
@@ -195,6 +212,13 @@ export const phaseLimitDraws: Record<Exclude<Figure, 'blockShare' | 'reorgDepth'
   },
   medianInclusion: inclusion(0.5),
   p99Inclusion: inclusion(0.99),
+  medianFinality: finality(0.5),
+  p99Finality: finality(0.99),
+  errorRate: (simulation, phase) => {
+    const sent = simulatedSends(simulation).filter(({ start }) => isIn(phase, start))
+    const share = sent.filter(({ outcome }) => outcome !== 'ok').length / sent.length
+    return sent.length > 0 ? atMost(simulation, [share, share], 0.01) : undefined
+  },
   memory: usage(MEMORY_BYTES),
   disk: usage(DISK_BYTES),
   cpu: simulation => {

@@ -1,4 +1,7 @@
 import { readFileSync } from 'node:fs'
+import { MAX_SHOWN_OPERATIONS } from '../../../api/verdict.ts'
+import { verdictText } from '../text.ts'
+import { busyRun } from '../../../test/fixtures/chaos/busy-run.ts'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../../api/log-line.ts'
@@ -273,4 +276,19 @@ test('docs/guides/reports.md lists the figures of every finding', () => {
     for (const { id, figures } of judge(run).findings)
       for (const name of Object.keys(figures)) expect(rows.get(id), `${id}: ${name}`).toContain(`\`${name}\``)
   }
+})
+
+test('shows only the operations that prove a failure, on the timeline and in the text', () => {
+  const run = busyRun(5_000)
+  const lost = { kind: 'send', outcome: 'ok', id: 'the-lost-one', node: 'a', start: 5_000, end: 5_007 } as const
+  run.operations.push(lost)
+  const verdict = judge(run)
+  const html = verdictHtml(run, verdict)
+  const text = 'send the-lost-one: accepted, after 7 ms'
+  const rows = dataOf(html).rows.filter(([, , kind]) => kind === 'operation')
+  expect(rows).toContainEqual([5_000, 'a', 'operation', 'info', 0, text])
+  expect(rows.length).toBeLessThanOrEqual(MAX_SHOWN_OPERATIONS)
+  expect(verdictText(verdict, { color: false })).toContain(`a: ${text}`)
+  expect(words(html)).toMatch(/Transactions a second.*Time to inclusion.*lower bounds.*Time to finality/s)
+  expect(html.length).toBeLessThan(1.5 * page().length)
 })
