@@ -3,7 +3,6 @@ import { keptBlocks } from '../../history/blocks.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { distance, type EmptySlot, emptySlots } from '../../history/slots.ts'
 import { isWithin, totalMs } from '../../history/spans.ts'
-import { workloadOf } from '../../history/workload.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 
 /** Returns the times inside the spans in which no node produced a block; none when no block is recorded. */

@@ -742,7 +742,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 853f79d4c7d9a05b97a87d6faac20888af37f6fb140c5903a91bc89542dccba9
+        checksum/configuration: 52cafb25bd83a7afc57c7d698ca4d7fa8d44a3d21082bd2036b603ab7d791f68
         prometheus.io/scrape: 'true'
         prometheus.io/port: '8081'
         prometheus.io/path: /metrics

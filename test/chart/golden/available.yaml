@@ -209,7 +209,7 @@ data:
         ],
         "resources": {
           "limits": {
-            "memory": "1Gi"
+            "memory": "2Gi"
           },
           "requests": {
             "cpu": "100m",
@@ -788,7 +788,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 8694c496b8f49b329ae9fffc24cc9255a9b64c2bc64a29814b07c723409c69ab
+        checksum/configuration: e6596f1c56f422ac5879dc82f9a8cdba15135af9e6339773b93442fcf4d16610
         example.org/scrape: "no"
     spec:
       serviceAccountName: trellis-operator

@@ -732,7 +732,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 38fbcddf9ed76f0856cbaaace10dc00e9c1975287e312f28181a2a4ed03a6e17
+        checksum/configuration: 01685da0d06171d0062a6e178719f730b355a836720efc35072d2a7f5251d1d1
     spec:
       serviceAccountName: trellis-operator
       automountServiceAccountToken: true

@@ -764,7 +764,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 7a868da9109f7b86a0ed3440de4e9bdee33ae18f15b7434183a479ec45a576c6
+        checksum/configuration: 6d2da6c8979638ff0c97770ec7ec03c5bb815854e1e1a4f5b043152e17b58f56
     spec:
       serviceAccountName: trellis-operator
       automountServiceAccountToken: true

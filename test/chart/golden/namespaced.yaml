@@ -805,7 +805,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: c695b5e82c06b44e6a309d59bac63892d9f3e9747f78041262056f8d68cf9a86
+        checksum/configuration: 0113814173c2fbc82c3d54b2cc7589a554c65aeaab787e008be7ffb7e45f4d90
     spec:
       serviceAccountName: trellis-operator
       automountServiceAccountToken: true

@@ -231,7 +231,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: f3b4e585c8ea78c7afb1e965d83299bd2e8581c64b5bf04b70ae57d234e3bcc5
+        checksum/configuration: 43d225fb202fe798daaf6bb24cb4d75a74786f9723d29ca393f127c672b18980
     spec:
       serviceAccountName: prepared
       automountServiceAccountToken: true

@@ -1068,8 +1068,11 @@ spec:
                           - blockShare
                           - transactionRate
                           - transactionsPerBlock
+                          - errorRate
                           - medianInclusion
                           - p99Inclusion
+                          - medianFinality
+                          - p99Finality
                           - memory
                           - cpu
                           - disk
@@ -1161,11 +1164,11 @@ spec:
                       - figure
                       - during
                     x-kubernetes-validations:
-                      - rule: '!has(self.atLeast) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","producers","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion"]'
-                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, producers, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion
+                      - rule: '!has(self.atLeast) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","producers","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion","medianFinality","p99Finality"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, producers, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion, medianFinality, p99Finality
                         fieldPath: .atLeast
-                      - rule: '!has(self.atMost) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion","memory","cpu","disk","openFiles","sockets","threads","metric"]'
-                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion, memory, cpu, disk, openFiles, sockets, threads, metric
+                      - rule: '!has(self.atMost) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","blockShare","transactionRate","transactionsPerBlock","errorRate","medianInclusion","p99Inclusion","medianFinality","p99Finality","memory","cpu","disk","openFiles","sockets","threads","metric"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, blockShare, transactionRate, transactionsPerBlock, errorRate, medianInclusion, p99Inclusion, medianFinality, p99Finality, memory, cpu, disk, openFiles, sockets, threads, metric
                         fieldPath: .atMost
                       - rule: '!has(self.is) || self.figure in ["finality"]'
                         message: applies only to finality
@@ -1774,6 +1777,95 @@ spec:
                       - injected
                       - recovered
                   x-kubernetes-list-type: atomic
+                traffic:
+                  description: Throughput, errors and waiting times of the workload over the run.
+                  type: object
+                  properties:
+                    intervalMs:
+                      type: integer
+                      minimum: 1
+                      maximum: 9007199254740991
+                      description: Length of each interval, in milliseconds. At least 1.
+                    intervals:
+                      maxItems: 40
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          hasFault:
+                            type: boolean
+                            description: Whether a fault was in force.
+                          sent:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                            description: Number of transactions that were sent. At least 0.
+                          errors:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                            description: How many of them got a refusal or no answer. At least 0.
+                          included:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                            description: Number of transactions that entered the chain, whenever they were sent. At least 0.
+                          inclusion:
+                            description: Time until those that were sent were in a block.
+                            type: object
+                            properties:
+                              medianMs:
+                                type: integer
+                                minimum: 0
+                                maximum: 9007199254740991
+                                description: The median, in milliseconds. At least 0.
+                              isMedianOpen:
+                                description: That time is a lower bound, because transactions have not arrived.
+                                type: boolean
+                              p99Ms:
+                                type: integer
+                                minimum: 0
+                                maximum: 9007199254740991
+                                description: The 99th percentile, in milliseconds. At least 0.
+                              isP99Open:
+                                description: That time is a lower bound, because transactions have not arrived.
+                                type: boolean
+                            required:
+                              - medianMs
+                              - p99Ms
+                          finality:
+                            description: Time until that block was final.
+                            type: object
+                            properties:
+                              medianMs:
+                                type: integer
+                                minimum: 0
+                                maximum: 9007199254740991
+                                description: The median, in milliseconds. At least 0.
+                              isMedianOpen:
+                                description: That time is a lower bound, because transactions have not arrived.
+                                type: boolean
+                              p99Ms:
+                                type: integer
+                                minimum: 0
+                                maximum: 9007199254740991
+                                description: The 99th percentile, in milliseconds. At least 0.
+                              isP99Open:
+                                description: That time is a lower bound, because transactions have not arrived.
+                                type: boolean
+                            required:
+                              - medianMs
+                              - p99Ms
+                        required:
+                          - hasFault
+                          - sent
+                          - errors
+                          - included
+                      description: The run so far, oldest first. At most 40 items.
+                      x-kubernetes-list-type: atomic
+                  required:
+                    - intervalMs
+                    - intervals
                 healTime:
                   description: Time from the end of the last fault until all nodes had the same head, such as `6.7s`. At most 16 characters.
                   type: string
