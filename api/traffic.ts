@@ -33,7 +33,7 @@ export const trafficSchema = z.strictObject({
 export type Waits = z.infer<typeof waitsSchema>
 export type TrafficSeries = z.infer<typeof trafficSchema>
 
-export const trafficCounts = ['sent', 'included', 'errors'] as const
+export const trafficCounts = ['sent', 'errors', 'included'] as const
 export const waitStages = ['inclusion', 'finality'] as const
 export const waitRanks = ['p50', 'p99'] as const
 export type WaitStage = (typeof waitStages)[number]

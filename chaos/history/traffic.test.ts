@@ -60,3 +60,9 @@ test('the series marks the fault, and its present value is not that of the young
   }
   expect([present(100), present(7_000, 3_000)]).toEqual([900, 7_000])
 })
+
+test('the figures before the faults have no wait that the faults caused', () => {
+  // The blocks from 13 on become final only after the cut, at 50 s.
+  const { finality } = trafficIn(historyOf(runWith()), [{ from: times.steady, to: times.inject }])
+  expect(finality?.p99Ms).toBeLessThan(8_000)
+})

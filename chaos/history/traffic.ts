@@ -79,13 +79,15 @@ function conflictLosers({ log, includedIn }: WorkloadHistory): Set<TransactionFa
 function waitsOf(transits: readonly Transit[], stage: WaitStage, endsAt: number): Waits | undefined {
   const [times, waiting]: [number[], Transit[]] = [[], []]
   for (const transit of transits)
-    if (transit[stage] < Infinity) times.push(transit[stage] - transit.sentAt)
+    if (transit[stage] < endsAt) times.push(transit[stage] - transit.sentAt)
     else if (transit.watchedUntil !== undefined) waiting.push(transit)
   if (times.length + waiting.length === 0) return undefined
   const arrived = new Float64Array(times).sort()
   const overdue = waiting.filter(({ sentAt }) => sentAt < endsAt - (arrived.at(-1) ?? 0))
   const withWaited = (some: readonly Transit[]): Float64Array =>
-    some.length === 0 ? arrived : new Float64Array(times.concat(some.map(it => it.watchedUntil! - it.sentAt))).sort()
+    some.length === 0
+      ? arrived
+      : new Float64Array(times.concat(some.map(it => Math.min(endsAt, it.watchedUntil!) - it.sentAt))).sort()
   const due = withWaited(overdue)
   const all = overdue.length === waiting.length ? due : withWaited(waiting)
   const percentile = (part: number) => {
@@ -112,7 +114,9 @@ const summarize = (transits: readonly Transit[], withFinality: boolean, endsAt =
 /** Returns the figures of the transactions that were sent in the spans. */
 export function trafficIn(history: RunHistory, spans: readonly TimeSpan[]) {
   const sent = transitsOf(history).filter(({ sentAt }) => isWithin(spans, sentAt))
-  return summarize(sent, hasFinality(history), spans.some(({ to }) => to >= history.ended) ? history.ended : Infinity)
+  // Relative limits compare with the time before the faults, so that must not include a wait which they caused.
+  const endsAt = [history.injecting, history.ended].find(end => end === spans.at(-1)?.to)
+  return summarize(sent, hasFinality(history), endsAt)
 }
 
 /** Returns the figures from `history.began` on, in at most so many whole intervals; undefined when nothing was sent. */

@@ -177,6 +177,8 @@ const workloadSchema = z.object({
   skipped: count,
   /** The last reason for which a wallet did not send an order. */
   whyUnsent: message.optional(),
+  /** When it began to send, and when it ended so that the mempools drain. */
+  sending: z.object({ from: millis, to: millis.optional() }).optional(),
   /** When and why a limit ended the sending before the run did. */
   stopped: z.object({ at: millis, reason: message }).optional(),
   /** Transactions that were sent but are not among the operations, because the journal has no room for them. */

@@ -104,7 +104,7 @@ export const figures = {
     'transactions a second',
     rate,
     range,
-    'Transactions per second in the blocks that stayed on the chain.',
+    'Transactions per second in the blocks that stayed on the chain, without the time before the workload begins and after it ends.',
   ),
   transactionsPerBlock: perNode(
     'transactions in a block',

@@ -64,6 +64,7 @@ export class Workload {
   #traffic: WorkloadTraffic | undefined
   /** Why sending has not begun. Only what a wallet says itself can excuse that; a failure leaves a promise untested. */
   #obstacle: Pick<WorkloadFacts, 'whyNoSending' | 'whyUnsent'> | undefined
+  #sending: WorkloadFacts['sending']
   #stopped: WorkloadFacts['stopped']
   #hasSent = false
   #top = { height: 0, at: 0 }
@@ -118,6 +119,7 @@ export class Workload {
   /** Sends only these last transactions from now on, so that the mempools drain; with undefined, the whole rate again. */
   windDown(last: LastSends | undefined): void {
     if (this.#traffic) this.#traffic.last = last
+    this.#sending &&= { from: this.#sending.from, ...(last && { to: this.#sending.to ?? this.#parts.now() }) }
   }
 
   /** Reads what the judge needs at the end. Unless it is the last call, the nodes are asked less and less often. */
@@ -265,6 +267,7 @@ export class Workload {
         this.#log.sent(sent, { node, start, end: now() }, isBulk)
         reader.noteSent(sent, node)
         this.#hasSent = true
+        this.#sending ??= { from: start }
       },
     })
     this.#record()
@@ -281,6 +284,7 @@ export class Workload {
       ...(this.#reading && { fromHeight: this.#reading.blocks.fromHeight }),
       skipped: this.#traffic?.skipped ?? 0,
       ...(this.#desk.whyUnsent && { whyUnsent: this.#desk.whyUnsent }),
+      ...(this.#sending && { sending: this.#sending }),
       ...(this.#stopped && { stopped: this.#stopped }),
       unchecked: this.#log.unchecked,
       lookups: this.#reading?.reader.countLookups() ?? { due: 0, made: 0 },

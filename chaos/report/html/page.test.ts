@@ -277,8 +277,8 @@ test('docs/guides/reports.md lists the figures of every finding', () => {
   }
 })
 
-test('shows only the operations that prove a failure, on the timeline and in the text', () => {
-  const run = busyRun(5_000)
+test('shows only the operations behind a finding, on the timeline and in the text', () => {
+  const run = busyRun(2_500)
   const lost = { kind: 'send', outcome: 'ok', id: 'the-lost-one', node: 'a', start: 5_000, end: 5_007 } as const
   run.operations.push(lost)
   const verdict = judge(run)

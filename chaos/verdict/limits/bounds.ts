@@ -84,7 +84,10 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
       ? []
       : `${what} ${format(value)}${times === undefined ? '' : `, which is ${times} times as much as before the faults`}`
   const expected = [words('at least', bounds.atLeast, atLeastTimes), words('at most', bounds.atMost, atMostTimes)]
-  return { bounds: before?.value === null ? undefined : bounds, expected: expected.flat().join(' and ') }
+  return {
+    bounds: before?.value === null || before?.isPending ? undefined : bounds,
+    expected: expected.flat().join(' and '),
+  }
 }
 
 function judgeValue(

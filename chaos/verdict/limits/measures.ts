@@ -103,7 +103,7 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
   transactionsPerBlock: ({ phase }, node) => ({
     value: phase.producers?.find(producer => producer.node === node)?.transactions ?? null,
   }),
-  transactionRate: ({ phase }) => ({ value: phase.transactionsPerSecond }),
+  transactionRate: judged => ({ value: judged.phase.transactionsPerSecond, mayBeHigher: whyStopped(judged) }),
   errorRate: judged => ({ value: judged.phase.errorRate, mayBeHigher: whyStopped(judged) }),
   medianInclusion: waitMeasure('inclusion', 'p50'),
   p99Inclusion: waitMeasure('inclusion', 'p99'),

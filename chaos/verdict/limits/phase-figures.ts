@@ -2,7 +2,7 @@ import { largest } from '../../../foundation/statistics.ts'
 import { keptBlocks } from '../../history/blocks.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { distance, type EmptySlot, emptySlots } from '../../history/slots.ts'
-import { isWithin, totalMs } from '../../history/spans.ts'
+import { isWithin, partsInside, totalMs } from '../../history/spans.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 
 /** Returns the times inside the spans in which no node produced a block; none when no block is recorded. */
@@ -39,8 +39,11 @@ export const emptySlotsIn = (history: RunHistory, spans: readonly TimeSpan[]): E
   emptySlots(history)?.filter(({ at }) => isWithin(spans, at)) ?? null
 
 /** Returns the rate of transactions in blocks of the final chain; null when no block of the run had any. */
-export function transactionRateIn(history: RunHistory, spans: readonly TimeSpan[]): number | null {
-  const { blocks } = history
+export function transactionRateIn(history: RunHistory, phase: readonly TimeSpan[]): number | null {
+  const { blocks, record } = history
+  // Outside of this time the blocks are empty because Trellis sends nothing.
+  const { from = -Infinity, to = Infinity } = record.workload?.sending ?? {}
+  const spans = partsInside(phase, { from, to })
   const ms = totalMs(spans)
   if (ms <= 0 || blocks.known.values().every(({ transactions }) => transactions === 0)) return null
   const kept = keptBlocks(history)

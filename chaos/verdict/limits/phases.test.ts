@@ -140,6 +140,15 @@ describe('limits on the figures of a phase', () => {
     expect(finding('limits', all(limitOf({ figure, atMost: 1e9 }), silent)).passed).toBeNull()
   })
 
+  test('the time in which the mempools drain does not lower the rate of transactions', () => {
+    const draining: RecordChange = run => {
+      run.workload!.sending = { from: 0, to: times.gone + 10_000 }
+      for (const { event } of run.events)
+        if (event.kind === 'block' && event.at >= 51_000) Object.assign(event, { transactions: 0 })
+    }
+    expect(phaseWith('after', all(measured, draining)).transactionsPerSecond).toBe(10)
+  })
+
   test('a limit on the memory of one node ignores the others', () => {
     const memoryOf = (node: string) => limitOf({ figure: 'memory', select: { names: [node] }, atMost: 319_000 })
     expect(['a', 'b'].map(node => finding('limits', memoryOf(node)).passed)).toEqual([true, false])

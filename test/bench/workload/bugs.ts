@@ -7,8 +7,6 @@ import { judge } from '../../../chaos/verdict/judge.ts'
 import { debianClient } from '../../clients/debian.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine, realNodes } from '../../local/command-line.ts'
-import { rareBugs } from '../../mutants/rare-bugs.ts'
-import { runRareTrial } from '../../mutants/trial.ts'
 import type { Bench, BenchOptions, Row } from '../row.ts'
 import { runArguments } from '../run-cost.ts'
 
@@ -18,16 +16,6 @@ const failsBy = ({ result, findings }: Verdict, finding: string): boolean =>
 /** Counts the requests. One entry may stand for many lookups. */
 const operationsText = ({ operations = [] }: RunRecord): string =>
   `${operations.reduce((sum, each) => sum + ('count' in each ? each.count : 1), 0).toLocaleString('en')} operations`
-
-export const rareBugBench =
-  (bug: string): Bench =>
-  async ({ say }) => {
-    const { what, caught } = rareBugs[bug]!
-    const { verdict, record } = await runRareTrial(bug)
-    say(`${bug}: ${verdict.result}: ${verdict.reason}`)
-    const note = operationsText(parseRunRecord(record))
-    return [{ name: `planted: ${what}`, note, value: Number(failsBy(verdict, caught[1])), unit: 'caught', aim: '1' }]
-  }
 
 interface ClientBug {
   readonly name: string
