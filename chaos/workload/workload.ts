@@ -60,6 +60,8 @@ export class Workload {
   readonly #desk: OrderDesk
   readonly #ended = new AbortController()
   readonly #wallets = new Map<string, { readonly wallet: Wallet; terms?: WalletTerms; dueAt: number }>()
+  /** These are only asked: they have no mempool, and no results of blocks. */
+  readonly #light = new Set<string>()
   #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
   #traffic: WorkloadTraffic | undefined
   /** Why sending has not begun. Only what a wallet says itself can excuse that; a failure leaves a promise untested. */
@@ -78,7 +80,8 @@ export class Workload {
     this.#log = new OperationLog(parts.append)
     this.#desk = new OrderDesk(Math.floor(parts.now()).toString(36), testnet.load ?? { payloadBytes: 0 })
     for (const { name, role } of testnet.nodes) {
-      const wallet = role === 'light' ? undefined : parts.wallet(name)
+      if (role === 'light') this.#light.add(name)
+      const wallet = parts.wallet(name)
       if (wallet) this.#wallets.set(name, { wallet: endingWith(this.#ended.signal, wallet), dueAt: 0 })
     }
   }
@@ -176,7 +179,7 @@ export class Workload {
     const sending = new Map(nodes.filter(node => !this.#stopped && canSend(node)).map(node => [node.name, node]))
     const [stepMs, isWorking] = [this.#stepMs * this.#factor, isGrowing && cuts.length === 0]
     this.#traffic?.step({ nodes: sending, stepMs, blockIntervalMs, isWorking }, cuts)
-    this.#reading.blocks.step(nodes)
+    this.#reading.blocks.step(nodes.filter(({ name }) => !this.#light.has(name)))
     const leastMs = Math.max(VISIT_MS.least, VISIT_MS.perNode * nodes.length) * this.#factor
     this.#log.progress = (now() - record.phases[0]!.at) / lengthMs
     this.#reading.reader.step(nodes, Math.max(blockIntervalMs, leastMs))
@@ -212,7 +215,7 @@ export class Workload {
     known.dueAt = Number.POSITIVE_INFINITY
     try {
       known.terms = await known.wallet.terms()
-      if (known.terms.whyNoSending === undefined) return
+      if (known.terms.whyNoSending === undefined || this.#light.has(node)) return
       if (!this.#findNodes().some(canSend)) this.#obstacle = { whyNoSending: known.terms.whyNoSending }
     } catch (error) {
       this.#obstacle ??= { whyUnsent: `the wallet of ${node} does not answer: ${reasonOf(error)}` }

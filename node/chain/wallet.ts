@@ -65,6 +65,7 @@ export class BuiltInWallet implements Wallet {
       queries: ['lookup', 'read'],
       batch: this.#node.isLight ? LIGHT_BATCH : MAX_BATCH_ITEMS,
       maxPending: this.#maxPending,
+      ...(this.#node.isLight && { whyNoSending: 'a light node forwards a transaction once, and keeps no mempool' }),
     }
   }
 
@@ -95,7 +96,7 @@ export class BuiltInWallet implements Wallet {
         next: String(signed.message.nonce + 1),
         cost: String(signed.message.fee),
         ...this.#effectsOf(describeTransfer(signed, this.#domain)),
-        ...this.#outcomeOf(answers instanceof Error ? { kind: 'busy', reason: answers.message } : answers[index]!),
+        ...sendOutcome(answers instanceof Error ? { kind: 'busy', reason: answers.message } : answers[index]!),
       }
     })
   }
@@ -142,13 +143,15 @@ export class BuiltInWallet implements Wallet {
     }
     return { message, signature: sender.sign(transactionRoot(message, this.#domain)) }
   }
+}
 
-  #outcomeOf(answer: BatchResult<'submissions'>): Pick<SentTransaction, 'outcome' | 'reason' | 'isPoolFull'> {
-    if (answer.kind === 'busy') return { outcome: 'unknown', reason: answer.reason }
-    if ('reason' in answer)
-      return { outcome: 'failed', reason: answer.reason, ...(answer.reason === 'pool-full' && { isPoolFull: true }) }
-    if (this.#node.isLight) return { outcome: 'unknown', reason: 'a light node forwards it once, and has no mempool' }
-    return { outcome: 'ok' }
+function sendOutcome(answer: BatchResult<'submissions'>): Pick<SentTransaction, 'outcome' | 'reason' | 'isPoolFull'> {
+  if (!('reason' in answer)) return { outcome: 'ok' }
+  const { kind, reason } = answer
+  return {
+    outcome: kind === 'busy' ? 'unknown' : 'failed',
+    reason,
+    ...(reason === 'pool-full' && { isPoolFull: true }),
   }
 }
 
