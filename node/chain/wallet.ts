@@ -10,8 +10,6 @@ import type { SignedTransaction } from './types.ts'
 
 /** So many transfers of all accounts may wait for a block. With the usual payload, no mempool drops any of them. */
 const MAX_BACKLOG = 20_000
-/** A pool takes no more of one sender. */
-const MAX_PENDING = 8_192
 const MAX_AMOUNT = 97
 /** Different fees give the pool an order to keep. */
 const MAX_FEE = 10
@@ -55,7 +53,7 @@ export class BuiltInWallet implements Wallet {
     this.#addresses = signers.map(({ publicKey }) => toHex(publicKey))
     this.#addressOfKey = new Map(this.#addresses.map(address => [balanceKey(address), address]))
     this.#keyOfAddress = new Map(this.#addresses.map(address => [address, balanceKey(address)]))
-    this.#maxPending = Math.min(MAX_PENDING, Math.ceil(MAX_BACKLOG / signers.length))
+    this.#maxPending = Math.ceil(MAX_BACKLOG / signers.length)
   }
 
   async terms(): Promise<WalletTerms> {

@@ -5,15 +5,16 @@ import { type BatchKind, MAX_BATCH_ITEMS } from '../../api/batches.ts'
 import { HttpError } from './errors.ts'
 import type { NodeReader } from './view.ts'
 
-const listOf = (pattern: RegExp) => z.array(z.string().regex(pattern)).max(MAX_BATCH_ITEMS)
-const ids = listOf(/^[0-9a-f]{64}$/)
+const hex = z.string().regex(/^[0-9a-f]+$/)
+const ids = z.array(hex.length(64)).max(MAX_BATCH_ITEMS)
+const encoded = z.array(hex.refine(text => text.length % 2 === 0)).max(MAX_BATCH_ITEMS)
 
 /** Returns the handler of each kind. Its body is a list of texts in hex, and its answer has one result for each. */
 export const batchHandlers = (view: NodeReader): Record<BatchKind, RequestHandler> => ({
-  submissions: answerEach(listOf(/^[0-9a-f]+$/), 'transactions', async hex => {
+  submissions: answerEach(encoded, 'transactions', async text => {
     const failure = view.storeFailure()
     if (failure !== undefined) throw new HttpError('busy', failure)
-    return await view.submit(new Uint8Array(Buffer.from(hex, 'hex')))
+    return await view.submit(new Uint8Array(Buffer.from(text, 'hex')))
   }),
   accounts: answerEach(ids, 'addresses', address => view.account(address)),
   transactions: answerEach(ids, 'ids', async id => {

@@ -168,6 +168,35 @@ describe('the read API', () => {
   })
 })
 
+describe('POST /v1/batch', () => {
+  const post = (kind: string, items: unknown) =>
+    get(`/v1/batch/${kind}`, {
+      method: 'POST',
+      body: JSON.stringify(items),
+      headers: { 'content-type': 'application/json' },
+    })
+
+  test('answers each item in its place, and denies no transaction without a full index', async () => {
+    expect((await post('accounts', [hash(2), hash(1)])).body).toMatchObject([null, { balance: 5 }])
+    expect((await post('transactions', [hash(2), hash(3)])).body).toMatchObject([
+      { state: 'pending' },
+      { kind: 'busy' },
+    ])
+  })
+
+  test('takes no transaction while the store has failed', async () => {
+    storeFailure = 'the disk is full'
+    expect([(await post('submissions', ['01'])).body, submitted]).toEqual([
+      [{ kind: 'busy', reason: storeFailure }],
+      [],
+    ])
+  })
+
+  test.each([[{}], [['0g']], [['012']], [Array(513).fill('01')]])('refuses the wrong body %#', async items => {
+    expect([(await post('submissions', items)).status, submitted]).toEqual([400, []])
+  })
+})
+
 describe('POST /v1/transactions', () => {
   const post = (body: string | Uint8Array<ArrayBuffer>, type: string) =>
     get('/v1/transactions', { method: 'POST', body, headers: { 'content-type': type } })
