@@ -9,6 +9,6 @@ spec:
     - name: miner
       role: miner
       count: 4
-      # Once its extension blocks are active, Litecoin builds no block without a transaction for them.
-      client: &litecoin { preset: bitcoind, command: litecoind, args: ['-vbparams=mweb:0:0'] }
+      # Once its extension blocks are active, Litecoin builds no block without a transaction for them. -2 means never.
+      client: &litecoin { preset: bitcoind, command: litecoind, args: ['-vbparams=mweb:-2:0'] }
     - { name: full, role: full, client: *litecoin }

@@ -14,8 +14,8 @@ const programs = {
       ...['litecoind', ...boost('filesystem', 'thread'), 'libdb5.3++', 'libevent-2.1-7', 'libevent-core-2.1-7'],
       ...['libevent-pthreads-2.1-7', 'libfmt9', 'libleveldb1d', 'libminiupnpc17', 'libsnappy1v5'],
     ],
-    // Once its extension blocks are active, it builds no block without a transaction for them.
-    args: ['-vbparams=mweb:0:0'],
+    // Once its extension blocks are active, it builds no block without a transaction for them. -2 means never.
+    args: ['-vbparams=mweb:-2:0'],
   },
   etcd: { path: 'usr/bin/etcd', packages: ['etcd-server'], args: [] },
   monero: {
