@@ -10,7 +10,7 @@ import { dropOldest } from '../../foundation/bounded-map.ts'
 /** The most pending transactions of an account, where its wallet names no limit. */
 const MAX_PENDING = 1_000
 /** Executed transactions are remembered too, because a reorg makes them pending again. */
-const MAX_REMEMBERED = 2 * MAX_PENDING
+const MAX_REMEMBERED = { ofOne: 2 * MAX_PENDING, ofAll: 50_000 }
 /** This share of the accounts is kept from nodes that are behind, or have their part already. */
 const RESERVE = 0.25
 
@@ -34,12 +34,14 @@ export class Account {
   checkedAt = Number.NEGATIVE_INFINITY
   /** How long its oldest pending transaction has waited while nothing kept it from a block. */
   stuckMs = 0
+  readonly #remembered: number
   readonly #sent: PendingTransaction[] = []
   readonly #givenUp = new Set<string | undefined>()
   #follows: string | undefined
   #lastRead: string | null = null
 
-  constructor(index: number) {
+  constructor(index: number, remembered: number) {
+    this.#remembered = remembered
     this.index = index
   }
 
@@ -64,7 +66,7 @@ export class Account {
   giveUp(): void {
     const lost = this.#sent.splice(this.#sent.length - this.pending)
     for (const { cursor } of lost) this.#givenUp.add(cursor)
-    dropOldest(this.#givenUp, MAX_REMEMBERED)
+    dropOldest(this.#givenUp, MAX_REMEMBERED.ofOne)
     this.#resume(lost[0]!.cursor!, this.#sent.at(-1)?.id)
   }
 
@@ -74,7 +76,7 @@ export class Account {
     // A refusal leaves its cursor free, unless a later transaction builds on it.
     const taken = sent.findLastIndex(({ outcome }) => outcome !== 'failed') + 1
     if (taken < answers.length && this.pending + taken === 0) this.checkedAt = Number.NEGATIVE_INFINITY
-    this.#sent.splice(0, this.#sent.length - Math.max(this.pending, MAX_REMEMBERED))
+    this.#sent.splice(0, this.#sent.length - Math.max(this.pending, this.#remembered))
     return sent.map((answer, position) => {
       const { id, outcome, next } = answer
       const [cursor, follows] = [this.cursor, this.#follows]
@@ -104,7 +106,8 @@ export class AccountPool {
   readonly maxPending: number
 
   constructor(indices: readonly number[], maxPending = MAX_PENDING) {
-    this.all = indices.map(index => new Account(index))
+    const remembered = Math.min(MAX_REMEMBERED.ofOne, Math.ceil(MAX_REMEMBERED.ofAll / indices.length))
+    this.all = indices.map(index => new Account(index, remembered))
     this.maxPending = Math.min(maxPending, MAX_PENDING)
   }
 
