@@ -85,7 +85,7 @@ afterEach(async () => {
 const get = async (path: string, init?: RequestInit): Promise<{ status: number; body: unknown; headers: Headers }> => {
   const response = await fetch(base + path, { ...init, signal: AbortSignal.timeout(5_000) })
   const text = await response.text()
-  return { status: response.status, body: text.startsWith('{') ? JSON.parse(text) : text, headers: response.headers }
+  return { status: response.status, body: /^[[{]/.test(text) ? JSON.parse(text) : text, headers: response.headers }
 }
 
 describe('the read API', () => {
