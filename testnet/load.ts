@@ -10,7 +10,9 @@ import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { LoadFacts } from '../chaos/model/load.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
-/** The default rate is the lowest that these give. Every node handles every transaction, so large testnets get fewer. */
+/**
+ * The default rate is the lowest that these give. Every node handles every transaction, so large testnets get fewer.
+ */
 const MODEST = { perSecond: 5, perBlock: 20, shareOfBlock: 0.25, perSecondAtAllNodes: 50 }
 
 export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], blockIntervalMs: number): LoadFacts {

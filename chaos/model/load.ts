@@ -39,7 +39,10 @@ interface LoadedTestnet {
   readonly blockIntervalMs: number
 }
 
-/** Returns the streams of a run that takes at most `lengthMs`. `factor` is that of a time lapse, and `usualRate` a wallet's. */
+/**
+ * Returns the streams of a run that takes at most `lengthMs`. `factor` is that of a time lapse, and `usualRate` a
+ * wallet's.
+ */
 export function planLoad(
   testnet: LoadedTestnet,
   lengthMs: number,

@@ -1,7 +1,7 @@
 // The accounts of a sender: which node uses each, its next cursor, and its transactions that wait for a block. Pure.
 //
-// Cursors are counted here, because a node forgets those of its mempool when it restarts. An account stays with one node
-// while it has pending transactions, so that no node gets a transaction without the one before it.
+// Cursors are counted here, because a node forgets those of its mempool when it restarts. An account stays with one
+// node while it has pending transactions, so that no node gets a transaction without the one before it.
 
 import type { SendResult } from '../../api/operations.ts'
 import type { SentTransaction, UnsentOrder } from '../../api/wallet.ts'
@@ -49,7 +49,9 @@ export class Account {
     return this.#sent[this.#sent.length - this.pending]
   }
 
-  /** Takes the cursor that a node has read. Only a node with the newest blocks is believed one that was never counted. */
+  /**
+   * Takes the cursor that a node has read. Only a node with the newest blocks is believed one that was never counted.
+   */
   read(cursor: string | null, isCurrent: boolean): void {
     const isRepeated = cursor === this.#lastRead
     this.#lastRead = cursor
@@ -116,8 +118,8 @@ export class AccountPool {
   }
 
   /**
-   * Gives a node further accounts until `wanted` of them can send, and takes back those that it no longer needs. A new one is
-   * halted until the node has read its cursor.
+   * Gives a node further accounts until `wanted` of them can send, and takes back those that it no longer needs. A new
+   * one is halted until the node has read its cursor.
    */
   supply(node: string, wanted: number, part: number, isCurrent: boolean): void {
     const isIdle = ({ pending, isBusy }: Account): boolean => pending === 0 && !isBusy
@@ -138,7 +140,8 @@ export class AccountPool {
   /** Spreads up to `count` transactions over `wanted` accounts of a node. Returns the account of each. */
   choose(node: string, wanted: number, count: number): Account[] {
     const moving = new Set(this.#movingOf(node).slice(0, wanted))
-    // Behind a lost transaction all others wait too. But in an overloaded chain no account moves, and the rate must hold.
+    // Behind a lost transaction all others wait too. But in an overloaded chain no account moves, and the rate must
+    // hold.
     const usable = this.of(node).filter(account => !account.isBusy && (moving.size === 0 || moving.has(account)))
     const chosen: Account[] = []
     for (let turn = 0; chosen.length < count; turn++) {

@@ -1,4 +1,5 @@
-// Reads the results of every block of every branch, soon after a node shows it: a client may prune them, or drop a branch.
+// Reads the results of every block of every branch, soon after a node shows it: a client may prune them, or drop a
+// branch.
 
 import { hash as digestOf } from 'node:crypto'
 import { hashKey } from '../../api/hash.ts'

@@ -81,7 +81,9 @@ export class NodeReader {
     return answers
   }
 
-  /** Reads some of the keys that were just sent or executed, one of the wallet's keys, one at a past height, and events. */
+  /**
+   * Reads some of the keys that were just sent or executed, one of the wallet's keys, one at a past height, and events.
+   */
   async readState(node: ReadNode, written: readonly string[]): Promise<void> {
     const { rng, blocks } = this.#parts
     const own = new Set(node.terms.keys)
@@ -205,7 +207,10 @@ export class NodeReader {
     dropOldest(this.#misses, MAX_MISSES)
   }
 
-  /** Yields the answers of one call after the other. It ends at a call that fails, and records its first query as unknown. */
+  /**
+   * Yields the answers of one call after the other. It ends at a call that fails, and records its first query as
+   * unknown.
+   */
   async *#answersTo({ name, wallet, terms }: ReadNode, all: readonly WalletQuery[]): AsyncGenerator<Answer[]> {
     const { now, log } = this.#parts
     const queries = all.filter(({ kind }) => terms.queries.includes(kind))

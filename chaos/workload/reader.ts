@@ -75,7 +75,9 @@ export class WorkloadReader {
     }
   }
 
-  /** Notes the keys that these transactions write. One that is executed already is read immediately, at another node. */
+  /**
+   * Notes the keys that these transactions write. One that is executed already is read immediately, at another node.
+   */
   noteSent(sent: readonly SentTransaction[], source: string): void {
     const keysOf = (some: readonly SentTransaction[]) => some.flatMap(({ changes = [] }) => changes.map(it => it.key))
     const keys = keysOf(sent)

@@ -14,7 +14,9 @@ const CHECK = { blocks: 2, ms: 2_000 }
  * transactions up again ten seconds after a restart, and then once a minute.
  */
 const PATIENCE = { accepted: { blocks: 30, ms: 90_000 }, doubtful: { blocks: 5, ms: 15_000 } }
-/** A node uses this share of its part of the accounts. The others replace those that a crash or a reorg leaves stuck. */
+/**
+ * A node uses this share of its part of the accounts. The others replace those that a crash or a reorg leaves stuck.
+ */
 const USED_SHARE = { usually: 1 / 2, inFaults: 1 / 8 }
 
 /** A node that answers. */
@@ -75,7 +77,10 @@ export class Sender {
     this.#steppedAt = parts.now()
   }
 
-  /** Takes the cursors of all accounts by their index, so that a node can use one for the first time while it is cut off. */
+  /**
+   * Takes the cursors of all accounts by their index, so that a node can use one for the first time while it is cut
+   * off.
+   */
   begin(cursors: readonly (string | null)[]): void {
     for (const account of this.#pool.all) account.read(cursors[account.index] ?? null, true)
   }

@@ -114,7 +114,9 @@ export class StandingLoad {
     this.#parts.metrics.get('trellis_node_load_transactions_total').inc({ result }, count)
   }
 
-  /** Counts each transaction with the first block that contains it. That is costly, so it begins with the first scrape. */
+  /**
+   * Counts each transaction with the first block that contains it. That is costly, so it begins with the first scrape.
+   */
   async #keepCounting(signal: AbortSignal): Promise<void> {
     const { wallet, recent, metrics } = this.#parts
     await new Promise<void>(resolve => {

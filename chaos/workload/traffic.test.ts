@@ -10,7 +10,9 @@ import { WorkloadTraffic } from './traffic.ts'
 const RATE = 40
 const terms = { accounts: 64, keys: [], queries: ['lookup'], batch: 100, maxPending: 64 } as const
 
-/** A chain with nonces and a block in each second. Its nodes do not gossip, and a newer transaction replaces its rival. */
+/**
+ * A chain with nonces and a block in each second. Its nodes do not gossip, and a newer transaction replaces its rival.
+ */
 function startChain(names: readonly string[] = [...'abcd'], limit?: LoadFacts['limit']) {
   const nonces = Array.from({ length: terms.accounts }, () => 0)
   const executed = new Set<string | undefined>()

@@ -119,7 +119,9 @@ export class Workload {
       else this.#log.asked(operation)
   }
 
-  /** Sends only these last transactions from now on, so that the mempools drain; with undefined, the whole rate again. */
+  /**
+   * Sends only these last transactions from now on, so that the mempools drain; with undefined, the whole rate again.
+   */
   windDown(last: LastSends | undefined): void {
     if (this.#traffic) this.#traffic.last = last
     this.#sending &&= { from: this.#sending.from, ...(last && { to: this.#sending.to ?? this.#parts.now() }) }
@@ -223,7 +225,9 @@ export class Workload {
     known.dueAt = this.#parts.now() + REFRESH_MS * this.#factor
   }
 
-  /** Waits for a node that takes transactions, prepares the chain, reads the cursors and the keys, and begins to send. */
+  /**
+   * Waits for a node that takes transactions, prepares the chain, reads the cursors and the keys, and begins to send.
+   */
   async #open(signal: AbortSignal): Promise<void> {
     let [failures, tries] = [0, 0]
     while (this.#streams.length > 0 && !signal.aborted) {
