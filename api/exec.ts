@@ -114,7 +114,7 @@ export const execSettings = z.strictObject({
     .record(shortName, z.string().max(512))
     .optional()
     .describe(
-      'The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md).',
+      'The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`, and with `api: ethereum` Trellis looks there for a full mempool that the answers hide. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md).',
     ),
   closedMethods: z
     .array(z.string().min(1).max(128))

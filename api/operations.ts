@@ -51,7 +51,7 @@ export const sendResultSchema = z.object({
   /** Absent where only the node's answer would have given it. Two operations with one id sent the same bytes. */
   id: hash.optional(),
   ...effects,
-  /** The node said that its mempool is full. */
+  /** The node said that its mempool is full, or has just shown that in another way. */
   isPoolFull: z.literal(true).optional(),
   /** The answer says that it was executed at this height, and not only accepted. */
   height: height.optional(),

@@ -139,7 +139,7 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
         case 'busy':
           throw new HttpError('busy', submission.reason)
         case 'refused':
-          throw new HttpError(submission.isUnsendable ? 'not-implemented' : 'refused', submission.reason)
+          throw new HttpError('refused', submission.reason)
       }
     },
   )

@@ -58,8 +58,8 @@ export interface EquivocationView {
 
 export type Submission =
   | { readonly kind: 'accepted' | 'known'; readonly id: string }
-  /** A valid encoding of a transaction that the chain's or the pool's rules refuse. `isUnsendable`: Trellis has no account or format for it. */
-  | { readonly kind: 'refused'; readonly id?: string; readonly reason: string; readonly isUnsendable?: true }
+  /** A valid encoding of a transaction that the chain's or the pool's rules refuse. */
+  | { readonly kind: 'refused'; readonly id?: string; readonly reason: string }
   /** The bytes are no transaction. */
   | { readonly kind: 'malformed'; readonly reason: string }
   /** The node cannot take it at the moment; try again later. */

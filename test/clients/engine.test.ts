@@ -159,6 +159,20 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     await append(payload)
   })
 
+  test('a wallet notices that geth has no room for transactions that it accepts', async () => {
+    const wallet = newObserver().wallet()
+    let serial = 0
+    // Behind a gap, geth keeps 64 of an account.
+    const sendSome = () => {
+      const orders = Array.from({ length: 8 }, () => ({ serial: ++serial, account: 1, cursor: String(serial) }))
+      return wallet.send({ run: 'a', payloadBytes: 0, orders })
+    }
+    await expect
+      .poll(sendSome, { timeout: wait.withinMs, interval: 400 })
+      .toContainEqual(expect.objectContaining({ outcome: 'ok', isPoolFull: true }))
+    expect(serial).toBeGreaterThan(64)
+  })
+
   test('reports a payload with a wrong hash or on another parent', async () => {
     const good = await build()
     const changed = encodePayload({ ...decodePayload(good)!, blockHash: `0x${'1'.repeat(64)}` })

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { keccak256, parseEther, parseTransaction, toHex, zeroAddress, zeroHash } from 'viem'
+import { parseEther, parseTransaction, toHex, zeroAddress, zeroHash } from 'viem'
 import { generatePrivateKey, privateKeyToAddress } from 'viem/accounts'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { API_VERSION } from '../../api/metadata.ts'
@@ -107,11 +107,6 @@ const bugs: readonly (readonly [string, string, () => Rewrites])[] = [
     (isHit = isNth(10)) => ({
       eth_getLogs: async real => (await real()).filter((log: Json) => !isHit(log.transactionHash)),
     }),
-  ],
-  [
-    'a transaction that is accepted and dropped',
-    'transactions',
-    (isHit = isNth(50)) => ({ eth_sendRawTransaction: (real, signed) => (isHit(signed) ? keccak256(signed) : real()) }),
   ],
 ]
 

@@ -6,7 +6,10 @@ import { CHAIN_ID } from '../../clients/ethereum/preset/ethereum.ts'
 import { developerKeys } from '../../clients/ethereum/preset/keys.ts'
 import { until } from '../cluster/until.ts'
 
-/** Sends from a developer account, counted from the last, and returns the id. It cannot be repeated, so it has no timeout. */
+/**
+ * Sends from a developer account, counted from the last, and returns the id. It cannot be repeated, so it has no
+ * timeout.
+ */
 export async function sendEthereumTransaction(
   node: ExecutionConfig,
   account: number,
@@ -30,7 +33,9 @@ export async function sendEthereumTransaction(
 const INFINITY = `0xc0${'00'.repeat(47)}` as const
 export const EMPTY_BLOB_HASH = commitmentToVersionedHash({ commitment: INFINITY })
 
-/** Sends a transaction with a blob, and one that asks the beacon chain for a withdrawal (EIP-7002). Returns their ids. */
+/**
+ * Sends a transaction with a blob, and one that asks the beacon chain for a withdrawal (EIP-7002). Returns their ids.
+ */
 export async function sendBlobAndWithdrawal(node: ExecutionConfig): Promise<string[]> {
   await untilBlobsCanBeChecked(node)
   const [first, second] = developerKeys.map(key => privateKeyToAccount(key as Hex))

@@ -55,7 +55,10 @@ export class Engine implements ExecutionPort {
   #hasLostClient = false
   /** The fork choice that the client has confirmed; undefined before the first, and while it changes. */
   chosen: TaggedBlocks | undefined
-  /** Open from a start of the client, or a move of its head to an old block, until the next fork choice. Each change replaces it. */
+  /**
+   * Open from a start of the client, or a move of its head to an old block, until the next fork choice. Each change
+   * replaces it.
+   */
   detour = { isOpen: true }
   /** Whether the client has taken a fork choice, or has answered and cannot get one yet because of its snap sync. */
   hasStarted = false

@@ -1,5 +1,5 @@
-// The wallet of a node with an execution client. It names blocks as the node does: a payload has the height of the block
-// that carries it, but another hash.
+// The wallet of a node with an execution client. It names blocks as the node does: a payload has the height of the
+// block that carries it, but another hash.
 
 import type { QueryResult } from '../../../api/operations.ts'
 import type { Wallet } from '../../../api/wallet.ts'

@@ -37,7 +37,9 @@ export interface EthereumAccount {
 /** All addresses are in lower case. */
 export interface EthereumAccounts {
   readonly senders: readonly EthereumAccount[]
-  /** Funds the senders. Its first transaction creates the contract, which so has one address in all runs and branches. */
+  /**
+   * Funds the senders. Its first transaction creates the contract, which so has one address in all runs and branches.
+   */
   readonly treasury: EthereumAccount
   readonly contract: string
 }

@@ -36,14 +36,18 @@ export class BatchingRpc {
   readonly #due: Call[] = []
   /** Falls when the client refuses a batch. */
   #readLimit = MAX_BATCH
-  /** The largest batch that the client has answered. A transaction is never sent twice, so it cannot try a larger one. */
+  /**
+   * The largest batch that the client has answered. A transaction is never sent twice, so it cannot try a larger one.
+   */
   #writeLimit = 1
 
   constructor(target: ApiTarget) {
     this.#target = target
   }
 
-  /** The calls of a batch may run in any order. @throws EthereumError for the client's error, Error without an answer */
+  /**
+   * The calls of a batch may run in any order. @throws EthereumError for the client's error, Error without an answer
+   */
   async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
     const call: Call = { method, params, ...Promise.withResolvers() }
     if (this.#due.push(call) === 1) setImmediate(() => this.#flush(this.#due.splice(0)))

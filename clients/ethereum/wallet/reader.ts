@@ -1,4 +1,5 @@
-// Reads receipts, balances, storage and logs, and works out from the transactions of a block what they must have changed.
+// Reads receipts, balances, storage and logs, and works out from the transactions of a block what they must have
+// changed.
 
 import { hash as digest } from 'node:crypto'
 import { z } from 'zod'
@@ -107,7 +108,10 @@ export class EthereumReader {
       .map(log => ({ id: log.transactionHash, height: log.blockNumber, event: describeLog(log) }))
   }
 
-  /** Asks about a height while the node has one block there. Beyond its head, a client may silently answer for the head. */
+  /**
+   * Asks about a height while the node has one block there. Beyond its head, a client may silently answer for the
+   * head.
+   */
   async #at<T>(height: number, ask: (tag: string) => Promise<T>): Promise<T> {
     const hashThere = async (): Promise<string> => {
       const [head, block] = await Promise.all([

@@ -17,9 +17,11 @@ const HEADROOM = { thrifty: 2n, generous: 16n }
 const MAX_RISE = 100n
 
 const POOL_FULL = /(pool|queue)\b.*\b(full|overflow|limit|capacity)|too many (pending )?(transactions|txs)/i
+/** With `--txpool.nolocals`, geth says this when its mempool is full of transactions that pay as much. */
+const OUTBID = /^transaction underpriced$/
 /** After any other error a client may still execute the transaction, as geth does with one that was "underpriced". */
 const REFUSED =
-  /insufficient (funds|balance)|nonce too (low|high)|replacement.*underpriced|below minimum|intrinsic gas|exceeds block gas/i
+  /insufficient (funds|balance)|nonce too (low|high)|replacement.*underpriced|below minimum|intrinsic gas/i
 
 const feeSchema = z.object({ baseFeePerGas: amount.nullish() })
 
@@ -43,14 +45,19 @@ export interface EthereumCall {
 export class EthereumSender {
   readonly #rpc: BatchingRpc
   #firstPrice: bigint | undefined
-  /** Whether the client takes the transactions of EIP-1559, which a base fee does not prove. Its first answer decides. */
+  /**
+   * Whether the client takes the transactions of EIP-1559, which a base fee does not prove. Its first answer decides.
+   */
   #takesTips: boolean | undefined
 
   constructor(rpc: BatchingRpc) {
     this.#rpc = rpc
   }
 
-  /** Returns what to offer now. A suggestion follows what the workload has paid, so a multiple of it would keep growing. */
+  /**
+   * Returns what to offer now. A suggestion follows what the workload has paid, so a multiple of it would keep
+   * growing.
+   */
   async offer(isThrifty: boolean): Promise<GasOffer> {
     const [chainId, suggested, suggestedTip, { baseFeePerGas: base }] = await Promise.all([
       this.#rpc.ask(amount, 'eth_chainId'),
@@ -118,7 +125,7 @@ export class EthereumSender {
         kind: 'send',
         outcome: isRefused ? 'failed' : 'unknown',
         reason,
-        ...(says(POOL_FULL) && { isPoolFull: true }),
+        ...((says(POOL_FULL) || says(OUTBID)) && { isPoolFull: true }),
       }
     }
   }

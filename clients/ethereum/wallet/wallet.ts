@@ -1,4 +1,5 @@
-// The wallet of any client with the API of Ethereum: transfers between the workload's accounts, and calls of its contract.
+// The wallet of any client with the API of Ethereum: transfers between the workload's accounts, and calls of its
+// contract.
 
 import { crc32 } from 'node:zlib'
 import { z } from 'zod'
@@ -10,6 +11,7 @@ import { unlessRefused } from '../rpc.ts'
 import { COUNTER_SLOTS, deriveEthereumAccounts, type EthereumAccount, type EthereumAccounts } from './accounts.ts'
 import { BatchingRpc } from './batches.ts'
 import { EthereumFunding } from './funding.ts'
+import { watchOverflow } from './overflow.ts'
 import { EthereumReader } from './reader.ts'
 import { EthereumSender, type GasOffer } from './sender.ts'
 
@@ -43,6 +45,7 @@ export class EthereumWallet implements Wallet {
   readonly #sender: EthereumSender
   readonly #reader: EthereumReader
   readonly #funding: EthereumFunding
+  readonly #hasOverflowed: () => boolean
   readonly #genesisHash: string
   /** What the last request asked for. */
   #wanted = { payloadBytes: 0, isThrifty: true }
@@ -57,6 +60,7 @@ export class EthereumWallet implements Wallet {
     this.#sender = new EthereumSender(this.#rpc)
     this.#reader = new EthereumReader(this.#rpc, this.#accounts)
     this.#funding = new EthereumFunding(this.#rpc, this.#sender, this.#accounts, client.accounts)
+    this.#hasOverflowed = watchOverflow(client.metricsUrl)
     this.#genesisHash = genesisHash
   }
 
@@ -111,6 +115,7 @@ export class EthereumWallet implements Wallet {
         spent += cost
         next = String(nonce + 1n)
         const result = await this.#sender.send(from, { ...call, nonce }, quote.offer)
+        if (this.#hasOverflowed()) result.isPoolFull = true
         const effects = this.#reader.effectsOf(from.address, call)
         results[index] = { ...result, ...effects, spends: `${from.address}/${nonce}`, next, cost: String(cost) }
         if (result.outcome !== 'ok') return
@@ -130,7 +135,9 @@ export class EthereumWallet implements Wallet {
     return results && block.height === 1 ? { ...results, parent: this.#genesisHash } : results
   }
 
-  /** Returns the content of an order. Its amount makes it unique, and is in the data where the account cannot spare it. */
+  /**
+   * Returns the content of an order. Its amount makes it unique, and is in the data where the account cannot spare it.
+   */
   #callOf({ run, orders, payloadBytes }: SendRequest, index: number, { transferGas, callGas }: Quote, spare: bigint) {
     const [{ serial, account = 0 }, { senders, contract }] = [orders[index]!, this.#accounts]
     const amount = BigInt(1 + (crc32(run) % 100_000) + serial)
