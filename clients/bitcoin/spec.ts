@@ -9,7 +9,8 @@ export const bitcoinProtocol = {
 } as const satisfies WithPromises<ProtocolSpec>
 
 export const bitcoinApiSpec = {
-  promises: bitcoinProtocol.promises,
+  // After a reorg, Bitcoin Core takes back at most 25 transactions that build on each other. btcd takes all.
+  promises: { ...bitcoinProtocol.promises, losesTransactionsOn: ['restart', 'full-mempool', 'reorg'] },
   fields: ['startingBlocks'],
   blockRequest: { rpc: 'getblock', params: ['$hash'] },
   statusRequest: { rpc: 'getblockchaininfo', params: [] },

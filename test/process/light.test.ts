@@ -109,7 +109,8 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
     const bodies = liar.stack.request(phone.peer.peerId, 'bodies', wanted, { timeoutMs: 5_000 })
     await expect(Array.fromAsync(bodies)).rejects.toThrow('a light node has no bodies')
 
-    const address = network.expanded.runAccounts[1]!.address
+    // No transfer has touched it, so it has this balance at every head.
+    const address = network.expanded.runAccounts[2]!.address
     const truth = JSON.parse((await answerOf('miner-0', `/v1/accounts/${address}`)).slice(4)) as { balance: number }
     await until(
       'the lie to be noticed',

@@ -304,7 +304,7 @@ spec:
                           description: "Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft, otherwise `false`."
                           type: boolean
                         losesTransactionsOn:
-                          description: "What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, otherwise `[restart]`. At most 3 items."
+                          description: "What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, all three with `api: bitcoin`, otherwise `[restart]`. At most 3 items."
                           maxItems: 3
                           type: array
                           items:
