@@ -89,7 +89,8 @@ export async function noteAppliedPlan({ net, report }: FaultRun, node: string, p
       .clientOf(node)
       .appliedHeight(plan, { signal })
       .catch(() => undefined)
-    if (height === undefined) continue
+    // A node that says 0 may be about to commit the block, so only its last answer counts.
+    if (height === undefined || (height === 0 && attempt < REPEATS - 1)) continue
     report({ applied: [{ node, height }] })
     return
   }
