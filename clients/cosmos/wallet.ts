@@ -74,9 +74,11 @@ class CosmosWallet implements Wallet {
     const signed = await this.#sign(request)
     const transactions = signed.map(({ bytes }) => bytes)
     const sent = (await broadcast(this.#parts.calls, transactions)).map((answer, index) => {
-      if (answer.outcome !== 'failed') return { ...answer, ...signed[index]!.about }
-      this.#fee = requiredFee(answer.reason!, this.#parts.facts.denoms) ?? this.#fee
-      return { ...answer, ...signed[index]!.about, reason: withFeeAdvice(answer.reason!) }
+      const result = { ...answer, ...signed[index]!.about }
+      if (answer.outcome !== 'failed') return result
+      const required = requiredFee(answer.reason!, this.#parts.facts.denoms)
+      this.#fee = required ?? this.#fee
+      return required ? result : { ...result, reason: withFeeAdvice(answer.reason!) }
     })
     const unsent: UnsentOrder = { kind: 'unsent', reason: 'it would exceed the limit on spending' }
     return request.orders.map((_, index) => sent[index] ?? unsent)

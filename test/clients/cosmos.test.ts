@@ -6,7 +6,7 @@ import type { BlockView } from '../../runtime/http/view.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { envOf, expectLoad, getJson, patiently, sidecarUrl } from './application.ts'
 import { exampled, testnetYaml } from './cosmos.ts'
-import { expectVerdict, faultOn, injectFaults } from './experiment.ts'
+import { expectVerdict, faultOn, injectFaults, runExperiment } from './experiment.ts'
 import { countLoad } from './testnet.ts'
 
 const program = await exampled()
@@ -39,7 +39,7 @@ exec ${program} "$@"`
   test('heals after halves, and the transfers of both sides succeed', async () => {
     const faults = [{ name: 'cut', duration: '5s', partition: { shape: 'halves' } }]
     const { passed } = await expectVerdict(cli, 'passed', { faults, heal: { within: '90s', lostTransactions: 0 } })
-    expect(passed).toMatchObject({ transactions: true, state: true, history: true })
+    expect(passed).toMatchObject({ transactions: true, reads: true, lookups: true, state: true, history: true })
   })
 
   test('has funded the accounts that `env` prints', async () => {
@@ -52,6 +52,16 @@ exec ${program} "$@"`
     })
     const recover = `./mined keys add me --recover --hd-path "${hdPath}" --keyring-backend test --home keys`
     expect((await cli.shell(`echo ${mnemonic} | ${recover}`).ended).stdout).toContain(address)
+  })
+
+  test('is checked with transfers between the given accounts when Trellis only attaches to it', async () => {
+    const { endpoints, accounts: all } = await envOf(cli)
+    const accounts = all.slice(0, 3).map(({ address, privateKey }) => ({ address, privateKey }))
+    const nodes = [{ name: 'theirs', url: endpoints.rpc }]
+    const groups = [{ name: 'validator', role: 'validator', nodes, client: { exec: { api: 'cometbft', accounts } } }]
+    const other = await up({ chain: { protocol: undefined }, groups, load: { rate: 4 } })
+    const { passed } = await expectVerdict(other, 'passed', { faults: [], heal: { observe: '5s' } })
+    expect(passed).toMatchObject({ transactions: true, reads: true, lookups: true })
   })
 
   test("reports a validator's new weight after its operator has delegated, as docs/guides/presets/cosmos.md does", async () => {
@@ -85,9 +95,9 @@ describe.skipIf(!program)('a validator and another node', () => {
     await expect.poll(() => countLoad(url, 'result="failed"'), patiently).toBeGreaterThan(20)
     expect(await countLoad(url)).toBe(0)
     const faults = [faultOn('load-0', 'wipe', { duration: '2s', kill: { wipe: true } })]
-    const { finding } = await expectVerdict(cli, 'failed', { faults, heal: { within: '60s', includedWithin: '15s' } })
-    expect(finding('transactions')).toMatchObject({ passed: false, cause: 'proof', figures: { included: 0 } })
-    expect(finding('transactions').value).toMatch(/failed in block \d+: code \d+: .*transfers are currently disabled/)
+    const { finding } = await runExperiment(cli, { faults, heal: { within: '60s' } }, [])
+    expect(finding('transactions')).toMatchObject({ passed: null, cause: 'untested' })
+    expect(finding('transactions').value).toMatch(/all transactions failed in their blocks: code \d+/)
     const { blocks } = await getJson<{ blocks: BlockView[] }>(`${url}/v1/blocks?from=1&limit=10`)
     expect(blocks.map(({ transactionCount }) => transactionCount)).toEqual(Array(10).fill(0))
   })
