@@ -36,6 +36,8 @@ export interface SenderParts {
   /** Empty where transactions need no account. */
   readonly accounts: readonly number[]
   readonly maxPending: number | undefined
+  /** The share of its accounts that a node uses while the chain works. */
+  readonly usedShare?: number
   /** Whether the chain promises that a mempool outlives a restart. */
   readonly keepsMempool?: boolean | undefined
   readonly now: () => number
@@ -133,10 +135,10 @@ export class Sender {
 
   /** Returns how many of the transactions it has sent. */
   async #send(node: SendingNode, count: number): Promise<number> {
-    const { send, onSent, now } = this.#parts
+    const { send, onSent, now, usedShare = USED_SHARE.usually } = this.#parts
     const hasAccounts = this.#pool.all.length > 0
     const part = Math.ceil(this.#pool.all.length / this.#step.targets.length)
-    const wanted = Math.ceil(part * (this.#step.isWorking ? USED_SHARE.usually : USED_SHARE.inFaults))
+    const wanted = Math.ceil(part * (this.#step.isWorking ? usedShare : USED_SHARE.inFaults))
     this.#pool.supply(node.name, wanted, part, node.isCurrent)
     const unchecked = this.#pool.of(node.name).filter(account => this.#needsCheck(account))
     if (unchecked.length > 0) await this.#check(node, unchecked)

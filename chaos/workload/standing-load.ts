@@ -68,6 +68,8 @@ export class StandingLoad {
       if (!terms) continue
       sender ??= new Sender({
         accounts: Array.from({ length: terms.accounts }, (_, account) => account),
+        // The file says from how many accounts it sends.
+        usedShare: 1,
         maxPending: terms.maxPending,
         now: () => performance.now(),
         send: new OrderDesk(`${Date.now().toString(36)}n${index}`, this.#parts).send,

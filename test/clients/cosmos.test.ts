@@ -95,7 +95,7 @@ describe.skipIf(!program)('a validator and another node', () => {
     await expect.poll(() => countLoad(url, 'result="failed"'), patiently).toBeGreaterThan(20)
     expect(await countLoad(url)).toBe(0)
     const faults = [faultOn('load-0', 'wipe', { duration: '2s', kill: { wipe: true } })]
-    const { finding } = await runExperiment(cli, { faults, heal: { within: '60s' } }, [])
+    const { finding } = await runExperiment(cli, { faults, heal: { within: '60s' } })
     expect(finding('transactions')).toMatchObject({ passed: null, cause: 'untested' })
     expect(finding('transactions').value).toMatch(/all transactions failed in their blocks: code \d+/)
     const { blocks } = await getJson<{ blocks: BlockView[] }>(`${url}/v1/blocks?from=1&limit=10`)
