@@ -3,6 +3,7 @@
 import type { StateChange } from '../../api/operations.ts'
 import { blockTreeOf, buildsOn, indexAtHeight, type TreeBlock } from './block-tree.ts'
 import type { RunHistory } from './history.ts'
+import { oncePerHistory } from './once.ts'
 import { workloadOf } from './workload.ts'
 import type { Execution } from './workload-log.ts'
 
@@ -36,9 +37,17 @@ interface Version extends KeyState {
 export const amountIn = (value: string | null): bigint | undefined =>
   value === null || /^(-?\d+|0x[\da-f]+)$/i.test(value) ? BigInt(value ?? 0) : undefined
 
+/** The transactions that a lookup has called failed, which a block that lists only ids does not show. */
+const calledFailed = oncePerHistory(history => {
+  const { operations = [] } = history.record
+  const lookups = operations.filter(it => it.kind === 'lookup').filter(({ succeeded }) => succeeded === false)
+  return new Set(lookups.map(({ id }) => workloadOf(history).log.find(id)))
+})
+
 /** Returns the effects that the sender of a transaction declared, as far as they hold for this execution. */
 export function declaredEffects(history: RunHistory, block: TreeBlock, result: Result): Partial<Result> | undefined {
-  const { sends, executions } = workloadOf(history).log.find(result.id)!
+  const transaction = workloadOf(history).log.find(result.id)!
+  const { sends, executions } = transaction
   const send = sends.find(({ changes, events }) => changes || events)
   // A failed transfer may have paid a fee, and a repeated transaction may have been skipped without a word.
   if (result.failure !== undefined) return send?.changes?.every(it => 'set' in it) ? { changes: [] } : undefined
@@ -46,7 +55,7 @@ export function declaredEffects(history: RunHistory, block: TreeBlock, result: R
     other.result !== result &&
     other.result.failure === undefined &&
     buildsOn(block, blockTreeOf(history).find(other.block.hash)!)
-  return executions.some(isEarlier) ? undefined : send
+  return executions.some(isEarlier) || calledFailed(history).has(transaction) ? undefined : send
 }
 
 export class StateReplay {

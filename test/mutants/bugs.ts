@@ -3,6 +3,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { type Block, hashOf, seal } from './chain/block.ts'
 import type { Replica, View } from './chain/replica.ts'
 import { type Bug, hang } from './planting.ts'
+import { rareBugs } from './rare-bugs.ts'
 
 /** Whether a restarted node is in the second half of six seconds of its life. */
 const isInSpell = ({ isRestart }: Replica): boolean => isRestart && process.uptime() % 6 >= 3
@@ -670,4 +671,5 @@ export const bugs: Readonly<Record<string, Bug>> = {
           : receive(message),
       ),
   },
+  ...rareBugs,
 }

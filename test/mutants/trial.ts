@@ -8,12 +8,15 @@ import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 import { bugs } from './bugs.ts'
 import { EFFECT_MARK, type Style } from './planting.ts'
+import { rareBugs } from './rare-bugs.ts'
 
 /** The times of a library's experiment are divided so that its faults end after this many seconds. */
 const FAULT_SECONDS = 8
 const NODES = 4
 /** Transactions per second, where a bug needs a load. Each costs a process of curl. */
 const LOAD_RATE = 5
+/** Writes per second for a rare bug: few for a small record, and enough for 10,000 operations in a short run. */
+const WRITE_RATES = { usual: 30, busy: 500 }
 /** Fewer than a fault lasts. */
 const KEPT_BLOCKS = 16
 /** The chain begins this long after the runner waits for a steady state, so that the first samples show no block. */
@@ -34,6 +37,8 @@ export interface Trial {
   readonly prunes?: boolean
   /** Whether they connect without relays where the machine allows it, as the nodes of a user do. */
   readonly isDirect?: boolean
+  /** With it, so many transactions a second write keys, which are read and looked up. Rare bugs have a default. */
+  readonly writeRate?: number
 }
 
 export interface TrialOutcome {
@@ -68,6 +73,18 @@ export async function runTrial(trial: Trial): Promise<TrialOutcome> {
   }
 }
 
+/** Runs one of `rareBugs` among 10,000 operations or more, if the machine is quiet. */
+export function runRareTrial(bug: string): Promise<TrialOutcome> {
+  const { style, caught } = rareBugs[bug]!
+  return runTrial({ style, experiment: caught[0], bug, writeRate: WRITE_RATES.busy })
+}
+
+const keyRequests = {
+  submit: { get: '/write/{key}={value}', id: "$key & '=' & $value" },
+  lookup: { get: '/lookup/{id}', height: '$' },
+  read: { get: '/read/{key}' },
+}
+
 /** Replaces the paths of this machine in a recorded run, where the words of a client can contain them. */
 export const withoutLocalPaths = (record: string, { home }: CommandLine): string =>
   record
@@ -78,9 +95,10 @@ export const withoutLocalPaths = (record: string, { home }: CommandLine): string
 
 /** Returns the Testnet `mutant`, which produces no block before `startFile` exists. */
 export function testnetOf(
-  { style, experiment, bug = '', prunes, isDirect }: Omit<Trial, 'experiment'> & Partial<Trial>,
+  { style, experiment, bug = '', prunes, isDirect, writeRate }: Omit<Trial, 'experiment'> & Partial<Trial>,
   startFile = '.',
 ): unknown {
+  const rate = writeRate ?? (rareBugs[bug] && WRITE_RATES.usual)
   const curl = ['curl', '-sSf', '--noproxy', '*', 'http://{host}:{port.api}/', '-G', '--data-urlencode']
   const program = [process.execPath, join(import.meta.dirname, 'chain/main.ts')]
   const exec = {
@@ -88,6 +106,7 @@ export function testnetOf(
     dials: 'once',
     status: [...curl, 'from={from}'],
     submit: [...curl, 'transaction={transaction}'],
+    ...(rate && keyRequests),
     keep: ['started.json', 'votes.json', 'accused.json'],
   }
   const client = { env: { STYLE: style, BUG: bug, START: startFile, ...(prunes && { KEEP: `${KEPT_BLOCKS}` }) }, exec }
@@ -103,6 +122,7 @@ export function testnetOf(
       },
       chaos: { ...(!isDirect && { kernel: false }), ...(experiment === 'power-loss' && { watchWrites: true }) },
       ...(bugs[bug]?.limits && { load: { rate: LOAD_RATE } }),
+      ...(rate && { load: { rate } }),
       groups: [
         { name: 'miner', role: 'miner', count: NODES, client },
         ...(experiment === 'twins' ? [{ name: 'twin', role: 'twin', twinOf: 'miner', client }] : []),

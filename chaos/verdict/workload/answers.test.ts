@@ -99,7 +99,15 @@ testFindingAfter('reads', all(chain, opened), [
   ['an unread block may have changed anything', 'passed', '', unread(20), read(30, 'account', '7')],
   ['but only once', 'proof', 'starts from "7"', unread(20), read(30, 'account', '7'), read(40, 'account', '108')],
   ['a transaction of unknown effect', 'passed', '', blockHas(30, { id: 't30' }), read(30, 'slot', 'x')],
-  ['whose send declares it', 'proof', '"v30"', declared, read(30, 'slot', 'x')],
+  [
+    'one that failed, as only a lookup shows',
+    'passed',
+    '',
+    declared,
+    lookup(32, 't30', { height: 30, succeeded: false }),
+    read(40, 'account', '1390', { height: 40 }),
+  ],
+  ['one whose send declares its effect', 'proof', '"v30"', declared, read(30, 'slot', 'x')],
   [
     'a repeat may be skipped',
     'passed',

@@ -36,14 +36,24 @@ function answer(from: number): unknown {
     hash,
     stateRoot,
     now: Date.now(),
-    blocks: listsNone ? [] : listed.map(withNextProposer),
+    blocks: listsNone ? [] : listed.map(shown),
     ...(STYLE !== 'lottery' && { finalized: { height: finalHeight, hash: chain[finalHeight]!.hash } }),
     ...(STYLE === 'turns' && { validators }),
   }
 }
 
-const withNextProposer = ({ attestations: _, ...block }: Block): unknown =>
-  replica instanceof Turns ? { ...block, nextProposer: replica.proposerOf(0, block.height + 1) } : block
+const shown = ({ attestations: _, ...block }: Block): unknown => ({
+  ...block,
+  transactions: block.transactions.map(id => replica.resultOf(id)),
+  ...(replica instanceof Turns && { nextProposer: replica.proposerOf(0, block.height + 1) }),
+})
+
+/** The requests of a testnet with keys. They come too often to announce each write. Undefined is a refusal. */
+const keyRequests: Readonly<Record<string, (text: string) => unknown>> = {
+  write: id => (replica.accept(id) ? id : undefined),
+  lookup: id => replica.heightOf(id) ?? null,
+  read: key => replica.read(key) ?? null,
+}
 
 function submit(text: string): string {
   const id = hashOf(text)
@@ -60,7 +70,12 @@ function run(): void {
 }
 
 createServer((request, response) => {
-  const query = new URL(request.url!, 'http://node').searchParams
+  const { pathname, searchParams: query } = new URL(request.url!, 'http://node')
+  const [, kind = '', argument = ''] = pathname.split('/')
+  if (keyRequests[kind]) {
+    const result = keyRequests[kind](decodeURIComponent(argument))
+    return void response.writeHead(result === undefined ? 400 : 200).end(JSON.stringify(result))
+  }
   const account = query.get('account')
   if (account !== null)
     return void response.end(JSON.stringify({ balance: replica.balanceOf(account), chain: replica.chain }))

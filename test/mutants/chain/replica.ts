@@ -24,6 +24,10 @@ export abstract class Replica {
   pool = new Set<string>()
   /** The state: each block pays its producer one coin, and one more for each transaction. */
   balances: Record<string, number> = {}
+  /** All values of each key, the newest last. The id of a transaction that writes one is `key=value`. */
+  readonly writes = new Map<string, string[]>()
+  /** The height of each transaction. */
+  readonly index = new Map<string, number>()
   isRestart = false
   /** Set by the network. */
   broadcast: (message: Message) => void = () => {}
@@ -90,11 +94,29 @@ export abstract class Replica {
   }
 
   /** With -1 it undoes the block. */
-  execute({ producer, transactions }: Block, direction: 1 | -1): void {
+  execute({ producer, transactions, height }: Block, direction: 1 | -1): void {
     this.balances[producer] = (this.balances[producer] ?? 0) + direction * (1 + transactions.length)
+    for (const id of transactions) {
+      const [key, value] = id.split('=')
+      if (value === undefined) continue
+      const values = this.writes.getOrInsert(key!, [])
+      if (direction === 1) {
+        values.push(value)
+        this.index.set(id, height)
+      } else {
+        values.pop()
+        this.index.delete(id)
+      }
+    }
   }
 
   takesTransactions(): boolean {
+    return true
+  }
+
+  /** Takes a transaction from a user. Returns false to refuse it for good. */
+  accept(id: string): boolean {
+    this.admit([id])
     return true
   }
 
@@ -170,6 +192,19 @@ export abstract class Replica {
     const final = this.chain[this.finalHeight()]!
     if (chain[final.height]?.hash === final.hash && this.prefers(chain)) this.adopt(chain)
     return undefined
+  }
+
+  read(key: string): string | undefined {
+    return this.writes.get(key)?.at(-1)
+  }
+
+  heightOf(id: string): number | undefined {
+    return this.index.get(id)
+  }
+
+  /** Returns a transaction as the API lists it in a block. */
+  resultOf(id: string): string | { readonly id: string; readonly failure: string } {
+    return id
   }
 
   /** Answers a query of applications, which Trellis does not know. */
