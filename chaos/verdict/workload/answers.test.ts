@@ -156,6 +156,21 @@ testFindingAfter('lookups', found, [
   ['no block was read', 'untested', 'no lookup could be compared', unread(0, 99)],
 ])
 
+const workloadWith =
+  (queries: ('read' | 'lookup')[], lookups = { due: 0, made: 0 }): RecordChange =>
+  run => {
+    run.workload = { rate: 1, queries, skipped: 0, unchecked: 0, lookups }
+  }
+
+testFindingAfter('lookups', all(chain, declared), [
+  ['the wallet has none', 'absent', '', workloadWith([])],
+  ['it has them, but none was made', 'untested', 'no lookup was made', workloadWith(['lookup'])],
+  ['only a sample', 'passed', 'only 1 of the 9', found, workloadWith(['lookup'], { due: 9, made: 1 })],
+])
+testFindingAfter('reads', all(chain, declared), [
+  ['fresh ones are promised, and none was made', 'untested', 'no read was made', workloadWith([]), fresh],
+])
+
 const shutDown: RecordChange = run => {
   run.exits = [{ node: 'b', at: 30_600, askedBy: 'experiment', sent: ['SIGTERM'], code: 0, reason: '' }]
 }

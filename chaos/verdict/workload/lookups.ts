@@ -15,7 +15,7 @@ import type { Execution, ReadBlock } from '../../history/workload-log.ts'
 import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
 import { indexWasLate, owesIndex } from './owed-index.ts'
-import { AnswerTally, operationsByKind } from './tally.ts'
+import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 
 type Lookup = OperationOf<'lookup'>
 
@@ -28,12 +28,13 @@ interface BlockAnswers {
 
 export function checkLookups(history: RunHistory): CheckResult {
   const { lookup: single = [], lookups: batches = [] } = operationsByKind(history)
-  // The lookups of a converted record only tell the fates of transactions that are in no block.
+  const { testnet, workload } = history.record
+  const hasIndex = testnet.indexDepth !== 0
+  // Other lookups only tell the fates of transactions that are in no block.
   const isInBlock = ({ id, found }: Lookup) => found === 'block' || workloadOf(history).log.find(id)?.executions[0]
-  const hasAny = history.record.workload?.fromHeight === undefined ? single.some(isInBlock) : single.length > 0
-  if (!hasAny && batches.length === 0) return { answers: [] }
+  if (batches.length === 0 && !single.some(isInBlock))
+    return withoutQueries(history, 'lookup', hasIndex && workload?.queries.includes('lookup'))
   const [{ log, onChain }, tree, tally] = [workloadOf(history), blockTreeOf(history), new AnswerTally(history)]
-  const { testnet } = history.record
   const byBlock = new Map<ReadBlock, Map<string, BlockAnswers>>()
   const answersOf = (node: string, block: ReadBlock): BlockAnswers =>
     byBlock.getOrInsertComputed(block, () => new Map()).getOrInsert(node, { foundAt: -Infinity, misses: [] })
@@ -70,11 +71,13 @@ export function checkLookups(history: RunHistory): CheckResult {
         const crashedAt = foundAt === -Infinity ? findCrashAt(history, node, block) : undefined
         const describe = () => notFound(history, last, block, count, crashedAt)
         tally.wrong(last, `missing ${crashedAt} ${foundAt > last.end}`, describe, count)
-      } else if (onChain.has(hash) && testnet.indexDepth !== 0 && misses.some(({ end }) => end >= foundAt))
+      } else if (onChain.has(hash) && hasIndex && misses.some(({ end }) => end >= foundAt))
         tally.suspect(firstSinceFaults(history, misses), 2 * indexWithinMs(testnet))
     }
   const limit = `found within ${span(indexWithinMs(testnet))} (\`promises.indexWithin\`, \`promises.indexDepth\`)`
-  return tally.result('lookup', limit, [...batches, ...single], testnet.indexDepth !== 0)
+  const { due = 0, made = 0 } = workload?.lookups ?? {}
+  const remarks = made < due ? [`only ${made} of the ${due} transactions in all nodes' blocks were looked up`] : []
+  return { ...tally.result('lookup', limit, [...batches, ...single], hasIndex), remarks }
 }
 
 /** Returns the miss from which the wait for an index counts. Repeated questions must not keep a run going for ever. */

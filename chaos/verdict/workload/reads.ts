@@ -15,7 +15,7 @@ import { workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
 import { judgeEvents } from './events.ts'
 import { type KeyWrites, writesByKey } from './key-writes.ts'
-import { AnswerTally, operationsByKind } from './tally.ts'
+import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 
 type Read = OperationOf<'read'> & { readonly value: string | null }
 /** Amounts are compared as numbers. */
@@ -23,8 +23,9 @@ type Value = string | bigint | null
 
 export function checkReads(history: RunHistory): CheckResult {
   const { read: all = [], events = [] } = operationsByKind(history)
-  if (all.length + events.length === 0) return { answers: [] }
   const { readLag = 1, freshReads } = history.record.testnet
+  if (all.length + events.length === 0)
+    return withoutQueries(history, 'read', freshReads || history.record.workload?.queries.includes('read'))
   const honest = new Set(history.full)
   const reads = all.filter((it): it is Read => it.outcome === 'ok' && it.value !== undefined && honest.has(it.node))
   const tally = new AnswerTally(history)

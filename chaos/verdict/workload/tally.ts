@@ -6,6 +6,7 @@ import { plural } from '../../../foundation/format.ts'
 import { RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
+import { workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, passes } from '../answer.ts'
 
 type ByKind = { readonly [Kind in Operation['kind']]?: OperationOf<Kind>[] }
@@ -14,6 +15,18 @@ type ByKind = { readonly [Kind in Operation['kind']]?: OperationOf<Kind>[] }
 export const operationsByKind = oncePerHistory(
   ({ record }) => Object.groupBy(record.operations ?? [], ({ kind }) => kind) as ByKind,
 )
+
+/** Returns the result of a run without such queries. It has a gap if they are promised and Trellis' workload ran. */
+export function withoutQueries(
+  history: RunHistory,
+  kind: 'read' | 'lookup',
+  isPromised: boolean | undefined,
+): CheckResult {
+  const { rate = 0, whyNoSending } = history.record.workload ?? {}
+  const hasSent = rate > 0 && !whyNoSending && workloadOf(history).log.sent.some(it => it.executions.length > 0)
+  const gap = { reason: `no ${kind} was made`, fix: `check \`exec.${kind}\`, or lengthen \`heal.observe\`` }
+  return { answers: [], gaps: isPromised && hasSent ? [gap] : [] }
+}
 
 export class AnswerTally {
   readonly counts = { right: 0, wrong: 0, cannotTell: 0 }
