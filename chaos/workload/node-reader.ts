@@ -10,8 +10,8 @@ import { reasonOf } from '../target/reason.ts'
 import { type BlockReader, type FollowedBlock, hasBlock, type ReadNode } from './block-reader.ts'
 import type { OperationLog } from './operation-log.ts'
 
-/** The most blocks, and the most calls with lookups, of one visit. A slow node gets a sample of each block. */
-const VISIT = { blocks: 64, calls: 64 }
+/** The most blocks, and the most calls with new and with repeated lookups, of one visit. Beyond that it samples. */
+const VISIT = { blocks: 64, calls: 512, retries: 64 }
 /** Lookups that were not needed are saved up for so long, for the full blocks after a heal. */
 const SAVED_SECONDS = 20
 /** A crash endangers the newest blocks, so these are checked again as soon as the node is back. */
@@ -141,7 +141,7 @@ export class NodeReader {
     const due = [...this.#misses.values()].filter(
       ({ tries, dueAt, block }) => hasBlock(node, block) && (isClosing || (tries < MAX_TRIES && dueAt <= now)),
     )
-    const answers = await this.ask(node, due.slice(0, VISIT.calls * node.terms.batch).map(queryFor))
+    const answers = await this.ask(node, due.slice(0, VISIT.retries * node.terms.batch).map(queryFor))
     for (const [position, answer] of answers.entries()) {
       const miss = due[position]!
       miss.dueAt = now + RETRY_MS * 2 ** ++miss.tries
