@@ -77,16 +77,19 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
     return latest
   })
 
-  function rangeOf(first: number, last: number): HeadRange {
+  /** Returns the range between two answers. An end of the process after the answer `soon` cannot explain anything. */
+  function rangeOf(first: number, soon: number, last: number): HeadRange {
     const seen = answers.slice(first, last + 1)
     const [before, after] = [seen[0]!, seen.at(-1)!]
     const time = { from: before.at - CLOCK_MS, to: after.at + CLOCK_MS }
-    const overlaps = ({ from, to }: TimeSpan): boolean => from <= time.to && to >= time.from
+    const overlaps = ({ from, to }: TimeSpan): boolean => from <= (answers[soon]?.at ?? Infinity) && to >= time.from
     const had = [...seen.map(it => it.status.head), ...events.slice(eventsUpTo(hadBy[first]!), eventsUpTo(time.to))]
     const floor = had.map(({ hash }) => tree.find(hash)).reduce(sharedBlock)
     let oldest = floor
     for (let lag = 0; oldest && oldest.height > 0 && lag < readLag; lag++) oldest = oldest.parent
-    const isAtWork = seen.every(({ status }) => status.startedAt === before.status.startedAt && !status.problem)
+    const isAtWork = answers
+      .slice(first, soon + 1)
+      .every(({ status }) => status.startedAt === before.status.startedAt && !status.problem)
     // The restart of an attached node shows only as a silence, and a node without blocks may be loading a snapshot.
     const mayBeStarting =
       (isAttached && after.round - before.round >= seen.length) ||
@@ -103,13 +106,14 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
     }
   }
 
-  const known = new Map<number, HeadRange>()
+  const known = new Map<string, HeadRange>()
   return (from, to) => {
     const first = lastIndexUpTo(hadBy, at => at, from - CLOCK_MS)
     if (first < 0) return anywhere
     // On a busy machine, the first answer after a time may have been given before it.
     const upTo = (time: number): number => lastIndexUpTo(answers, ({ at }) => at, time)
-    const last = Math.min(answers.length, Math.max(first, upTo(to) + 1, upTo(to + SPELL_MS)) + 1)
-    return known.getOrInsertComputed(first * (answers.length + 1) + last, () => rangeOf(first, last))
+    const soon = Math.max(first, upTo(to) + 1, upTo(to + POLL_MS)) + 1
+    const last = Math.max(soon, upTo(to + SPELL_MS) + 1)
+    return known.getOrInsertComputed(`${first} ${soon} ${last}`, () => rangeOf(first, soon, last))
   }
 }

@@ -91,6 +91,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
     ...labelled('Report', report ? [report] : []),
     ...labelled('Folder', folder ? [folder] : []),
   ]
+  if (result === 'passed') head.splice(MAX_LINES.passed - tail.length)
   const room = MAX_LINES[result] - head.length - tail.length
   const hint = linesOf([['More', isAborted ? [] : [more], Math.min(1, room)]])
   const left = room - hint.length
@@ -130,7 +131,7 @@ function passRows(verdict: Verdict): Row[] {
     ...groups.map(({ title, findings }): Row => {
       const { group } = findings[0]!
       const ticks = `✔ ${findings.map(tickText).join(', ')}`
-      return [group === 'limits' ? 'Experiment' : title, [ticks], group === 'liveness' ? 4 : 2]
+      return [group === 'limits' ? 'Experiment' : title, [ticks], group === 'limits' ? 2 : group === 'liveness' ? 4 : 3]
     }),
     ['Effect', effect ? [`✔ ${effect.value}`] : [], 1],
   ]

@@ -15,7 +15,8 @@ export const bugs: Readonly<Record<string, Bug>> = {
     caught: ['isolate-miner', 'transactions'],
     plant: ({ node, fire, reverted, afterReorg }) =>
       afterReorg(2_000, () => {
-        for (const id of reverted()!.flatMap(({ transactions }) => transactions)) node.pool.add(fire(id))
+        for (const id of reverted()!.flatMap(({ transactions }) => transactions))
+          if (!node.pool.has(id)) node.pool.add(fire(id))
       }),
   },
   'drops-transactions': {

@@ -52,7 +52,7 @@ export const rareBugs: Readonly<Record<string, Bug>> = {
       const isDue = rarely(node, 3)
       patch('read', (read, key) => {
         const [first, second] = node.writes.get(key) ?? []
-        const isOld = node.heightOf(`${key}=${second}`)! < node.head.height - 8
+        const isOld = node.heightOf(`${key}=${second}`)! < node.head.height - 6
         return isOld && isDue(key) ? fire(first) : read(key)
       })
     },

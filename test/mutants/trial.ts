@@ -16,7 +16,7 @@ const NODES = 4
 /** Transactions per second, where a bug needs a load. Each costs a process of curl. */
 const LOAD_RATE = 5
 /** Writes per second for a rare bug: few for a small record, and enough for 10,000 operations in a short run. */
-const WRITE_RATES = { usual: 30, busy: 500 }
+const WRITE_RATES = { usual: 30, busy: 300 }
 /** Fewer than a fault lasts. */
 const KEPT_BLOCKS = 16
 /** The chain begins this long after the runner waits for a steady state, so that the first samples show no block. */
@@ -117,7 +117,7 @@ export function testnetOf(
     spec: {
       chain: {
         protocol: 'exec',
-        blockInterval: '300ms',
+        blockInterval: rate === WRITE_RATES.busy ? '1s' : '300ms',
         promises: { ...promises[style], prunes: prunes === true || bug === 'prunes-too-much' },
       },
       chaos: { ...(!isDirect && { kernel: false }), ...(experiment === 'power-loss' && { watchWrites: true }) },

@@ -5,6 +5,9 @@ import { type Block, firstBlock, type Genesis, seal } from './block.ts'
 /** A node that cannot attach a branch requests so many more blocks. */
 const SYNC_STEP = 32
 
+const idSets = new WeakMap<readonly string[], Set<string>>()
+const idsOf = ({ transactions }: Block): Set<string> => idSets.getOrInsertComputed(transactions, ids => new Set(ids))
+
 export interface Message {
   readonly from: string
   /** Consecutive blocks up to the head of the sender. */
@@ -122,7 +125,7 @@ export abstract class Replica {
 
   admit(ids: readonly string[]): void {
     const fresh = ids.filter(id => !this.pool.has(id))
-    for (const id of fresh) if (!this.chain.some(({ transactions }) => transactions.includes(id))) this.pool.add(id)
+    for (const id of fresh) if (!this.chain.some(block => idsOf(block).has(id))) this.pool.add(id)
   }
 
   select(): string[] {
