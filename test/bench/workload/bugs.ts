@@ -7,6 +7,8 @@ import { judge } from '../../../chaos/verdict/judge.ts'
 import { debianClient } from '../../clients/debian.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine, realNodes } from '../../local/command-line.ts'
+import { rareBugs } from '../../mutants/rare-bugs.ts'
+import { runRareTrial } from '../../mutants/trial.ts'
 import type { Bench, BenchOptions, Row } from '../row.ts'
 import { runArguments } from '../run-cost.ts'
 
@@ -16,6 +18,18 @@ const failsBy = ({ result, findings }: Verdict, finding: string): boolean =>
 /** Counts the requests. One entry may stand for many lookups. */
 const operationsText = ({ operations = [] }: RunRecord): string =>
   `${operations.reduce((sum, each) => sum + ('count' in each ? each.count : 1), 0).toLocaleString('en')} operations`
+
+export const rarePlantedBugs: Bench = async ({ say }) => {
+  const rows: Row[] = []
+  for (const bug of ['loses-one', 'executes-one-twice', 'one-wrong-read']) {
+    const { what, caught } = rareBugs[bug]!
+    const { verdict, record, tookEffect } = await runRareTrial(bug)
+    say(`${bug}${tookEffect ? '' : ', without effect'}: ${verdict.result}: ${verdict.reason}`)
+    const value = Number(tookEffect && failsBy(verdict, caught[1]))
+    rows.push({ name: what, note: operationsText(parseRunRecord(record)), value, unit: 'caught', aim: '1' })
+  }
+  return rows
+}
 
 interface ClientBug {
   readonly name: string

@@ -1,11 +1,12 @@
 // What the checks of the workload find, and what they cost. `--only` selects among the parts below. The live runs of
 // sound clients are in `verdicts --only quiet`.
 import { inParts } from '../row.ts'
-import { lostIndex, serializableReads } from './bugs.ts'
+import { lostIndex, rarePlantedBugs, serializableReads } from './bugs.ts'
 import { cpuOfTransaction } from './cpu.ts'
 import { millionOperations } from './million.ts'
 
 export const workloadBench = inParts({
+  planted: rarePlantedBugs,
   cometbft: lostIndex,
   etcd: serializableReads,
   cpu: cpuOfTransaction,
