@@ -24,7 +24,7 @@ function expectNoVerdictWhenCut(lines: readonly string[]): void {
     if (
       entry.kind === 'round'
         ? entry.round % 8 !== 0
-        : ['event', 'recent', 'operations', 'block-reading', 'wait'].includes(entry.kind)
+        : ['event', 'recent', 'operations', 'block-reading', 'wait', 'traffic'].includes(entry.kind)
     )
       continue
     const { result, reason } = judge(cutOff(fold.record))

@@ -128,6 +128,7 @@ async function specOf(
 ): Promise<object> {
   const specWith = (client: SoundClient['settings']) => ({
     chain,
+    network: program ? undefined : { topology: { shape: 'full' } },
     groups: [
       {
         name: 'validator',
