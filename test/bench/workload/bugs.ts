@@ -19,17 +19,15 @@ const failsBy = ({ result, findings }: Verdict, finding: string): boolean =>
 const operationsText = ({ operations = [] }: RunRecord): string =>
   `${operations.reduce((sum, each) => sum + ('count' in each ? each.count : 1), 0).toLocaleString('en')} operations`
 
-export const rarePlantedBugs: Bench = async ({ say }) => {
-  const rows: Row[] = []
-  for (const bug of ['loses-one', 'executes-one-twice', 'one-wrong-read']) {
+export const rareBugBench =
+  (bug: string): Bench =>
+  async ({ say }) => {
     const { what, caught } = rareBugs[bug]!
-    const { verdict, record, tookEffect } = await runRareTrial(bug)
-    say(`${bug}${tookEffect ? '' : ', without effect'}: ${verdict.result}: ${verdict.reason}`)
-    const value = Number(tookEffect && failsBy(verdict, caught[1]))
-    rows.push({ name: what, note: operationsText(parseRunRecord(record)), value, unit: 'caught', aim: '1' })
+    const { verdict, record } = await runRareTrial(bug)
+    say(`${bug}: ${verdict.result}: ${verdict.reason}`)
+    const note = operationsText(parseRunRecord(record))
+    return [{ name: `planted: ${what}`, note, value: Number(failsBy(verdict, caught[1])), unit: 'caught', aim: '1' }]
   }
-  return rows
-}
 
 interface ClientBug {
   readonly name: string
