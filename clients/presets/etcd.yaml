@@ -7,7 +7,13 @@ spec:
   chain:
     blockInterval: 500ms
     finality: { quorum: 1/2 }
-    promises: { blocks: leader, finality: instant, survivesCrash: finalized, freshReads: true, losesTransactionsOn: [] }
+    promises:
+      blocks: leader
+      finality: instant
+      survivesCrash: finalized
+      # It acknowledges a write only when that is committed.
+      freshReads: true
+      losesTransactionsOn: []
   client:
     exec:
       command: [etcd, '--name={name}', --data-dir=data, '--initial-cluster-token={chain}', '--initial-cluster={members}',

@@ -48,7 +48,10 @@ const reported = (kind: string, names: string[]) =>
 /** What a user writes to follow the advice that names a field. */
 const changes: Record<string, ConfigLayer> = {
   ...reported('head', ['finalized', 'stateRoot', 'peers', 'validators', 'now']),
-  ...reported('block', ['producer', 'nextProposer', 'time', 'signers', 'doubleSigners']),
+  ...reported('block', ['producer', 'nextProposer', 'time', 'signers', 'doubleSigners', 'transactions']),
+  height: { exec: { ...submit, submit: { post: '/', height: 'height' } } },
+  'exec.lookup': { exec: { lookup: { get: '/{id}' } } },
+  'exec.read': { exec: { ...submit, submit: ['set', '{key}', '{value}'], read: { get: '/{key}' } } },
   'exec.submit': { exec: submit },
   'exec.produce': { exec: { produce: ['mine'] } },
   'api.notReady': { exec: { api: { notReady: 'loading' } } },

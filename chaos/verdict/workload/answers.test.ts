@@ -74,6 +74,14 @@ const opened = all(
 )
 const fresh = all(testnet({ freshReads: true }), sent(29.5, { id: 't30', height: 30, ...effectsOf(30) }))
 const declared = all(blockHas(30, { id: 't30' }), sent(28, { id: 't30', ...effectsOf(30) }))
+/** The team's workload reads its key after a block with a transaction that the wallet takes for harmless. */
+const ownRead = all(
+  ...Array.from({ length: 40 }, (_, index) => blockHas(29 + index)),
+  blockHas(30, { id: 't30', changes: [] }),
+  sent(26, { id: 't28', changes: [{ key: 'own/k', set: 'a' }] }),
+  read(29, 'own/k', 'a'),
+  read(30, 'own/k', 'b'),
+)
 const untraced = (second: number) => sent(second, { outcome: 'unknown', changes: [{ key: 'slot', set: 'x' }] })
 
 testFindingAfter('reads', all(chain, opened), [
@@ -109,6 +117,8 @@ testFindingAfter('reads', all(chain, opened), [
     read(40, 'account', '1390', { height: 40 }),
   ],
   ['one whose send declares its effect', 'proof', '"v30"', declared, read(30, 'slot', 'x')],
+  ["a write that the team's workload had no time to report", 'passed', '', ownRead],
+  ['when it has reported all', 'proof', '"b" for own/k', ownRead, sent(26, { id: 't30', changes: [] })],
   [
     'a repeat may be skipped',
     'passed',
