@@ -4,7 +4,8 @@ import type { NodeEvent, NodeEventKind } from '../../api/observation.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
 import type { RunRecord, Sample, StatusDigest } from '../journal/record.ts'
-import { highestHead, type NodeChain, type SampleRound } from '../model/convergence.ts'
+import { blocksAbove, highestHead, type NodeChain, type SampleRound } from '../model/convergence.ts'
+import { SPELL_MS } from './constants.ts'
 import { Newcomers } from './newcomers.ts'
 
 export type EventOf<K extends NodeEventKind> = Extract<NodeEvent, { kind: K }>
@@ -35,7 +36,7 @@ export class RoundLog {
   }
 
   #build(round: number, own: readonly Sample[]): RunRound {
-    const { blockIntervalMs, nodes } = this.#testnet
+    const { nodes } = this.#testnet
     const [digests, answeredAt] = [new Map<string, StatusDigest>(), new Map<string, number>()]
     const views = own.flatMap(({ node, at, status }) => {
       if (!status) return []
@@ -51,7 +52,21 @@ export class RoundLog {
     })
     // A node without a sample in a round counts as silent.
     const silent = nodes.flatMap(({ name }) => (digests.has(name) ? [] : name))
+    const blockIntervalMs = this.#intervalUpTo(views)
     return { round, at: Math.max(...own.map(({ at }) => at)), views, silent, digests, answeredAt, blockIntervalMs }
+  }
+
+  /** Returns the block interval. A leader may make a block for each write, so a faster pace of all nodes counts. */
+  #intervalUpTo(views: SampleRound['views']): number {
+    const { blockIntervalMs, blocks } = this.#testnet
+    if (blocks !== 'leader') return blockIntervalMs
+    const earlier = this.rounds.findLast(({ at }) => at <= (views[0]?.seenAt ?? Infinity) - SPELL_MS)
+    const intervals = views.map(view => {
+      const before = earlier?.views.find(({ name }) => name === view.name)
+      return before ? (view.seenAt - before.seenAt) / Math.max(0, blocksAbove(view, before.height)) : Infinity
+    })
+    const slowestMs = Math.max(...intervals)
+    return slowestMs > 0 ? Math.min(blockIntervalMs, slowestMs) : blockIntervalMs
   }
 }
 
