@@ -18,9 +18,12 @@ export const readRun = (file: string): RunRecord => parseRun(readOutput(file), f
 
 /** Writes what `readRun` reads back. @throws the system's error */
 export function writeRun(file: string, record: RunRecord): void {
-  using cleanup = new DisposableStack()
-  const opened = cleanup.adopt(openSync(file, 'w'), closeSync)
-  for (const text of recordTexts(record, runJson)) writeFileSync(opened, text)
+  const opened = openSync(file, 'w')
+  try {
+    for (const text of recordTexts(record, runJson)) writeFileSync(opened, text)
+  } finally {
+    closeSync(opened)
+  }
 }
 
 /** Parses the pieces of a journal or of an exported record. `source` is for messages only. @throws UsageError */
@@ -51,9 +54,9 @@ export function secondsOf(phases: readonly { readonly at: number }[]): number {
 }
 
 function* readOutput(file: string): Generator<string> {
+  let opened: number | undefined
   try {
-    using cleanup = new DisposableStack()
-    const opened = cleanup.adopt(openSync(file, 'r'), closeSync)
+    opened = openSync(file, 'r')
     const [piece, decoder] = [Buffer.allocUnsafe(PIECE_BYTES), new StringDecoder()]
     for (let bytes = readSync(opened, piece); bytes > 0; bytes = readSync(opened, piece))
       yield decoder.write(piece.subarray(0, bytes))
@@ -66,6 +69,8 @@ function* readOutput(file: string): Generator<string> {
         'not-found',
       )
     throw new UsageError(`${file} cannot be read: ${message}`, 'check the path and its permissions')
+  } finally {
+    if (opened !== undefined) closeSync(opened)
   }
 }
 
