@@ -25,6 +25,8 @@ const READY_WITHIN_MS = 600_000
 const POLL_EVERY_MS = 100
 /** Between two looks at whether the time of a later node has come. */
 const JOIN_POLL_EVERY_MS = 500
+/** These are written with the next round. */
+const frequentEntries = new Set<JournalEntry['kind']>(['event', 'recent', 'operations', 'block-reading'])
 
 export class NodeNotReady extends Error {
   override readonly name = 'NodeNotReady'
@@ -46,8 +48,7 @@ export async function runInWorld(world: World, job: SimulationJob, write: (text:
   })
   const append = (entry: JournalEntry): void => {
     lines.append(entry.kind === 'run' ? { ...entry, record: { ...entry.record, injector: 'simulated' } } : entry)
-    // These are many, and go with the next round.
-    if (entry.kind === 'event' || entry.kind === 'recent') return
+    if (frequentEntries.has(entry.kind)) return
     digest.update(unwritten)
     write(unwritten)
     unwritten = ''

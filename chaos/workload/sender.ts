@@ -5,6 +5,8 @@ import { type Account, AccountPool } from './accounts.ts'
 
 /** Open requests of one node. The rest of its connections are for the questions on which the verdict rests. */
 const MAX_OPEN_REQUESTS = 4
+/** Requests are costly, so while the chain works, nodes take turns over so many steps or one block interval. */
+const ROUND_STEPS = 4
 /** Transactions that are overdue by this and by two steps are skipped, so that no burst follows a stall. */
 const MAX_BACKLOG_MS = 1_000
 /** The least time between two readings of an account's cursor. It is a quarter of this for one that is needed. */
@@ -110,11 +112,12 @@ export class Sender {
   }
 
   #sendDue(): void {
-    const { targets, rate } = this.#step
+    const { targets, rate, stepMs, blockIntervalMs, isWorking } = this.#step
     const isFree = ({ name }: SendingNode) =>
       !this.#exhausted.has(name) && (this.#open.get(name) ?? 0) < MAX_OPEN_REQUESTS
     if (rate === 0 || this.#due < 1) return
-    const part = Math.ceil(Math.floor(this.#due) / targets.filter(isFree).length)
+    const steps = isWorking ? Math.min(ROUND_STEPS, Math.ceil(blockIntervalMs / stepMs)) : 1
+    const part = Math.ceil(Math.floor(this.#due) / Math.ceil(targets.filter(isFree).length / steps))
     while (this.#due >= 1 && targets.some(isFree)) {
       const node = targets[this.#turn++ % targets.length]!
       if (isFree(node)) void this.#request(node, Math.min(part, node.terms.batch, Math.floor(this.#due)))

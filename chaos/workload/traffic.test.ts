@@ -91,6 +91,14 @@ test('the rate holds while a node hangs, and its open requests are bounded', asy
   expect(traffic.skipped).toBe(0)
 })
 
+test('each node gets its part of a block interval in one request', async () => {
+  const { a, run } = startChain()
+  await run(2)
+  a.calls = 0
+  expect((await run(10)).filter(({ node }) => node === 'a').length).toBe((10 * RATE) / 4)
+  expect(a.calls).toBe(10)
+})
+
 test('what no node can take is counted as skipped', async () => {
   const { a, run, traffic } = startChain(['a'])
   a.state = 'hung'
