@@ -37,11 +37,11 @@ test.each([true, false])('false answers to offers leave blocks in time, with eag
 
 test.each<[string, Defences, string, number, number]>([
   ['succeeds without defences', noDefences, 'failed', 20_000, 30_000],
+  // The search begins after 10 s of silence. The full bootstrap node may turn two scouts away; the third is due in 7 s.
   ['is ended by the search for other peers', { ...noDefences, partitionSearch: true }, 'passed', 5_000, 20_000],
   ['fails with all defences', {}, 'passed', 0, 3_000],
 ])('an eclipse %s', async (_, defences, result, leastMs, mostMs) => {
-  // With some seeds the search alone takes so long that the run is inconclusive.
-  const { verdict } = await simulate(...attackDocuments('eclipse', { defences }), 'scarce-slots-3')
+  const { verdict } = await simulate(...attackDocuments('eclipse', { defences }), 'scarce-slots-1')
   expect(verdict.result, verdict.reason).toBe(result)
   const offChainMs = figureOf(verdict, 'attack', 'offChainMs')
   expect(offChainMs).toBeGreaterThanOrEqual(leastMs)

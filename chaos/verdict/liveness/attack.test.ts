@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { lateBy } from '../../../test/fixtures/chaos/growing-runs.ts'
-import { anotherFault, light } from '../../../test/fixtures/chaos/record-changes.ts'
+import { anotherFault, light, stoppedBy } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, healthySample, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import type { AttackAction } from '../../faults/attack.ts'
 import { historyOf } from '../../faults/history-of.ts'
@@ -31,6 +31,7 @@ const brieflySilent: Change = run => {
   for (const sample of run.samples)
     if (sample.node === 'b' && sample.at > 22_000 && sample.at < 29_000) sample.status = null
 }
+const killedFor = (ms: number): Change => stoppedBy({ kind: 'kill' }, ['b'], 22_100, ms)
 const winnersAreVictims: Change = run => Object.assign(run.experiment.faults[0]!, { select: { names: ['a', 'c'] } })
 const timely: Change = run => {
   for (const { event } of run.events)
@@ -171,6 +172,8 @@ test.each<[keyof typeof parts, string, boolean | null, Change[], Partial<AttackA
   ['view', 'a victim that only the end of the attack freed', null, [], { recoverWithinMs: 60_000 }],
   ['view', 'a victim without samples', null, [following, silent]],
   ['view', 'a victim that was not seen for longer than it may be off', null, [following, brieflySilent]],
+  ['view', 'a victim that was not seen because it was killed', true, [following, brieflySilent, killedFor(4_000)]],
+  ['view', 'a victim that was not seen for long after a kill', null, [following, brieflySilent, killedFor(1_000)]],
   ['view', 'two victims that share the higher branch', false, [winnersAreVictims]],
   ['delivery', 'blocks as fast as before', true, [timely]],
   ['delivery', 'late blocks', false, []],

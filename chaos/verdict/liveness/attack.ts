@@ -7,8 +7,8 @@ import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { isCutOff } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
-import { partsInside } from '../../history/spans.ts'
-import { hasEventGap, timelineOf } from '../../history/timeline.ts'
+import { partsInside, partsOutside, totalMs } from '../../history/spans.ts'
+import { hasEventGap, type NodeTimeline, timelineOf } from '../../history/timeline.ts'
 import { highestOf, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, orPasses, passes } from '../answer.ts'
 import type { AttackWindow } from './honest-delivery.ts'
@@ -43,7 +43,10 @@ function victimsView(history: RunHistory, { from, to, compiled, action }: Attack
   const bystanders = full.filter(name => !compiled.targets.includes(name))
   // Victims may share a branch, so they count for each other only when there is nobody else.
   const witnesses = new Set(bystanders.length > 0 ? bystanders : full)
-  const victims = compiled.targets.map(node => ({ node, ...timeOffChain(during, node, witnesses) }))
+  const victims = compiled.targets.map(node => ({
+    node,
+    ...timeOffChain(during, timelineOf(history, node), witnesses),
+  }))
   const worst = victims.reduce((a, b) => (b.longestMs > a.longestMs ? b : a))
   const describe = ({ node, longestMs }: typeof worst): string =>
     `${node} was off the honest chain for ${span(longestMs)}`
@@ -66,17 +69,17 @@ function victimsView(history: RunHistory, { from, to, compiled, action }: Attack
 
 /**
  * Counts only the time between successive rounds in which the node answered. `lastMs`: the stretch that had not ended.
- * `atMostMs`: the longest stretch if the node was also off the chain whenever it was not seen.
+ * `atMostMs`: the longest stretch if the node was also off the chain whenever it could run and was not seen.
  */
-function timeOffChain(rounds: readonly RunRound[], node: string, witnesses: ReadonlySet<string>) {
+function timeOffChain(rounds: readonly RunRound[], { name, stops }: NodeTimeline, witnesses: ReadonlySet<string>) {
   const time = { longestMs: 0, lastMs: 0, seenMs: 0, atMostMs: 0 }
   let onChainAt = rounds[0]?.at ?? 0
   let before: { at: number; isOff: boolean } | undefined
   for (const round of rounds) {
-    const isOff = isOffChain(round, node, witnesses)
+    const isOff = isOffChain(round, name, witnesses)
     if (before && isOff !== undefined) time.seenMs += round.at - before.at
     if (before?.isOff && isOff) time.lastMs += round.at - before.at
-    time.atMostMs = Math.max(time.atMostMs, round.at - onChainAt)
+    time.atMostMs = Math.max(time.atMostMs, totalMs(partsOutside(stops, { from: onChainAt, to: round.at })))
     if (isOff === false) [time.lastMs, onChainAt] = [0, round.at]
     time.longestMs = Math.max(time.longestMs, time.lastMs)
     before = isOff === undefined ? undefined : { at: round.at, isOff }
