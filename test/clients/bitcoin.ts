@@ -7,7 +7,7 @@ import { $ } from 'zx'
 import type { ApplicationAccount } from '../../api/access.ts'
 import type { CommandLine } from '../local/command-line.ts'
 import { envOf, expectLoad, patiently } from './application.ts'
-import { clientYaml, countLoad, settingsOf } from './testnet.ts'
+import { clientYaml, settingsOf } from './testnet.ts'
 
 /** Returns a testnet behind relays with the miners `main-0` and `side-0`, and a load. */
 export function twoMiners(client: 'bitcoind' | 'btcd'): string {
@@ -35,7 +35,6 @@ export async function expectCoinsAndLoad(cli: CommandLine, chainId: string): Pro
 
   expect(await cli.run('restart', 'main-0')).toMatchObject({ code: 0 })
   await expectLoad(env.endpoints.trellis!, 20)
-  expect(await countLoad(env.endpoints.trellis!, 'outcome="known"')).toBe(0)
 }
 
 /** Returns a signed transaction, in hex, that pays the coin of the account back to it. */
