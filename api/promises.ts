@@ -127,6 +127,12 @@ export const promiseFields = {
     .describe(
       'Set `true` if a read at any node sees every write that was acknowledged as executed before the read began. Default: `false`.',
     ),
+  receiptsShowFees: z
+    .boolean()
+    .optional()
+    .describe(
+      "Set `false` if a sender pays another fee than its receipt shows. An account's balance after each of its payments is then learned from reads, which must still agree with each other and with what it receives. Default: `true`.",
+    ),
   indexWithin: duration({ min: '100ms' })
     .optional()
     .describe(

@@ -35,6 +35,8 @@ export const MISSED_TURNS = 5
 export const UNSIGNED_BLOCKS = 12
 /** A chain that grew by fewer blocks may have had no room for a transaction, or no producer that knew it. */
 export const INCLUDING_BLOCKS = 20
+/** Some clients put a transaction that they no longer show back into their mempool once a minute. */
+export const RETURNS_WITHIN_MS = 90_000
 /** Forks delay finality by a checkpoint or two. A chain that grows by this many without a final one has stalled. */
 export const STALLED_CHECKPOINTS = 4
 /** A node that starts or is busy gives a wrong answer once or twice. This many in a row are no accident. */

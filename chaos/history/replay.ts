@@ -62,6 +62,7 @@ export class StateReplay {
   /** The keys to which a transaction has added. */
   readonly amounts = new Set<string>()
   readonly #tree: ReturnType<typeof blockTreeOf>
+  readonly #hidesFees: boolean
   /** The state of each key after the blocks that changed it, lowest first. */
   readonly #versions = new Map<string, Version[]>()
   readonly #stretches = new Map<TreeBlock | undefined, Stretch>()
@@ -71,6 +72,7 @@ export class StateReplay {
   /** Replays all blocks for these keys. */
   constructor(history: RunHistory, keys: Iterable<string>) {
     this.#tree = blockTreeOf(history)
+    this.#hidesFees = history.record.testnet.receiptsShowFees === false
     for (const key of keys) this.#versions.set(key, [])
     for (const block of this.#tree.blocks) {
       const before = this.#stretches.get(block.parent)
@@ -115,9 +117,8 @@ export class StateReplay {
   #sum(block: TreeBlock, { key, add }: { key: string; add: string }): KeyState {
     const { base, added } = this.stateAt(key, block)
     this.amounts.add(key)
-    return base.value && amountIn(base.value) === undefined
-      ? { base: {}, added: 0n }
-      : { base, added: added + BigInt(add) }
+    const isUnknown = (this.#hidesFees && BigInt(add) <= 0n) || (base.value && amountIn(base.value) === undefined)
+    return isUnknown ? { base: {}, added: 0n } : { base, added: added + BigInt(add) }
   }
 }
 

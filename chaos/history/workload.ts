@@ -54,6 +54,11 @@ export const workloadOf = oncePerHistory((history): WorkloadHistory => {
   return { log, chain, onChain, keptExecutions, successes, includedIn }
 })
 
+/** Returns what the events say about each block, by the `hashKey` of its hash. */
+export const blocksByKey = oncePerHistory(
+  ({ blocks }) => new Map(blocks.known.values().map(it => [hashKey(it.hash), it])),
+)
+
 /** Returns the heights of the final chain by hash, newest first. Readings bridge what samples and events leave out. */
 function linkChain({ finalChain, blocks }: RunHistory, log: WorkloadLog): Map<string, number> {
   const chain = new Map<string, number>()

@@ -208,6 +208,10 @@ export interface TestnetDocument {
          */
         freshReads?: boolean
         /**
+         * Set `false` if a sender pays another fee than its receipt shows. An account's balance after each of its payments is then learned from reads, which must still agree with each other and with what it receives. Default: `true`.
+         */
+        receiptsShowFees?: boolean
+        /**
          * Longest time that a running node may need, once it has a block, until it finds the transactions of that block by their ids and serves their events. Default: `respondsWithin`. A duration, from `100ms` to `168h`.
          */
         indexWithin?: string

@@ -56,6 +56,8 @@ describe.concurrent('trellis check', () => {
     const { code, ok, failed, limited } = await check(context, { command, api, submit })
     expect(failed).toEqual({})
     expect(limited).toEqual({
+      lookups: expect.stringContaining('`exec.lookup`'),
+      reads: expect.stringContaining('`exec.read`'),
       state: expect.stringContaining('`stateRoot`'),
       'power loss': expect.stringMatching(/-data.*acceptGaps: \[durability\]/),
     })

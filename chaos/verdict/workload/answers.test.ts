@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { BlockResults, Operation, OperationOf } from '../../../api/operations.ts'
-import { faultOn, grows, lateBy, staysOpen, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
+import { faultOn, grows, hung, lateBy, staysOpen, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   historyWith,
@@ -82,6 +82,13 @@ const ownRead = all(
   read(29, 'own/k', 'a'),
   read(30, 'own/k', 'b'),
 )
+const paidMore = all(
+  blockHas(30, { id: 't30', changes: [{ key: 'account', add: '-10' }] }),
+  read(31, 'account', '1277', { height: 30 }),
+)
+const hidesFees = testnet({ receiptsShowFees: false })
+const error = { outcome: 'unknown', reason: 'closed' } as const
+const errs = all(...[45, 50, 55].flatMap(second => [read(second, 'slot', null, error), lookup(second, 't30', error)]))
 const untraced = (second: number) => sent(second, { outcome: 'unknown', changes: [{ key: 'slot', set: 'x' }] })
 
 testFindingAfter('reads', all(chain, opened), [
@@ -117,7 +124,26 @@ testFindingAfter('reads', all(chain, opened), [
     read(40, 'account', '1390', { height: 40 }),
   ],
   ['one whose send declares its effect', 'proof', '"v30"', declared, read(30, 'slot', 'x')],
-  ["a write that the team's workload had no time to report", 'passed', '', ownRead],
+  ["a write that the team's workload had no time to report", 'untested', 'of your workload', ownRead],
+  [
+    'one right read of that workload',
+    'passed',
+    '',
+    ownRead,
+    sent(26, { id: 't30', changes: [{ key: 'own/k', set: 'b' }] }),
+  ],
+  ['a fee that no receipt shows', 'proof', 'receiptsShowFees', paidMore],
+  ['the chain says so', 'passed', 'was not checked', paidMore, hidesFees],
+  [
+    'what the account receives still counts',
+    'proof',
+    'only 1377',
+    paidMore,
+    hidesFees,
+    read(41, 'account', '1376', { height: 40 }),
+  ],
+  ['a node gives only errors since the faults', 'untested', 'b has answered no read since the faults (closed)', errs],
+  ['it recovers', 'passed', '', errs, read(60, 'slot', 'v60')],
   ['when it has reported all', 'proof', '"b" for own/k', ownRead, sent(26, { id: 't30', changes: [] })],
   [
     'a repeat may be skipped',
@@ -159,6 +185,7 @@ testFindingAfter('lookups', found, [
   ['the block may be pruned', 'passed', '', missed, prunes, reading(55, 'b', 31)],
   ['the node served an older one later', 'promise', '', missed, prunes, reading(55, 'b', 29)],
   ['the node began with a snapshot', 'passed', '', missed, synced],
+  ['its index gives only errors since the faults', 'untested', 'b has answered no lookup', errs],
   ['another block', 'proof', 'in block 31, but it was executed in block 30', lookup(50, 't30', { height: 31 })],
   ['which has the same bytes', 'passed', '2 lookups', lookup(50, 't30', { height: 31 }), blockHas(31, { id: 't30' })],
   ['which was not read', 'passed', 'cannot tell for 1', lookup(50, 't30', { height: 31 }), unread(31)],
@@ -174,19 +201,27 @@ const workloadWith =
   }
 
 testFindingAfter('lookups', all(chain, declared), [
-  ['the wallet has none', 'absent', '', workloadWith([])],
+  ['the wallet has none', 'unmeasured', 'add `exec.lookup`', workloadWith([])],
   ['it has them, but none was made', 'untested', 'no lookup was made', workloadWith(['lookup'])],
   ['only a sample', 'passed', 'only 1 of the 9', found, workloadWith(['lookup'], { due: 9, made: 1 })],
 ])
 testFindingAfter('reads', all(chain, declared), [
+  ['the wallet has none', 'unmeasured', 'add `exec.read`', workloadWith([])],
   ['fresh ones are promised, and none was made', 'untested', 'no read was made', workloadWith([]), fresh],
 ])
 
 const shutDown: RecordChange = run => {
   run.exits = [{ node: 'b', at: 30_600, askedBy: 'experiment', sent: ['SIGTERM'], code: 0, reason: '' }]
 }
+/** The node is killed, and first answers again at 35 s. */
+const downFrom = (at: number) =>
+  all(hung(at, 35_000, ['b']), restarted(['b'], 34_000), run => {
+    run.exits = [{ node: 'b', at, askedBy: 'experiment', sent: ['SIGKILL'], code: null, signal: 'SIGKILL', reason: '' }]
+  })
 
 test.each([
+  ['the last block before a long absence', ['index-lost-at-crash'], downFrom(30_600)],
+  ['a block that was made during it', [undefined], downFrom(22_600)],
   ['the last block before a kill', ['index-lost-at-crash'], killed(30)],
   ['an older block', [undefined], killed(38)],
   ['a block that was indexed before', [undefined], all(killed(31), lookup(30, 't30', { height: 30 }))],
@@ -222,6 +257,18 @@ test.each([
   const { known = [], findings } = lostIndex(change)
   const own = findings.filter(({ id }) => id === 'lookups')
   expect([...known.map(() => 'known'), ...own.map(({ passed }) => passed === false && 'failed')].join()).toBe(expected)
+})
+
+test('many finds of a known bug do not hide the same in another release', () => {
+  const stale = (second: number) =>
+    all(
+      sent(second - 0.5, { id: `t${second}`, height: second, ...effectsOf(second) }),
+      read(second, 'slot', `v${second - 1}`),
+    )
+  const many = Array.from({ length: 25 }, (_, index) => stale(6 + index))
+  const upgraded = all(reports(0, '1.0'), killed(35), reports(36, '2.0'), listing('1', 'stale-read'))
+  const { findings } = judge(historyWith(chain, opened, fresh, upgraded, ...many, stale(50)).record)
+  expect(findings.find(({ id }) => id === 'reads')).toMatchObject({ passed: false, at: 50_950 })
 })
 
 test('every report names a known bug', () => {

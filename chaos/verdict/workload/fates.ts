@@ -8,10 +8,18 @@ import { oncePerHistory } from '../../history/once.ts'
 import { workloadOf } from '../../history/workload.ts'
 import type { TransactionFacts } from '../../history/workload-log.ts'
 import { observeMs } from '../../model/run-length.ts'
-import { countBlocksIn, hadRoom, isDraining, type LossExcuse, lossExcuses, wasOverdue } from './waiting.ts'
+import {
+  countBlocksIn,
+  hadRoom,
+  isDraining,
+  type LossExcuse,
+  lossExcuses,
+  wasLongOverdue,
+  wasOverdue,
+} from './waiting.ts'
 
 /**
- * - `outbid`: a transaction in conflict with it was executed.
+ * - `outbid`: a transaction in conflict with it was sent before it was overdue, and executed.
  * - `blocked`: it follows one that was not executed, which has a fate of its own.
  * - `recent`: it was sent in the last moments of a run that had already been observed for long enough.
  * - `unclear`: it has no id, or may be in a block that was not read.
@@ -29,6 +37,8 @@ export interface MissingTransaction {
   readonly isPooled: boolean
   /** Whether a node has shown it as executed for good. */
   readonly isFinal: boolean
+  /** Whether it has waited for so long that a longer observation would show nothing new. */
+  readonly isSettled: boolean
   /** The request that has taken its place. */
   readonly replacement: OperationOf<'send'> | undefined
 }
@@ -88,6 +98,7 @@ function readyTime(history: RunHistory, { executions }: TransactionFacts, send: 
 /** Returns the fate of a transaction that was accepted and is in no block that was read. The run has had its faults. */
 export function findFate(history: RunHistory, transaction: TransactionFacts): MissingTransaction {
   const { log, includedIn } = workloadOf(history)
+  const { heal } = history.record.experiment
   const lookups = [...(transaction.absences?.values() ?? [])].filter(({ start }) => start >= history.faults!.to)
   const isPooled = lookups.some(({ found }) => found === 'pool')
   const isFinal = wasFinal(history, transaction)
@@ -99,18 +110,24 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
   const send = unexcused ?? accepted[0]!
   const readyAt = isFinal ? send.end : readyTime(history, transaction, send)
   const winner = send.spends === undefined ? undefined : winners(history).get(send.spends)
-  const replacement = winner?.sends.find(({ isReplacement, start }) => isReplacement && start > send.start)
-  const as = (fate: Fate): MissingTransaction => ({ transaction, send, fate, isPooled, isFinal, replacement })
+  // A sender that takes its nonces from the node replaces a lost transaction without knowing it.
+  const replacement = winner?.sends.find(({ isReplacement, start }, index) =>
+    isReplacement ? start > send.start : index === 0 && wasOverdue(history, send.node, { from: readyAt, to: start }),
+  )
+  const as = (fate: Fate, isSettled = false) => ({ transaction, send, fate, isPooled, isFinal, isSettled, replacement })
 
   if (winner && !replacement && !isFinal) return as('outbid')
   if (readyAt === Infinity) return as('blocked')
   const excuse = unexcused ? undefined : excuseOf(send)
-  if (excuse && history.record.experiment.heal.lostTransactions === undefined) return as(excuse)
+  if (excuse && heal.lostTransactions === undefined) return as(excuse)
   // A replacement that came too soon may have displaced one that was only slow.
   if (replacement && !excuse && !wasOverdue(history, send.node, { from: readyAt, to: includedIn(winner!)!.seenAt }))
     return as('unclear')
   if (send.id === undefined || send.start <= unreadPart(history).unclearUntil) return as('unclear')
   if (replacement) return as('lost')
+  const mayReturn = isPooled || transaction.executions.length > 0 || heal.includedWithinMs !== undefined
+  if (!mayReturn && wasLongOverdue(history, send.node, { from: readyAt, to: unreadPart(history).readUntil }))
+    return as('lost', true)
   // Many APIs do not look into the mempool.
   const isForgotten = lookups.some(({ node }) => node === send.node && log.nodesShowingPools.has(node))
   return as(fateByTime(history, send, readyAt, !isPooled && (isFinal || isForgotten || excuse === 'restart')))

@@ -5,12 +5,13 @@ import { isCrash, stopSignalOf } from '../../../api/node-exit.ts'
 import type { OperationOf } from '../../../api/operations.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
-import { POLL_MS } from '../../history/constants.ts'
+import { madeAfter } from '../../history/blocks.ts'
+import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
 import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
-import { workloadOf } from '../../history/workload.ts'
+import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import type { Execution, ReadBlock } from '../../history/workload-log.ts'
 import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
@@ -141,7 +142,8 @@ function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: nu
 }
 
 /** Returns when a process of the node ended without a clean shutdown while this block was among its newest. */
-function findCrashAt(history: RunHistory, node: string, { height }: TreeBlock): number | undefined {
+function findCrashAt(history: RunHistory, node: string, { height, results }: TreeBlock): number | undefined {
+  const madeAt = madeAfter(blocksByKey(history).get(results!.hash))
   const { processes, stops } = timelineOf(history, node)
   for (const [index, { answers, mayHaveLostData }] of processes.slice(1).entries()) {
     const [before, after] = [processes[index]!.answers.at(-1)!, answers[0]!]
@@ -149,7 +151,8 @@ function findCrashAt(history: RunHistory, node: string, { height }: TreeBlock): 
     const isBetween = (at: number): boolean => at >= before.at - POLL_MS && at <= after.at
     const exits = history.record.exits?.filter(exit => exit.node === node && isBetween(exit.at)) ?? []
     if (exits.length === 0) return stops.find(({ from }) => isBetween(from))?.from ?? before.at
-    const crash = exits.find(exit => isCrash(exit) || !stopSignalOf(exit))
+    // The next process may have synced many blocks before its first answer.
+    const crash = exits.find(exit => (isCrash(exit) || !stopSignalOf(exit)) && madeAt <= exit.at + SPELL_MS)
     if (crash) return crash.at
   }
   return undefined

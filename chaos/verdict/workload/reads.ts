@@ -23,7 +23,7 @@ type Value = string | bigint | null
 
 export function checkReads(history: RunHistory): CheckResult {
   const { read: all = [], events = [] } = operationsByKind(history)
-  const { readLag = 1, freshReads } = history.record.testnet
+  const { readLag = 1, freshReads, receiptsShowFees = true } = history.record.testnet
   if (all.length + events.length === 0)
     return withoutQueries(history, 'read', freshReads || history.record.workload?.queries.includes('read'))
   const honest = new Set(history.full)
@@ -31,20 +31,33 @@ export function checkReads(history: RunHistory): CheckResult {
   const tally = new AnswerTally(history)
   tally.counts.cannotTell += all.length - reads.length
   const judge = new ReadJudge(history, new Set(reads.map(({ key }) => key)), tally)
-  for (const read of reads) judge.next(read)
-  const limit = `the state of a block at most ${plural(readLag, 'block')} behind the node's head (\`promises.readLag\`)`
+  for (const read of reads) if (isOwn(read)) judge.next(read)
+  const isOwnUntested = tally.counts.right === 0 && all.some(isOwn)
+  for (const read of reads) if (!isOwn(read)) judge.next(read)
+  const fields = '(`promises.readLag`, `promises.receiptsShowFees`)'
+  const limit = `the state of a block at most ${plural(readLag, 'block')} behind the node's head ${fields}`
   // Right events say nothing about the values of keys.
   const gaps = all.length > 0 ? [...tally.result('read', limit, all).gaps!] : []
+  if (isOwnUntested && tally.counts.right > 0)
+    gaps.push({
+      reason: 'no read of your workload could be judged',
+      fix: 'report the `id` and the effects of each send',
+    })
   for (const query of events) judgeEvents(history, query, tally)
   if (freshReads && !judge.hasTestedFreshness)
     gaps.push({ reason: 'no read followed an acknowledged write', fix: 'report the `height` of each executed write' })
-  return { ...tally.result('read', limit, events), ...(all.length > 0 && { gaps }) }
+  const remarks = receiptsShowFees ? [] : ['what senders paid was not checked (`promises.receiptsShowFees`)']
+  const result = tally.result('read', limit, events)
+  const hasEventGaps = all.length === 0 || tally.counts.right > 0
+  return { ...result, remarks, gaps: hasEventGaps ? [...gaps, ...result.gaps!] : gaps }
 }
+
+const isOwn = ({ key }: OperationOf<'read'>): boolean => key.startsWith(OWN_KEY_PREFIX)
 
 /** Returns the lowest height with a transaction that the team's workload may have had no time to report. */
 const unreportedFrom = oncePerHistory(history => {
   const { log } = workloadOf(history)
-  const own = operationsByKind(history).read!.filter(({ key }) => key.startsWith(OWN_KEY_PREFIX))
+  const own = operationsByKind(history).read!.filter(isOwn)
   const since = Math.max(own[0]!.start, own.at(-1)!.end - NOTICED_WITHIN_MS)
   return log.blocks
     .values()
@@ -73,8 +86,7 @@ class ReadJudge {
 
   next(read: Read): void {
     const range = headRangesOf(this.#history)(read.node, read.start, read.end)
-    if (read.key.startsWith(OWN_KEY_PREFIX) && range.high >= unreportedFrom(this.#history))
-      return void this.#tally.counts.cannotTell++
+    if (isOwn(read) && range.high >= unreportedFrom(this.#history)) return void this.#tally.counts.cannotTell++
     const outcome = this.#compare(read, range)
     const isWrong = outcome === 'wrong' || (outcome === 'suspect' && this.#wasNeverWritten(read, range))
     const missed = isWrong ? undefined : this.#findMissedWrite(read, range)

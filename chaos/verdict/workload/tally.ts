@@ -1,11 +1,13 @@
 // Counts the answers of one kind of query, and turns them into the result of a check.
 
 import type { Operation, OperationOf } from '../../../api/operations.ts'
-import { MAX_EVIDENCE } from '../../../api/verdict.ts'
+import { type Gap, MAX_EVIDENCE } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
-import { RESPONDS_WITHIN_MS } from '../../history/constants.ts'
+import { REPEATS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
+import { lastIndexUpTo } from '../../history/spans.ts'
+import { timelinesOf } from '../../history/timeline.ts'
 import { workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, passes } from '../answer.ts'
 
@@ -16,16 +18,31 @@ export const operationsByKind = oncePerHistory(
   ({ record }) => Object.groupBy(record.operations ?? [], ({ kind }) => kind) as ByKind,
 )
 
-/** Returns the result of a run without such queries. It has a gap if they are promised and Trellis' workload ran. */
+/** Returns the result of a run without such queries. It has a gap if a transaction was executed. */
 export function withoutQueries(
   history: RunHistory,
   kind: 'read' | 'lookup',
   isPromised: boolean | undefined,
 ): CheckResult {
-  const { rate = 0, whyNoSending } = history.record.workload ?? {}
-  const hasSent = rate > 0 && !whyNoSending && workloadOf(history).log.sent.some(it => it.executions.length > 0)
-  const gap = { reason: `no ${kind} was made`, fix: `check \`exec.${kind}\`, or lengthen \`heal.observe\`` }
-  return { answers: [], gaps: isPromised && hasSent ? [gap] : [] }
+  const { workload } = history.record
+  if (!workload || !workloadOf(history).log.sent.some(it => it.executions.length > 0)) return { answers: [] }
+  const isOwed = !!isPromised && workload.rate > 0 && !workload.whyNoSending
+  const fix = isOwed
+    ? `check \`exec.${kind}\`, or lengthen \`heal.observe\``
+    : `add \`exec.${kind}\`, or make some in a workload of your own`
+  return { answers: [], gaps: [{ reason: `no ${kind} was made`, fix, isPromised: isOwed }] }
+}
+
+/** Returns a gap for each node that answered these queries once, and has only given errors since the faults. */
+function findUnanswered({ faults, expected, full }: RunHistory, unit: string, queries: readonly Operation[]): Gap[] {
+  return [...Map.groupBy(queries, ({ node }) => node)].flatMap(([node, own]) => {
+    const answeredAt = own.reduce((last, it) => (it.outcome === 'ok' ? Math.max(last, it.start) : last), -Infinity)
+    if (!faults || answeredAt === -Infinity || answeredAt >= faults.to) return []
+    const errors = own.filter(({ start }) => start >= faults.to)
+    if (errors.length < REPEATS || !expected.includes(node) || !full.includes(node)) return []
+    const reason = `${node} has answered no ${unit} since the faults (${errors.at(-1)!.reason ?? 'no reason'})`
+    return { reason, fix: 'see its log' }
+  })
 }
 
 export class AnswerTally {
@@ -44,10 +61,13 @@ export class AnswerTally {
     this.#waitsUntil = Math.max(this.#waitsUntil, end + RESPONDS_WITHIN_MS + moreMs)
   }
 
-  /** Counts wrong answers. Only the first few of each `sort` at each node are described. */
-  wrong({ node }: Operation, sort: string, describe: () => Answer, count = 1): void {
+  /** Counts wrong answers. Only the first few of each `sort` are described, for each process of a node. */
+  wrong({ node, end }: Operation, sort: string, describe: () => Answer, count = 1): void {
     this.counts.wrong += count
-    const described = this.#failures.getOrInsert(`${node} ${sort}`, [])
+    // A known bug or an excuse may cover one process or release, and must not hide the next.
+    const answers = timelinesOf(this.#history).get(node)?.answers ?? []
+    const { startedAt } = answers[lastIndexUpTo(answers, ({ at }) => at, end)]?.status ?? {}
+    const described = this.#failures.getOrInsert(`${node} ${startedAt} ${sort}`, [])
     if (described.length < MAX_EVIDENCE) described.push(describe())
   }
 
@@ -62,12 +82,14 @@ export class AnswerTally {
           fix: 'report the `transactions` of each block, and the id and the effects of each transaction',
         }
       : { reason: `no ${unit} was answered (${queries.at(-1)?.reason ?? 'no reason'})`, fix: 'enable that query' }
+    const unanswered = findUnanswered(this.#history, unit, queries)
+    if (unanswered.length > 0) this.#waitsUntil = Math.max(this.#waitsUntil, this.#history.deadline)
     return {
       answers: [...failures, passes(text, this.#history.lastRoundAt < this.#waitsUntil)],
       limit,
       checked: { count: right, unit },
       figures: this.counts,
-      gaps: right > 0 ? [] : [{ ...gap, isPromised }],
+      gaps: (right > 0 ? unanswered : [gap]).map(gap => ({ ...gap, isPromised })),
     }
   }
 }

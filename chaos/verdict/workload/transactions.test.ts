@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { LossCause } from '../../../api/promises.ts'
+import { faultOn, grows, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   anotherFault,
@@ -89,6 +90,9 @@ const seenLate = all(unsampled(49_900, 55_000), ({ events }) => {
   for (const { event } of events)
     if (event.kind === 'block' && event.hash === 'm40') Object.assign(event, { at: 55_000, delayMs: 0, from: 'id-x' })
 })
+const failsAt = (start: number, block = 'm45') =>
+  all(sending(`f${start}`, { start }), executing(`f${start}`, block, failure))
+const allFail = all(unlimited, withWorkload({}), failsAt(45_000), failsAt(46_000), failsAt(47_000))
 const [waits, withNode] = ['still waits in a pool', '1 lost with a node that a fault stopped']
 
 testFinding('transactions', [
@@ -100,6 +104,10 @@ testFinding('transactions', [
   ['one fails in its block', 'passed', '5 of 5 included, 1 of them failed', missing, executing('x', 'm41', failure)],
   ['all do', 'untested', 'code 5', withoutTransactions, missing, executing('x', 'm41', failure), unlimited],
   ['none succeeds after the faults', 'untested', 'from after the faults', withWorkload({}), unlimited],
+  ['all fail after the faults', 'promise', /all 3 transactions since the faults failed .*code 5/, allFail],
+  ['some failed before too', 'untested', 'code 5', allFail, failsAt(500, 'm10')],
+  ["they are the team's own", 'untested', 'code 5', allFail, withWorkload({ rate: 0 })],
+  ['one succeeds again', 'passed', '3 of them failed', allFail, sending('x', { start: 48_000 }), executing('x', 'm46')],
 
   ['one is doubled', 'proof', 'is in the blocks 40, 42', doubled],
   ['so is another, in one block', 'proof', 'the first of 2 such', doubled, executing('tx1', 'm40')],
@@ -154,6 +162,7 @@ testFinding('transactions', [
   ['one follows a failure', 'passed', '1 behind one', missing, executing('x', 'l25', failure), child],
   ['that has used its nonce', 'promise', 'child', missing, executing('x', 'l25', { ...failure, spends: 'n' }), child],
   ['a replacement excuses nothing', 'promise', 'is lost', rivals(early, replacement), unlimited],
+  ['nor does one that is not marked', 'promise', 'is lost', rivals(early, { start: 54_000 }), unlimited],
   ['a hasty one proves nothing', 'missing-data', 'replaced before', rivals({}, replacement), unlimited],
   ['it replaces an excused one', 'passed', withNode, rivals({}, replacement), restart],
   ['it loses to the original', 'passed', '1 beaten', rivals(replacement)],
@@ -269,6 +278,41 @@ testFinding('transactions', [
   ['no accounts, but a limit', 'missing-data', 'no account', noAccounts],
   ['none was sent', 'missing-data', 'no node took', withoutTransactions],
   ['no fault was injected', 'absent', '', waiting, run => void run.windows.splice(0)],
+])
+
+/** One chain grows, and has executed one transaction. */
+const growing = (growth: Parameters<typeof grows>[0]) =>
+  all(
+    grows(growth),
+    losing('full-mempool'),
+    testnet({ blocks: 'turns', finality: 'instant' }),
+    run => {
+      run.operations = []
+      run.blockReadings = run.events.flatMap(({ node, event }) =>
+        event.kind === 'block' && node === 'a'
+          ? { ...event, node, start: event.at, end: event.at, transactions: [] }
+          : [],
+      )
+    },
+    sending('first', early),
+    executing('first', 'm3'),
+  )
+const withoutD = faultOn({ kind: 'partition', shape: 'isolate', direction: 'both' }, ['d'])
+const busy = growing({
+  gapAfter: () => 500,
+  makerOf: height => names[height % (height >= 40 && height <= 82 ? 3 : 4)]!,
+})
+
+testFindingAfter('transactions', all(busy, withoutD), [
+  ['a mempool fills late in a cut that its node wins', 'promise', 'is lost', lostAt(22_000), fullPool(39_000)],
+  ['it fills early', 'passed', 'full mempool', lostAt(22_000), fullPool(25_000)],
+  ['its node is cut off', 'passed', 'full mempool', sending('x', { node: 'd', start: 22_000 }), fullPool(39_000, 'd')],
+])
+
+testFindingAfter('transactions', run => void Object.assign(run, { aborted: 'by the user' }), [
+  ['an abort while it may come back', 'too-short', 'in no block', growing({ end: 100_000 }), missing],
+  ['an abort long after that', 'promise', 'is lost', growing({ end: 140_000 }), missing],
+  ['an abort while it is in a mempool', 'too-short', waits, growing({ end: 140_000 }), waiting],
 ])
 
 test('counts each fate', () => {

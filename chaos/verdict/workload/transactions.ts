@@ -1,13 +1,12 @@
 // Finding: the final chain executes each transaction that a node accepted, and none that it must not (ADR 112).
 
-import { hashKey } from '../../../api/hash.ts'
 import type { OperationOf } from '../../../api/operations.ts'
 import type { Gap } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment } from '../../history/wording.ts'
-import { workloadOf } from '../../history/workload.ts'
+import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proofsOf } from '../answer.ts'
 import { forbiddenExecutions, transactionName } from './executions.ts'
 import { type Fate, findFate, type MissingTransaction, unreadPart } from './fates.ts'
@@ -50,7 +49,7 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const count = (fates: readonly Fate[]) => fates.reduce((sum, fate) => sum + (byFate.get(fate)?.length ?? 0), 0)
   const wasAnyFound = included > 0 || missing.some(({ transaction }) => transaction.executions.length > 0)
   const isUseless = record.testnet.guessesTransactions && sent > 0 && included === failed
-  const losses = isUseless ? [] : judgeLosses(history, missing)
+  const losses = isUseless ? [] : [...judgeLosses(history, missing), ...failuresSinceFaults(history, counts)]
   const answers = [...proofs, ...losses, ...lateInclusions(history), ...refusalsSinceHeal(history)]
   const gap = answers.length === 0 && (isUseless ? uselessTransactions : findGap(history, counts))
   if (gap) {
@@ -85,21 +84,38 @@ const isAccepted = ({ outcome }: Send): boolean => outcome === 'ok'
 
 /** Counts the transactions by what happened to them. Only the few that are missing need a closer look. */
 function countTransactions(history: RunHistory) {
-  const { log, keptExecutions } = workloadOf(history)
-  const counts = { included: 0, failed: 0, refused: 0, unanswered: 0, lastSuccessSentAt: -Infinity, failure: '' }
+  const { log, keptExecutions, includedIn } = workloadOf(history)
+  const counts = { included: 0, refused: 0, unanswered: 0, lastSuccessSentAt: -Infinity }
+  const failures: { send: Send; reason: string; at: number }[] = []
   const missing: MissingTransaction[] = []
   for (const transaction of log.sent) {
     const { sends } = transaction
     const executions = keptExecutions(transaction)
     if (executions.length > 0) counts.included++
-    if (executions.some(({ result }) => result.failure === undefined)) counts.lastSuccessSentAt = sends[0]!.end
-    else if (executions[0]) {
-      counts.failed++
-      counts.failure = executions[0].result.failure!
-    } else if (sends.some(isAccepted)) missing.push(findFate(history, transaction))
+    if (executions.some(({ result }) => result.failure === undefined))
+      counts.lastSuccessSentAt = Math.max(counts.lastSuccessSentAt, sends[0]!.end)
+    else if (executions[0])
+      failures.push({ send: sends[0]!, reason: executions[0].result.failure!, at: includedIn(transaction)!.seenAt })
+    else if (sends.some(isAccepted)) missing.push(findFate(history, transaction))
     else counts[sends.every(({ outcome }) => outcome === 'failed') ? 'refused' : 'unanswered']++
   }
-  return { ...counts, missing }
+  return { ...counts, failed: failures.length, failures, missing }
+}
+
+type Counts = ReturnType<typeof countTransactions>
+
+/** Returns a failure if Trellis' transactions succeeded until the faults, and since then only fail in their blocks. */
+function failuresSinceFaults(history: RunHistory, { failures, lastSuccessSentAt, missing }: Counts): Answer[] {
+  const { record, faults, lastRoundAt, deadline } = history
+  const didWork = lastSuccessSentAt > -Infinity && failures.every(({ at }) => at > faults!.from)
+  const since = failures.filter(({ send }) => send.start >= faults!.to)
+  // The team's own transactions may be meant to fail, so for them this is only a gap.
+  if (!record.workload?.rate || !didWork || lastSuccessSentAt >= faults!.to || since.length < REPEATS) return []
+  const { at, reason } = since[0]!
+  const text = `all ${since.length} transactions since the faults failed in their blocks, and none before: ${reason}`
+  const operations = since.slice(0, REPEATS).map(({ send }) => send)
+  const isOpen = lastRoundAt < deadline || missing.some(({ fate }) => fate === 'waiting')
+  return [fails('promise', { text, at, operations, limit: 'transactions succeed again after the faults' }, isOpen)]
 }
 
 const uselessTransactions: Gap = {
@@ -109,8 +125,9 @@ const uselessTransactions: Gap = {
 }
 
 /** Returns why a run in which nothing went wrong has not tested the promise. */
-function findGap(history: RunHistory, counts: ReturnType<typeof countTransactions>): Gap | undefined {
-  const { included, failed, failure, missing, lastSuccessSentAt } = counts
+function findGap(history: RunHistory, counts: Counts): Gap | undefined {
+  const { included, failed, failures, missing, lastSuccessSentAt } = counts
+  const failure = failures.at(-1)?.reason
   const { rate, whyNoSending, whyUnsent, stopped } = history.record.workload ?? {}
   const because = (why: string | undefined): string => (why ? `: ${why}` : '')
   const fix = 'see why with `trellis check FILE`'
@@ -123,7 +140,8 @@ function findGap(history: RunHistory, counts: ReturnType<typeof countTransaction
   if (included === 0)
     return { reason: 'no transaction was included', fix: 'set `heal.lostTransactions` to excuse fewer' }
   if (included === failed) return { reason: `all transactions failed in their blocks${because(failure)}`, fix }
-  if (rate && lastSuccessSentAt < history.faults!.to) {
+  const hasTried = rate || failures.some(({ send }) => send.start >= history.faults!.to)
+  if (hasTried && lastSuccessSentAt < history.faults!.to) {
     const reason = `no transaction from after the faults succeeded${because(stopped?.reason ?? (failure || whyUnsent))}`
     return { reason, fix: 'see `spec.load`, and the errors in the report' }
   }
@@ -149,7 +167,7 @@ function judgeLosses(history: RunHistory, missing: readonly MissingTransaction[]
 
 function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): Answer {
   const { record, faults, lastRoundAt, deadline } = history
-  const { transaction, send, fate, isPooled, isFinal, replacement } = group[0]!
+  const { transaction, send, fate, isPooled, replacement } = group[0]!
   const operations = group
     .slice(0, REPEATS)
     .flatMap(it => [it.send, it.replacement ?? it.transaction.absences?.get(send.node) ?? []].flat())
@@ -182,8 +200,9 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
     suspects: record.testnet.offersTransactionsOnce ? [] : [send.node],
   }
   const said = say(fate === 'lost' ? state : `${state}, ${span(to - faults!.to)} after the faults`)
-  // Unless it was final or is replaced, it gets the longest observation: a node may bring back what it no longer shows.
-  return fails('promise', { ...said, ...causes }, !(replacement || isFinal) || lastRoundAt < deadline)
+  // A node may bring back what it no longer shows, so the run goes on until enough of the losses are certain.
+  const certain = group.filter(it => it.isSettled || ((it.replacement || it.isFinal) && lastRoundAt >= deadline))
+  return fails('promise', { ...said, ...causes }, certain.length <= (record.experiment.heal.lostTransactions ?? 0))
 }
 
 /** Returns the answer on the transaction that missed `heal.includedWithin` by most. */
@@ -191,11 +210,11 @@ function lateInclusions(history: RunHistory): Answer[] {
   const { includedWithinMs } = history.record.experiment.heal
   if (includedWithinMs === undefined) return []
   const { log, includedIn } = workloadOf(history)
-  const madeAfter = new Map(history.blocks.known.values().map(({ hash, notBefore }) => [hashKey(hash), notBefore]))
   const late = log.sent.flatMap(transaction => {
     const [block, send] = [includedIn(transaction), transaction.sends.find(isAccepted)]
     if (!block || !send) return []
-    const [from, to] = [Math.max(send.end, history.faults!.to), madeAfter.get(block.hash) ?? -Infinity]
+    const from = Math.max(send.end, history.faults!.to)
+    const to = blocksByKey(history).get(block.hash)?.notBefore ?? -Infinity
     const missedMs = to - from - includedWithinMs
     return missedMs > 0 ? { transaction, send, height: block.height, miss: { from, to, missedMs } } : []
   })

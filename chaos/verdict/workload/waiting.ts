@@ -1,8 +1,9 @@
 // How long a transaction may wait for a block, and what the chain's promises allow to happen to it meanwhile.
 
+import { hashKey } from '../../../api/hash.ts'
 import type { OperationOf } from '../../../api/operations.ts'
-import type { LossCause } from '../../../api/promises.ts'
-import { INCLUDING_BLOCKS, REPEATS, SPELL_MS } from '../../history/constants.ts'
+import { type LossCause, mayHaveLeader } from '../../../api/promises.ts'
+import { INCLUDING_BLOCKS, REPEATS, RETURNS_WITHIN_MS, SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
@@ -69,14 +70,24 @@ export function hadRoom(history: RunHistory, node: string, time: TimeSpan): bool
   return !hasTurns || countBlocksIn(all, time) === 0 || countBlocksIn(own, time) >= REPEATS
 }
 
-/** Returns when the network was cut, or any of these nodes was under a fault or had not yet recovered. */
+/** Tells whether the chain kept the last blocks that the node made in a cut, so that the cut held none of them up. */
+function hasProducedThrough(history: RunHistory, node: string, { from, to }: TimeSpan): boolean {
+  const own = producedBlocks(history).byMaker.get(node) ?? []
+  const last = own.slice(indexAt(own, from) + 1, indexAt(own, to) + 1).slice(-REPEATS)
+  const kept = last.filter(({ hash }) => workloadOf(history).onChain.has(hashKey(hash)))
+  // A new leader may have passed its transactions on to the old one.
+  return kept.length === REPEATS && !mayHaveLeader(history.record.testnet)
+}
+
+/** Returns when a cut kept any of these nodes from the chain, or one was under a fault or had not yet recovered. */
 function troubledSpans(history: RunHistory, nodes: readonly string[]): TimeSpan[] {
   const run = { from: history.injecting, to: history.lastRoundAt }
+  const cuts = history.windows.flatMap(({ compiled, record, gone }) =>
+    compiled.traits.splitsNetwork ? { from: record.plannedStart, to: gone } : [],
+  )
   return unionOf([
     ...nodes.flatMap(node => partsOutside(healthOf(history).get(node)!, run)),
-    ...history.windows.flatMap(({ compiled, record, gone }) =>
-      compiled.traits.splitsNetwork ? { from: record.plannedStart, to: gone } : [],
-    ),
+    ...cuts.filter(cut => !nodes.every(node => hasProducedThrough(history, node, cut))),
   ])
 }
 
@@ -87,15 +98,18 @@ const calmSpans = oncePerNode((history, node) =>
   partsOutside(troubledSpans(history, nodesBehind(history, node)), { from: -Infinity, to: Infinity }),
 )
 
+/** Returns the parts of the calm spans that lie in a wait. */
+function partsWithin(calm: readonly TimeSpan[], wait: TimeSpan): TimeSpan[] {
+  const [first, last] = [wait.from, wait.to].map(at => lastIndexUpTo(calm, ({ from }) => from, at))
+  return calm.slice(first, last! + 1).map(it => ({ from: Math.max(it.from, wait.from), to: Math.min(it.to, wait.to) }))
+}
+
 /** Tells whether a transaction that waited at the node for this time should have been in a block by its end. */
 export function wasOverdue(history: RunHistory, node: string, wait: TimeSpan): boolean {
   const { testnet, experiment } = history.record
-  const calm = calmSpans(history, node)
-  const [first, last] = [wait.from, wait.to].map(at => lastIndexUpTo(calm, ({ from }) => from, at))
-  return calm.slice(first, last! + 1).some(span => {
-    const time = { from: Math.max(span.from, wait.from), to: Math.min(span.to, wait.to) }
+  return partsWithin(calmSpans(history, node), wait).some(time => {
     // One that has met a fault may have to be offered again.
-    const leastMs = span.from > wait.from ? experiment.heal.withinMs : followsWithinMs(testnet)
+    const leastMs = time.from > wait.from ? experiment.heal.withinMs : followsWithinMs(testnet)
     return time.to - time.from >= leastMs && hadRoom(history, node, time)
   })
 }
@@ -104,6 +118,18 @@ const anyTrouble = oncePerHistory(history => {
   const ends = history.stops.flatMap(({ node, from }) => (history.stopped.has(node) ? { from, to: from + 1 } : []))
   return [...troubledSpans(history, history.expected), ...ends]
 })
+
+const commonCalm = oncePerHistory(history => partsOutside(anyTrouble(history), { from: -Infinity, to: Infinity }))
+
+/** Tells whether it was overdue for so long that no further wait can bring it back. */
+export function wasLongOverdue(history: RunHistory, node: string, wait: TimeSpan): boolean {
+  const { testnet, experiment } = history.record
+  const leastMs = Math.max(RETURNS_WITHIN_MS, experiment.heal.withinMs, 2 * INCLUDING_BLOCKS * testnet.blockIntervalMs)
+  // A node that makes no blocks depends on the others.
+  const isProducer = producedBlocks(history).byMaker.has(node) && !mayHaveLeader(testnet)
+  const calm = partsWithin(isProducer ? calmSpans(history, node) : commonCalm(history), wait)
+  return calm.some(time => time.to - time.from >= leastMs && hadRoom(history, node, time))
+}
 
 const fullPools = oncePerHistory(({ record: { operations = [] } }) => {
   const answers = operations.filter(operation => operation.kind === 'send' && operation.isPoolFull)
