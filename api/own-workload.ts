@@ -14,6 +14,7 @@ export const ownWorkloadFields = z.strictObject({
 export const ownWorkloadRunSchema = z.object({
   /** The number of its operations. Absent until it has ended. */
   operations: z.int().min(0).optional(),
+  endedAt: z.number().optional(),
   /** Why the run cannot pass, such as `ended with exit code 1 before the end of the run`. */
   problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
   /** The end of its other output, without keys. */

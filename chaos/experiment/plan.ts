@@ -93,13 +93,14 @@ export function planExperiment(
   const compiled = compile(experiment, testnet.nodes)
   const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
   const faults = compiled.map(fault => plannedFault(fault, compiled, testnet))
+  const load = describeLoad(testnet, steadyMs + restMs)
   return {
     experiment: experiment.name,
     testnet: testnet.name,
     seed: experiment.seed,
     finality: testnet.finality,
     faults: asWritten(faults, compiled, testnet),
-    workload: describeLoad(testnet, steadyMs + restMs),
+    workload: experiment.workload ? `your program${testnet.load?.whyNoSending ? '' : `, and ${load}`}` : load,
     warnings: withoutRepeats(compiled, [
       ...compiled.flatMap(fault => [
         ...unsupportedWarnings(fault, around),

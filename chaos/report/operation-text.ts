@@ -14,8 +14,12 @@ export function operationText(operation: Operation): string {
 }
 
 /** Returns a line with time and node for each operation of the finding. */
-export const proofLines = ({ operations = [] }: Pick<Finding, 'operations'>): string[] =>
-  operations.map(operation => `${clockText(operation.start)} ${operation.node}: ${operationText(operation)}`)
+export function proofLines({ operations = [], at = 0 }: Pick<Finding, 'operations' | 'at'>, most = Infinity): string[] {
+  // A short list must not end before the operation that went wrong.
+  const end = Math.max(most, operations.findLastIndex(({ start }) => start <= at) + 1)
+  const shown = operations.slice(0, end).slice(-most)
+  return shown.map(operation => `${clockText(operation.start)} ${operation.node}: ${operationText(operation)}`)
+}
 
 function exchangeOf(operation: Operation): [request: string, answer: string] {
   const where = 'height' in operation && operation.height !== undefined ? ` at height ${operation.height}` : ''

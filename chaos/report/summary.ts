@@ -162,7 +162,7 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
     ['Nodes', [listed(nodes, 3)], 1],
     ['When', at === undefined ? [] : [clockText(at)], 1],
     ['Evidence', evidence, output ? 2 : 4],
-    ['Operations', proofLines(lead), 4],
+    ['Operations', proofLines(lead, 4), 4],
     ['Output', last.map(line => cut(oneLine(line), columns)), LAST_LINES],
     ['Limit', lead.group === 'validity' || lead.cause === 'untested' ? [] : [limit], 2],
     ['Also', others.length > 3 ? [...others.slice(0, 2), `and ${others.length - 2} more`] : others, 3],

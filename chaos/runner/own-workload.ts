@@ -1,4 +1,4 @@
-// Runs the team's own workload from before the faults until the drain, and passes its operations on (ADR 111).
+// Runs the team's own workload from the steady state until the drain, and passes its operations on (ADR 111).
 import { MAX_OUTPUT_CHARS } from '../../api/commands.ts'
 import type { Operation } from '../../api/operations.ts'
 import { span } from '../../foundation/format.ts'
@@ -46,7 +46,11 @@ export class OwnWorkload {
   /** Starts it, and resolves with its first operation. Without one it aborts the run, which could not pass. */
   async start(): Promise<void> {
     const session = this.#session
-    const { target, testnet, recorder } = session
+    const { target, testnet, recorder, sampler, experiment } = session
+    // Blocks are read from the first sample on, so an earlier transaction could look lost.
+    const sampledBy = session.now() + experiment.steadyState.withinMs
+    await sampler.until(rounds => rounds.at(-1)?.views[0], sampledBy, session.signal)
+    if (session.signal.aborted) return
     const commands = target.commands!
     const names = testnet.nodes.map(({ name }) => name)
     const node = chooseNode(session, names)!
@@ -78,13 +82,11 @@ export class OwnWorkload {
   async #expectOperation(after: number, since: string): Promise<void> {
     const [session, { timeoutMs }] = [this.#session, this.#program]
     const deadline = Date.now() + timeoutMs
+    const fix = 'print JSON lines with a `kind`, flush each, and give requests a timeout'
     const wait = async (): Promise<void> => {
       while (this.#lastAt <= after && !this.#stopped.signal.aborted && !session.signal.aborted)
         if (Date.now() < deadline) await pause(POLL_MS)
-        else
-          this.#giveUp(
-            `reported no operation within ${span(timeoutMs)} ${since}; flush each line, and give requests a timeout`,
-          )
+        else this.#giveUp(`reported no operation within ${span(timeoutMs)} ${since}; ${fix}`)
     }
     await session.showWait('an operation of your workload', session.now() + asChainMs(timeoutMs), wait())
   }
@@ -129,7 +131,8 @@ export class OwnWorkload {
   #record(): void {
     const output = this.#recorded(this.#otherOutput.text, MAX_OUTPUT_CHARS)
     const failure = this.#problem && { problem: this.#problem, output }
-    this.#session.recorder.set({ ownWorkload: { operations: this.#counts.operations, ...failure } })
+    const endedAt = this.#session.now()
+    this.#session.recorder.set({ ownWorkload: { operations: this.#counts.operations, endedAt, ...failure } })
   }
 
   #recorded(text: string, maxChars = Infinity): string {

@@ -13,6 +13,8 @@ const ASSUMED_MS = 1_000
 /** A time below this is in seconds. One that is above it by a factor of 1,000 is in microseconds or nanoseconds. */
 const LEAST_TIME_MS = 1e11
 const KIND = /"kind"\s*:\s*"(send|lookup|read|events)"/
+/** Many languages print null for a field without a value. In these it is an answer, or its default would be a guess. */
+const KEEPS_NULL = ['value', 'outcome', 'node']
 
 const text = z.union([z.string(), z.int().transform(String)], {
   error: 'expected a text, or a whole number below 2^53',
@@ -93,7 +95,8 @@ export class ReportedOperations {
     if (!json && KIND.test(printed))
       throw new Error('it is no JSON; print each operation alone on its line, and flush it')
     if (!isMeant) return undefined
-    const line = checked(lineSchema, json)
+    const fields = Object.entries(json).filter(([name, value]) => value !== null || KEEPS_NULL.includes(name))
+    const line = checked(lineSchema, Object.fromEntries(fields))
     const { kind, reason, outcome = reason ? 'unknown' : 'ok' } = line
     if (outcome === 'ok' && line[answerFields[kind]] === undefined)
       throw new Error(`\`${answerFields[kind]}\` is missing; add it, or write \`"outcome": "unknown"\``)
@@ -113,7 +116,7 @@ export class ReportedOperations {
       return { key: OWN_KEY_PREFIX + key, ...(!this.#writtenKeys.has(key) && blind) }
     }
     if (kind !== 'send') return {}
-    if ((key === undefined) !== (value === undefined))
+    if (key === undefined ? typeof value === 'string' : value === undefined)
       throw new Error('it has only one of `key` and `value`; add the other')
     const all = key === undefined ? changes : [...changes, { key, set: value }]
     for (const change of all) if (this.#writtenKeys.size < MAX_OPERATIONS) this.#writtenKeys.add(change.key)

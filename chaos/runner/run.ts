@@ -74,13 +74,15 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
     const syncs = new SyncWatch(session)
     try {
       const watched = syncs.start()
+      // The steady state is the baseline of all comparisons, so it must have the same load as the rest of the run.
+      await own?.start()
       const steady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
       session.recorder.set({ steady })
       await session.flush()
       const unfit = target.timeLapse && (await whyNotFollowing(session))
       if (unfit) throw new PreflightFailed([unfit])
       if (!steady || session.signal.aborted) return
-      await Promise.all([watched, own?.start()])
+      await watched
       if (session.signal.aborted) return
       endRepeatedChecks = await startRepeatedChecks(session)
       await (script ? injectScript(session, script, syncs) : injectFaults(session, options.endsBy))

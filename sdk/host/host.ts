@@ -238,9 +238,9 @@ export class LibraryHost implements Handlers {
     workload?: number,
   ): Promise<EndedRun> {
     const ownWorkload = workload === undefined ? undefined : new FunctionWorkload()
-    if (ownWorkload && (this.#settings.cluster || parsed.value.spec.workload))
+    if (ownWorkload && (this.#settings.cluster || this.#settings.simulated || parsed.value.spec.workload))
       throw new UsageError(
-        'a workload function works only on this machine, and not beside `spec.workload`',
+        'a workload function works only with real nodes on this machine, and not beside `spec.workload`',
         'name one program in `spec.workload`',
         'invalid-input',
       )

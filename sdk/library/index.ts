@@ -6,6 +6,7 @@ import { TrellisError } from './error.ts'
 import { openHost, withHost } from './host-process.ts'
 import { withChecks } from './run-verdict.ts'
 import { runningTestnet, toHostInput } from './running-testnet.ts'
+import { withWorkload } from './workload.ts'
 import type {
   AttachOptions,
   ExperimentInput,
@@ -73,11 +74,11 @@ export async function attach(name: string, { signal, ...options }: AttachOptions
  */
 export async function run(
   experiment: ExperimentInput,
-  { on, signal, checks, ...options }: RunOnceOptions,
+  { on, signal, checks, workload: body, ...options }: RunOnceOptions,
 ): Promise<RunVerdict> {
   return await withHost(async host => {
     await host.call('start', { testnet: toHostInput(on), options }, signal)
-    const judged = await host.call('run', { experiment: toHostInput(experiment) }, signal)
+    const judged = await withWorkload(host, body, workload => host.call('run', { experiment: toHostInput(experiment), workload }, signal))
     return await withChecks(host, judged, { signal, checks })
   })
 }

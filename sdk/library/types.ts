@@ -54,6 +54,8 @@ export interface JudgeOptions extends AbortOptions {
 export interface RunOnceOptions extends StartOptions, JudgeOptions {
   /** The testnet that is started for the run. */
   readonly on: TestnetInput
+  /** Your own workload. It needs real nodes on this machine. */
+  readonly workload?: WorkloadFunction
   /** Runs Trellis' own nodes in virtual time. The same seed gives the same run. */
   readonly simulated?: boolean | { readonly seed: string }
   /** Runs the clients of other projects so many times as fast, from 2 to 50 (docs/guides/time-lapse.md). Only on this machine. */

@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../../api/log-line.ts'
 import { doubtKinds, findingIds, MAX_SHOWN_OPERATIONS } from '../../../api/verdict.ts'
+import { proofLines } from '../operation-text.ts'
 import { busyRun } from '../../../test/fixtures/chaos/busy-run.ts'
 import { reorgsUpTo } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
@@ -275,6 +276,12 @@ test('docs/guides/reports.md lists the figures of every finding', () => {
     for (const { id, figures } of judge(run).findings)
       for (const name of Object.keys(figures)) expect(rows.get(id), `${id}: ${name}`).toContain(`\`${name}\``)
   }
+})
+
+test('a short proof keeps the operation that went wrong', () => {
+  const read = { kind: 'read', outcome: 'ok', node: 'a', key: 'k' } as const
+  const operations = [1, 2, 3, 4, 5].map(start => ({ ...read, value: `v${start}`, start, end: start }))
+  expect(proofLines({ operations, at: 4 }, 2).join().match(/v\d/g)).toEqual(['v3', 'v4'])
 })
 
 test('shows only the operations behind a finding, on the timeline and in the text', () => {

@@ -41,8 +41,8 @@ export const emptySlotsIn = (history: RunHistory, spans: readonly TimeSpan[]): E
 /** Returns the rate of transactions in blocks of the final chain; null when no block of the run had any. */
 export function transactionRateIn(history: RunHistory, phase: readonly TimeSpan[]): number | null {
   const { blocks, record } = history
-  // Outside of this time the blocks are empty because Trellis sends nothing.
-  const { from = -Infinity, to = Infinity } = record.workload?.sending ?? {}
+  // Outside of this time the blocks are empty because nothing is sent.
+  const { from = -Infinity, to = record.ownWorkload?.endedAt ?? Infinity } = record.workload?.sending ?? {}
   const spans = partsInside(phase, { from, to })
   const ms = totalMs(spans)
   if (ms <= 0 || blocks.known.values().every(({ transactions }) => transactions === 0)) return null
