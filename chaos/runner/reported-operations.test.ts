@@ -22,7 +22,10 @@ test.each<[object, object]>([
     { reason: 'timeout', node: 'b' },
     { node: 'b', outcome: 'unknown' },
   ],
-  [{ reason: null, height: null, key: null, value: null }, { outcome: 'ok', changes: [] }],
+  [
+    { reason: null, height: null, key: null, value: null },
+    { outcome: 'ok', changes: [] },
+  ],
   [{ id: null, reason: 'timeout' }, { outcome: 'unknown' }],
   [{ node: 'ws://10.0.0.2:8545/' }, { node: 'b' }],
   [{ node: 'https://proxy/b' }, { node: 'b' }],

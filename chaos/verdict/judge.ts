@@ -103,7 +103,7 @@ const proofPremises: Readonly<Partial<Record<Finding['id'], readonly Premise[]>>
 function resultOf(history: RunHistory, id: Finding['id'], check = checks[id as FindingId].check): CheckResult {
   try {
     const result = check(history)
-    const answers = result.answers.map(answer => unlessKnown(history.record, answer))
+    const answers = result.answers.map(answer => unlessKnown(history, answer))
     return { ...result, answers: answers.map(answer => unlessExcused(history, answer, proofPremises[id])) }
   } catch (error) {
     const text = `the check \`${id}\` threw ${error}; please report that with the record of this run`

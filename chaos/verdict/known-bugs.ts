@@ -2,22 +2,34 @@
 
 import { listsVersion } from '../../api/known-bugs.ts'
 import { type KnownFind, MAX_EVIDENCE } from '../../api/verdict.ts'
-import type { RunRecord } from '../journal/record.ts'
+import type { RunHistory } from '../history/history.ts'
+import { oncePerHistory } from '../history/once.ts'
 import type { Answer, NamedResult } from './answer.ts'
 
-/** Returns the version that the node last reported before this time. */
-const versionAt = ({ samples }: RunRecord, name: string, time: number): string =>
-  samples.findLast(({ node, at, status }) => node === name && at <= time && status?.version !== undefined)?.status
-    ?.version ?? ''
+/** Returns for each node the versions that it reported, each with the time from which it did. */
+const releasesOf = oncePerHistory(({ record }) => {
+  const releases = new Map<string, { at: number; version: string }[]>()
+  for (const { node, at, status } of record.samples) {
+    const [own, version] = [releases.getOrInsert(node, []), status?.version]
+    if (version !== undefined && version !== own.at(-1)?.version) own.push({ at, version })
+  }
+  return releases
+})
+
+/** Returns the versions that the node ran in this time. */
+function versionsIn(history: RunHistory, node: string, from: number, to: number): string[] {
+  const own = releasesOf(history).get(node) ?? []
+  const ran = [own.findLast(({ at }) => at <= from), ...own.filter(({ at }) => at > from && at <= to)]
+  return ran.map(release => release?.version ?? '')
+}
 
 /** Marks a failure or a doubt as known if a listed bug has its symptom, and the release that each of its nodes ran. */
-export function unlessKnown(record: RunRecord, answer: Answer): Answer {
-  const { holds, symptom, nodes = [], at = Infinity, causedAt = at } = answer
-  if (holds || !symptom || nodes.length === 0) return answer
-  const versions = [...new Set(nodes.map(node => versionAt(record, node, causedAt)))]
-  const bug = record.testnet.knownBugs?.find(
-    bug => bug.symptom === symptom && versions.every(version => listsVersion(bug, version)),
-  )
+export function unlessKnown(history: RunHistory, answer: Answer): Answer {
+  const { holds, symptom, nodes = [], at = Infinity, causedAt = at, lastAt = causedAt } = answer
+  const { knownBugs } = history.record.testnet
+  if (holds || !knownBugs || !symptom || nodes.length === 0) return answer
+  const versions = [...new Set(nodes.flatMap(node => versionsIn(history, node, causedAt, lastAt)))]
+  const bug = knownBugs.find(bug => bug.symptom === symptom && versions.every(version => listsVersion(bug, version)))
   if (bug) return { ...answer, holds: true, known: { ...bug, versions } }
   const hint = `\`chain.promises.knownBugs\` can list this as \`${symptom}\` of version ${versions.join(', ') || '"*"'}`
   return { ...answer, evidence: [...(answer.evidence ?? []), hint] }

@@ -6,7 +6,6 @@ import { TrellisError } from './error.ts'
 import { openHost, withHost } from './host-process.ts'
 import { withChecks } from './run-verdict.ts'
 import { runningTestnet, toHostInput } from './running-testnet.ts'
-import { withWorkload } from './workload.ts'
 import type {
   AttachOptions,
   ExperimentInput,
@@ -19,6 +18,7 @@ import type {
   StartOptions,
   TestnetInput,
 } from './types.ts'
+import { withWorkload } from './workload.ts'
 
 export type { ApplicationAccount as Account, ChainParameters } from '../../api/access.ts'
 export type { Find, SearchKind } from '../../api/search.ts'
@@ -78,7 +78,9 @@ export async function run(
 ): Promise<RunVerdict> {
   return await withHost(async host => {
     await host.call('start', { testnet: toHostInput(on), options }, signal)
-    const judged = await withWorkload(host, body, workload => host.call('run', { experiment: toHostInput(experiment), workload }, signal))
+    const judged = await withWorkload(host, body, workload =>
+      host.call('run', { experiment: toHostInput(experiment), workload }, signal),
+    )
     return await withChecks(host, judged, { signal, checks })
   })
 }

@@ -58,7 +58,7 @@ test('passes a program whose transactions are all executed', async () => {
   expect(verdict.record.ownWorkload!.endedAt).toBeLessThan(phases.at(-1)!.at)
 })
 
-test('fails on the one transaction of a script\'s function that the node drops', async () => {
+test("fails on the one transaction of a script's function that the node drops", async () => {
   const ids: string[] = []
   const workload: WorkloadFunction = async ({ report, signal }) => {
     for (const node = net.node('miner-0').endpoints.rpc; !signal.aborted; await delay(50)) {
@@ -67,7 +67,10 @@ test('fails on the one transaction of a script\'s function that the node drops',
       report({ kind: 'send', node, start, id: ids.at(-1) })
     }
   }
-  const verdict = await net.experiment(chaos => chaos.inject({ run: { command: ['true'] } }), { heal: spec.heal, workload })
+  const verdict = await net.experiment(chaos => chaos.inject({ run: { command: ['true'] } }), {
+    heal: spec.heal,
+    workload,
+  })
   expectResult(verdict, 'failed')
   expect(findingIn(verdict, 'transactions').operations).toMatchObject([{ id: ids[3] }])
 })

@@ -97,6 +97,15 @@ describe('limits on the figures of a phase', () => {
   }
   const limitOf = (limit: Omit<Limit, 'during'>): RecordChange => all(measured, limited(limit))
 
+  test("the transaction rate leaves out the time after the team's workload", () => {
+    const ended: RecordChange = run => {
+      run.ownWorkload = { operations: 1, endedAt: 30_000 }
+      for (const { event } of run.events)
+        if (event.kind === 'block' && event.at > 31_000) Object.assign(event, { transactions: 0 })
+    }
+    expect(finding('limits', all(limitOf({ figure: 'transactionRate', atLeast: 4 }), ended)).passed).toBe(true)
+  })
+
   /** The value in the constructed run, and how the finding names it. A new limit does not compile without its line. */
   const figures = {
     lag: [5, 'largest lag: 5 blocks'],

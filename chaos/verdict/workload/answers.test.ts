@@ -1,6 +1,7 @@
 // The block mN comes at N seconds. It has the transaction tN, which pays 10 to `account` and sets `slot` to vN.
 
 import { expect, test } from 'vitest'
+import type { BugSymptom } from '../../../api/known-bugs.ts'
 import type { BlockResults, Operation, OperationOf } from '../../../api/operations.ts'
 import { faultOn, grows, hung, lateBy, staysOpen, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
@@ -221,19 +222,19 @@ const downFrom = (at: number) =>
 
 test.each([
   ['the last block before a long absence', ['index-lost-at-crash'], downFrom(30_600)],
-  ['a block that was made during it', [undefined], downFrom(22_600)],
+  ['a block that was made during it', ['not-indexed'], downFrom(22_600)],
   ['the last block before a kill', ['index-lost-at-crash'], killed(30)],
-  ['an older block', [undefined], killed(38)],
-  ['a block that was indexed before', [undefined], all(killed(31), lookup(30, 't30', { height: 30 }))],
-  ['the last block before a clean shutdown', [undefined], all(killed(30), shutDown)],
-  ['that and another block', ['index-lost-at-crash', undefined], all(killed(30), lookup(51, 't10'))],
+  ['an older block', ['not-indexed'], killed(38)],
+  ['a block that was indexed before', ['not-indexed'], all(killed(31), lookup(30, 't30', { height: 30 }))],
+  ['the last block before a clean shutdown', ['not-indexed'], all(killed(30), shutDown)],
+  ['that and another block', ['index-lost-at-crash', 'not-indexed'], all(killed(30), lookup(51, 't10'))],
 ])('the symptom of misses in %s', (_, symptoms, change) => {
   const { answers } = checkLookups(historyWith(found, missed, change))
   expect(answers.filter(({ holds }) => !holds).map(({ symptom }) => symptom)).toEqual(symptoms)
 })
 
 const issue = 'https://example.org/1'
-const listing = (version: string, symptom: 'index-lost-at-crash' | 'stale-read' = 'index-lost-at-crash') =>
+const listing = (version: string, symptom: BugSymptom = 'index-lost-at-crash') =>
   testnet({ knownBugs: [{ symptom, versions: [version], issue }] })
 const reports =
   (second: number, version: string): RecordChange =>

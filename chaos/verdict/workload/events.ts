@@ -97,5 +97,6 @@ function differs(history: RunHistory, query: Query, height: number, expected: Ev
     at: end,
     nodes: [node],
     operations: [...sends, { ...query, events: events.filter(event => event === seen[place]) }],
+    symptom: 'wrong-events',
   }
 }

@@ -35,7 +35,7 @@ export function forbiddenExecutions(history: RunHistory): { violations: Violatio
     return first && seenAt(first) > start - CLOCK_MS
   })
 
-  type Wording = (first: readonly TransactionFacts[], heights: string) => Pick<Violation, 'text' | 'limit'>
+  type Wording = (first: readonly TransactionFacts[], heights: string) => Pick<Violation, 'text' | 'limit' | 'symptom'>
   const violation = (cases: readonly (readonly TransactionFacts[])[], word: Wording): Violation[] => {
     const [first] = cases
     if (!first) return []
@@ -44,7 +44,8 @@ export function forbiddenExecutions(history: RunHistory): { violations: Violatio
     const operations = cases.slice(0, MAX_SHOWN_OPERATIONS).flatMap(all => all.flatMap(({ sends }) => sends[0] ?? []))
     const text = said.text + (cases.length > 1 ? ` (the first of ${cases.length} such cases)` : '')
     const at = Math.max(...executions.slice(0, 2).map(seenAt))
-    return [{ ...said, text, at, operations, nodes: [...new Set(operations.map(({ node }) => node))] }]
+    const lastAt = seenAt(cases.at(-1)!.flatMap(successes).at(-1)!)
+    return [{ ...said, text, at, lastAt, operations, nodes: [...new Set(operations.map(({ node }) => node))] }]
   }
   const alone = (all: readonly TransactionFacts[]) => all.map(each => [each])
   const name = ({ sends: [send], executions }: TransactionFacts): string =>
@@ -53,14 +54,17 @@ export function forbiddenExecutions(history: RunHistory): { violations: Violatio
     ...violation(history.record.testnet.repeatsTransactions ? [] : alone(doubled), ([first], heights) => ({
       text: `${name(first!)} was executed twice: it is in the blocks ${heights}`,
       limit: 'a chain that allows that says `promises.repeatsTransactions: true`',
+      symptom: 'executed-twice',
     })),
     ...violation(conflicts, ([one, other], heights) => ({
       text: `${name(one!)} and ${name(other!)} spend the same, and both were executed, in the blocks ${heights}`,
       limit: 'at most one of the transactions that spend the same nonce or coin succeeds',
+      symptom: 'double-spend',
     })),
     ...violation(alone(refused), ([first], heights) => ({
       text: `${name(first!)} was executed in block ${heights}; the refusal was "${first!.sends[0]!.reason ?? ''}"`,
       limit: 'a transaction that was sent once and refused is never executed',
+      symptom: 'executed-after-refusal',
     })),
   ]
   return { violations, doubled: doubled.length }

@@ -126,7 +126,13 @@ function misplaced(history: RunHistory, lookup: Lookup, executions: readonly Exe
     : 'is in no block of the chain'
   const seen = `${shortHash(id)} ${placeText(succeeded, height, block)}`
   const text = `${node} said ${moment(history, end)} that ${seen}, but it ${expected}`
-  return fails('proof', { text, at: end, nodes: [node], operations: withSend(history, lookup) })
+  return fails('proof', {
+    text,
+    at: end,
+    nodes: [node],
+    operations: withSend(history, lookup),
+    symptom: 'wrong-lookup',
+  })
 }
 
 function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: number, crashedAt?: number): Answer {
@@ -137,6 +143,7 @@ function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: nu
     text: `${node} did not find ${what}${cause}, ${moment(history, end)}`,
     evidence: [`expected ${id} in block ${block.height}, seen ${last.found === 'pool' ? 'in the mempool' : 'nowhere'}`],
     operations: withSend(history, last),
+    symptom: 'not-indexed',
     ...(crashedAt !== undefined && { symptom: 'index-lost-at-crash', causedAt: crashedAt }),
   })
 }

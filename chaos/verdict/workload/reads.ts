@@ -188,10 +188,13 @@ class ReadJudge {
       text: `${node} read ${seen} for ${key} ${moment(this.#history, end)}, but ${blocks} only ${right}`,
       at: end,
       nodes: [node],
-      evidence: openings.map(
-        it => `the replay starts from ${valueText(it.value)}, which ${it.node} read ${moment(this.#history, it.end)}`,
-      ),
+      evidence: openings
+        .slice(-1)
+        .map(
+          it => `the replay starts from ${valueText(it.value)}, which ${it.node} read ${moment(this.#history, it.end)}`,
+        ),
       operations: [read, ...openings, ...sends],
+      symptom: 'wrong-read',
     })
   }
 }

@@ -34,7 +34,7 @@ function findContradiction(history: RunHistory, { height, readings }: ReadBlock)
     const wrong = transactions?.find(({ contradiction }) => contradiction !== undefined)
     if (!wrong) continue
     const text = `${node} has a wrong receipt for ${shortHash(wrong.id)} in block ${height}: ${wrong.contradiction}`
-    return { text, at: end, nodes: [node], operations: sendsOf(history, wrong.id) }
+    return { text, at: end, nodes: [node], operations: sendsOf(history, wrong.id), symptom: 'wrong-receipt' }
   }
   return undefined
 }
@@ -65,5 +65,6 @@ function findChange(history: RunHistory, { height, readings, transactions }: Rea
       reading => `${reading.node} ${moment(history, reading.end)}: ${textsOf(reading)[place] ?? 'no such transaction'}`,
     ),
     operations: sendsOf(history, id),
+    symptom: 'changed-result',
   }
 }

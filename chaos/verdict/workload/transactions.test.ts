@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { BugSymptom } from '../../../api/known-bugs.ts'
 import type { LossCause } from '../../../api/promises.ts'
 import { faultOn, grows, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
@@ -25,7 +26,7 @@ import {
   withWorkload,
 } from '../../../test/fixtures/chaos/transaction-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { openFindings } from '../judge.ts'
+import { judge, openFindings } from '../judge.ts'
 
 const refusal = { outcome: 'failed', reason: 'pool full' } as const
 const timeout = { outcome: 'unknown' } as const
@@ -64,6 +65,8 @@ const onApp = (does: 'kill' | 'pause') =>
     nodeA({ processes: [{ name: 'app', ports: [] }] }),
     anotherFault({ kind: does, process: { does, name: 'app' } }, ['a'], 30_000, 35_000),
   )
+const knowing = (symptom: BugSymptom) =>
+  testnet({ knownBugs: [{ symptom, versions: ['*'], issue: 'https://a.org/1' }] })
 const guessed = testnet({ guessesTransactions: true })
 const offeredOnce = all(unlimited, testnet({ offersTransactionsOnce: true }))
 const doubled = executing('tx0', 'm42')
@@ -112,6 +115,8 @@ testFinding('transactions', [
   ['one is doubled', 'proof', 'is in the blocks 40, 42', doubled],
   ['so is another, in one block', 'proof', 'the first of 2 such', doubled, executing('tx1', 'm40')],
   ['the chain allows that', 'passed', '4 of 4 included, 1 duplicated', doubled, testnet({ repeatsTransactions: true })],
+  ['that is known, and one is lost', 'promise', 'is lost', doubled, lost, knowing('executed-twice')],
+  ['a known loss hides no other kind', 'proof', 'twice', doubled, lost, knowing('lost-transaction')],
   ['the copy fails', 'passed', /included$/, executing('tx0', 'm42', failure)],
   ['the copy is on the lost branch', 'passed', /included$/, executing('tx0', 'r23')],
   ['one of two rivals wins', 'passed', '1 beaten in a conflict', rivals(), executing('x', 'r23')],
@@ -320,6 +325,17 @@ test('counts each fate', () => {
     limit: expect.stringContaining('`promises.repeatsTransactions: true`'),
     figures: { sent: 5, included: 4, lost: 1, doubled: 1, refused: 1 },
   })
+})
+
+test('a known loss does not cover another after an upgrade', () => {
+  const upgraded: RecordChange = run => {
+    testnet({ knownBugs: [{ symptom: 'lost-transaction', versions: ['1'], issue: 'https://a.org/1' }] })(run)
+    for (const { at, status } of run.samples)
+      if (status) Object.assign(status, { version: at < 26_000 ? '1.0' : '2.0' })
+  }
+  const isKnown = (start: number) =>
+    judge(historyWith(upgraded, sending('x', { start: 24_000 }), sending('y', { start })).record).known?.length === 1
+  expect([25_000, 28_000].map(isKnown)).toEqual([true, false])
 })
 
 test('many like losses make one statement, with a few operations', () => {

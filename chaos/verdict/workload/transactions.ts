@@ -197,6 +197,8 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
   const causes = {
     arose: { from: group.at(-1)!.send.start, to: lastRoundAt },
     premises: ['calm', 'chain'] as const,
+    lastAt: group.at(-1)!.send.start,
+    symptom: isPooled ? ('stuck-transaction' as const) : ('lost-transaction' as const),
     suspects: record.testnet.offersTransactionsOnce ? [] : [send.node],
   }
   const said = say(fate === 'lost' ? state : `${state}, ${span(to - faults!.to)} after the faults`)
