@@ -1,5 +1,5 @@
 // The wallet beside a client's observer, as the runner reaches it.
-import type { z } from 'zod'
+import { z } from 'zod'
 import type { Wallet } from '../../api/wallet.ts'
 import { WALLET_PATH, walletCalls } from '../../api/wallet-calls.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
@@ -9,6 +9,8 @@ import { reasonOf } from './reason.ts'
 /** A call may take several requests to the client. Their own limits should end first, because those keep the ids. */
 const CALL_WITHIN_MS = workLimitMs(15_000)
 const BUSY = 503
+
+const compiled = new Map<keyof Wallet, z.ZodType>()
 
 /** Whether the call has surely not reached the wallet. */
 const wasNotDelivered = (error: unknown): boolean =>
@@ -22,7 +24,7 @@ export function remoteWallet(endpoint: NodeEndpoint): Wallet {
     const { adminUrl: base, adminToken: token } = endpoint
     const options = { signal: new AbortController().signal, timeoutMs: CALL_WITHIN_MS }
     const answer = await callNode({ base, token, method: 'POST', path: `${WALLET_PATH}/${method}`, body }, options)
-    const result = schema.parse(JSON.parse(answer))
+    const result = compiled.getOrInsertComputed(method, () => z.compile(schema)).parse(JSON.parse(answer)) as T
     if (Array.isArray(result) && result.length !== count)
       throw new Error(`the wallet gave ${result.length} results for ${count} requests`)
     return result

@@ -14,7 +14,7 @@ import { askDateHeader } from '../observer/json-request.ts'
 import { findPeer, validatorFinder } from '../observer/known-nodes.ts'
 import { BlockBatch } from './block-batch.ts'
 import { CometbftCalls } from './calls.ts'
-import { cometbft } from './preset/cometbft.ts'
+import { CALLS_PER_REQUEST, cometbft } from './preset/cometbft.ts'
 import { heightOfRound, roundOf } from './round.ts'
 import { askCometbft, type CometbftMethod, limits, parseCometbftAnswer } from './rpc.ts'
 import { cometbftTransactionId } from './transactions.ts'
@@ -45,7 +45,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const findValidator = (text: string) => byAddress.get(text) ?? findNamed(text)
   const claimed = config.client.identities?.[config.name]?.validator
 
-  const calls = new CometbftCalls(target)
+  const hasOurSettings = config.client.name === 'cometbft' && config.client.command !== undefined
+  const calls = new CometbftCalls(target, hasOurSettings ? CALLS_PER_REQUEST : undefined)
   const batch = new BlockBatch(target)
   /** The height of the last block that the client has announced, until the next poll. */
   let announced: number | undefined

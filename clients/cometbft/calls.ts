@@ -8,6 +8,8 @@ import { type CometbftAnswer, type CometbftMethod, limits, parseCometbftAnswer }
 
 /** The default of `rpc.max_request_batch_size`. */
 const USUAL_BATCH = 10
+/** Half the default of `rpc.max_body_bytes`. A node may close the connection of a longer request without an answer. */
+const MAX_PARAMS_CHARS = 500_000
 /** With this code a node refuses a batch that has too many calls or bytes, before it runs any of them. */
 const INVALID_REQUEST = -32600
 
@@ -27,8 +29,10 @@ export class CometbftCalls {
   async each<M extends CometbftMethod>(method: M, all: readonly object[]): Promise<(CometbftAnswer<M> | Error)[]> {
     const results: (CometbftAnswer<M> | Error)[] = []
     while (results.length < all.length) {
-      const some = all.slice(results.length, results.length + this.batch)
-      results.push(...(await this.#request(method, some).catch((error: Error) => some.map(() => error))))
+      const rest = all.slice(results.length)
+      const some = rest.slice(0, Math.min(this.batch, Math.ceil(MAX_PARAMS_CHARS / JSON.stringify(rest[0]).length)))
+      // The rest would each wait for a silent node, beyond the time limit of the wallet's call.
+      results.push(...(await this.#request(method, some).catch((error: Error) => rest.map(() => error))))
     }
     return results
   }

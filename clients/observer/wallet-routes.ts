@@ -3,6 +3,7 @@ import { json, Router } from 'express'
 import { z } from 'zod'
 import type { Wallet } from '../../api/wallet.ts'
 import { WALLET_PATH, walletCalls } from '../../api/wallet-calls.ts'
+import { compileLazily } from '../../foundation/compiled-schema.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 
 const MAX_BODY_BYTES = 1_024 * 1_024
@@ -14,9 +15,10 @@ export function walletRoutes(wallet: Wallet): Router {
   const routes = Router()
   for (const method of Object.keys(walletCalls) as (keyof Wallet)[]) {
     if (!wallet[method]) continue
+    const argument = compileLazily<z.ZodType>(walletCalls[method].argument)
     let open = 0
     routes.post(`${WALLET_PATH}/${method}`, json({ limit: MAX_BODY_BYTES }), async ({ body }, response) => {
-      const { data, error } = walletCalls[method].argument.safeParse(body)
+      const { data, error } = argument().safeParse(body)
       if (error) throw new HttpError('bad-request', z.prettifyError(error), 'body')
       if (open >= MAX_OPEN_CALLS) throw new HttpError('busy', `${open} earlier calls are still open`)
       open++

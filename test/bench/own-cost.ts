@@ -25,6 +25,8 @@ export async function measureOwnCost(cli: CommandLine, args: readonly string[]) 
   const processes: number[] = []
   while (!(await Promise.race([ended, delay(UPDATE_MS, false)]))) processes.push(ledger.update().length)
   ledger.update()
+  if (ledger.entries.some(({ command }) => command.includes('cli/main.ts')))
+    throw new Error('the command ran from source, which costs more than the bundle; run `npm run build`')
   const byKind: Record<string, number> = { others: ledger.shortLivedSeconds }
   for (const { command, seconds } of ledger.entries) {
     const [kind] = Object.entries(kinds).find(([, pattern]) => pattern.test(command))!

@@ -3,6 +3,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { SentTransaction, TransactionOrder, Wallet } from '../../api/wallet.ts'
 import { CometbftCalls } from '../../clients/cometbft/calls.ts'
+import { CALLS_PER_REQUEST } from '../../clients/cometbft/preset/cometbft.ts'
 import { askCometbft } from '../../clients/cometbft/rpc.ts'
 import { broadcast } from '../../clients/cometbft/transactions.ts'
 import { keyValueWallet } from '../../clients/cometbft/wallet.ts'
@@ -78,6 +79,12 @@ describe.skipIf(!(await hasClient('cometbft')))('the wallet of CometBFT', () => 
     const wallet = keyValueWallet(calls, '', 'key')
     expect(await wallet.terms()).toMatchObject({ keys: [], queries: ['lookup'] })
     expect(await wallet.query([{ kind: 'read', key: 'key-0' }])).toMatchObject([{ outcome: 'unknown' }])
+    // The preset allows large batches, and large transactions do not make them shrink.
+    calls.batch = CALLS_PER_REQUEST
+    const orders = Array.from({ length: CALLS_PER_REQUEST }, (_, serial) => ({ serial }))
+    for (const payloadBytes of [0, 8_192])
+      expect(await wallet.send({ run: 'r', orders, payloadBytes })).toMatchObject(orders.map(() => ({ outcome: 'ok' })))
+    expect(calls.batch).toBe(CALLS_PER_REQUEST)
   })
 })
 

@@ -9,6 +9,8 @@ import { cometbftPorts, E2E_SNAPSHOT_INTERVAL } from '../spec.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
 const ID_BYTES = 20
+/** With its default of 10, most of the workload's CPU time goes to HTTP. */
+export const CALLS_PER_REQUEST = 256
 
 /**
  * Time that a block takes besides the wait after a commit: three exchanges of messages, each delayed by up to 100 ms
@@ -157,7 +159,7 @@ const config = ({
   proxy_app: firstSnapshotHeight ? 'e2e' : 'kvstore',
   // This is the least that it allows. The sidecar adds the rest at a start without data.
   ...(firstSnapshotHeight && { statesync: { discovery_time: '5s' } }),
-  rpc: { laddr: `tcp://${host}:${api}` },
+  rpc: { laddr: `tcp://${host}:${api}`, max_request_batch_size: CALLS_PER_REQUEST },
   p2p: {
     laddr: `tcp://${host}:${p2p}`,
     ...peering({ name, peers }, discovery),

@@ -8,6 +8,7 @@ import { packageFolder } from '../../../foundation/package-folder.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine, realNodes } from '../../local/command-line.ts'
 import { measureOwnCost } from '../own-cost.ts'
+import { figure } from '../report.ts'
 import { against, type Bench, type BenchOptions } from '../row.ts'
 import { OLDER_COMMIT, runArguments } from '../run-cost.ts'
 import { checkoutOf } from '../versus/builds.ts'
@@ -25,10 +26,13 @@ async function measureRun(checkout: string, load: object | undefined, say: Bench
   try {
     const cost = await measureOwnCost(cli, runArguments(cli, { ...testnet, load }, experiment))
     if (cost.stdout === '') throw new Error(`the run has no verdict:\n${cost.stderr}`)
-    const blocks = keptBlocks(historyOf(parseRunRecord(cli.read('run'))))
+    const record = parseRunRecord(cli.read('run'))
+    const blocks = keptBlocks(historyOf(record))
     const count = blocks.reduce((sum, { transactions }) => sum + transactions, 0)
     const { result } = JSON.parse(cost.stdout) as Verdict
-    say(`${count} transactions in ${blocks.length} blocks, ${result}: ${cost.ownParts}`)
+    const { made = 0, due = 0 } = record.workload?.lookups ?? {}
+    const work = `${count} transactions in ${blocks.length} blocks, ${made} of ${due} lookups`
+    say(`${work}, ${result}: ${cost.ownParts}, clients ${figure(cost.clientSeconds)} s`)
     return { count, own: cost.ownSeconds, all: cost.ownSeconds + cost.clientSeconds }
   } finally {
     await cli.remove()

@@ -1,16 +1,25 @@
 // What the checks of the workload find, and what they cost. `--only` selects among the parts below. The live runs of
 // sound clients are in `verdicts --only quiet`.
-import { inParts } from '../row.ts'
+import { type Bench, inParts } from '../row.ts'
 import { lostIndex, rareBugBench, serializableReads } from './bugs.ts'
 import { cpuOfTransaction } from './cpu.ts'
 import { millionOperations } from './million.ts'
 
-export const workloadBench = inParts({
-  'planted-loss': rareBugBench('loses-one'),
-  'planted-double': rareBugBench('executes-one-twice'),
-  'planted-read': rareBugBench('one-wrong-read'),
-  cometbft: lostIndex,
-  etcd: serializableReads,
-  cpu: cpuOfTransaction,
-  million: millionOperations,
-})
+/** These only need a verdict, so they run side by side. A run with a loss waits longest, for its transaction. */
+const bugParts = [
+  inParts({ 'planted-loss': rareBugBench('loses-one') }),
+  inParts({
+    etcd: serializableReads,
+    'planted-double': rareBugBench('executes-one-twice'),
+    'planted-read': rareBugBench('one-wrong-read'),
+  }),
+  inParts({ cometbft: lostIndex }),
+]
+const speedParts = inParts({ cpu: cpuOfTransaction, million: millionOperations })
+
+export const workloadBench: Bench = async options => {
+  const running = bugParts.map(part => part(options))
+  // An error must not end the process before the other parts have taken their testnets down.
+  await Promise.allSettled(running)
+  return [...(await Promise.all(running)).flat(), ...(await speedParts(options))]
+}
