@@ -4,7 +4,7 @@ import { hashKey } from '../../api/hash.ts'
 import type { BlockResults, OperationOf, QueryResult } from '../../api/operations.ts'
 import type { WalletQuery } from '../../api/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { type Rng, sample, sampleInOrder } from '../../foundation/random.ts'
+import { type Rng, sample, sampleInOrder, shuffled } from '../../foundation/random.ts'
 import { heightAtDepth } from '../model/convergence.ts'
 import { reasonOf } from '../target/reason.ts'
 import { type BlockReader, type FollowedBlock, hasBlock, type ReadNode } from './block-reader.ts'
@@ -16,8 +16,8 @@ const VISIT = { blocks: 64, calls: 512, retries: 64 }
 const SAVED_SECONDS = 20
 /** A crash endangers the newest blocks, so these are checked again as soon as the node is back. */
 const ENDANGERED_BLOCKS = 8
-/** So many earlier blocks are checked again at the end. */
-const CLOSING_BLOCKS = { restarted: 256, other: 16 }
+/** So many blocks from before a restart are checked again at the end, and others up to both limits. */
+const REVIEW = { blocks: 256, executions: 2_000 }
 /** A lookup that disagrees with the block is repeated after this time, which doubles with each try. */
 const RETRY_MS = 500
 const MAX_TRIES = 8
@@ -25,9 +25,12 @@ const MAX_MISSES = 1_000
 /** The results of a block are read at more nodes until these have returned about so many executions. */
 const COMPARED_EXECUTIONS = 200
 const MAX_COMPARING_NODES = 8
-/** Each visit reads so many keys that were just written. Events are read in every few visits. */
+/** Each visit reads so many keys that were just written. */
 const WRITTEN_KEYS = 3
-const EVENTS = { everyVisits: 4, blocks: 16, executions: 500 }
+/** The first visits after a restart read more keys, because the next write may repair a wrong value. */
+const AFTER_RESTART = { visits: 3, keys: 48 }
+/** Events are read in every few visits, in ranges of this size. */
+const EVENTS = { everyVisits: 4, ranges: 32, blocks: 16, executions: 500 }
 
 type Answer = OperationOf<QueryResult['kind']>
 
@@ -52,12 +55,15 @@ export class NodeReader {
   readonly #due = new Set<FollowedBlock>()
   /** For each block that was checked, when the process that answered had started. */
   readonly #checked = new Map<FollowedBlock, number>()
+  /** The blocks whose events the node has given. */
+  readonly #withEvents = new Set<FollowedBlock>()
   readonly #misses = new Map<string, BlockLookup & { tries: number; dueAt: number }>()
   readonly #lookups = { due: 0, made: 0 }
   #startedAt: number | undefined
   /** The time up to which its lookups per second are used. */
   #usedUntil = 0
   #visits = 0
+  #restartVisit = Number.NEGATIVE_INFINITY
 
   constructor(parts: NodeReaderParts) {
     this.#parts = parts
@@ -93,28 +99,40 @@ export class NodeReader {
       .find(block => block.executions?.length)
     const changed = sample(newest?.executions ?? [], WRITTEN_KEYS, rng).flatMap(({ changes = [] }) => changes)
     const fresh = [written, changed.flatMap(({ key }) => (own.has(key) ? key : []))]
-    const keys = [...new Set([...fresh.flatMap(some => sample(some, WRITTEN_KEYS, rng)), ...sample([...own], 1, rng)])]
+    if ((this.#startedAt ?? node.startedAt) !== node.startedAt) this.#restartVisit = this.#visits
+    const hasRestarted = this.#visits - this.#restartVisit < AFTER_RESTART.visits
+    const others = sample([...own], hasRestarted ? AFTER_RESTART.keys : 1, rng)
+    const keys = [...new Set([...fresh.flatMap(some => sample(some, WRITTEN_KEYS, rng)), ...others])]
     const queries = keys.map((key): WalletQuery => ({ kind: 'read', key }))
     const height = heightAtDepth(node.chain, 1 + Math.floor(rng() * ENDANGERED_BLOCKS))
     if (keys[0] !== undefined && height >= blocks.fromHeight) queries.push({ kind: 'read', key: keys[0], height })
-    if (++this.#visits % EVENTS.everyVisits === 0) {
-      let [fromHeight, executions] = [0, 0]
-      for (const block of blocks.blocksOf(node.chain).take(EVENTS.blocks)) {
-        if (executions < EVENTS.executions) fromHeight = block.height
-        executions += block.executions?.length ?? 0
-      }
-      if (fromHeight > 0) queries.push({ kind: 'events', fromHeight, toHeight: node.chain.height })
-    }
     await this.ask(node, queries)
+    if (++this.#visits % EVENTS.everyVisits === 0) await this.readEvents(node)
+  }
+
+  /** Reads the events of the node's newest blocks, and of all others that it was not asked about, as after a reorg. */
+  async readEvents(node: ReadNode): Promise<void> {
+    if (!node.terms.queries.includes('events')) return
+    const ranges = runsOf(this.#parts.blocks.blocksOf(node.chain), EVENTS)
+      .filter((range, position) => position === 0 || range.some(block => !this.#withEvents.has(block)))
+      .take(EVENTS.ranges)
+    for (const range of ranges.toArray()) {
+      const query = { kind: 'events', fromHeight: range.at(-1)!.height, toHeight: range[0]!.height } as const
+      const [answer] = await this.ask(node, [query])
+      if (answer?.outcome !== 'ok') return
+      for (const block of range) this.#withEvents.add(block)
+    }
   }
 
   /** Makes earlier blocks due again, above all those that the node was asked about before its last restart. */
   reviewBlocks({ startedAt }: ReadNode): void {
+    const { rng } = this.#parts
     const { restarted = [], other = [] } = Object.groupBy(this.#checked.keys(), block =>
       this.#checked.get(block) === startedAt ? 'other' : 'restarted',
     )
-    for (const block of sample(restarted, CLOSING_BLOCKS.restarted, this.#parts.rng)) this.#due.add(block)
-    for (const block of sample(other, CLOSING_BLOCKS.other, this.#parts.rng)) this.#due.add(block)
+    const [some = []] = runsOf(shuffled(other, rng), REVIEW)
+    for (const block of [...sample(restarted, REVIEW.blocks, rng), ...some]) this.#due.add(block)
+    this.#withEvents.clear()
   }
 
   /** Looks up the transactions of the blocks that are due, and reads their results. Returns whether more are due. */
@@ -232,6 +250,19 @@ export class NodeReader {
       }
     }
   }
+}
+
+/** Splits the blocks into runs. Each ends with the block that reaches one of the limits. */
+function* runsOf(blocks: Iterable<FollowedBlock>, limits: Record<'blocks' | 'executions', number>) {
+  const run: FollowedBlock[] = []
+  let executions = 0
+  for (const block of blocks) {
+    executions += block.executions?.length ?? 0
+    if (run.push(block) < limits.blocks && executions < limits.executions) continue
+    executions = 0
+    yield run.splice(0)
+  }
+  if (run.length > 0) yield run
 }
 
 const queryFor = ({ execution: { id } }: BlockLookup): WalletQuery => ({ kind: 'lookup', id })

@@ -116,6 +116,7 @@ export class WorkloadReader {
         const keys = new Set([...node.terms.keys, ...[...this.#written].slice(-most)])
         if (this.#readsState) await reader.ask(node, readsOf(keys))
         if (isNew) reader.reviewBlocks(node)
+        if (this.#readsState) await reader.readEvents(node)
         while (await reader.checkBlocks(node));
       }),
     )
