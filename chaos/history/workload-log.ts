@@ -24,6 +24,8 @@ export interface TransactionFacts {
   executions: readonly Execution[]
   /** The last lookup at each node that found it in no block. */
   absences?: Map<string, OperationOf<'lookup'>>
+  /** The lookups that have found it nowhere, since a node last showed it in a mempool. */
+  denials?: OperationOf<'lookup'>[]
 }
 
 const NONE: readonly never[] = []
@@ -85,6 +87,8 @@ export class WorkloadLog {
     if (found === 'pool') this.nodesShowingPools.add(node)
     const facts = this.#factsOf(id)
     facts.absences = (facts.absences ?? new Map()).set(node, lookup)
+    if (found === 'pool' || !facts.denials) facts.denials = []
+    if (found === 'nowhere') facts.denials.push(lookup)
   }
 
   #addReading(reading: BlockReading): void {

@@ -22,6 +22,8 @@ const REVIEW = { blocks: 256, executions: 2_000 }
 const RETRY_MS = 500
 const MAX_TRIES = 8
 const MAX_MISSES = 1_000
+/** A transaction that waits is looked up at its node after this time, and again whenever its wait has doubled. */
+const WAITING = { ms: 6_000, perVisit: 32, most: 10_000 }
 /** The results of a block are read at more nodes until these have returned about so many executions. */
 const COMPARED_EXECUTIONS = 200
 const MAX_COMPARING_NODES = 8
@@ -58,6 +60,8 @@ export class NodeReader {
   /** The blocks whose events the node has given. */
   readonly #withEvents = new Set<FollowedBlock>()
   readonly #misses = new Map<string, BlockLookup & { tries: number; dueAt: number }>()
+  /** The transactions that the node has accepted and that none of its blocks has, by `hashKey`, the oldest first. */
+  readonly #waiting = new Map<string, { readonly id: string; readonly since: number; waitMs: number }>()
   readonly #lookups = { due: 0, made: 0 }
   #startedAt: number | undefined
   /** The time up to which its lookups per second are used. */
@@ -74,6 +78,23 @@ export class NodeReader {
     const { due, made } = this.#lookups
     const waiting = this.#due.values().filter(block => made > 0 && !this.#checked.has(block))
     return { due: waiting.reduce((sum, { executions }) => sum + (executions?.length ?? 0), due), made }
+  }
+
+  noteAccepted(id: string): void {
+    const { now, lookupsPerSecond } = this.#parts
+    if (lookupsPerSecond > 0) this.#waiting.set(hashKey(id), { id, since: now(), waitMs: WAITING.ms })
+    dropOldest(this.#waiting, WAITING.most)
+  }
+
+  /** Looks up transactions that wait for a block. A later restart cannot excuse one that is gone already. */
+  async checkWaiting(node: ReadNode): Promise<void> {
+    const now = this.#parts.now()
+    const all = this.#waiting.values().filter(({ since, waitMs }) => now - since >= waitMs)
+    const due = all.take(WAITING.perVisit).toArray()
+    for (const waiting of due) waiting.waitMs = 2 * (now - waiting.since)
+    const queries = due.map(({ id }): WalletQuery => ({ kind: 'lookup', id }))
+    for (const answer of await this.ask(node, queries))
+      if (answer.kind === 'lookup' && answer.found === 'block') this.#waiting.delete(hashKey(answer.id))
   }
 
   /** Sends the queries that the node's wallet can make, and records the answers. */
@@ -148,6 +169,7 @@ export class NodeReader {
     for (const block of due) {
       this.#due.delete(block)
       this.#checked.set(block, node.startedAt)
+      if (this.#waiting.size > 0) for (const { id } of block.executions!) this.#waiting.delete(hashKey(id))
     }
     for (const block of compared) await blocks.read(block, node)
     return due.length === VISIT.blocks

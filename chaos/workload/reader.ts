@@ -71,14 +71,17 @@ export class WorkloadReader {
         if (this.#readsState) await reader.readState(node, this.#justWritten)
         await reader.retryMisses(node, false)
         await reader.checkBlocks(node)
+        await reader.checkWaiting(node)
       })
     }
   }
 
   /**
-   * Notes the keys that these transactions write. One that is executed already is read immediately, at another node.
+   * Notes these transactions and their keys. One that is executed already is read immediately, at another node.
    */
   noteSent(sent: readonly SentTransaction[], source: string): void {
+    const holder = this.#parts.log.unchecked === 0 ? this.#visited.get(source)?.reader : undefined
+    for (const { id, outcome } of sent) if (outcome === 'ok' && id !== undefined) holder?.noteAccepted(id)
     const keysOf = (some: readonly SentTransaction[]) => some.flatMap(({ changes = [] }) => changes.map(it => it.key))
     const keys = keysOf(sent)
     for (const key of keys) this.#written.add(key)

@@ -2,9 +2,10 @@
 
 import { hashKey } from '../../../api/hash.ts'
 import type { OperationOf } from '../../../api/operations.ts'
-import { CLOCK_MS, INCLUDING_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from '../../history/constants.ts'
+import { CLOCK_MS, INCLUDING_BLOCKS, REPEATS, RESPONDS_WITHIN_MS, SPELL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
+import { processEnds, timelineOf } from '../../history/timeline.ts'
 import { workloadOf } from '../../history/workload.ts'
 import type { TransactionFacts } from '../../history/workload-log.ts'
 import { observeMs } from '../../model/run-length.ts'
@@ -95,6 +96,24 @@ function readyTime(history: RunHistory, { executions }: TransactionFacts, send: 
   return used ? Math.max(sentAt, onChain.get(used.block.hash)!.seenAt) : Infinity
 }
 
+/** Tells whether the process that accepted it no longer knew it, although no block and no rival had taken it. */
+function wasDropped(history: RunHistory, transaction: TransactionFacts, send: OperationOf<'send'>): boolean {
+  const { log, chain } = workloadOf(history)
+  const { node, spends = '' } = send
+  if (transaction.executions.length > 0 || !log.nodesShowingPools.has(node) || !history.nodeOf(node)) return false
+  const from = readyTime(history, transaction, send)
+  // It may have been passed on to a peer, which needs blocks with room.
+  const hadTime = (to: number): boolean =>
+    to - from >= RESPONDS_WITHIN_MS && countBlocksIn(chain, { from, to }) >= REPEATS && !isDraining(history, to)
+  const denial = transaction.denials?.find(it => it.node === node && hadTime(it.start))
+  if (!denial) return false
+  const rivals = [...(log.conflicts.get(spends) ?? [])].filter(it => it !== transaction)
+  const timeline = timelineOf(history, node)
+  const ends = [...processEnds(timeline), ...timeline.stops].filter(({ to }) => to >= send.start)
+  const causes = [...rivals.map(({ sends }) => sends[0]?.start ?? -Infinity), ...ends.map(it => it.from - SPELL_MS)]
+  return causes.every(at => at > denial.end)
+}
+
 /** Returns the fate of a transaction that was accepted and is in no block that was read. The run has had its faults. */
 export function findFate(history: RunHistory, transaction: TransactionFacts): MissingTransaction {
   const { log, includedIn } = workloadOf(history)
@@ -104,7 +123,9 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
   const isFinal = wasFinal(history, transaction)
   const accepted = transaction.sends.filter(({ outcome }) => outcome === 'ok')
   const excuseOf = (send: OperationOf<'send'>): LossExcuse | undefined =>
-    lossExcuses(history, send, readyTime(history, transaction, send)).find(excuse => excuse !== 'restart' || !isPooled)
+    lossExcuses(history, send, readyTime(history, transaction, send)).find(
+      excuse => excuse !== 'restart' || !(isPooled || wasDropped(history, transaction, send)),
+    )
   // Each node that accepted it needs an excuse.
   const unexcused = accepted.find(send => isFinal || !excuseOf(send))
   const send = unexcused ?? accepted[0]!
@@ -121,7 +142,8 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
   const excuse = unexcused ? undefined : excuseOf(send)
   if (excuse && heal.lostTransactions === undefined) return as(excuse)
   // A replacement that came too soon may have displaced one that was only slow.
-  if (replacement && !excuse && !wasOverdue(history, send.node, { from: readyAt, to: includedIn(winner!)!.seenAt }))
+  const isDoubtful = replacement && !excuse && !wasDropped(history, transaction, send)
+  if (isDoubtful && !wasOverdue(history, send.node, { from: readyAt, to: includedIn(winner!)!.seenAt }))
     return as('unclear')
   if (send.id === undefined || send.start <= unreadPart(history).unclearUntil) return as('unclear')
   if (replacement) return as('lost')

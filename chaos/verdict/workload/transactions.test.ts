@@ -96,6 +96,15 @@ const seenLate = all(unsampled(49_900, 55_000), ({ events }) => {
 const failsAt = (start: number, block = 'm45') =>
   all(sending(`f${start}`, { start }), executing(`f${start}`, block, failure))
 const allFail = all(unlimited, withWorkload({}), failsAt(45_000), failsAt(46_000), failsAt(47_000))
+/** Node a takes x too shortly before the cut for it to be overdue, and answers a lookup before its restart. */
+const deniedAt = (at: number) =>
+  all(
+    sending('x', { start: 12_000, spends: 'n' }),
+    lookingUp('tx0', 'pool'),
+    lookingUp('x', 'nowhere', 'a', at),
+    restart,
+  )
+const beaten = (fields: object) => all(sending('y', { spends: 'n', ...fields }), executing('y', 'm45'))
 const [waits, withNode] = ['still waits in a pool', '1 lost with a node that a fault stopped']
 
 testFinding('transactions', [
@@ -170,6 +179,18 @@ testFinding('transactions', [
   ['nor does one that is not marked', 'promise', 'is lost', rivals(early, { start: 54_000 }), unlimited],
   ['a hasty one proves nothing', 'missing-data', 'replaced before', rivals({}, replacement), unlimited],
   ['it replaces an excused one', 'passed', withNode, rivals({}, replacement), restart],
+  ['one was gone before the restart', 'promise', 'x, which a took', deniedAt(19_000)],
+  ['it was replaced after that', 'promise', 'is lost', deniedAt(19_000), beaten(replacement)],
+  ['it was only not in the mempool yet', 'passed', withNode, deniedAt(13_000)],
+  ['its node was shutting down', 'passed', withNode, deniedAt(29_500)],
+  ['it came back', 'passed', withNode, deniedAt(19_000), lookingUp('x', 'pool', 'a', 25_000)],
+  [
+    'a rival displaced it',
+    'passed',
+    withNode,
+    deniedAt(19_000),
+    sending('y', { ...timeout, spends: 'n', start: 13_000 }),
+  ],
   ['it loses to the original', 'passed', '1 beaten', rivals(replacement)],
 
   ['its mempool was full', 'passed', '1 lost to a full mempool', lost, fullPool(25_100), losing('full-mempool')],

@@ -1,0 +1,78 @@
+// Which questions a node gets. The block with the hash H has the one transaction tH.
+
+import { expect, test } from 'vitest'
+import type { QueryResult } from '../../api/operations.ts'
+import type { Wallet, WalletQuery } from '../../api/wallet.ts'
+import { fastRng } from '../../foundation/random.ts'
+import { BlockReader, type ReadNode } from './block-reader.ts'
+import { NodeReader } from './node-reader.ts'
+import { OperationLog } from './operation-log.ts'
+
+const HEIGHT = 60
+const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1)
+
+function setUp() {
+  const [asked, clock] = [[] as WalletQuery[], { now: 100_000 }]
+  const parts = { log: new OperationLog(() => {}), now: () => clock.now }
+  const blocks = new BlockReader([{ name: 'a', height: 0, recent: ['m0'] }], { ...parts, heightOf: () => undefined })
+  const reader = new NodeReader({ ...parts, blocks, rng: fastRng('test'), nodes: 1, lookupsPerSecond: 1_000 })
+  const wallet: Pick<Wallet, 'query' | 'results'> = {
+    results: async () => null,
+    async query(queries) {
+      asked.push(...queries)
+      return queries.map((query): QueryResult => ({ ...query, outcome: 'ok' }))
+    },
+  }
+  const terms = { accounts: 0, keys: upTo(40).map(String), queries: ['lookup', 'read', 'events'], batch: 8 } as const
+  function nodeOn(branch: string): ReadNode {
+    const chain = { name: 'a', height: HEIGHT, recent: upTo(HEIGHT).map(depth => `${branch}${HEIGHT + 1 - depth}`) }
+    for (const block of blocks.blocksOf(chain)) block.executions = [{ id: `t${block.hash}` }]
+    return { name: 'a', wallet: wallet as Wallet, terms, chain, startedAt: 1, isCurrent: true }
+  }
+  /** Returns the ids, the keys and the heights of events that the work asks for. */
+  async function askedBy(work: Promise<unknown>): Promise<Set<unknown>> {
+    await work
+    const subjectsOf = (query: WalletQuery): unknown[] =>
+      query.kind === 'events'
+        ? upTo(query.toHeight).slice(query.fromHeight - 1)
+        : ['id' in query ? query.id : query.key]
+    return new Set(asked.splice(0).flatMap(subjectsOf))
+  }
+  return { reader, clock, nodeOn, askedBy, node: nodeOn('m') }
+}
+
+test('the events of every block are read, and again after a deep reorg and at the end', async () => {
+  const { reader, node, nodeOn, askedBy } = setUp()
+  const all = new Set(upTo(HEIGHT))
+  expect(await askedBy(reader.readEvents(node))).toEqual(all)
+  expect(await askedBy(reader.readEvents(node))).toEqual(new Set(upTo(HEIGHT).slice(-16)))
+  expect(await askedBy(reader.readEvents(nodeOn('r')))).toEqual(all)
+  reader.reviewBlocks(node)
+  expect(await askedBy(reader.readEvents(node))).toEqual(all)
+})
+
+test('the end of a short run looks up all transactions again', async () => {
+  const { reader, node, askedBy } = setUp()
+  await askedBy(reader.checkBlocks(node))
+  reader.reviewBlocks(node)
+  expect((await askedBy(reader.checkBlocks(node))).size).toBe(HEIGHT)
+})
+
+test('all keys are read after a restart', async () => {
+  const { reader, node, askedBy } = setUp()
+  await askedBy(reader.checkBlocks(node))
+  expect((await askedBy(reader.readState(node, []))).size).toBe(1)
+  expect(await askedBy(reader.readState({ ...node, startedAt: 2 }, []))).toEqual(new Set(node.terms.keys))
+})
+
+test('a transaction that waits is looked up less and less often', async () => {
+  const { reader, node, clock, askedBy } = setUp()
+  for (const id of ['tm5', 'lost']) reader.noteAccepted(id)
+  await askedBy(reader.checkBlocks(node))
+  const lookups: string[] = []
+  for (const second of upTo(30)) {
+    clock.now += 1_000
+    for (const id of await askedBy(reader.checkWaiting(node))) lookups.push(`${id} ${second}`)
+  }
+  expect(lookups).toEqual(['lost 6', 'lost 12', 'lost 24'])
+})
