@@ -171,6 +171,8 @@ testFindingAfter('reads', all(chain, opened), [
 
 const found = all(chain, lookup(6, 't5', { height: 5 }))
 const missed = lookup(50, 't30')
+const inUnread = all(unread(30), sent(28, { id: 't30', spends: 'n' }))
+const followed = all(inUnread, sent(28, { id: 'next', follows: 't30' }), sent(29, { id: 't31', follows: 'next' }))
 const prunes = testnet({ prunes: true })
 const synced = withEvent('b', { kind: 'snapshot', at: 35_000, state: 'installed', height: 30, reason: '' })
 
@@ -187,6 +189,10 @@ testFindingAfter('lookups', found, [
   ['the node served an older one later', 'promise', '', missed, prunes, reading(55, 'b', 29)],
   ['the node began with a snapshot', 'passed', '', missed, synced],
   ['its index gives only errors since the faults', 'untested', 'b has answered no lookup', errs],
+  ['its block is unread', 'passed', '', missed, inUnread],
+  ['but a successor was executed', 'promise', 'its block 31 has a transaction that follows it', missed, followed],
+  ['only a moment ago', 'passed', '', lookup(34, 't30'), followed],
+  ['perhaps after a rival', 'passed', '', missed, followed, sent(28, { id: 'rival', spends: 'n' })],
   ['another block', 'proof', 'in block 31, but it was executed in block 30', lookup(50, 't30', { height: 31 })],
   ['which has the same bytes', 'passed', '2 lookups', lookup(50, 't30', { height: 31 }), blockHas(31, { id: 't30' })],
   ['which was not read', 'passed', 'cannot tell for 1', lookup(50, 't30', { height: 31 }), unread(31)],

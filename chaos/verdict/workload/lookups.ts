@@ -15,6 +15,7 @@ import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import type { Execution, ReadBlock } from '../../history/workload-log.ts'
 import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
+import { judgeImpliedExecutions } from './implied-executions.ts'
 import { indexWasLate, owesIndex } from './owed-index.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 
@@ -62,6 +63,7 @@ export function checkLookups(history: RunHistory): CheckResult {
       else countFound(lookup, place, 1)
     }
   }
+  judgeImpliedExecutions(history, tally)
   for (const [{ hash }, byNode] of byBlock)
     for (const [node, { foundAt, misses }] of byNode) {
       const block = tree.find(hash)!

@@ -1,0 +1,48 @@
+// Finds lookups that missed a transaction of an unread block. Where results come from the index, one missing entry
+// makes its whole block unreadable. But a transaction was executed if one that follows it was.
+
+import { shortHash } from '../../../api/hash.ts'
+import { blockTreeOf } from '../../history/block-tree.ts'
+import { CLOCK_MS } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { lastIndexUpTo } from '../../history/spans.ts'
+import { timelineOf } from '../../history/timeline.ts'
+import { moment } from '../../history/wording.ts'
+import { workloadOf } from '../../history/workload.ts'
+import type { ReadBlock, TransactionFacts } from '../../history/workload-log.ts'
+import { unreadPart } from './fates.ts'
+import { indexWasLate, owesIndex } from './owed-index.ts'
+import type { AnswerTally } from './tally.ts'
+
+export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally): void {
+  const [{ holes }, { log }, tree] = [unreadPart(history), workloadOf(history), blockTreeOf(history)]
+  if (holes.length === 0) return
+  for (const [{ sends, absences }, later] of findSuccessors(history)) {
+    const [send] = sends
+    if (send?.spends === undefined || log.conflicts.has(send.spends)) continue
+    const hole = holes[lastIndexUpTo(holes, ({ seenAt }) => seenAt, send.start - CLOCK_MS) + 1]
+    const [first, last] = [hole && tree.find(hole.hash), tree.find(later.hash)!]
+    if (!first || first.height > last.height) continue
+    for (const [node, lookup] of absences ?? []) {
+      if (!owesIndex(history, lookup, first) || !owesIndex(history, lookup, last)) continue
+      // Without its block, the miss cannot be told from a known loss in a crash.
+      if (history.record.testnet.knownBugs?.length && timelineOf(history, node).processes.length > 1) continue
+      const missed = `${node} found ${shortHash(lookup.id)} in no block ${moment(history, lookup.end)}`
+      const text = `${missed}, although its block ${last.height} has a transaction that follows it`
+      tally.wrong(lookup, 'implied', () => indexWasLate(history, lookup, last, { text, operations: [send, lookup] }))
+    }
+  }
+}
+
+/** Returns the transactions that no read block of the final chain has, each with a block that has a successor. */
+function findSuccessors(history: RunHistory): Map<TransactionFacts, ReadBlock> {
+  const { log, successes, includedIn } = workloadOf(history)
+  const blocks = new Map<TransactionFacts, ReadBlock>()
+  for (const transaction of log.sent.toReversed()) {
+    const { follows } = transaction.sends[0]!
+    const parent = follows === undefined ? undefined : log.find(follows)
+    const block = successes(transaction)[0]?.block ?? blocks.get(transaction)
+    if (parent && block && !includedIn(parent)) blocks.set(parent, block)
+  }
+  return blocks
+}
