@@ -98,6 +98,11 @@ const payments: Rewrites = {
   eth_getBlockReceipts: async real => (await real()).map(({ effectiveGasPrice: _, ...receipt }: Json) => receipt),
 }
 
+const withoutEstimates: Rewrites = {
+  eth_estimateGas: () => refuse('internal error'),
+  eth_sendRawTransaction: (real, signed) => (parseTransaction(signed).to ? real() : refuse('not permitted')),
+}
+
 const bugs: readonly (readonly [string, string, () => Rewrites])[] = [
   ['a fee that is not that of its receipt', 'reads', () => withOneReceipt(it => ({ gasUsed: toHex(it.gasUsed - 1) }))],
   ['a receipt without its log', 'results', () => withOneReceipt(() => ({ logs: [] }))],
@@ -147,6 +152,7 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
   test.each([
     ['a rollup without batches', rollup],
     ['a chain without contracts', payments],
+    ['one that estimates no gas either', withoutEstimates],
   ])('pays once, within the limit, for a pass of %s', async (_, rewrites) => {
     const account = await fundedAccount()
     const { passed, record } = await run('passed', account, await startProxy(rewrites, rewrites !== rollup))

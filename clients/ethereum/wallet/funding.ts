@@ -14,6 +14,8 @@ const ADVANCE = { thrifty: 10_000n, generous: 1_000_000n }
 const LEAST_SHARE = 4n
 /** Stands for the cost of a transaction where gas is free, so that there is money to move. */
 const LEAST_COST_WEI = 10n ** 6n
+/** Stands in where a client estimates nothing. It is usually enough for a payment, and for the contract. */
+const AMPLE_GAS = 300_000n
 const BLOCK_WITHIN_MS = 60_000
 const MAX_PAYERS = 64
 /** The user, or another node that funds its load, was faster. */
@@ -79,13 +81,14 @@ export class EthereumFunding {
     { funds, cost, price, isFirst }: Record<'funds' | 'cost' | 'price', bigint> & { isFirst: boolean },
   ): Promise<PricedCall[]> {
     const estimate = (call: EthereumCall) => unlessRefused(this.#sender.gasFor(this.#accounts.treasury, call))
-    const creationGas = isFirst ? await estimate({ data: COUNTER_CREATION }) : undefined
-    const creation = creationGas ? [{ data: COUNTER_CREATION, gas: creationGas }] : []
     // A payment to a new account may take the most gas, and the last one is the most likely to be new.
-    const gas = await estimate({ to: poor.at(-1)!.address, value: 1n })
-    if (!gas) return creation
+    const estimated = await estimate({ to: poor.at(-1)!.address, value: 1n })
+    const gas = estimated ?? AMPLE_GAS
+    // A client that estimates a payment and not the creation forbids contracts.
+    const creationGas = isFirst ? ((await estimate({ data: COUNTER_CREATION })) ?? (estimated ? 0n : AMPLE_GAS)) : 0n
+    const creation = creationGas ? [{ data: COUNTER_CREATION, gas: creationGas }] : []
     // A tenth stays for the fees that a rollup adds to those of gas.
-    const rest = (funds * 9n) / 10n - (creationGas ?? 0n) * price
+    const rest = (funds * 9n) / 10n - creationGas * price
     const funded = poor.slice(0, Math.max(0, Number(rest / (gas * price + LEAST_SHARE * cost))))
     return [
       ...creation,
@@ -107,7 +110,7 @@ export class EthereumFunding {
     if (balance / 4n < least)
       return { state: 'unable', reason: `${payer.address} cannot pay with less than ${4n * least} wei; ${NO_PAYER}` }
     const to = this.#accounts.treasury.address
-    const gas = await sender.gasFor(payer, { to, value: 1n })
+    const gas = (await unlessRefused(sender.gasFor(payer, { to, value: 1n }))) ?? AMPLE_GAS
     const fee = gas * offer.price
     const limits = budget === undefined ? [cost * ADVANCE.generous] : [cost * ADVANCE.thrifty, budget - fee]
     const value = limits.reduce((lowest, limit) => (limit < lowest ? limit : lowest), balance / 4n)
