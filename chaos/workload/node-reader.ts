@@ -134,7 +134,7 @@ export class NodeReader {
   /** Reads the events of the node's newest blocks, and of all others that it was not asked about, as after a reorg. */
   async readEvents(node: ReadNode): Promise<void> {
     if (!node.terms.queries.includes('events')) return
-    const ranges = runsOf(this.#parts.blocks.blocksOf(node.chain), EVENTS)
+    const ranges = groupsOf(this.#parts.blocks.blocksOf(node.chain), EVENTS)
       .filter((range, position) => position === 0 || range.some(block => !this.#withEvents.has(block)))
       .take(EVENTS.ranges)
     for (const range of ranges.toArray()) {
@@ -151,7 +151,7 @@ export class NodeReader {
     const { restarted = [], other = [] } = Object.groupBy(this.#checked.keys(), block =>
       this.#checked.get(block) === startedAt ? 'other' : 'restarted',
     )
-    const [some = []] = runsOf(shuffled(other, rng), REVIEW)
+    const [some = []] = groupsOf(shuffled(other, rng), REVIEW)
     for (const block of [...sample(restarted, REVIEW.blocks, rng), ...some]) this.#due.add(block)
     this.#withEvents.clear()
   }
@@ -274,17 +274,17 @@ export class NodeReader {
   }
 }
 
-/** Splits the blocks into runs. Each ends with the block that reaches one of the limits. */
-function* runsOf(blocks: Iterable<FollowedBlock>, limits: Record<'blocks' | 'executions', number>) {
-  const run: FollowedBlock[] = []
+/** Splits the blocks into groups. Each ends with the block that reaches one of the limits. */
+function* groupsOf(blocks: Iterable<FollowedBlock>, limits: Record<'blocks' | 'executions', number>) {
+  const group: FollowedBlock[] = []
   let executions = 0
   for (const block of blocks) {
     executions += block.executions?.length ?? 0
-    if (run.push(block) < limits.blocks && executions < limits.executions) continue
+    if (group.push(block) < limits.blocks && executions < limits.executions) continue
     executions = 0
-    yield run.splice(0)
+    yield group.splice(0)
   }
-  if (run.length > 0) yield run
+  if (group.length > 0) yield group
 }
 
 const queryFor = ({ execution: { id } }: BlockLookup): WalletQuery => ({ kind: 'lookup', id })

@@ -10,6 +10,7 @@ import { timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import type { ReadBlock, TransactionFacts } from '../../history/workload-log.ts'
+import type { Statement } from '../answer.ts'
 import { unreadPart } from './fates.ts'
 import { indexWasLate, owesIndex } from './owed-index.ts'
 import type { AnswerTally } from './tally.ts'
@@ -29,7 +30,8 @@ export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally):
       if (history.record.testnet.knownBugs?.length && timelineOf(history, node).processes.length > 1) continue
       const missed = `${node} found ${shortHash(lookup.id)} in no block ${moment(history, lookup.end)}`
       const text = `${missed}, although its block ${last.height} has a transaction that follows it`
-      tally.wrong(lookup, 'implied', () => indexWasLate(history, lookup, last, { text, operations: [send, lookup] }))
+      const said: Statement = { text, operations: [send, lookup], symptom: 'not-indexed' }
+      tally.wrong(lookup, 'implied', () => indexWasLate(history, lookup, last, said))
     }
   }
 }
