@@ -67,6 +67,8 @@ const lookupResultSchema = z.object({
   ...outcome,
   id: hash,
   found: z.enum(['nowhere', 'pool', 'block']).optional(),
+  /** It is in the pool, and offers less than the base fee of the newest block. */
+  isUnderpriced: z.literal(true).optional(),
   height: height.optional(),
   block: hash.optional(),
   succeeded: z.boolean().optional(),

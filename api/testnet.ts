@@ -306,12 +306,13 @@ const loadLimit = z.strictObject({
     .string()
     .max(40)
     .regex(/^[0-9]+$/, 'expected a whole number in quotes, for example "1000000"')
-    .default('100000000000000000')
+    .optional()
     .describe(
-      "Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. The default is 0.1 of a coin with 18 decimals. Trellis cannot know the cost of an `exec.submit`.",
+      "Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. On an EVM, up to half of it moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`.",
     ),
 })
-export const attachedLoadLimit = loadLimit.parse({})
+/** No other amount is small in every unit. */
+export const attachedLoadLimit = loadLimit.parse({ fees: '0' })
 
 const load = z.strictObject({
   rate: z
@@ -334,7 +335,7 @@ const load = z.strictObject({
   limit: loadLimit
     .optional()
     .describe(
-      'What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the defaults of both fields on nodes that already run.',
+      'What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the default of `transactions` on nodes that already run.',
     ),
 })
 export const builtInLoad = load.parse({})

@@ -27,7 +27,7 @@ export const walletCalls = {
   prepare: {
     argument: z.looseObject({ budget: amount.optional() }),
     result: z.looseObject({
-      state: z.enum(['ready', 'waiting', 'unable']),
+      state: z.enum(['ready', 'waiting', 'unable', 'failed']),
       reason: text.optional(),
       cost: amount.optional(),
     }),

@@ -20,7 +20,7 @@ export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], block
   const payloadBytes = byteCount((asked ?? builtInLoad).payload)
   const fitting = byteCount(spec.chain.maxBlockBytes) / (TRANSACTION_OVERHEAD_BYTES + payloadBytes)
   const byBlocks = (1_000 * Math.min(MODEST.perBlock, MODEST.shareOfBlock * fitting)) / blockIntervalMs
-  const limit = asked?.limit ?? (isAttached(spec) ? attachedLoadLimit : undefined)
+  const limit = isAttached(spec) ? { ...attachedLoadLimit, ...asked?.limit } : asked?.limit
   const whyNoSending = explainNoSending(spec, nodes)
   return {
     ...(asked && { rate: asked.rate }),

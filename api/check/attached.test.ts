@@ -5,6 +5,7 @@ import { resolvePresets } from '../preset.ts'
 import { testnetKind } from './testnet.ts'
 
 const nodes = ['a', 'b'].map(name => ({ name, url: `https://me:secret@${name}.example.com/rpc` }))
+const paying = { client: { exec: { api: 'cometbft', accounts: [{ address: 'a', privateKey: '1'.repeat(64) }] } } }
 
 function check(group: object, spec: object = {}) {
   const groups = [{ name: 'all', role: 'validator', client: { exec: { api: 'bitcoin' } }, nodes, ...group }]
@@ -28,6 +29,9 @@ test.each<[string, object, object?]>([
   ['groups[0].commands.start[0]', { commands: { start: ['{home}'] } }],
   ['network.links', {}, { network: { links: [{ delay: '1s' }] } }],
   ['load', {}, { load: { rate: 1 } }],
+  ['load.limit.fees', paying, { load: { limit: { transactions: 5 } } }],
+  ['', paying, { load: { limit: { fees: '5' } } }],
+  ['', paying],
 ])('the refused field of attached nodes is "%s"', (field, group, spec) => {
   const checked = check(group, spec)
   expect('value' in checked ? '' : checked.violations.map(({ path }) => formatPath(path.slice(1))).join()).toBe(field)

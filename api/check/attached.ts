@@ -64,6 +64,12 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
       ...when(network.topology.shape === 'random', ['network', 'topology'], NOT_HERE, 'remove it'),
       ...checkDistinct(groups),
       ...needsSender(load?.rate, ['load']),
+      ...when(
+        load?.rate && load.limit?.fees === undefined && groups.some(({ client }) => client?.exec?.accounts?.length),
+        ['load', 'limit', 'fees'],
+        'is missing: the workload would spend the funds of `client.exec.accounts`',
+        `write the most that one run may spend, in the chain's smallest unit, as in \`limit: { fees: "5000000" }\``,
+      ),
       ...needsSender(chain.promises?.emptyBlocks === false, ['chain', 'promises', 'emptyBlocks']),
       ...groups.flatMap((group, index) =>
         below(['groups', index], [...checkNodes(group, spec), ...checkClient(group, spec), ...checkCommands(group)]),

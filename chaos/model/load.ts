@@ -17,7 +17,7 @@ export const loadFactsSchema = z.object({
   payloadBytes: z.int().min(0),
   /** The nodes that send the load between runs. */
   senders: z.array(text).max(10_000).optional(),
-  limit: z.object({ transactions: z.int().min(0), fees: text }).optional(),
+  limit: z.object({ transactions: z.int().min(0), fees: text.optional() }).optional(),
   /** Why nothing is sent, where the file shows that, and after a semicolon the fix. */
   whyNoSending: text.optional(),
 })
@@ -80,7 +80,8 @@ export function describeLoad(testnet: LoadedTestnet, lengthMs: number): string {
   const parts = [
     `${written === undefined ? 'up to ' : ''}${Number(rate.toFixed(2))} transactions per second to ${nodes}`,
   ]
-  if (limit) parts.push(`it stops after ${limit.transactions}, or at fees of ${limit.fees} (spec.load.limit)`)
+  const fees = Number(limit?.fees) > 0 ? `, or at fees of ${limit!.fees}` : ''
+  if (limit) parts.push(`it stops after ${limit.transactions}${fees} (spec.load.limit)`)
   if (Math.min(limit?.transactions ?? Infinity, (rate * lengthMs) / 1_000) > MAX_CHECKED_TRANSACTIONS)
     parts.push(`after the first ${MAX_CHECKED_TRANSACTIONS}, only a few are checked`)
   return parts.join('; ')

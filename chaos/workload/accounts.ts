@@ -19,6 +19,7 @@ export interface PendingTransaction extends Pick<SendResult, 'id' | 'outcome'> {
   readonly node: string
   /** When the process that got it had started. */
   readonly startedAt: number
+  readonly sentAt: number
 }
 
 export class Account {
@@ -49,6 +50,10 @@ export class Account {
     return this.#sent[this.#sent.length - this.pending]
   }
 
+  get lastExecuted(): PendingTransaction | undefined {
+    return this.#sent[this.#sent.length - this.pending - 1]
+  }
+
   /**
    * Takes the cursor that a node has read. Only a node with the newest blocks is believed one that was never counted.
    */
@@ -73,7 +78,10 @@ export class Account {
   }
 
   /** Takes the answers to its orders of one call. Returns them with what only the account knows. */
-  sent(answers: readonly (SentTransaction | UnsentOrder)[], node: string, startedAt: number): SentTransaction[] {
+  sent(
+    answers: readonly (SentTransaction | UnsentOrder)[],
+    place: Pick<PendingTransaction, 'node' | 'startedAt' | 'sentAt'>,
+  ): SentTransaction[] {
     const sent = answers.filter(answer => answer.kind === 'send')
     // A refusal leaves its cursor free, unless a later transaction builds on it.
     const taken = sent.findLastIndex(({ outcome }) => outcome !== 'failed') + 1
@@ -83,7 +91,7 @@ export class Account {
       const { id, outcome, next } = answer
       const [cursor, follows] = [this.cursor, this.#follows]
       if (position < taken) {
-        this.#sent.push({ id, outcome, cursor, node, startedAt })
+        this.#sent.push({ id, outcome, cursor, ...place })
         this.pending++
         this.cursor = next
         this.#follows = id

@@ -35,19 +35,23 @@ export class OrderDesk {
   get whySpent(): string | undefined {
     if (!this.#limit || !this.isIdle) return undefined
     if (this.#transactions === 0) return `spec.load.limit.transactions allows only ${this.#limit.transactions}`
-    return this.#fees < (this.#highestCost ?? 0n) ? `spec.load.limit.fees allows only ${this.#limit.fees}` : undefined
+    const isSpent = this.#highestCost !== undefined && this.#fees < this.#highestCost
+    return isSpent ? `spec.load.limit.fees allows only ${this.#limit.fees}` : undefined
   }
 
   /** Lets the wallet take its next step towards the first order, with half of the remaining fees at most. */
-  async prepare(wallet: Wallet): Promise<WalletPreparation | { state: 'silent'; reason: string }> {
+  async prepare(wallet: Wallet): Promise<WalletPreparation> {
     const budget = this.#fees / 2n
+    this.#fees -= budget
+    this.#open++
     try {
-      const step = (await wallet.prepare?.(this.#limit ? { budget: String(budget) } : {})) ?? { state: 'ready' }
-      this.#fees -= BigInt(step.cost ?? 0)
+      const step = (await wallet.prepare?.(this.#limit?.fees ? { budget: String(budget) } : {})) ?? { state: 'ready' }
+      this.#fees += budget - BigInt(step.cost ?? 0)
       return step
     } catch (error) {
-      this.#fees -= budget
-      return { state: 'silent', reason: reasonOf(error) }
+      return { state: 'failed', reason: reasonOf(error) }
+    } finally {
+      this.#open--
     }
   }
 
@@ -59,7 +63,7 @@ export class OrderDesk {
     this.#open++
     let answers: readonly (SentTransaction | UnsentOrder)[]
     try {
-      const request = { ...this.#request, orders, ...(this.#limit && { budget: String(budget) }) }
+      const request = { ...this.#request, orders, ...(this.#limit?.fees && { budget: String(budget) }) }
       answers = orders.length > 0 ? await wallet.send(request) : []
       this.#fees += budget
     } catch (error) {
@@ -80,7 +84,7 @@ export class OrderDesk {
     if (answer.kind === 'unsent') {
       this.#transactions++
       this.whyUnsent = answer.reason
-    } else if (this.#limit && answer.cost !== undefined) {
+    } else if (this.#limit?.fees && answer.cost !== undefined) {
       // A refused transaction counts too, because its node could still publish it.
       const cost = BigInt(answer.cost)
       this.#fees -= cost

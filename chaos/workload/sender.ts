@@ -42,6 +42,8 @@ export interface SenderParts {
   readonly usedShare?: number
   /** Whether the chain promises that a mempool outlives a restart. */
   readonly keepsMempool?: boolean | undefined
+  /** Whether a full mempool excuses a loss. */
+  readonly mayOverflow?: boolean | undefined
   readonly now: () => number
   /** Returns one answer for each order. Never rejects. */
   readonly send: (node: SendingNode, orders: UnnumberedOrder[]) => Promise<readonly (SentTransaction | UnsentOrder)[]>
@@ -69,6 +71,8 @@ export class Sender {
   readonly #open = new Map<string, number>()
   /** Nodes that could not send all that they were given in this step. */
   readonly #exhausted = new Set<string>()
+  /** When each node last showed a full mempool. */
+  readonly #fullAt = new Map<string, number>()
   #step!: SenderStep
   #steppedAt: number
   /** The first transaction does not wait, however low the rate is. */
@@ -109,6 +113,12 @@ export class Sender {
     const waiting = this.#pool.all.filter(account => account.pending > 0 && this.#needsCheck(account))
     for (const [node, accounts] of Map.groupBy(waiting, ({ node }) => nodes.get(node!) ?? other))
       if (node) void this.#check(node, accounts)
+  }
+
+  /** Whether a mempool has been full, and no account has got a transaction from after this time executed. */
+  isJammedSince(time: number): boolean {
+    const { all } = this.#pool
+    return this.#fullAt.size > 0 && all.length > 0 && all.every(it => (it.lastExecuted?.sentAt ?? 0) < time)
   }
 
   #sendDue(): void {
@@ -159,8 +169,9 @@ export class Sender {
       account.isBusy = false
       // The wait of a transaction begins now.
       if (account.pending === 0) account.checkedAt = start
-      return account.sent(own, node.name, node.startedAt)
+      return account.sent(own, { node: node.name, startedAt: node.startedAt, sentAt: start })
     })
+    if (sent.some(({ isPoolFull }) => isPoolFull)) this.#fullAt.set(node.name, now())
     if (sent.length > 0) onSent(sent, node.name, start)
     return sent.length
   }
@@ -190,9 +201,10 @@ export class Sender {
   }
 
   async #giveUpIfLost(account: Account): Promise<void> {
-    const { id, outcome, node } = account.oldest!
+    const { id, outcome, node, sentAt } = account.oldest!
     const holder = this.#step.nodes.get(node)
-    const isDoubtful = outcome !== 'ok' || (this.#hasRestarted(account) && !this.#parts.keepsMempool)
+    const hadNoRoom = this.#parts.mayOverflow && (this.#fullAt.get(node) ?? -Infinity) >= sentAt
+    const isDoubtful = outcome !== 'ok' || hadNoRoom || (this.#hasRestarted(account) && !this.#parts.keepsMempool)
     if (!holder || account.stuckMs < this.#lengthOf(isDoubtful ? PATIENCE.doubtful : PATIENCE.accepted)) return
     const canAsk = id !== undefined && holder.terms.queries.includes('lookup')
     const answers = canAsk ? await holder.wallet.query([{ kind: 'lookup', id }]).catch(() => undefined) : []

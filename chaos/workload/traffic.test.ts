@@ -39,8 +39,9 @@ function startChain(names: readonly string[] = [...'abcd'], limit?: LoadFacts['l
           const nonce = Number(cursor ?? next.get(account))
           const [id, spends] = [`t${serial}`, `${account}/${nonce}`]
           next.set(account, nonce + 1)
-          pool.set(spends, id)
-          return { kind: 'send', outcome: 'ok', id, spends, next: String(nonce + 1), cost: '10' } as const
+          const full = node.state === 'full' && { isPoolFull: true as const }
+          if (!full) pool.set(spends, id)
+          return { kind: 'send', outcome: 'ok', id, spends, next: String(nonce + 1), cost: '10', ...full } as const
         })
         if (node.state === 'mute') throw new Error('no answer')
         return answers
@@ -54,6 +55,7 @@ function startChain(names: readonly string[] = [...'abcd'], limit?: LoadFacts['l
     streams: [{ rate: RATE, nodes: new Set(names), isBulk: false }],
     terms,
     cursors: nonces.map(String),
+    mayOverflow: true,
     now: () => now,
     send: desk.send,
     onSent: (all, node) => sent.push(...all.map(each => ({ ...each, node }))),
@@ -171,6 +173,17 @@ test('sending goes on after lost answers, and after transactions of an earlier r
   expect(unexecuted(after)).toEqual([])
 })
 
+test('after a full mempool has left a gap in every account, the last sends go on until one is executed', async () => {
+  const { a, run, traffic, unexecuted } = startChain(['a'])
+  a.state = 'full'
+  await run(12)
+  a.state = 'sound'
+  traffic.last = { since: 12_001, nodes: ['a'] }
+  const sent = await run(20)
+  expect(unexecuted(sent).length).toBeLessThan(sent.length)
+  expect(await run(5)).toEqual([])
+})
+
 test('each cut gets conflicting pairs on its two sides, and none at a bridge', async () => {
   const { run } = startChain()
   const sent = await run(3, [cut('bridge', 'abc', 'bcd')])
@@ -179,7 +192,7 @@ test('each cut gets conflicting pairs on its two sides, and none at a bridge', a
 })
 
 test.each([
-  [{ transactions: 25, fees: '1000000' }, 25, /transactions/],
+  [{ transactions: 25 }, 25, /transactions/],
   [{ transactions: 1_000, fees: '305' }, 30, /fees/],
 ])('the limit %j allows %i transactions', async (limit, count, reason) => {
   const { run, desk } = startChain(undefined, limit)

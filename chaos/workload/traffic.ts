@@ -12,7 +12,7 @@ const CONFLICTS_PER_CUT = 2
 /** Transactions per second to the nodes that have yet to accept one after the heal. */
 const PROBING_RATE = 4
 
-interface TrafficParts extends Pick<SenderParts, 'now' | 'send' | 'keepsMempool'> {
+interface TrafficParts extends Pick<SenderParts, 'now' | 'send' | 'keepsMempool' | 'mayOverflow'> {
   readonly streams: readonly LoadStream[]
   readonly terms: WalletTerms
   /** Those of all accounts, by index. */
@@ -40,7 +40,7 @@ export class WorkloadTraffic {
   readonly #acceptedAt = new Map<string, number>()
 
   constructor(parts: TrafficParts) {
-    const { terms, cursors, now, send, keepsMempool } = parts
+    const { terms, cursors, now, send, keepsMempool, mayOverflow } = parts
     this.#parts = parts
     const free = Array.from({ length: terms.accounts }, (_, account) => account)
     const kept = free.length > 2 ? Math.ceil(CONFLICT_SHARE * free.length) : 0
@@ -52,6 +52,7 @@ export class WorkloadTraffic {
         accounts: free.splice(0, Math.ceil(free.length * (stream === streams.at(-1) ? 1 : MODEST_SHARE))),
         maxPending: terms.maxPending,
         keepsMempool,
+        mayOverflow,
         now,
         send,
         onSent: (sent, node, start) => this.#noteSent(sent, node, start, stream.isBulk),
@@ -69,7 +70,9 @@ export class WorkloadTraffic {
     const all = [...step.nodes.values()]
     for (const { sender, rate, nodes, isBulk } of this.#streams) {
       if (this.last) {
-        const targets = isBulk ? [] : all.filter(({ name }) => this.#owesAcceptance(name))
+        // A node also accepts transactions behind one for which it had no room.
+        const jammed = sender.isJammedSince(this.last.since) ? this.last.nodes : []
+        const targets = isBulk ? [] : all.filter(({ name }) => jammed.includes(name) || this.#owesAcceptance(name))
         sender.step({ ...step, targets, rate: targets.length > 0 ? PROBING_RATE : 0 })
       } else {
         const own = all.filter(({ name }) => nodes.has(name))

@@ -64,8 +64,8 @@ export class Workload {
   readonly #light = new Set<string>()
   #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
   #traffic: WorkloadTraffic | undefined
-  /** Why sending has not begun. Only what a wallet says itself can excuse that; a failure leaves a promise untested. */
-  #obstacle: Pick<WorkloadFacts, 'whyNoSending' | 'whyUnsent'> | undefined
+  /** Why sending has not begun, by node. */
+  readonly #obstacles = new Map<string, Pick<WorkloadFacts, 'whyNoSending' | 'whyUnsent'>>()
   #sending: WorkloadFacts['sending']
   #stopped: WorkloadFacts['stopped']
   #hasSent = false
@@ -145,6 +145,12 @@ export class Workload {
     this.#record()
   }
 
+  /** Only what wallets say themselves excuses a run without transactions. One failure leaves a promise untested. */
+  get #obstacle() {
+    const all = [...this.#obstacles.values()]
+    return all.find(({ whyUnsent }) => whyUnsent) ?? all[0]
+  }
+
   get #stepMs(): number {
     const halfMs = this.#parts.record.testnet.blockIntervalMs / 2 / this.#factor
     return Math.max(STEP_MS.least, Math.min(STEP_MS.most, halfMs))
@@ -217,10 +223,12 @@ export class Workload {
     known.dueAt = Number.POSITIVE_INFINITY
     try {
       known.terms = await known.wallet.terms()
+      this.#obstacles.delete(node)
       if (known.terms.whyNoSending === undefined || this.#light.has(node)) return
-      if (!this.#findNodes().some(canSend)) this.#obstacle = { whyNoSending: known.terms.whyNoSending }
+      if (!this.#findNodes().some(canSend)) this.#obstacles.set(node, { whyNoSending: known.terms.whyNoSending })
     } catch (error) {
-      this.#obstacle ??= { whyUnsent: `the wallet of ${node} does not answer: ${reasonOf(error)}` }
+      const whyUnsent = `the wallet of ${node} does not answer: ${reasonOf(error)}`
+      this.#obstacles.getOrInsert(node, { whyUnsent })
     }
     known.dueAt = this.#parts.now() + REFRESH_MS * this.#factor
   }
@@ -239,8 +247,10 @@ export class Workload {
       const cursors = state === 'ready' && (await readCursors(node, [...Array(node.terms.accounts).keys()]))
       if (signal.aborted) return
       const canPay = cursors && (cursors.length === 0 || cursors.some(cursor => cursor !== null))
-      const why = reason ?? `${node.name} shows no account that can pay`
-      this.#obstacle = state === 'unable' ? { whyNoSending: why } : { whyUnsent: why }
+      const why = reason ?? `${node.name} shows no account that can pay${state === 'waiting' ? ' yet' : ''}`
+      // A fault can silence a node that has said why it cannot send.
+      if (state !== 'failed' || !this.#obstacles.get(node.name)?.whyNoSending)
+        this.#obstacles.set(node.name, state === 'unable' ? { whyNoSending: why } : { whyUnsent: why })
       if (!canPay && state !== 'waiting') failures++
       const { reader } = this.#reading
       if (canPay && ((await reader.open(nodes)) || ++tries === OPENING_TRIES)) return this.#begin(node, cursors, reader)
@@ -268,6 +278,9 @@ export class Workload {
       terms,
       cursors,
       keepsMempool: record.testnet.losesTransactionsOn?.includes('restart') === false,
+      mayOverflow:
+        record.testnet.losesTransactionsOn?.includes('full-mempool') &&
+        record.experiment.heal.lostTransactions === undefined,
       now,
       send: this.#desk.send,
       onSent: (sent, node, start, isBulk) => {

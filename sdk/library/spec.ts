@@ -1697,7 +1697,7 @@ export interface TestnetDocument {
        */
       accounts?: number
       /**
-       * What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the defaults of both fields on nodes that already run.
+       * What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the default of `transactions` on nodes that already run.
        */
       limit?: {
         /**
@@ -1705,7 +1705,7 @@ export interface TestnetDocument {
          */
         transactions?: number
         /**
-         * Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. The default is 0.1 of a coin with 18 decimals. Trellis cannot know the cost of an `exec.submit`. Default: `100000000000000000`. At most 40 characters.
+         * Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. On an EVM, up to half of it moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`. At most 40 characters.
          */
         fees?: string
       }

@@ -59,8 +59,17 @@ exec ${program} "$@"`
     const accounts = all.slice(0, 3).map(({ address, privateKey }) => ({ address, privateKey }))
     const nodes = [{ name: 'theirs', url: endpoints.rpc }]
     const groups = [{ name: 'validator', role: 'validator', nodes, client: { exec: { api: 'cometbft', accounts } } }]
-    const other = await up({ chain: { protocol: undefined }, groups, load: { rate: 4 } })
-    const { passed } = await expectVerdict(other, 'passed', { faults: [], heal: { observe: '5s' } })
+    const funds = async () => {
+      const urls = accounts.map(({ address }) => `${endpoints.rest}/cosmos/bank/v1beta1/balances/${address}`)
+      const answers = await Promise.all(urls.map(url => getJson<{ balances: [{ amount: string }] }>(url)))
+      return answers.reduce((sum, { balances }) => sum + Number(balances[0].amount), 0)
+    }
+    const before = await funds()
+    const other = await up({ chain: { protocol: undefined }, groups, load: { rate: 4, limit: { fees: '3050000' } } })
+    const { passed, record } = await expectVerdict(other, 'passed', { faults: [], heal: { observe: '12s' } })
+    expect(record.workload!.stopped?.reason).toContain('spec.load.limit.fees')
+    // Each transfer pays 100,000.
+    expect(before - (await funds())).toBe(3_000_000)
     expect(passed).toMatchObject({ transactions: true, reads: true, lookups: true })
   })
 

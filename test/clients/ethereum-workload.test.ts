@@ -5,13 +5,16 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { parseEther, parseTransaction, toHex, zeroAddress, zeroHash } from 'viem'
+import { setTimeout } from 'node:timers/promises'
+import { keccak256, parseEther, parseTransaction, toHex, zeroAddress, zeroHash } from 'viem'
 import { generatePrivateKey, privateKeyToAddress } from 'viem/accounts'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { API_VERSION } from '../../api/metadata.ts'
+import type { SentTransaction } from '../../api/wallet.ts'
+import { EthereumWallet } from '../../clients/ethereum/wallet/wallet.ts'
 import { commandLine } from '../local/command-line.ts'
 import { patiently } from './application.ts'
-import { expectVerdict } from './experiment.ts'
+import { expectVerdict, runExperiment } from './experiment.ts'
 import { copyProgram, hasClient } from './testnet.ts'
 
 const host = `127.251.${(process.pid >> 8) % 256}.${1 + (process.pid % 250)}`
@@ -117,10 +120,12 @@ const bugs: readonly (readonly [string, string, () => Rewrites])[] = [
 
 describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { timeout: 300_000 }, () => {
   const cli = commandLine()
+  let command: string
   let geth: ReturnType<typeof cli.shell>
   beforeAll(async () => {
     const options = `--dev --dev.period=1 --http --http.addr=${host} --ipcdisable --verbosity=0`
-    geth = cli.shell(`exec ${copyProgram(cli, 'geth')} ${options}`)
+    command = `exec ${copyProgram(cli, 'geth')} ${options}`
+    geth = cli.shell(command)
     await vi.waitFor(() => call('eth_chainId'), patiently)
   }, 120_000)
   afterAll(async () => {
@@ -137,16 +142,20 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     return { address, privateKey }
   }
 
-  async function run(expected: 'passed' | 'failed', account: object, url: string) {
+  function testnetFile(account: object, url: string, fees = FEES): string {
     const client = { exec: { api: 'ethereum', accounts: [account] } }
     const spec = {
       chain: { blockInterval: '1s', promises: { finality: 'none' } },
-      load: { rate: 10, limit: { fees: String(FEES) } },
+      load: { rate: 10, limit: { fees: String(fees) } },
       groups: [{ name: 'node', role: 'miner', nodes: [{ name: 'geth', url }], client }],
     }
     const testnet = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'net' }, spec }
+    return cli.file('net.yaml', JSON.stringify(testnet))
+  }
+
+  async function run(expected: 'passed' | 'failed', account: object, url: string) {
     const experiment = { faults: [], heal: { within: '10s', observe: '10s' } }
-    return await expectVerdict(cli, expected, experiment, '--on', cli.file('net.yaml', JSON.stringify(testnet)))
+    return await expectVerdict(cli, expected, experiment, '--on', testnetFile(account, url))
   }
 
   test.each([
@@ -160,6 +169,57 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     expect(record.operations!.some(it => it.kind === 'events' && it.events?.length)).toBe(rewrites === rollup)
     expect(await call('eth_getTransactionCount', account.address, 'latest')).toBe('0x1')
     expect(BigInt(await call('eth_getBalance', account.address, 'latest'))).toBeGreaterThan(9n * FEES)
+  })
+
+  test('is not touched, and the run does not pass, when the limit is too low to fund the workload', async () => {
+    const account = await fundedAccount()
+    const experiment = { faults: [], steadyState: { within: '10s' }, heal: { observe: '2s' } }
+    const { result, finding } = await runExperiment(cli, experiment, [
+      '--on',
+      testnetFile(account, `http://${host}:8545`, 1_000n),
+    ])
+    expect(result).toBe('inconclusive')
+    expect(JSON.stringify(finding('transactions'))).toContain('raise spec.load.limit.fees')
+    expect(await call('eth_getTransactionCount', account.address, 'pending')).toBe('0x0')
+  })
+
+  async function fundedWallet(url: string) {
+    const wallet = new EthereumWallet({ client: { speaks: { url } }, genesisHash: zeroHash } as never, [
+      ...'abcdefghijklmnop',
+    ])
+    await expect.poll(() => wallet.prepare({}), patiently).toEqual({ state: 'ready' })
+    return wallet
+  }
+
+  /** Sends 24 transactions a second for 7 s. Returns whether the wallet saw a full mempool. */
+  async function seesOverflow(wallet: EthereumWallet): Promise<boolean> {
+    for (let nonce = 0; nonce < 28; nonce++, await setTimeout(250)) {
+      const orders = Array.from({ length: 6 }, (_, account) => ({ serial: 1, account, cursor: String(nonce) }))
+      if ((await wallet.send({ run: 'a', payloadBytes: 0, orders })).some(it => 'isPoolFull' in it)) return true
+    }
+    return false
+  }
+
+  test('a full mempool is seen without metrics', async () => {
+    const pool = '--txpool.globalslots=8 --txpool.globalqueue=4 --txpool.accountslots=1'
+    const small = cli.shell(`${command} --http.port=8546 ${pool}`)
+    onTestFinished(() => void small.child.kill())
+    expect(await seesOverflow(await fundedWallet(`http://${host}:8546`))).toBe(true)
+  })
+
+  test('plain drops are no full mempool, and a risen base fee is seen', async () => {
+    const rewrites: Rewrites = {}
+    const wallet = await fundedWallet(await startProxy(rewrites, true))
+    let count = 0
+    rewrites.eth_sendRawTransaction = (real, signed) => (++count % 3 === 0 ? keccak256(signed) : real())
+    expect(await seesOverflow(wallet)).toBe(false)
+
+    count = 0
+    const [sent] = await wallet.send({ run: 'a', payloadBytes: 0, orders: [{ serial: 1, account: 0, cursor: '40' }] })
+    const query = { kind: 'lookup', id: (sent as SentTransaction).id! } as const
+    expect(await wallet.query([query])).toEqual([{ ...query, outcome: 'ok', found: 'pool' }])
+    rewrites.eth_getBlockByNumber = async real => ({ ...(await real()), baseFeePerGas: toHex(FEES) })
+    expect(await wallet.query([query])).toMatchObject([{ isUnderpriced: true }])
   })
 
   let shared: Awaited<ReturnType<typeof fundedAccount>> | undefined

@@ -19,6 +19,7 @@ import { verdictJunit } from '../../report/junit.ts'
 import { summaryLines } from '../../report/summary.ts'
 import { judge } from '../judge.ts'
 import { checkLookups } from './lookups.ts'
+import { checkReads } from './reads.ts'
 
 type Result = BlockResults['transactions'][number]
 
@@ -237,6 +238,13 @@ test.each([
 ])('the symptom of misses in %s', (_, symptoms, change) => {
   const { answers } = checkLookups(historyWith(found, missed, change))
   expect(answers.filter(({ holds }) => !holds).map(({ symptom }) => symptom)).toEqual(symptoms)
+})
+
+test('a pass says which blocks a restarted node was not asked about, and when reads ended early', () => {
+  const asked = all(lookup(11, 't10', { height: 10 }), lookup(12, 't11', { height: 11 }), killed(30))
+  const history = historyWith(chain, opened, asked, lookup(50, 't10', { height: 10 }), withWorkload({ unchecked: 7 }))
+  expect(checkLookups(history).remarks).toEqual([expect.stringContaining('after the last restart: 1 of 2 at b')])
+  expect(checkReads(history).remarks).toEqual([expect.stringMatching(/^reads ended .* no room for 7 transactions/)])
 })
 
 const issue = 'https://example.org/1'

@@ -21,13 +21,23 @@ import {
 
 /**
  * - `outbid`: a transaction in conflict with it was sent before it was overdue, and executed.
+ * - `underpriced`: it waits in a mempool, and offers less than blocks now demand.
  * - `blocked`: it follows one that was not executed, which has a fate of its own.
  * - `recent`: it was sent in the last moments of a run that had already been observed for long enough.
  * - `unclear`: it has no id, or may be in a block that was not read.
  * - `waiting`: it has not had its time. `overdue`: it has.
  * - `lost`: there is more than its absence to show that it will not come.
  */
-export type Fate = LossExcuse | 'outbid' | 'blocked' | 'recent' | 'unclear' | 'waiting' | 'overdue' | 'lost'
+export type Fate =
+  | LossExcuse
+  | 'outbid'
+  | 'underpriced'
+  | 'blocked'
+  | 'recent'
+  | 'unclear'
+  | 'waiting'
+  | 'overdue'
+  | 'lost'
 
 export interface MissingTransaction {
   readonly transaction: TransactionFacts
@@ -139,6 +149,7 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
 
   if (winner && !replacement && !isFinal) return as('outbid')
   if (readyAt === Infinity) return as('blocked')
+  if (!isFinal && lookups.some(({ isUnderpriced }) => isUnderpriced)) return as('underpriced')
   const excuse = unexcused ? undefined : excuseOf(send)
   if (excuse && heal.lostTransactions === undefined) return as(excuse)
   // A replacement that came too soon may have displaced one that was only slow.

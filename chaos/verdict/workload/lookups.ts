@@ -4,6 +4,7 @@ import { shortHash } from '../../../api/hash.ts'
 import { isCrash, stopSignalOf } from '../../../api/node-exit.ts'
 import type { OperationOf } from '../../../api/operations.ts'
 import { plural, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
 import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
 import { madeAfter } from '../../history/blocks.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
@@ -80,7 +81,23 @@ export function checkLookups(history: RunHistory): CheckResult {
   const limit = `found within ${span(indexWithinMs(testnet))} (\`promises.indexWithin\`, \`promises.indexDepth\`)`
   const { due = 0, made = 0 } = workload?.lookups ?? {}
   const remarks = made < due ? [`only ${made} of the ${due} transactions in all nodes' blocks were looked up`] : []
-  return { ...tally.result('lookup', limit, [...batches, ...single], hasIndex), remarks }
+  return {
+    ...tally.result('lookup', limit, [...batches, ...single], hasIndex),
+    remarks: [...remarks, ...unreviewedBlocks(history, byBlock)],
+  }
+}
+
+/** Returns a remark if restarted nodes were not asked again about all blocks that they had found before. */
+function unreviewedBlocks(history: RunHistory, byBlock: ReadonlyMap<ReadBlock, Map<string, BlockAnswers>>): string[] {
+  const kept = [...byBlock].filter(([{ hash }]) => workloadOf(history).onChain.has(hash))
+  const counts = history.expected.flatMap(node => {
+    const endedAt = timelineOf(history, node).processes.at(-2)?.answers.at(-1)?.at
+    if (endedAt === undefined) return []
+    const answers = kept.flatMap(([, byNode]) => byNode.get(node) ?? [])
+    const old = answers.filter(({ foundAt, misses }) => Math.max(foundAt, misses.at(-1)?.start ?? 0) <= endedAt)
+    return old.length > 0 ? `${old.length} of ${answers.length} at ${node}` : []
+  })
+  return counts.length > 0 ? [`some blocks were not looked up again after the last restart: ${listed(counts)}`] : []
 }
 
 /** Returns the miss from which the wait for an index counts. Repeated questions must not keep a run going for ever. */

@@ -47,9 +47,15 @@ export function checkReads(history: RunHistory): CheckResult {
   if (freshReads && !judge.hasTestedFreshness)
     gaps.push({ reason: 'no read followed an acknowledged write', fix: 'report the `height` of each executed write' })
   const remarks = receiptsShowFees ? [] : ['what senders paid was not checked (`promises.receiptsShowFees`)']
+  const { unchecked } = history.record.workload ?? {}
+  if (unchecked && all.length > 0) {
+    const why = `the journal had no room for ${plural(unchecked, 'transaction')}; lower \`spec.load.rate\``
+    remarks.push(`reads ended ${moment(history, all.at(-1)!.end)}: ${why}`)
+  }
+  const passTitle = Boolean(unchecked) && 'Right reads until the journal was full'
   const result = tally.result('read', limit, events)
   const hasEventGaps = all.length === 0 || tally.counts.right > 0
-  return { ...result, remarks, gaps: hasEventGaps ? [...gaps, ...result.gaps!] : gaps }
+  return { ...result, remarks, passTitle, gaps: hasEventGaps ? [...gaps, ...result.gaps!] : gaps }
 }
 
 const isOwn = ({ key }: OperationOf<'read'>): boolean => key.startsWith(OWN_KEY_PREFIX)

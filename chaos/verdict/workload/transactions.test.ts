@@ -76,6 +76,7 @@ const waitingAt = (start: number) => stranded('pool', { start })
 const refuses = refusing(3)
 const losing = (...losesTransactionsOn: LossCause[]) => all(unlimited, testnet({ losesTransactionsOn }))
 const fullPool = (start: number, node = 'a') => sending('full', { ...refusal, isPoolFull: true, start, node })
+const staysFull = all(losing('full-mempool'), fullPool(51_000), fullPool(51_000), fullPool(51_000))
 /** Nodes a and b take x and y with the same nonce, and the chain executes y. */
 const rivals = (x = {}, y = {}) =>
   all(sending('x', { spends: 'n', ...x }), sending('y', { spends: 'n', node: 'b', ...y }), executing('y', 'm45'))
@@ -137,6 +138,13 @@ testFinding('transactions', [
   ['it was sent twice', 'passed', '5 of 5', sending('x', refusal), sending('x', timeout), executing('x', 'm41')],
   ['it was in a block before', 'passed', '5 of 5', sending('x', refusal), executing('x', 'm10')],
 
+  [
+    'the base fee has passed its offer',
+    'passed',
+    '1 below the risen base fee',
+    waiting,
+    run => void Object.assign(run.operations!.at(-1)!, { isUnderpriced: true }),
+  ],
   ['one has no id', 'missing-data', 'unclear fate', sending(undefined), unlimited],
   ['it may be lost', 'passed', '4 of 5 included', sending(undefined), mayLose(1)],
   ['an unread block proves no loss', 'missing-data', 'not read', lost, unread(35)],
@@ -279,6 +287,9 @@ testFinding('transactions', [
   ['the limit counts from a later sending', 'too-short', waits, waitingAt(50_000), within(15_000)],
 
   ['a node refuses all since the heal', 'promise', /a refused all 3 transactions .*: pool full/, refuses],
+  ['a relay stays full', 'promise', 'a refused all 3', staysFull, nodeA({ weight: 0 })],
+  ['its peer had no room', 'passed', 'more refused', staysFull, fullPool(30_000, 'b'), nodeA({ weight: 0 })],
+  ['that excuses no validator', 'promise', 'a refused all 3', staysFull, fullPool(30_000, 'b')],
   ['it has refused only two', 'too-short', 'a refused', refusing(2)],
   ['it has time left', 'too-short', 'a refused', refuses, short],
   [
@@ -301,6 +312,14 @@ testFinding('transactions', [
   ['all refuse during the faults', 'untested', 'no node took', every(refusal), unlimited],
   ['the same with a limit of the user', 'missing-data', 'no node took', every(refusal)],
   ['no accounts', 'unmeasured', 'no account is funded; fund one', noAccounts, unlimited],
+  [
+    'the file asks for a load',
+    'missing-data',
+    'no account',
+    noAccounts,
+    unlimited,
+    testnet({ load: { rate: 5, modestRate: 5, payloadBytes: 0 } }),
+  ],
   ['no accounts, but a limit', 'missing-data', 'no account', noAccounts],
   ['none was sent', 'missing-data', 'no node took', withoutTransactions],
   ['no fault was injected', 'absent', '', waiting, run => void run.windows.splice(0)],
@@ -372,6 +391,11 @@ test.each<[string, boolean, RecordChange]>([
   ['refused', false, sending('x', refusal)],
   ['refused after the heal', true, refusing(1)],
   ['in the pool of a restarted node', true, all(waiting, restart)],
+  [
+    'lost to a full mempool, with no success since',
+    true,
+    all(lost, losing('full-mempool'), fullPool(30_000), withWorkload({})),
+  ],
   ['lost with its node', false, all(lost, restart)],
   ['lost with its node, where a limit counts it', true, all(lost, restart, mayLose(0), short)],
 ])('for a transaction that is %s, the runner waits: %s', (_, isOpen, change) =>

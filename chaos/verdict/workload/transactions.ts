@@ -10,7 +10,7 @@ import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proofsOf } from '../answer.ts'
 import { forbiddenExecutions, transactionName } from './executions.ts'
 import { type Fate, findFate, type MissingTransaction, unreadPart } from './fates.ts'
-import { isDraining } from './waiting.ts'
+import { isDraining, mayStayFull } from './waiting.ts'
 
 type Send = OperationOf<'send'>
 
@@ -25,6 +25,7 @@ const fateTexts: Readonly<Record<Fate, string>> = {
   waiting: 'still waiting',
   unclear: 'unclear',
   outbid: 'beaten in a conflict',
+  underpriced: 'below the risen base fee',
   blocked: 'behind one that was not executed',
   recent: 'sent too late to judge',
 }
@@ -50,12 +51,16 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const wasAnyFound = included > 0 || missing.some(({ transaction }) => transaction.executions.length > 0)
   const isUseless = record.testnet.guessesTransactions && sent > 0 && included === failed
   const losses = isUseless ? [] : [...judgeLosses(history, missing), ...failuresSinceFaults(history, counts)]
-  const answers = [...proofs, ...losses, ...lateInclusions(history), ...refusalsSinceHeal(history)]
+  const refusals = refusalsSinceHeal(history)
+  const answers = [...proofs, ...losses, ...lateInclusions(history), ...refusals.answers]
   const gap = answers.length === 0 && (isUseless ? uselessTransactions : findGap(history, counts))
   if (gap) {
     const isOpen = count(undecided) > 0
-    // A limit of the user must be measured for a pass.
-    if (lostTransactions === undefined && !isOpen) return { answers: [], gaps: [gap] }
+    // The workload replaces what a full mempool has lost, and then gets through.
+    const isJammed = byFate.has('full-mempool') && counts.lastSuccessSentAt < faults.to && !record.workload?.stopped
+    // For a pass, a limit of the user must be measured, and a load that the file asks for must have begun.
+    const isOwed = lostTransactions !== undefined || (sent === 0 && record.testnet.load?.rate && record.workload?.rate)
+    if (!isOwed && !isOpen) return { answers: [passes(gap.reason, isJammed)], gaps: [gap] }
     return { answers: [doubts('missing-data', gap.reason, isOpen)], limit }
   }
   const parts: (readonly [number, string])[] = [
@@ -73,9 +78,13 @@ export function checkTransactions(history: RunHistory): CheckResult {
     limit,
     checked: { count: sent - count(['recent']), unit: 'transaction' },
     passTitle: excused > 0 && `${plural(excused, 'missing transaction')} excused`,
-    // Ids in another form than those of `submit` are never found.
-    remarks:
-      wasAnyFound || sent === 0 ? [] : ['no transaction was found: a block must list the ids that `exec.submit` gives'],
+    remarks: [
+      ...refusals.remarks,
+      // Ids in another form than those of `submit` are never found.
+      ...(wasAnyFound || sent === 0
+        ? []
+        : ['no transaction was found: a block must list the ids that `exec.submit` gives']),
+    ],
     figures: { sent, included, failed, lost: excused - count(undecided), doubled, refused },
   }
 }
@@ -236,7 +245,7 @@ function lateInclusions(history: RunHistory): Answer[] {
 }
 
 /** A node must take a transaction again within `heal.within`. A group that never took one may not be meant to. */
-function refusalsSinceHeal(history: RunHistory): Answer[] {
+function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: string[] } {
   const { record, expected, deadline, nodeOf } = history
   const observedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? Infinity
   const [tookAt, refusals] = [new Map<string, number>(), new Map<string, Send[]>()]
@@ -251,15 +260,23 @@ function refusalsSinceHeal(history: RunHistory): Answer[] {
     }
   }
   const taking = new Set(tookAt.keys().map(node => nodeOf(node)?.group))
-  return [...refusals].flatMap(([node, own]) => {
+  const remarks: string[] = []
+  const answers = [...refusals].flatMap(([node, own]) => {
     if (!expected.includes(node) || (tookAt.get(node) ?? -Infinity) >= observedAt) return []
     const [{ start: from }, { start: to, reason = 'no reason', isPoolFull }] = [own[0]!, own.at(-1)!]
     const all = `all ${plural(own.length, 'transaction')} since the heal`
     const text = `${node} refused ${all}, the last ${moment(history, to)}: ${reason}`
+    if (isPoolFull && mayStayFull(history, node)) {
+      remarks.push(
+        `the mempool of ${node} stayed full: it makes no blocks, and its peers had no room for what it holds`,
+      )
+      return []
+    }
     const said = { text, operations: [own[0]!, own.at(-1)!] }
     if (own.length < REPEATS || to < deadline || (isPoolFull && isDraining(history, to)))
       return doubts('too-short', said)
     if (!taking.has(nodeOf(node)?.group)) return doubts('missing-data', said)
     return missedLimit(history, { from, to, node, missedMs: (to - from) / 2 }, said)
   })
+  return { answers, remarks }
 }

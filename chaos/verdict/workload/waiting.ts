@@ -158,6 +158,14 @@ const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
   return all.map(([excuse, spans]) => [excuse, unionOf(spans.map(({ from, to }) => ({ from, to: to + 1 })))])
 })
 
+/** Tells whether the node may be left with a mempool full of transactions that its peers had no room for. */
+export function mayStayFull(history: RunHistory, node: string): boolean {
+  const { testnet, experiment } = history.record
+  if (!testnet.losesTransactionsOn?.includes('full-mempool') || experiment.heal.includedWithinMs !== undefined)
+    return false
+  return !history.nodeOf(node)?.weight && fullPools(history).some(full => full.node !== node)
+}
+
 /** Returns the excuses that were seen after the request began, and before the transaction was overdue. */
 export function lossExcuses(history: RunHistory, { node, start }: OperationOf<'send'>, readyAt: number): LossExcuse[] {
   return excusesAt(history, node).flatMap(([excuse, spans]) => {

@@ -19,18 +19,25 @@ const AMPLE_GAS = 300_000n
 const BLOCK_WITHIN_MS = 60_000
 const MAX_PAYERS = 64
 /** The user, or another node that funds its load, was faster. */
-const NONCE_TAKEN = /nonce too low|replacement/i
+const NONCE_TAKEN = /nonce too low|OldNonce|replacement/i
 const NO_PAYER = 'write a funded account in `exec.accounts`'
 
 type PricedCall = EthereumCall & { readonly gas: bigint }
+
+/** The transactions of the previous step, by their nonces. */
+interface FundingStep {
+  readonly from: EthereumAccount
+  readonly first: bigint
+  readonly last: bigint
+  readonly until: number
+}
 
 export class EthereumFunding {
   readonly #rpc: BatchingRpc
   readonly #sender: EthereumSender
   readonly #accounts: EthereumAccounts
   readonly #payers: readonly EthereumAccount[] | undefined
-  /** The last transaction of the previous step. */
-  #awaited: { readonly from: EthereumAccount; readonly nonce: bigint; readonly until: number } | undefined
+  #awaited: FundingStep | undefined
 
   /** Without `payers`, the accounts that the client has unlocked pay. */
   constructor(
@@ -48,11 +55,11 @@ export class EthereumFunding {
   /** Takes the next step. `gas`: the most that a transaction of the workload takes. */
   async step(offer: GasOffer, gas: bigint, budget: bigint | undefined): Promise<WalletPreparation> {
     const [sender, awaited, { senders, treasury }] = [this.#sender, this.#awaited, this.#accounts]
-    if (awaited && (await sender.nonceOf(awaited.from)) <= awaited.nonce) {
+    if (awaited && (await this.#isUnderWay(awaited))) {
       if (Date.now() < awaited.until) return { state: 'waiting' }
       this.#awaited = undefined
       return {
-        state: 'unable',
+        state: 'failed',
         reason: `no block has the transaction of ${awaited.from.address} that funds the workload`,
       }
     }
@@ -73,6 +80,12 @@ export class EthereumFunding {
     // On a free chain the workload can do without money.
     const created = await this.#sendAll(treasury, nonce, calls, offer)
     return created.state === 'waiting' ? created : { state: 'ready' }
+  }
+
+  /** Tells whether more of the step will be executed. A small mempool may accept all of it and keep only a part. */
+  async #isUnderWay({ from, first, last }: FundingStep): Promise<boolean> {
+    const nonce = await this.#sender.nonceOf(from)
+    return nonce <= last && (nonce <= first || (await this.#sender.nonceOf(from, 'pending')) > nonce)
   }
 
   /** Returns the transactions in which the treasury creates the contract and shares out its funds. */
@@ -116,7 +129,7 @@ export class EthereumFunding {
     const value = limits.reduce((lowest, limit) => (limit < lowest ? limit : lowest), balance / 4n)
     if (value < least)
       return {
-        state: 'unable',
+        state: 'failed',
         reason: `funding takes ${least + fee} wei, and may take ${budget}; raise spec.load.limit.fees`,
       }
     const sent = await this.#sendAll(payer, await sender.nonceOf(payer, 'pending'), [{ to, value, gas }], offer)
@@ -135,9 +148,9 @@ export class EthereumFunding {
       const send = () => this.#sender.send(from, { ...call, nonce }, offer)
       // The first attempt may have had a type that the chain does not know.
       const { outcome, reason } = await send().then(sent => (sent.outcome === 'unknown' ? send() : sent))
-      if (outcome === 'ok') this.#awaited = { from, nonce: nonce++, until: Date.now() + BLOCK_WITHIN_MS }
+      if (outcome === 'ok') this.#awaited = { from, first, last: nonce++, until: Date.now() + BLOCK_WITHIN_MS }
       else if (call.to && (nonce > first || NONCE_TAKEN.test(reason!))) return { state: 'waiting' }
-      else if (call.to) return { state: 'unable', reason: `${from.address} could not fund the workload: ${reason}` }
+      else if (call.to) return { state: 'failed', reason: `${from.address} could not fund the workload: ${reason}` }
     }
     return { state: nonce > first ? 'waiting' : 'ready' }
   }

@@ -1,30 +1,61 @@
-// Notices a full mempool of geth and its forks. They answer with a hash even then, and only their metrics show it.
+// Notices a full mempool of geth and its forks. They answer with a hash even then.
 
+import { z } from 'zod'
+import type { SendResult } from '../../../api/operations.ts'
 import { scrapeClient, selectMetrics } from '../../../runtime/observe/read-metrics.ts'
+import type { BatchingRpc } from './batches.ts'
 
 const READ_EVERY_MS = 2_000
 /** These count the transactions that had no room (core/txpool/legacypool). */
 const selectors = ['overflowed', 'underpriced', 'throttle', 'pending_ratelimit', 'queued_ratelimit'].map(
   name => `txpool_${name}`,
 )
+/**
+ * Without metrics, a mempool counts as full when it holds some transactions and lacks most of the newest, in two
+ * samples in a row. That excuses neither a few drops nor those of an empty mempool. It misses a short overflow, after
+ * which geth takes the transactions up again within a minute.
+ */
+const SAMPLE = { size: 16, missing: 10, waiting: 2, inRow: 2 }
+
+const knownSchema = z.object({ blockNumber: z.string().nullish() }).nullable()
+const statusSchema = z.object({ pending: z.coerce.number() })
 
 /**
- * Returns a function that tells whether the mempool has overflowed since it last said so. It never waits for the
- * client.
+ * Returns a function that takes each answer to a transaction, and tells whether the mempool has overflowed since it
+ * last said so. It never waits for the client.
  */
-export function watchOverflow(metricsUrl: string | undefined): () => boolean {
-  let [dropped, dueAt, hasOverflowed] = [Infinity, 0, false]
+export function watchOverflow(rpc: BatchingRpc, metricsUrl: string | undefined): (sent: SendResult) => boolean {
+  let [dropped, fullSamples, dueAt, hasOverflowed, showsPool] = [Infinity, 0, 0, false, false]
+  const accepted: string[] = []
+
+  async function looksFull(ids: readonly string[]): Promise<boolean> {
+    const [status, ...answers] = await Promise.all([
+      rpc.ask(statusSchema, 'txpool_status').catch(() => undefined),
+      ...ids.map(id => rpc.ask(knownSchema, 'eth_getTransactionByHash', id)),
+    ])
+    const known = answers.filter(answer => answer !== null)
+    const own = known.filter(({ blockNumber }) => !blockNumber).length
+    // Some clients find a transaction only once it is in a block.
+    showsPool ||= own > 0
+    const waiting = Math.max(own, status?.pending ?? 0)
+    return showsPool && waiting >= SAMPLE.waiting && ids.length - known.length >= SAMPLE.missing
+  }
 
   async function read(): Promise<void> {
     dueAt = Date.now() + READ_EVERY_MS
     const counts = Object.values(selectMetrics(await scrapeClient(metricsUrl), { selectors, withGauges: false }))
-    if (counts.length === 0) return
-    const sum = counts.reduce((a, b) => a + b)
-    hasOverflowed ||= sum > dropped
-    dropped = sum
+    if (counts.length > 0) {
+      const sum = counts.reduce((a, b) => a + b)
+      hasOverflowed ||= sum > dropped
+      dropped = sum
+    } else if (accepted.length === SAMPLE.size) {
+      fullSamples = (await looksFull(accepted.splice(0)).catch(() => false)) ? fullSamples + 1 : 0
+      hasOverflowed ||= fullSamples >= SAMPLE.inRow
+    }
   }
 
-  return () => {
+  return ({ outcome, id }) => {
+    if (outcome === 'ok' && accepted.push(id!) > SAMPLE.size) accepted.shift()
     if (Date.now() >= dueAt) void read()
     const answer = hasOverflowed
     hasOverflowed = false

@@ -57,6 +57,7 @@ const transactionSchema = z.object({
 const headerSchema = z.object({ hash: ethereumHash, parentHash: ethereumHash, baseFeePerGas: amount.nullish() })
 const blockSchema = headerSchema.extend({ transactions: z.array(transactionSchema) }).nullable()
 const [maybePlace, maybeReceipt] = [placeSchema.nullable(), receiptSchema.nullable()]
+const maybeOffer = transactionSchema.pick({ gasPrice: true, maxFeePerGas: true }).nullable()
 type Transaction = z.infer<typeof transactionSchema>
 type Receipt = z.infer<typeof receiptSchema>
 
@@ -92,7 +93,11 @@ export class EthereumReader {
     const { blockHash, blockNumber, status } = (await this.#rpc.ask(maybePlace, 'eth_getTransactionReceipt', id)) ?? {}
     if (blockNumber && blockHash && !ZERO.test(blockHash))
       return { found: 'block', height: blockNumber, block: blockHash, succeeded: status !== 0n } as const
-    return { found: (await this.#rpc.ask(maybePlace, 'eth_getTransactionByHash', id)) ? 'pool' : 'nowhere' } as const
+    const waiting = await this.#rpc.ask(maybeOffer, 'eth_getTransactionByHash', id)
+    if (!waiting) return { found: 'nowhere' } as const
+    const { baseFeePerGas: base } = await this.#rpc.ask(headerSchema, 'eth_getBlockByNumber', 'latest', false)
+    const price = waiting.maxFeePerGas ?? waiting.gasPrice
+    return { found: 'pool', ...(base && price && price < base ? { isUnderpriced: true as const } : {}) } as const
   }
 
   #read(key: string, tag: string): Promise<bigint> {

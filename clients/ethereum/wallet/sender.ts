@@ -16,12 +16,12 @@ const HEADROOM = { thrifty: 2n, generous: 16n }
 /** A workload that fills the blocks drives the base fee up without an end, so it pauses at this multiple. */
 const MAX_RISE = 100n
 
-const POOL_FULL = /(pool|queue)\b.*\b(full|overflow|limit|capacity)|too many (pending )?(transactions|txs)/i
-/** With `--txpool.nolocals`, geth says this when its mempool is full of transactions that pay as much. */
-const OUTBID = /^transaction underpriced$/
+const POOL_FULL = /(pool|queue)\b.*\b(full|overflow|(?<!gas )limit|capacity)|too many (pending )?(transactions|txs)/i
+/** What geth with `--txpool.nolocals`, Nethermind and Frontier say of a mempool full of transactions that pay as much. */
+const OUTBID = /^transaction underpriced$|FeeTooLowToCompete|Immediately ?Dropped/
 /** After any other error a client may still execute the transaction, as geth does with one that was "underpriced". */
 const REFUSED =
-  /insufficient (funds|balance)|nonce too (low|high)|replacement.*underpriced|below minimum|intrinsic gas/i
+  /insufficient ?(funds|balance)|nonce too (low|high)|OldNonce|replacement.*underpriced|below minimum|intrinsic gas/i
 
 const feeSchema = z.object({ baseFeePerGas: amount.nullish() })
 

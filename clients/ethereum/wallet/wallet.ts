@@ -45,7 +45,7 @@ export class EthereumWallet implements Wallet {
   readonly #sender: EthereumSender
   readonly #reader: EthereumReader
   readonly #funding: EthereumFunding
-  readonly #hasOverflowed: () => boolean
+  readonly #hasOverflowed: ReturnType<typeof watchOverflow>
   readonly #genesisHash: string
   /** What the last request asked for. */
   #wanted = { payloadBytes: 0, isThrifty: true }
@@ -60,7 +60,7 @@ export class EthereumWallet implements Wallet {
     this.#sender = new EthereumSender(this.#rpc)
     this.#reader = new EthereumReader(this.#rpc, this.#accounts)
     this.#funding = new EthereumFunding(this.#rpc, this.#sender, this.#accounts, client.accounts)
-    this.#hasOverflowed = watchOverflow(client.metricsUrl)
+    this.#hasOverflowed = watchOverflow(this.#rpc, client.metricsUrl)
     this.#genesisHash = genesisHash
   }
 
@@ -115,7 +115,7 @@ export class EthereumWallet implements Wallet {
         spent += cost
         next = String(nonce + 1n)
         const result = await this.#sender.send(from, { ...call, nonce }, quote.offer)
-        if (this.#hasOverflowed()) result.isPoolFull = true
+        if (this.#hasOverflowed(result)) result.isPoolFull = true
         const effects = this.#reader.effectsOf(from.address, call)
         results[index] = { ...result, ...effects, spends: `${from.address}/${nonce}`, next, cost: String(cost) }
         if (result.outcome !== 'ok') return

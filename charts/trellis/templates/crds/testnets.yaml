@@ -2778,7 +2778,7 @@ spec:
                       minimum: 1
                       maximum: 4096
                     limit:
-                      description: "What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the defaults of both fields on nodes that already run."
+                      description: "What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the default of `transactions` on nodes that already run."
                       type: object
                       properties:
                         transactions:
@@ -2788,8 +2788,7 @@ spec:
                           minimum: 1
                           maximum: 1000000000
                         fees:
-                          default: "100000000000000000"
-                          description: "Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. The default is 0.1 of a coin with 18 decimals. Trellis cannot know the cost of an `exec.submit`. Default: `100000000000000000`. At most 40 characters."
+                          description: Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. On an EVM, up to half of it moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`. At most 40 characters.
                           type: string
                           maxLength: 40
                           pattern: ^[0-9]+$
