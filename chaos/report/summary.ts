@@ -43,7 +43,7 @@ const advice: Readonly<Record<Doubt, string>> = {
     'remove the cause, if one is named; otherwise run it again, and then make the fault stronger or longer, or change its targets',
   'no-steady-state':
     'see with `trellis status` and `trellis logs` why the nodes do not follow one chain; if they only need more time, raise `steadyState.within`',
-  'failed-command': 'fix the step or the check, and run it again',
+  'failed-command': 'fix the step, the check or the workload, and run it again',
   'changed-testnet': 'run it again, and leave the testnet alone meanwhile',
   interrupted:
     'remove the cause that is named, such as too little memory, a drained machine or no `storage`, and run it again',

@@ -247,6 +247,8 @@ function conclude(
   const unknown = findings.filter(({ passed }) => passed === null)
   const [first] = [
     ...failedFindings({ findings }),
+    // The finding for which the run was aborted says more than the abort.
+    ...unknown.filter(({ value }) => value === history.record.aborted),
     ...unknown.filter(({ group }) => group === 'validity'),
     ...unknown.filter(({ cause }) => cause !== 'untested'),
     ...unknown,

@@ -84,4 +84,5 @@ test.each([
   const verdict = await runProgram(code, timeout)
   expect(verdict.result).toBe('inconclusive')
   expect(findingIn(verdict, 'workload').value).toContain(problem)
+  if (verdict.record.aborted) expect(verdict.cause).toEqual({ finding: 'workload', kind: 'failed-command' })
 })
