@@ -2,6 +2,7 @@
 // A cut is in the rows of both ends, so it stays closed as long as nodes on its two sides do not start at the same time.
 
 import { pause } from '../../foundation/pause.ts'
+import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import { linkEvidence } from '../faults/families/links.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { type CompiledFault, linkUnder, rowId } from '../model/link-rules.ts'
@@ -24,7 +25,7 @@ interface LiveRun {
   readonly record: Pick<RunRecord, 'windows'>
   readonly recorder: Pick<Recorder, 'evidence'>
   /** By fault, while it is in force. */
-  readonly renewals: ReadonlyMap<string, unknown>
+  readonly renewals: ReadonlyMap<string, (node: string) => Promise<void>>
 }
 
 /**
@@ -47,6 +48,9 @@ export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lif
     for (const window of session.record.windows.filter(({ fault }) => session.renewals.has(fault))) {
       const status = await client?.row(idOf(window.fault), { signal }).catch(() => undefined)
       if (status) session.recorder.evidence(window.fault, linkEvidence(node, status))
+      // A fault of the disk or the CPU has no row. Its counters come with each renewal.
+      const renewed = status || signal.aborted ? undefined : session.renewals.get(window.fault)?.(node)
+      if (renewed) await unlessAborted(renewed, signal).catch(() => {})
     }
   }
 

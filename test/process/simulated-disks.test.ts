@@ -55,6 +55,17 @@ test('validators that lose power keep their final blocks, and never sign twice',
 
 test('the same holds for more seeds', { tags: 'full' }, () => expectSurvival(4, isFull ? 1_000 : 9))
 
+test('the calls that a slow disk delayed just before a kill are counted', { tags: 'full' }, async () => {
+  // The lease is renewed after 2.25 s, and not again before the kill.
+  const callsUntil = async (at: string) => {
+    const faults = `{ name: slow, duration: 5s, select: { names: [miner-0] }, disk: { delay: 5ms } }
+    - { name: down, at: ${at}, duration: 4s, select: { names: [miner-0] }, kill: {} }`
+    const { verdict } = await simulate(experimentYaml('small', faults), testnet())
+    return findingIn(verdict, 'effect').figures.delayedCalls ?? 0
+  }
+  expect(await callsUntil('4500ms')).toBeGreaterThan(await callsUntil('2400ms'))
+})
+
 async function logOf(action: string, stack?: string): Promise<string> {
   const fault = `{ name: fault, at: 5s, duration: 10s, select: { names: [miner-0] }, ${action} }`
   return (await passingRun(experimentYaml('small', fault), testnet(stack))).log
