@@ -17,6 +17,7 @@ const LEAST_COST_WEI = 10n ** 6n
 /** Stands in where a client estimates nothing. It is usually enough for a payment, and for the contract. */
 const AMPLE_GAS = 300_000n
 const BLOCK_WITHIN_MS = 60_000
+const POOLED_WITHIN_MS = 5_000
 const MAX_PAYERS = 64
 /** The user, or another node that funds its load, was faster. */
 const NONCE_TAKEN = /nonce too low|OldNonce|replacement/i
@@ -29,7 +30,7 @@ interface FundingStep {
   readonly from: EthereumAccount
   readonly first: bigint
   readonly last: bigint
-  readonly until: number
+  readonly sentAt: number
 }
 
 export class EthereumFunding {
@@ -56,7 +57,7 @@ export class EthereumFunding {
   async step(offer: GasOffer, gas: bigint, budget: bigint | undefined): Promise<WalletPreparation> {
     const [sender, awaited, { senders, treasury }] = [this.#sender, this.#awaited, this.#accounts]
     if (awaited && (await this.#isUnderWay(awaited))) {
-      if (Date.now() < awaited.until) return { state: 'waiting' }
+      if (Date.now() < awaited.sentAt + BLOCK_WITHIN_MS) return { state: 'waiting' }
       this.#awaited = undefined
       return {
         state: 'failed',
@@ -83,9 +84,11 @@ export class EthereumFunding {
   }
 
   /** Tells whether more of the step will be executed. A small mempool may accept all of it and keep only a part. */
-  async #isUnderWay({ from, first, last }: FundingStep): Promise<boolean> {
+  async #isUnderWay({ from, first, last, sentAt }: FundingStep): Promise<boolean> {
     const nonce = await this.#sender.nonceOf(from)
-    return nonce <= last && (nonce <= first || (await this.#sender.nonceOf(from, 'pending')) > nonce)
+    // The user's account must not pay twice.
+    const mayRepeat = from === this.#accounts.treasury && (nonce > first || Date.now() > sentAt + POOLED_WITHIN_MS)
+    return nonce <= last && (!mayRepeat || (await this.#sender.nonceOf(from, 'pending')) > nonce)
   }
 
   /** Returns the transactions in which the treasury creates the contract and shares out its funds. */
@@ -148,7 +151,7 @@ export class EthereumFunding {
       const send = () => this.#sender.send(from, { ...call, nonce }, offer)
       // The first attempt may have had a type that the chain does not know.
       const { outcome, reason } = await send().then(sent => (sent.outcome === 'unknown' ? send() : sent))
-      if (outcome === 'ok') this.#awaited = { from, first, last: nonce++, until: Date.now() + BLOCK_WITHIN_MS }
+      if (outcome === 'ok') this.#awaited = { from, first, last: nonce++, sentAt: Date.now() }
       else if (call.to && (nonce > first || NONCE_TAKEN.test(reason!))) return { state: 'waiting' }
       else if (call.to) return { state: 'failed', reason: `${from.address} could not fund the workload: ${reason}` }
     }
