@@ -15,7 +15,7 @@ const selectors = ['overflowed', 'underpriced', 'throttle', 'pending_ratelimit',
  * samples in a row. That excuses neither a few drops nor those of an empty mempool. It misses a short overflow, after
  * which geth takes the transactions up again within a minute.
  */
-const SAMPLE = { size: 16, missing: 10, waiting: 2, inRow: 2 }
+const SAMPLE = { size: 16, missing: 10, waiting: 2, inRow: 2, remembered: 256 }
 
 const knownSchema = z.object({ blockNumber: z.string().nullish() }).nullable()
 const statusSchema = z.object({ pending: z.coerce.number() })
@@ -26,19 +26,23 @@ const statusSchema = z.object({ pending: z.coerce.number() })
  */
 export function watchOverflow(rpc: BatchingRpc, metricsUrl: string | undefined): (sent: SendResult) => boolean {
   let [dropped, fullSamples, dueAt, hasOverflowed, showsPool] = [Infinity, 0, 0, false, false]
+  let unsampled = 0
   const accepted: string[] = []
 
-  async function looksFull(ids: readonly string[]): Promise<boolean> {
-    const [status, ...answers] = await Promise.all([
-      rpc.ask(statusSchema, 'txpool_status').catch(() => undefined),
-      ...ids.map(id => rpc.ask(knownSchema, 'eth_getTransactionByHash', id)),
-    ])
-    const known = answers.filter(answer => answer !== null)
-    const own = known.filter(({ blockNumber }) => !blockNumber).length
+  async function countAtNode(ids: readonly string[]) {
+    const answers = await Promise.all(ids.map(id => rpc.ask(knownSchema, 'eth_getTransactionByHash', id)))
+    const waiting = answers.filter(answer => answer && !answer.blockNumber).length
     // Some clients find a transaction only once it is in a block.
-    showsPool ||= own > 0
-    const waiting = Math.max(own, status?.pending ?? 0)
-    return showsPool && waiting >= SAMPLE.waiting && ids.length - known.length >= SAMPLE.missing
+    showsPool ||= waiting > 0
+    return { waiting, missing: answers.filter(answer => !answer).length }
+  }
+
+  async function looksFull(): Promise<boolean> {
+    unsampled = 0
+    if ((await countAtNode(accepted.slice(-SAMPLE.size))).missing < SAMPLE.missing) return false
+    const { waiting } = await countAtNode(accepted)
+    const status = await rpc.ask(statusSchema, 'txpool_status').catch(() => undefined)
+    return showsPool && Math.max(waiting, status?.pending ?? 0) >= SAMPLE.waiting
   }
 
   async function read(): Promise<void> {
@@ -48,14 +52,15 @@ export function watchOverflow(rpc: BatchingRpc, metricsUrl: string | undefined):
       const sum = counts.reduce((a, b) => a + b)
       hasOverflowed ||= sum > dropped
       dropped = sum
-    } else if (accepted.length === SAMPLE.size) {
-      fullSamples = (await looksFull(accepted.splice(0)).catch(() => false)) ? fullSamples + 1 : 0
+    } else if (unsampled >= SAMPLE.size) {
+      fullSamples = (await looksFull().catch(() => false)) ? fullSamples + 1 : 0
       hasOverflowed ||= fullSamples >= SAMPLE.inRow
     }
   }
 
   return ({ outcome, id }) => {
-    if (outcome === 'ok' && accepted.push(id!) > SAMPLE.size) accepted.shift()
+    if (outcome === 'ok' && accepted.push(id!) > SAMPLE.remembered) accepted.shift()
+    if (outcome === 'ok') unsampled++
     if (Date.now() >= dueAt) void read()
     const answer = hasOverflowed
     hasOverflowed = false
