@@ -8,7 +8,7 @@ import { truncated } from '../foundation/truncated.ts'
 import { MAX_HASH_CHARS } from './hash.ts'
 
 export const MAX_OPERATIONS = 2_000_000
-export const MAX_BLOCK_TRANSACTIONS = 100_000
+const MAX_BLOCK_TRANSACTIONS = 100_000
 /** Begins the keys of the team's own workload. Only its sends say what changes them, because no wallet knows them. */
 export const OWN_KEY_PREFIX = 'own/'
 const MAX_CHANGES = 256

@@ -32,7 +32,7 @@ export interface SendingNode {
   readonly isCurrent: boolean
 }
 
-export type UnnumberedOrder = Omit<TransactionOrder, 'serial'>
+type UnnumberedOrder = Omit<TransactionOrder, 'serial'>
 
 export interface SenderParts {
   /** Empty where transactions need no account. */

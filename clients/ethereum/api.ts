@@ -5,9 +5,9 @@ import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api
 import { askDateHeader } from '../observer/json-request.ts'
 import { validatorFinder } from '../observer/known-nodes.ts'
 import { nodeKey } from '../presets/secp256k1.ts'
+import { ethereumAddress } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
 import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber, unlessRefused } from './rpc.ts'
-import { ethereumAddress } from './wallet/accounts.ts'
 import { EthereumWallet } from './wallet/wallet.ts'
 
 const blockSchema = z.object({

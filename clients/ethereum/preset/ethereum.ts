@@ -2,7 +2,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../../api/access.ts'
 import type { ClientNode } from '../../presets/client.ts'
-import { COUNTER_CODE, deriveEthereumAccounts, ethereumAddress } from '../wallet/accounts.ts'
+import { COUNTER_CODE, deriveEthereumAccounts, ethereumAddress } from './accounts.ts'
 import { systemContracts } from './contracts.ts'
 import { developerKeys } from './keys.ts'
 

@@ -3,8 +3,8 @@
 
 import { z } from 'zod'
 import type { WalletPreparation } from '../../../api/wallet.ts'
+import { COUNTER_CREATION, type EthereumAccount, type EthereumAccounts } from '../preset/accounts.ts'
 import { unlessRefused } from '../rpc.ts'
-import { COUNTER_CREATION, type EthereumAccount, type EthereumAccounts } from './accounts.ts'
 import type { BatchingRpc } from './batches.ts'
 import type { EthereumCall, EthereumSender, GasOffer } from './sender.ts'
 

@@ -4,9 +4,9 @@ import { keccak_256 } from '@noble/hashes/sha3.js'
 import { Transaction } from 'micro-eth-signer'
 import { z } from 'zod'
 import type { SendResult } from '../../../api/operations.ts'
+import type { EthereumAccount } from '../preset/accounts.ts'
 import { quantity } from '../preset/ethereum.ts'
 import { EthereumError, ethereumHash, unlessRefused } from '../rpc.ts'
-import type { EthereumAccount } from './accounts.ts'
 import { ethereumAmount as amount, type BatchingRpc } from './batches.ts'
 
 /** A node may accept a lower price than the producers take. Few of those demand more than this. */

@@ -7,8 +7,13 @@ import type { BlockRef } from '../../../api/observation.ts'
 import type { SendRequest, SentTransaction, UnsentOrder, Wallet, WalletQuery } from '../../../api/wallet.ts'
 import { apiTargetOf } from '../../observer/api-target.ts'
 import type { ObservedNode } from '../../observer/observed-node.ts'
+import {
+  COUNTER_SLOTS,
+  deriveEthereumAccounts,
+  type EthereumAccount,
+  type EthereumAccounts,
+} from '../preset/accounts.ts'
 import { unlessRefused } from '../rpc.ts'
-import { COUNTER_SLOTS, deriveEthereumAccounts, type EthereumAccount, type EthereumAccounts } from './accounts.ts'
 import { BatchingRpc } from './batches.ts'
 import { EthereumFunding } from './funding.ts'
 import { watchOverflow } from './overflow.ts'
