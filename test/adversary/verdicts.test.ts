@@ -6,6 +6,7 @@ import { upgradeCanaries } from '../../chaos/journal/former-canaries.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { type Play, play } from './simulate.ts'
+import { caseOf } from './trial.ts'
 
 const seeds = [1, 2, 3, 4]
 const both = { direction: 'both' } as const
@@ -375,4 +376,20 @@ test('heads that were seen at different times do not delay the heal of a fast ch
     return verdict.findings.find(({ id }) => id === 'healed')!.figures.tookMs!
   })
   expect(Math.max(...healMs)).toBeLessThan(8_000)
+})
+
+test('a transaction dates a block without the quorum, although its header is older than the cut', () => {
+  const { record } = caseOf(56, undefined, 'leader-instant')
+  const cutAt = record.windows[0]!.injectedAt!
+  const node = record.windows[0]!.sides[0]![0]!
+  const blocks = record.events.flatMap(it => (it.node === node && it.event.kind === 'block' ? it.event : []))
+  const { hash, parent, height, at } = blocks.find(({ at }) => at > cutAt + 5_000)!
+  const withSendAt = (start: number) =>
+    judge({
+      ...record,
+      operations: [{ kind: 'send', outcome: 'ok', id: 'a', node, start, end: start }],
+      blockReadings: [{ hash, parent, height, transactions: [{ id: 'a' }], node, start: at, end: at }],
+    }).reason
+  expect(withSendAt(cutAt + 3_000)).toContain('only 200 of 500 of the weight could reach it')
+  expect(withSendAt(cutAt - 1_000)).not.toContain('could reach it')
 })

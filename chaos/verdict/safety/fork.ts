@@ -1,6 +1,6 @@
 // Finding: no final blocks contradict each other, no running node gives one up, and none became final without the quorum.
 
-import { shortHash } from '../../../api/hash.ts'
+import { hashKey, shortHash } from '../../../api/hash.ts'
 import type { BlockRef } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
 import { plural } from '../../../foundation/format.ts'
@@ -10,6 +10,7 @@ import { CLOCK_MS, SPELL_MS } from '../../history/constants.ts'
 import { connectivityUnder, type RunHistory } from '../../history/history.ts'
 import type { Weights } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
+import { workloadOf } from '../../history/workload.ts'
 import { hasQuorum } from '../../model/quorum.ts'
 import { type CheckResult, doubts, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
 import { unprovenBarriers } from '../effects.ts'
@@ -126,6 +127,7 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
     windows.filter(window => !unproven.includes(window)),
   )
   const votedSince = firstVotes(history)
+  const filledAt = new Map<string, number>()
   const fixed = new Map(record.testnet.nodes.map(({ name, weight }) => [name, weight]))
   const weightsAt = (height: number): Weights | undefined =>
     record.testnet.validators === 'fixed' && eras.length === 0
@@ -141,7 +143,11 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
     const weights = height === 0 ? undefined : weightsAt(height)
     const block = history.blocks.known.get(hash)
     if (!weights || !block) return []
-    const voters = connectivity.reaching(node, votedSince(block, at) - CLOCK_MS, at + CLOCK_MS)
+    const since = Math.max(
+      votedSince(block, at),
+      filledAt.getOrInsertComputed(hash, () => lastSendIn(history, block)),
+    )
+    const voters = connectivity.reaching(node, since - CLOCK_MS, at + CLOCK_MS)
     // Nothing is known of the links of a validator that is not a node of the testnet.
     const sum = (isCounted: (name: string) => boolean): number =>
       [...weights].reduce((all, [name, weight]) => all + (isCounted(name) ? weight : 0), 0)
@@ -154,6 +160,16 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
     const from = Math.min(at, ...windows.flatMap(window => (window.gone < block.madeAt ? [] : window.from)))
     return { at, nodes: [node], text, suspects, premises, arose: { from, to: at } }
   })
+}
+
+/** Returns when the newest transaction of a block was sent. No vote is older, whatever time the header shows. */
+function lastSendIn(history: RunHistory, { hash, seenAt }: BlockFacts): number {
+  const { log } = workloadOf(history)
+  const transactions = log.blocks.get(hashKey(hash))?.transactions ?? []
+  const times = transactions.map(({ id }) =>
+    log.find(id)!.sends.reduce((at, { start }) => Math.min(at, start), Infinity),
+  )
+  return times.reduce((latest, at) => (at <= seenAt ? Math.max(latest, at) : latest), -Infinity)
 }
 
 /** The earliest time of votes that finalize a block, given a time before which they were cast. */
