@@ -60,7 +60,7 @@ const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', '
 test.each<[Chain, string[]]>([
   ['quickstart', elsewhere],
   ['cometbft', [...onClients, 'reorg-of-six']],
-  ['bitcoin', [...onClients, 'cut-while-syncing', 'slow-best-miner']],
+  ['bitcoin', onClients],
   ['two', [...onClients, ...needSpare, 'reorg-of-six', 'bridge', 'majorities-ring', 'minority-third']],
   ['raft', [...onClients, 'reorg-of-six', 'majorities-ring', 'minority-third']],
   ['forgetful', [...onClients, ...stopAll, 'reorg-of-six', 'cut-while-syncing', 'slow-best-miner']],
@@ -79,7 +79,7 @@ test.each<[Chain, string[]]>([
 test.each<[string, Chain, RegExp]>([
   ['bootstrap-gone', 'cometbft', /^the testnet has no role `bootstrap`$/],
   ['reorg-of-six', 'cometbft', /^Trellis decides when blocks are produced only /],
-  ['slow-best-miner', 'bitcoin', /^64kbit\/s will have no effect: a link of this testnet needs about 2.8kbit\/s$/],
+  ['slow-best-miner', 'forgetful', /^64kbit\/s will have no effect: a link of this testnet needs about 5.6kbit\/s$/],
   ['stay-apart', 'cometbft', /^its quorum does not let two sides finalize different blocks$/],
   ['back-without-data', 'two', /^the other validators would not have the quorum without node-\d$/],
   ['kill-all', 'forgetful', /may lose their blocks when they stop/],
@@ -110,13 +110,13 @@ test('limits that only our own chain keeps are left out elsewhere, with a warnin
     const { limits = [], heal } = experimentOn(library.get(name)!.value, testnet)
     return [...limits.map(({ figure }) => figure), heal.lostTransactions]
   }
-  expect(demands('rolling-kills', chains.quickstart)).toEqual(['finality', 'reorgDepth', 0])
+  expect(demands('pause-half', chains.quickstart)).toEqual(['finality', 'reorgDepth', 0])
   const fast = structuredClone(chains.quickstart)
   Object.assign(fast.spec.chain, { blockInterval: '250ms' })
-  expect(demands('rolling-kills', fast)).toEqual(['finality', 0])
-  expect(demands('rolling-kills', chains.cometbft)).toEqual(['finality', undefined])
+  expect(demands('pause-half', fast)).toEqual(['finality', 0])
+  expect(demands('pause-half', chains.cometbft)).toEqual(['finality', undefined])
   expect(demands('reorg-of-six', chains.bitcoin)).toEqual(['reorgDepth', undefined])
-  expect(planOf('rolling-kills', 'cometbft')).toMatchObject({
+  expect(planOf('pause-half', 'cometbft')).toMatchObject({
     warnings: [{ text: expect.stringMatching(/^the limit on reorgDepth\W.*lostTransactions is left out/) }],
   })
 })

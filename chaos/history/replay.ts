@@ -5,9 +5,9 @@ import { blockTreeOf, buildsOn, indexAtHeight, type TreeBlock } from './block-tr
 import type { RunHistory } from './history.ts'
 import { oncePerHistory } from './once.ts'
 import { workloadOf } from './workload.ts'
-import type { Execution } from './workload-log.ts'
+import type { RecordedExecution } from './workload-log.ts'
 
-type Result = Execution['result']
+type Result = RecordedExecution['result']
 
 /**
  * The value to which later additions apply. It is absent at the beginning, and after an unread block or a transaction
@@ -51,7 +51,7 @@ export function declaredEffects(history: RunHistory, block: TreeBlock, result: R
   const send = sends.find(({ changes, events }) => changes || events)
   // A failed transfer may have paid a fee, and a repeated transaction may have been skipped without a word.
   if (result.failure !== undefined) return send?.changes?.every(it => 'set' in it) ? { changes: [] } : undefined
-  const isEarlier = (other: Execution): boolean =>
+  const isEarlier = (other: RecordedExecution): boolean =>
     other.result !== result &&
     other.result.failure === undefined &&
     buildsOn(block, blockTreeOf(history).find(other.block.hash)!)

@@ -11,7 +11,7 @@ export interface ReadBlock extends Readonly<BlockResults> {
   readonly readings: BlockReading[]
 }
 
-export interface Execution {
+export interface RecordedExecution {
   readonly block: ReadBlock
   readonly result: BlockResults['transactions'][number]
 }
@@ -21,7 +21,7 @@ export interface TransactionFacts {
   /** Empty for a transaction of somebody else. */
   sends: readonly OperationOf<'send'>[]
   /** On all branches, failed ones too. */
-  executions: readonly Execution[]
+  executions: readonly RecordedExecution[]
   /** The last lookup at each node that found it in no block. */
   absences?: Map<string, OperationOf<'lookup'>>
   /** The lookups that have found it nowhere, since a node last showed it in a mempool. */

@@ -4,7 +4,7 @@
 import { hashKey } from '../../api/hash.ts'
 import type { RunHistory } from './history.ts'
 import { oncePerHistory } from './once.ts'
-import type { Execution, ReadBlock, TransactionFacts, WorkloadLog } from './workload-log.ts'
+import type { ReadBlock, RecordedExecution, TransactionFacts, WorkloadLog } from './workload-log.ts'
 
 /** A block of the final chain. Neither of its times is after that of the next block. */
 export interface FinalChainBlock {
@@ -29,9 +29,9 @@ export interface WorkloadHistory {
   /** The same by hash. */
   readonly onChain: ReadonlyMap<string, FinalChainBlock>
   /** Returns the executions on the final chain, failed ones too, the lowest first. */
-  keptExecutions(transaction: TransactionFacts): readonly Execution[]
+  keptExecutions(transaction: TransactionFacts): readonly RecordedExecution[]
   /** Returns those of them that succeeded. */
-  successes(transaction: TransactionFacts): readonly Execution[]
+  successes(transaction: TransactionFacts): readonly RecordedExecution[]
   /** Returns the first block of the final chain that has the transaction. */
   includedIn(transaction: TransactionFacts): FinalChainBlock | undefined
 }
@@ -40,12 +40,12 @@ export const workloadOf = oncePerHistory((history): WorkloadHistory => {
   const log = history.observations.readWorkload()
   const chain = datedChain(history, log)
   const onChain = new Map(chain.map(block => [block.hash, block]))
-  const isKept = ({ block }: Execution): boolean => onChain.has(block.hash)
-  const keptExecutions = ({ executions }: TransactionFacts): readonly Execution[] =>
+  const isKept = ({ block }: RecordedExecution): boolean => onChain.has(block.hash)
+  const keptExecutions = ({ executions }: TransactionFacts): readonly RecordedExecution[] =>
     executions.length === 1 && isKept(executions[0]!)
       ? executions
       : executions.filter(isKept).sort((a, b) => a.block.height - b.block.height)
-  const successes = (transaction: TransactionFacts): readonly Execution[] =>
+  const successes = (transaction: TransactionFacts): readonly RecordedExecution[] =>
     keptExecutions(transaction).filter(({ result }) => result.failure === undefined)
   const includedIn = (transaction: TransactionFacts): FinalChainBlock | undefined => {
     const first = keptExecutions(transaction)[0]

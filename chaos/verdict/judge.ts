@@ -106,8 +106,19 @@ function resultOf(history: RunHistory, id: Finding['id'], check = checks[id as F
     const answers = result.answers.map(answer => unlessKnown(history, answer))
     return { ...result, answers: answers.map(answer => unlessExcused(history, answer, proofPremises[id])) }
   } catch (error) {
-    const text = `the check \`${id}\` threw ${error}; please report that with the record of this run`
-    return { answers: [doubts('internal-error', text)] }
+    return { answers: [doubts('internal-error', defectText(`the check \`${id}\``, error))] }
+  }
+}
+
+const defectText = (part: string, error: unknown): string =>
+  `${part} threw ${error}; please report that with the record of this run`
+
+/** Returns the figures for the reports. A defect in them must not take the verdict with it. */
+function measurePhases(history: RunHistory): Pick<Verdict, 'phases' | 'remarks'> {
+  try {
+    return { phases: phasesOf(history), remarks: [] }
+  } catch (error) {
+    return { phases: [], remarks: [{ id: 'limits', text: defectText('the computation of the figures', error) }] }
   }
 }
 
@@ -172,6 +183,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     }),
   ]
   const remarks = results.flatMap(({ id, remarks = [] }) => remarks.map(text => ({ id, text })))
+  const measured = measurePhases(history)
   const processes = processLines(history, ...(record.services ? [serviceHistoryOf(history)] : []))
   return {
     experiment: record.experiment.name,
@@ -187,11 +199,11 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     }),
     ...(processes.length > 0 && { processes }),
     ...(history.events('assertion').length > 0 && { assertions: assertionsOf(history) }),
-    phases: phasesOf(history),
+    phases: measured.phases,
     findings,
     ...(gaps.length > 0 && { gaps }),
     ...(known.length > 0 && { known }),
-    remarks,
+    remarks: [...remarks, ...measured.remarks],
   }
 }
 

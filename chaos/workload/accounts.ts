@@ -22,7 +22,7 @@ export interface PendingTransaction extends Pick<SendResult, 'id' | 'outcome'> {
   readonly sentAt: number
 }
 
-export class Account {
+export class SendingAccount {
   readonly index: number
   node: string | undefined
   /** The cursor of its next transaction; undefined while that is unknown. */
@@ -112,16 +112,16 @@ export class Account {
 
 export class AccountPool {
   /** The one that was used longest ago comes first. */
-  readonly all: Account[]
+  readonly all: SendingAccount[]
   readonly maxPending: number
 
   constructor(indices: readonly number[], maxPending = MAX_PENDING) {
     const remembered = Math.min(MAX_REMEMBERED.ofOne, Math.ceil(MAX_REMEMBERED.ofAll / indices.length))
-    this.all = indices.map(index => new Account(index, remembered))
+    this.all = indices.map(index => new SendingAccount(index, remembered))
     this.maxPending = Math.min(maxPending, MAX_PENDING)
   }
 
-  of(node: string): Account[] {
+  of(node: string): SendingAccount[] {
     return this.all.filter(account => account.node === node)
   }
 
@@ -130,7 +130,7 @@ export class AccountPool {
    * one is halted until the node has read its cursor.
    */
   supply(node: string, wanted: number, part: number, isCurrent: boolean): void {
-    const isIdle = ({ pending, isBusy }: Account): boolean => pending === 0 && !isBusy
+    const isIdle = ({ pending, isBusy }: SendingAccount): boolean => pending === 0 && !isBusy
     const moving = this.#movingOf(node)
     for (const account of moving.slice(wanted).filter(isIdle)) account.node = undefined
     if (moving.length >= wanted) return
@@ -146,12 +146,12 @@ export class AccountPool {
   }
 
   /** Spreads up to `count` transactions over `wanted` accounts of a node. Returns the account of each. */
-  choose(node: string, wanted: number, count: number): Account[] {
+  choose(node: string, wanted: number, count: number): SendingAccount[] {
     const moving = new Set(this.#movingOf(node).slice(0, wanted))
     // Behind a lost transaction all others wait too. But in an overloaded chain no account moves, and the rate must
     // hold.
     const usable = this.of(node).filter(account => !account.isBusy && (moving.size === 0 || moving.has(account)))
-    const chosen: Account[] = []
+    const chosen: SendingAccount[] = []
     for (let turn = 0; chosen.length < count; turn++) {
       const able = usable.filter(account => this.#roomOf(account) > turn)
       if (able.length === 0) break
@@ -162,16 +162,16 @@ export class AccountPool {
   }
 
   /** Returns the accounts of a node that can send and are not stuck, always in the same order. */
-  #movingOf(node: string): Account[] {
+  #movingOf(node: string): SendingAccount[] {
     const moving = this.of(node).filter(account => account.stuckMs === 0 && this.#roomOf(account) > 0)
     return moving.sort((a, b) => a.index - b.index)
   }
 
-  #roomOf({ isHalted, pending }: Account): number {
+  #roomOf({ isHalted, pending }: SendingAccount): number {
     return isHalted ? 0 : this.maxPending - pending
   }
 
-  #moveToEnd(account: Account): void {
+  #moveToEnd(account: SendingAccount): void {
     this.all.push(...this.all.splice(this.all.indexOf(account), 1))
   }
 }

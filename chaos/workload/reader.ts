@@ -7,7 +7,7 @@ import { dropOldest } from '../../foundation/bounded-map.ts'
 import { sample } from '../../foundation/random.ts'
 import type { NodeChain } from '../model/convergence.ts'
 import type { ReadNode } from './block-reader.ts'
-import { NodeReader, type NodeReaderParts } from './node-reader.ts'
+import { type NodeReaderParts, NodeVisitor } from './node-visitor.ts'
 
 /** The opening reads are made at so many nodes, and the closing ones at so many beside those that have restarted. */
 const OPENING_NODES = 2
@@ -22,7 +22,7 @@ const MAX_MISSING = 2_000
 const FRESH_READS = 8
 
 interface VisitedNode {
-  readonly reader: NodeReader
+  readonly reader: NodeVisitor
   readonly firstStart: number
   dueAt: number
   visit?: Promise<void> | undefined
@@ -158,7 +158,7 @@ export class WorkloadReader {
 
   #of({ name, startedAt }: ReadNode): VisitedNode {
     return this.#visited.getOrInsertComputed(name, () => ({
-      reader: new NodeReader(this.#parts),
+      reader: new NodeVisitor(this.#parts),
       firstStart: startedAt,
       dueAt: 0,
     }))

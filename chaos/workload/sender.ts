@@ -1,7 +1,7 @@
 // Sends transactions at a rate, to some nodes in turn. What a slow or silent node cannot take goes to the others.
 
 import type { SentTransaction, TransactionOrder, UnsentOrder, Wallet, WalletTerms } from '../../api/wallet.ts'
-import { type Account, AccountPool } from './accounts.ts'
+import { AccountPool, type SendingAccount } from './accounts.ts'
 
 /** Open requests of one node. The rest of its connections are for the questions on which the verdict rests. */
 const MAX_OPEN_REQUESTS = 4
@@ -65,7 +65,7 @@ export interface SenderStep {
   readonly isWorking: boolean
 }
 
-export class Sender {
+export class LoadSender {
   readonly #parts: SenderParts
   readonly #pool: AccountPool
   readonly #open = new Map<string, number>()
@@ -176,19 +176,19 @@ export class Sender {
     return sent.length
   }
 
-  #needsCheck({ isBusy, isHalted, pending, checkedAt }: Account): boolean {
+  #needsCheck({ isBusy, isHalted, pending, checkedAt }: SendingAccount): boolean {
     if (isBusy || (pending === 0 && !isHalted && Number.isFinite(checkedAt))) return false
     const isNeeded = isHalted || 2 * pending >= this.#pool.maxPending
     return this.#parts.now() - checkedAt >= this.#lengthOf(CHECK) / (isNeeded ? 4 : 1)
   }
 
   /** Reads the cursors of these accounts at a node, and gives up what is lost. */
-  async #check(node: SendingNode, accounts: readonly Account[]): Promise<void> {
+  async #check(node: SendingNode, accounts: readonly SendingAccount[]): Promise<void> {
     for (const account of accounts) account.isBusy = true
     const indices = accounts.map(({ index }) => index)
     const cursors = await readCursors(node, indices)
     const now = this.#parts.now()
-    const settle = async (account: Account, position: number): Promise<void> => {
+    const settle = async (account: SendingAccount, position: number): Promise<void> => {
       const couldMove = cursors && this.#step.isWorking && node.isCurrent && node.name === account.node
       if (couldMove && Number.isFinite(account.checkedAt))
         account.stuckMs += Math.min(now - account.checkedAt, this.#lengthOf(CHECK))
@@ -200,7 +200,7 @@ export class Sender {
     await Promise.all(accounts.map(settle))
   }
 
-  async #giveUpIfLost(account: Account): Promise<void> {
+  async #giveUpIfLost(account: SendingAccount): Promise<void> {
     const { id, outcome, node, sentAt } = account.oldest!
     const holder = this.#step.nodes.get(node)
     const hadNoRoom = this.#parts.mayOverflow && (this.#fullAt.get(node) ?? -Infinity) >= sentAt
@@ -214,7 +214,7 @@ export class Sender {
   }
 
   /** Whether the node that got the account's oldest pending transaction has restarted since. */
-  #hasRestarted({ oldest }: Account): boolean {
+  #hasRestarted({ oldest }: SendingAccount): boolean {
     const node = oldest && this.#step.nodes.get(oldest.node)
     return node !== undefined && node.startedAt !== oldest?.startedAt
   }

@@ -9,7 +9,7 @@ import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { Metrics } from '../../runtime/observe/metrics.ts'
 import { OrderDesk } from './orders.ts'
-import { Sender } from './sender.ts'
+import { LoadSender } from './sender.ts'
 
 /** A step lasts until a whole batch is due, within these limits: a request costs both ends more than a transaction. */
 const STEP_MS = { least: 50, most: 500 }
@@ -56,7 +56,7 @@ export class StandingLoad {
 
   async #keepSending(signal: AbortSignal): Promise<void> {
     const { wallet, index = 0, rate, blockIntervalMs, isReady } = this.#parts
-    let sender: Sender | undefined
+    let sender: LoadSender | undefined
     let terms: WalletTerms | undefined
     for (let stepMs = STEP_MS.most; !signal.aborted; await pause(stepMs, signal)) {
       // A node that comes back may have lost its mempool. Nothing is judged here, so its cursors are simply read anew.
@@ -66,7 +66,7 @@ export class StandingLoad {
       }
       if (!sender) terms = await this.#readTerms()
       if (!terms) continue
-      sender ??= new Sender({
+      sender ??= new LoadSender({
         accounts: Array.from({ length: terms.accounts }, (_, account) => account),
         // The file says from how many accounts it sends.
         usedShare: 1,

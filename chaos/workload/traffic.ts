@@ -3,7 +3,7 @@
 import type { SentTransaction, WalletTerms } from '../../api/wallet.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { LoadStream } from '../model/load.ts'
-import { readCursors, Sender, type SenderParts, type SenderStep, type SendingNode } from './sender.ts'
+import { LoadSender, readCursors, type SenderParts, type SenderStep, type SendingNode } from './sender.ts'
 
 /** The share of the accounts that is kept for conflicts, and that of the modest stream beside a bulk one. */
 const CONFLICT_SHARE = 1 / 8
@@ -31,7 +31,7 @@ export class WorkloadTraffic {
   /** Undefined while the whole rate is sent. */
   last: LastSends | undefined
   readonly #parts: TrafficParts
-  readonly #streams: readonly (LoadStream & { readonly sender: Sender })[]
+  readonly #streams: readonly (LoadStream & { readonly sender: LoadSender })[]
   /** The accounts for conflicts in the order of their next use, with the cursors that they have used. */
   readonly #rivals: { readonly account: number; readonly used: Set<string> }[]
   readonly #cuts = new Set<string>()
@@ -48,7 +48,7 @@ export class WorkloadTraffic {
     // Each stream needs an account of its own.
     const streams = parts.streams.slice(-free.length)
     this.#streams = streams.map(stream => {
-      const sender = new Sender({
+      const sender = new LoadSender({
         accounts: free.splice(0, Math.ceil(free.length * (stream === streams.at(-1) ? 1 : MODEST_SHARE))),
         maxPending: terms.maxPending,
         keepsMempool,

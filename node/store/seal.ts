@@ -8,7 +8,7 @@ import { damagedStore } from './store-error.ts'
 import { syncDirectory } from './sync-directory.ts'
 
 type Level = ClassicLevel<string, Uint8Array>
-export type Operation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string }
+export type StoreOperation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string }
 
 /** The number of a batch that was synced. It is written afterwards, so it needs no sync of its own. */
 const SYNCED_FILE = 'SYNCED'
@@ -74,8 +74,8 @@ export class Seal {
   }
 
   /** Writes the operations. Each batch removes the number of the one before it, which therefore stays if a batch is lost. */
-  async write(db: Level, operations: readonly Operation[], mustSync: boolean): Promise<void> {
-    const numbered: Operation[] = [
+  async write(db: Level, operations: readonly StoreOperation[], mustSync: boolean): Promise<void> {
+    const numbered: StoreOperation[] = [
       ...operations,
       { type: 'del', key: batchKey(this.#lastBatch) },
       { type: 'put', key: batchKey(this.#lastBatch + 1), value: new Uint8Array() },

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { fromHex, toHex } from '../chain/hex.ts'
 import type { Hash } from '../chain/types.ts'
-import { type Operation, Seal } from './seal.ts'
+import { Seal, type StoreOperation } from './seal.ts'
 import { damagedStore, StoreError, storeErrorOf } from './store-error.ts'
 import { addSpareNames, removeSpareNames } from './sync-directory.ts'
 
@@ -59,7 +59,7 @@ export class Store {
   /** Settles when the batch being written is. */
   #turn: Promise<unknown> = Promise.resolve()
   /** Operations that wait for their turn. Each caller waits for its result, so the callers' limits bound this. */
-  #pending: { readonly operations: Operation[]; readonly written: Promise<void>; sync: boolean } | undefined
+  #pending: { readonly operations: StoreOperation[]; readonly written: Promise<void>; sync: boolean } | undefined
   #base = 0
   #failure: StoreError | undefined
 
@@ -175,10 +175,10 @@ export class Store {
       [
         ...Array.from(
           { length: above },
-          (_, index): Operation => ({ type: 'del', key: `m:${heightKey(main.length + 1 + index)}` }),
+          (_, index): StoreOperation => ({ type: 'del', key: `m:${heightKey(main.length + 1 + index)}` }),
         ),
         ...main.map(
-          (hash, index): Operation => ({ type: 'put', key: `m:${heightKey(index + 1)}`, value: fromHex(hash) }),
+          (hash, index): StoreOperation => ({ type: 'put', key: `m:${heightKey(index + 1)}`, value: fromHex(hash) }),
         ),
         { type: 'put', key: 's:snapshot', value: snapshot },
         { type: 'put', key: 's:base', value: fromHex(heightKey(main.length)) },
@@ -214,7 +214,7 @@ export class Store {
    * are. Heights up to `oldHeight` that are no longer reached are forgotten.
    */
   async setMain(fromHeight: number, blocks: readonly MainBlock[], oldHeight: number): Promise<void> {
-    const operations: Operation[] = []
+    const operations: StoreOperation[] = []
     for (const [index, { hash, transactions, merged = [] }] of blocks.entries()) {
       const value = fromHex(hash)
       if (merged.length > 0) {
@@ -343,7 +343,7 @@ export class Store {
   }
 
   /** Joins writes of the same moment into one batch: for LevelDB a call costs more than its bytes. Order is kept. */
-  #write(operations: Operation[], sync = false): Promise<void> {
+  #write(operations: StoreOperation[], sync = false): Promise<void> {
     this.#pending ??= { operations: [], written: this.#turn.then(() => this.#flush()), sync }
     this.#pending.sync ||= sync
     for (const operation of operations) this.#pending.operations.push(operation)

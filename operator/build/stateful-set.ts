@@ -29,7 +29,7 @@ import { scriptsOf, scriptVolume } from './scripts.ts'
 import { withoutRights } from './security.ts'
 import { hasSetup, setupMount, setupVolume } from './setup.ts'
 import { type PodSidecar, sidecar } from './sidecar.ts'
-import { type Workload, workloadOf } from './workload.ts'
+import { type PodWorkload, podWorkloadOf } from './workload.ts'
 
 const CONFIG_DIR = '/etc/trellis'
 /** A node closes its store within 4 s; the rest allows for a slow disk. A client gets its `stopTimeout` on top. */
@@ -45,7 +45,7 @@ type PodSpec = NonNullable<Spec['template']['spec']>
 export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   const { spec, expanded, namespace, owner, settings } = input
   const labels = groupLabels(expanded.name, group.name, group.role)
-  const workload = workloadOf(spec, group.spec, settings)
+  const workload = podWorkloadOf(spec, group.spec, settings)
   const { metrics } = clientPortsOf(spec, group.spec)
   const pod = nodePodOptions(spec, group.spec, settings)
   const annotations = {
@@ -80,7 +80,7 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
 }
 
 function claims(
-  { storage }: Workload,
+  { storage }: PodWorkload,
   suspend: boolean,
 ): Pick<Spec, 'persistentVolumeClaimRetentionPolicy' | 'volumeClaimTemplates'> {
   if (!storage) return {}
@@ -103,7 +103,7 @@ function claims(
   }
 }
 
-function podSpec(input: BuildInput, group: Group, workload: Workload, pod: PodOptions): PodSpec {
+function podSpec(input: BuildInput, group: Group, workload: PodWorkload, pod: PodOptions): PodSpec {
   const { spec, expanded, settings, owner } = input
   const { nodes } = settings
   const { serviceAccountName } = pod
@@ -157,7 +157,7 @@ function podSpec(input: BuildInput, group: Group, workload: Workload, pod: PodOp
 }
 
 function container(
-  { image, resources }: Workload,
+  { image, resources }: PodWorkload,
   imagePullPolicy: string,
   ofClient: PodClientPorts,
   client?: PodSidecar['container'],

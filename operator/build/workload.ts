@@ -11,14 +11,14 @@ import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { OperatorConfig } from '../config.ts'
 
-export interface Workload {
+export interface PodWorkload {
   readonly image: string
   readonly resources: Resources
   /** When undefined, the data is deleted with the pod. */
   readonly storage: Storage | undefined
 }
 
-export const workloadOf = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): Workload => ({
+export const podWorkloadOf = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): PodWorkload => ({
   image: withTag(
     group.client?.image ?? group.image ?? spec.image ?? clientOf({ spec }, group)?.client.image ?? nodes.image,
     group.client?.version,

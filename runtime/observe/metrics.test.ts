@@ -20,7 +20,9 @@ test('every line of the catalogue is exposed, with the node’s labels', async (
 
 test('every metric of the catalogue is set somewhere', async () => {
   // Sidecars serve the same catalogue.
-  const folders = ['..', '../../node', '../../clients'].map(path => join(import.meta.dirname, path))
+  const folders = ['..', '../../node', '../../clients', '../../chaos/workload'].map(path =>
+    join(import.meta.dirname, path),
+  )
   const entries = await Promise.all(folders.map(folder => readdir(folder, { recursive: true, withFileTypes: true })))
   const files = entries.flat().filter(({ name }) => name.endsWith('.ts') && !name.endsWith('.test.ts'))
   const sources = await Promise.all(files.map(({ parentPath, name }) => readFile(join(parentPath, name), 'utf8')))

@@ -9,7 +9,7 @@ import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
-import type { Execution, TransactionFacts } from '../../history/workload-log.ts'
+import type { RecordedExecution, TransactionFacts } from '../../history/workload-log.ts'
 import type { Violation } from '../answer.ts'
 
 const verbs = { ok: 'took', failed: 'refused', unknown: 'was sent' } as const
@@ -23,7 +23,7 @@ export function transactionName(history: RunHistory, { id, node, start, outcome 
 /** Returns one violation of each kind, with the number of its like, and how many transactions were executed twice. */
 export function forbiddenExecutions(history: RunHistory): { violations: Violation[]; doubled: number } {
   const { log, successes, onChain } = workloadOf(history)
-  const seenAt = ({ block }: Execution): number => onChain.get(block.hash)!.seenAt
+  const seenAt = ({ block }: RecordedExecution): number => onChain.get(block.hash)!.seenAt
   const doubled = log.sent.filter(each => each.executions.length > 1 && successes(each).length > 1)
   const conflicts = [...log.conflicts.values()]
     .map(rivals => [...rivals].filter(each => successes(each).length > 0))

@@ -13,7 +13,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import { blocksByKey, workloadOf } from '../../history/workload.ts'
-import type { Execution, ReadBlock } from '../../history/workload-log.ts'
+import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts'
 import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
 import { judgeImpliedExecutions } from './implied-executions.ts'
@@ -105,7 +105,7 @@ const firstSinceFaults = ({ faults }: RunHistory, misses: readonly Lookup[]): Lo
   misses.find(({ start }) => faults && start > faults.to) ?? misses.at(-1)!
 
 /** Returns the block in which the node has rightly found the transaction. Of repeated bytes, it may name any copy. */
-function judgePlace(history: RunHistory, lookup: Lookup, executions: readonly Execution[]) {
+function judgePlace(history: RunHistory, lookup: Lookup, executions: readonly RecordedExecution[]) {
   const { node, start, end, block: hash, height, succeeded } = lookup
   const tree = blockTreeOf(history)
   // An index has as long to forget a reverted block as to learn a new one.
@@ -133,7 +133,7 @@ const withSend = (history: RunHistory, lookup: Lookup) => [
   lookup,
 ]
 
-function misplaced(history: RunHistory, lookup: Lookup, executions: readonly Execution[]): Answer {
+function misplaced(history: RunHistory, lookup: Lookup, executions: readonly RecordedExecution[]): Answer {
   const { node, id, end, height, block, succeeded } = lookup
   const placeText = (succeeded = true, height?: number, hash?: string): string =>
     [succeeded ? 'was executed' : 'failed', 'in block', height, hash && `(${shortHash(hash)})`]

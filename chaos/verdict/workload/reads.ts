@@ -41,7 +41,7 @@ export function checkReads(history: RunHistory): CheckResult {
   if (isOwnUntested && tally.counts.right > 0)
     gaps.push({
       reason: 'no read of your workload could be judged',
-      fix: 'report the `id` and the effects of each send',
+      fix: 'let it print the `id` and the effects of each send',
     })
   for (const query of events) judgeEvents(history, query, tally)
   if (freshReads && !judge.hasTestedFreshness)

@@ -6,7 +6,7 @@ import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment, outsiders } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
-import type { Execution, ReadBlock } from '../../history/workload-log.ts'
+import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts'
 import { type CheckResult, orPasses, proofsOf, type Violation } from '../answer.ts'
 
 export function checkResults(history: RunHistory): CheckResult {
@@ -40,7 +40,7 @@ function findContradiction(history: RunHistory, { height, readings }: ReadBlock)
 }
 
 /** Writes what must not change. The words of a failure may differ between releases. */
-function resultText({ id, failure, receipt, changes, events }: Execution['result']): string {
+function resultText({ id, failure, receipt, changes, events }: RecordedExecution['result']): string {
   return JSON.stringify({ id: hashKey(id), succeeded: failure === undefined, receipt, changes, events })
 }
 

@@ -51,7 +51,7 @@ export interface NodeReaderParts {
   readonly lookupsPerSecond: number
 }
 
-export class NodeReader {
+export class NodeVisitor {
   readonly #parts: NodeReaderParts
   readonly #seen = new Set<FollowedBlock>()
   readonly #due = new Set<FollowedBlock>()

@@ -5,7 +5,7 @@ import type { QueryResult } from '../../api/operations.ts'
 import type { Wallet, WalletQuery } from '../../api/wallet.ts'
 import { fastRng } from '../../foundation/random.ts'
 import { BlockReader, type ReadNode } from './block-reader.ts'
-import { NodeReader } from './node-reader.ts'
+import { NodeVisitor } from './node-visitor.ts'
 import { OperationLog } from './operation-log.ts'
 
 const HEIGHT = 60
@@ -15,7 +15,7 @@ function setUp() {
   const [asked, clock] = [[] as WalletQuery[], { now: 100_000 }]
   const parts = { log: new OperationLog(() => {}), now: () => clock.now }
   const blocks = new BlockReader([{ name: 'a', height: 0, recent: ['m0'] }], { ...parts, heightOf: () => undefined })
-  const reader = new NodeReader({ ...parts, blocks, rng: fastRng('test'), nodes: 1, lookupsPerSecond: 1_000 })
+  const reader = new NodeVisitor({ ...parts, blocks, rng: fastRng('test'), nodes: 1, lookupsPerSecond: 1_000 })
   const wallet: Pick<Wallet, 'query' | 'results'> = {
     results: async () => null,
     async query(queries) {
