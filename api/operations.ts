@@ -126,7 +126,7 @@ const executionSchema = z.object({
   ...effects,
 })
 
-/** All transactions that a block executed, in order, whoever sent them. */
+/** All transactions that a block executed, in order, from any sender. */
 export const blockResultsSchema = z.object({
   hash,
   parent: hash,

@@ -175,7 +175,7 @@ export class NodeVisitor {
     return due.length === VISIT.blocks
   }
 
-  /** Repeats the lookups that disagreed with their blocks, so that a delay can be told from a loss. */
+  /** Repeats the lookups that disagreed with their blocks, to distinguish a delay from a loss. */
   async retryMisses(node: ReadNode, isClosing: boolean): Promise<void> {
     const now = this.#parts.now()
     const due = [...this.#misses.values()].filter(

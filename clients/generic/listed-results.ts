@@ -8,7 +8,7 @@ type ListedBlock = ClientAnswer['blocks'][number]
 
 const KEPT_BLOCKS = 2_000
 const KEPT_TRANSACTIONS = 100_000
-/** For so long, what the client has told the observer saves a second request, which may cost a process. */
+/** For so long, the client's answer to the observer saves a second request, which may cost a process. */
 const FRESH_MS = 3_000
 
 export class ListedResults {

@@ -103,7 +103,7 @@ export function reorgSection(history: RunHistory, limit: number | undefined): st
   )
 }
 
-/** More would not be told apart at the width of a chart. */
+/** More would overlap at the width of a chart. */
 const MAX_TRAFFIC_INTERVALS = 200
 
 /** Returns the charts of the workload. Their size does not depend on the number of operations. */

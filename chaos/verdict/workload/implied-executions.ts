@@ -26,7 +26,7 @@ export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally):
     if (!first || first.height > last.height) continue
     for (const [node, lookup] of absences ?? []) {
       if (!owesIndex(history, lookup, first) || !owesIndex(history, lookup, last)) continue
-      // Without its block, the miss cannot be told from a known loss in a crash.
+      // Without its block, the miss looks like a known loss in a crash.
       if (history.record.testnet.knownBugs?.length && timelineOf(history, node).processes.length > 1) continue
       const missed = `${node} found ${shortHash(lookup.id)} in no block ${moment(history, lookup.end)}`
       const text = `${missed}, although its block ${last.height} has a transaction that follows it`
