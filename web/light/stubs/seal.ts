@@ -1,13 +1,13 @@
 // In the place of node/store/seal.ts: IndexedDB checks its own files.
 import type { BrowserLevel } from 'browser-level'
-import type { Operation } from '../../../node/store/seal.ts'
+import type { StoreOperation } from '../../../node/store/seal.ts'
 
 export class Seal {
   async checkFiles(): Promise<void> {}
   async checkBatches(): Promise<void> {}
   async coverTables(): Promise<void> {}
 
-  write(db: BrowserLevel<string, Uint8Array>, operations: Operation[]): Promise<void> {
+  write(db: BrowserLevel<string, Uint8Array>, operations: StoreOperation[]): Promise<void> {
     return db.batch(operations)
   }
 }
