@@ -15,6 +15,7 @@ import { promisesSpec } from './promises.ts'
 import { client, executionClients, type Protocol, protocols } from './protocols.ts'
 import { roleNames } from './roles.ts'
 import { scriptsSchema } from './scripts.ts'
+import { composeSchema, containerSelectionSchema, podSelectionSchema } from './selection.ts'
 import { MAX_SERVICES, serviceSchema } from './service.ts'
 import { discovery, gossipsub, limitsSchema, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
@@ -251,6 +252,8 @@ const group = z.strictObject({
     .default(1)
     .describe(`Number of nodes. All groups together may have ${MAX_NODES}.`),
   nodes: listedNodesSchema.optional(),
+  containers: containerSelectionSchema.optional(),
+  pods: podSelectionSchema.optional(),
   commands: nodeCommandsSchema.optional(),
   identities: z
     .int()
@@ -356,6 +359,7 @@ export const testnetSpecSchema = z.strictObject({
     .describe(
       "On Kubernetes: the container image of all nodes. Default: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default.",
     ),
+  compose: composeSchema.optional(),
   chain: chain
     .prefault({})
     .describe(

@@ -9,9 +9,8 @@ import { deleteTestnet } from './delete-testnet.ts'
 import { LocalError } from './errors.ts'
 import { awaitJoins } from './joining.ts'
 import type { LocalMetrics } from './metrics.ts'
-import { Namespaces } from './network/namespaces.ts'
-import { hasAttachedNodes, hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
-import { Sidecars } from './sidecars.ts'
+import { hasAttachedNodes, readRecord, type TestnetRecord } from './record.ts'
+import { processSite } from './site.ts'
 import { discardUnused, testnetFolder } from './state-folder.ts'
 import { leaveStopped } from './stop-testnet.ts'
 import { Supervisor } from './supervisor.ts'
@@ -47,13 +46,12 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   const record = readRecord(folder)
   if (record === undefined)
     throw new LocalError('not-found', `there is no testnet ${name} to run`, 'start it with `trellis up FILE`')
-  const network = hasNamespaces(record) ? new Namespaces(folder, warn) : undefined
-  const sidecars = new Sidecars(folder, network)
+  const lost = new AbortController()
+  const site = processSite({ folder, record, warn, onLost: what => lost.abort(processLost(record, what)) })
   const supervisor = new Supervisor({
     folder,
     record,
-    network,
-    sidecars,
+    site,
     warn,
     ...(options.onChange && { onChange: options.onChange }),
   })
@@ -63,25 +61,19 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   options.force?.addEventListener('abort', () => void supervisor.stop(true))
   const timeUp = new AbortController()
   const noAlarm = record.endsAt === undefined ? () => {} : alarmAt(record.endsAt, () => timeUp.abort())
-  const lost = new AbortController()
   const ended = AbortSignal.any([stop, requested.signal, timeUp.signal, lost.signal])
   let failure: unknown
   // Restored data that were never checked must not be resumed. Their file still has them.
   let isUnproven = record.restored !== undefined
   try {
-    await network?.build(record)
-    void network?.ended.then(why => lost.abort(processLost(record, `the network process of ${name} is gone (${why})`)))
-    await sidecars.start(record)
-    void sidecars.ended.then(
-      how => network?.isEnding || lost.abort(processLost(record, `the process of the sidecars ${how}`)),
-    )
+    await site.open(ended)
     ended.throwIfAborted()
     supervisor.start()
     control = await serveControl(folder, {
       record: () => supervisor.record,
       stop: () => requested.abort(),
       act: (node, action, terms) => supervisor.act(node, action, terms),
-      links: (call, request) => network!.call(call, request),
+      links: (call, request) => site.links(call, request),
     })
     const { serveMetrics } = await import('./metrics.ts')
     metrics = await serveMetrics(folder, supervisor)
@@ -103,8 +95,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   await supervisor.stop(isInVain || options.force?.aborted)
   control?.close()
   await metrics?.close()
-  await sidecars.stop()
-  await network?.stop()
+  await site.close()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
   const keepsNothing = isUnproven || hasAttachedNodes(record)
   if (

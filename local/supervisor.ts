@@ -5,12 +5,9 @@ import type { ProcessAct } from '../chaos/target/target.ts'
 import type { ActionOptions, NodeAction } from '../runtime/supervisor/supervised-process.ts'
 import { AttachedNode } from './attached/node.ts'
 import { LocalError } from './errors.ts'
-import type { Namespaces } from './network/namespaces.ts'
-import { childHandle } from './node-handle.ts'
 import { identityOf } from './process-identity.ts'
-import { hasSidecar } from './program.ts'
 import { cannotRun, type TestnetRecord, writeRecord } from './record.ts'
-import type { Sidecars } from './sidecars.ts'
+import type { NodeSite } from './site.ts'
 import { cannotRunError, notReadyError } from './start-failure.ts'
 import { keepFromNowOn } from './state-folder.ts'
 import { SupervisedNode } from './supervised-node.ts'
@@ -25,8 +22,7 @@ const MAX_STARTING = 32
 export interface SupervisorOptions {
   readonly folder: string
   readonly record: TestnetRecord
-  readonly network?: Namespaces | undefined
-  readonly sidecars: Sidecars
+  readonly site: NodeSite
   /** Called after every change of a node. */
   readonly onChange?: (record: TestnetRecord) => void
   /** Called for problems that stop nothing, for example when the record cannot be written. */
@@ -55,10 +51,7 @@ export class Supervisor {
         new (record.origin ? AttachedNode : SupervisedNode)({
           folder: options.folder,
           record,
-          connect: reports =>
-            hasSidecar(options.record, record)
-              ? options.sidecars.handle(record, reports)
-              : childHandle(record, reports, { ...options, isStarting: () => this.#base.phase === 'starting' }),
+          connect: reports => options.site.handle(record, reports),
           onChange: () => this.#changed(),
         }),
       ]),
@@ -108,7 +101,7 @@ export class Supervisor {
       await this.#nextChange(Math.min(1_000, deadline - Date.now()), signal)
     }
     this.#base = { ...this.#base, phase: 'running' }
-    this.#options.sidecars.markReady()
+    this.#options.site.markReady()
     this.#changed()
     // The next command may read the record as soon as `trellis up --detach` has returned.
     this.#write()

@@ -50,6 +50,32 @@ export interface TestnetDocument {
      */
     image?: string
     /**
+     * The Compose project that starts the nodes. Trellis changes none of its files and volumes.
+     */
+    compose?: {
+      /**
+       * The Compose files, relative to this file. Later ones override earlier ones. From 1 to 16 items.
+       *
+       * @minItems 1
+       * @maxItems 16
+       */
+      files: string[]
+      /**
+       * The profiles to enable. From 1 to 256 items.
+       *
+       * @minItems 1
+       * @maxItems 256
+       */
+      profiles?: string[]
+      /**
+       * Files with the variables that the Compose files use. Default: `.env`. From 1 to 16 items.
+       *
+       * @minItems 1
+       * @maxItems 16
+       */
+      envFiles?: string[]
+    }
+    /**
      * The blockchain: its protocol, block interval, finality and genesis. It cannot change in a live testnet.
      */
     chain?: {
@@ -611,6 +637,54 @@ export interface TestnetDocument {
          */
         peerId?: string
       }[]
+      /**
+       * The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.
+       */
+      containers?: {
+        /**
+         * The names of containers that already run. From 1 to 256 items.
+         *
+         * @minItems 1
+         * @maxItems 256
+         */
+        names?: string[]
+        /**
+         * Selects the running containers that have all of these labels.
+         */
+        labels?: {
+          [k: string]: string
+        }
+        /**
+         * The names of services in `spec.compose`. From 1 to 256 items.
+         *
+         * @minItems 1
+         * @maxItems 256
+         */
+        services?: string[]
+        /**
+         * The port at which each node serves its API inside its container. It need not be published. From 1 to 65535.
+         */
+        port: number
+      }
+      /**
+       * The nodes are pods that already run. Their namespace must have opted in.
+       */
+      pods?: {
+        /**
+         * Selects the pods of the Testnet's namespace that have all of these labels.
+         */
+        labels: {
+          [k: string]: string
+        }
+        /**
+         * The container of the node, if the pods have several. At most 63 characters.
+         */
+        container?: string
+        /**
+         * The port at which each node serves its API inside its container. It need not be published. From 1 to 65535.
+         */
+        port: number
+      }
       /**
        * With `nodes`: your commands, through which faults act on one node. They run in the folder of this file, and may contain the node's `{name}`, `{index}`, `{url}`, `{host}` and `{port}`.
        */

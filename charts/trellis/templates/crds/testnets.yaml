@@ -109,6 +109,42 @@ spec:
                   minLength: 1
                   maxLength: 512
                   pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                compose:
+                  type: object
+                  properties:
+                    files:
+                      minItems: 1
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                      description: The Compose files, relative to this file. Later ones override earlier ones. From 1 to 16 items.
+                      x-kubernetes-list-type: atomic
+                    profiles:
+                      description: The profiles to enable. From 1 to 256 items.
+                      minItems: 1
+                      maxItems: 256
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    envFiles:
+                      description: "Files with the variables that the Compose files use. Default: `.env`. From 1 to 16 items."
+                      minItems: 1
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                      x-kubernetes-list-type: atomic
+                  required:
+                    - files
+                  description: The Compose project that starts the nodes. Trellis changes none of its files and volumes.
                 chain:
                   description: "The blockchain: its protocol, block interval, finality and genesis. It cannot change in a live testnet."
                   default:
@@ -1389,6 +1425,66 @@ spec:
                             - url
                         description: Nodes that already run. Trellis starts nothing, and reads them as `client.exec.api` says (docs/guides/attach.md). Not on Kubernetes. From 1 to 256 items.
                         x-kubernetes-list-type: atomic
+                      containers:
+                        type: object
+                        properties:
+                          names:
+                            description: The names of containers that already run. From 1 to 256 items.
+                            minItems: 1
+                            maxItems: 256
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                            x-kubernetes-list-type: atomic
+                          labels:
+                            description: Selects the running containers that have all of these labels.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 253
+                          services:
+                            description: The names of services in `spec.compose`. From 1 to 256 items.
+                            minItems: 1
+                            maxItems: 256
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                            x-kubernetes-list-type: atomic
+                          port:
+                            type: integer
+                            minimum: 1
+                            maximum: 65535
+                            description: The port at which each node serves its API inside its container. It need not be published. From 1 to 65535.
+                        required:
+                          - port
+                        description: The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.
+                      pods:
+                        type: object
+                        properties:
+                          labels:
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 253
+                            description: Selects the pods of the Testnet's namespace that have all of these labels.
+                          container:
+                            description: The container of the node, if the pods have several. At most 63 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                          port:
+                            type: integer
+                            minimum: 1
+                            maximum: 65535
+                            description: The port at which each node serves its API inside its container. It need not be published. From 1 to 65535.
+                        required:
+                          - labels
+                          - port
+                        description: The nodes are pods that already run. Their namespace must have opted in.
                       commands:
                         type: object
                         properties:

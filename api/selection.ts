@@ -1,0 +1,37 @@
+// How a group names nodes that the team's own files describe: containers, the services of a Compose file, or pods. Before a
+// testnet is expanded, each selection is resolved into the group's `nodes` (attached.ts).
+import { z } from 'zod'
+
+const names = z.array(z.string().min(1).max(253)).min(1).max(256)
+const labels = z.record(z.string().max(317), z.string().max(253))
+const paths = z.array(z.string().min(1).max(1_024)).min(1).max(16)
+const port = z
+  .int()
+  .min(1)
+  .max(65_535)
+  .describe('The port at which each node serves its API inside its container. It need not be published.')
+
+export const containerSelectionSchema = z
+  .strictObject({
+    names: names.optional().describe('The names of containers that already run.'),
+    labels: labels.optional().describe('Selects the running containers that have all of these labels.'),
+    services: names.optional().describe('The names of services in `spec.compose`.'),
+    port,
+  })
+  .describe('The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.')
+
+export const podSelectionSchema = z
+  .strictObject({
+    labels: labels.describe("Selects the pods of the Testnet's namespace that have all of these labels."),
+    container: z.string().min(1).max(63).optional().describe('The container of the node, if the pods have several.'),
+    port,
+  })
+  .describe('The nodes are pods that already run. Their namespace must have opted in.')
+
+export const composeSchema = z
+  .strictObject({
+    files: paths.describe('The Compose files, relative to this file. Later ones override earlier ones.'),
+    profiles: names.optional().describe('The profiles to enable.'),
+    envFiles: paths.optional().describe('Files with the variables that the Compose files use. Default: `.env`.'),
+  })
+  .describe('The Compose project that starts the nodes. Trellis changes none of its files and volumes.')

@@ -1,0 +1,58 @@
+// Where the nodes of a testnet on this machine run: as processes, or in the containers of an engine. The supervisor, the runner
+// and the commands are the same for both, because every site serves the ports of a node at the `address` of its record, and
+// writes its output to its log file.
+import { Namespaces } from './network/namespaces.ts'
+import type { LinkCalls } from './network/protocol.ts'
+import { childHandle, type NodeReports, type SupervisedHandle } from './node-handle.ts'
+import { hasSidecar } from './program.ts'
+import { hasNamespaces, type NodeRecord, type TestnetRecord } from './record.ts'
+import { Sidecars } from './sidecars.ts'
+
+export interface NodeSite {
+  /** Prepares all that the nodes need. @throws LocalError */
+  open(signal: AbortSignal): Promise<void>
+  /** Returns the handle of a node, which works after `open`. */
+  handle(node: NodeRecord, reports: NodeReports): SupervisedHandle
+  /** Passes on a call of a run about link rows. @throws Error with the reason */
+  links(call: keyof LinkCalls, request: unknown): Promise<unknown>
+  /** Notes that nobody waits for the testnet to be ready any more. */
+  markReady(): void
+  /** Ends all that `open` has begun, also if that failed. The nodes were stopped before. */
+  close(): Promise<void>
+}
+
+export interface SiteOptions {
+  readonly folder: string
+  readonly record: TestnetRecord
+  readonly warn: (message: string) => void
+  /** Ends the testnet, because something that all nodes need is gone. */
+  readonly onLost: (what: string) => void
+}
+
+/** Returns the site of nodes that are processes of this machine. */
+export function processSite({ folder, record, warn, onLost }: SiteOptions): NodeSite {
+  const network = hasNamespaces(record) ? new Namespaces(folder, warn) : undefined
+  const sidecars = new Sidecars(folder, network)
+  let isStarting = true
+  return {
+    async open() {
+      await network?.build(record)
+      void network?.ended.then(why => onLost(`the network process of ${record.name} is gone (${why})`))
+      await sidecars.start(record)
+      void sidecars.ended.then(how => network?.isEnding || onLost(`the process of the sidecars ${how}`))
+    },
+    handle: (node, reports) =>
+      hasSidecar(record, node)
+        ? sidecars.handle(node, reports)
+        : childHandle(node, reports, { folder, record, network, isStarting: () => isStarting }),
+    links: (call, request) => network!.call(call, request),
+    markReady() {
+      isStarting = false
+      sidecars.markReady()
+    },
+    async close() {
+      await sidecars.stop()
+      await network?.stop()
+    },
+  }
+}
