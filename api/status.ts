@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
+import { MAX_POD_MEMBERS, podMemberSchema } from './pod-members.ts'
 import { MAX_SERVICES } from './service.ts'
 import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
 import { trafficSchema } from './traffic.ts'
@@ -64,6 +65,11 @@ export const testnetStatusSchema = z
       .max(MAX_GROUPS + MAX_SERVICES)
       .optional()
       .describe('Node counts and addresses of each group.'),
+    members: z
+      .array(podMemberSchema)
+      .max(MAX_POD_MEMBERS)
+      .optional()
+      .describe('The pods that `groups[].pods` selects. No node joins or leaves this list during an experiment.'),
     height: z
       .strictObject({
         min: height.describe('Height of the lowest head.'),

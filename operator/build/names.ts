@@ -1,6 +1,8 @@
 // Names, labels and addresses of a testnet's objects. All follow from the names of the testnet and its groups.
+
 import { isService, type Role, type SERVICE_ROLE } from '../../api/roles.ts'
 import { isNodeName } from '../../api/service.ts'
+import type { ProcessSpec } from '../../testnet/spec.ts'
 import type { ObjectMeta } from '../runtime/resource.ts'
 
 export const TESTNET_LABEL = 'trellis.dev/testnet'
@@ -26,6 +28,9 @@ export const groupObject = (testnet: string, group: string): string => `${testne
 export const environmentSecret = (testnet: string, group: string): string => `${groupObject(testnet, group)}.env`
 /** Returns the name that a StatefulSet gives the pod. A service is the first and only pod of its own. */
 export const podName = (testnet: string, node: string): string => `${testnet}-${node}${isNodeName(node) ? '' : '-0'}`
+/** Returns the pod that serves the ports of a node. For a selected pod, that is its observer. */
+export const podOfNode = (testnet: string, node: Pick<ProcessSpec, 'name' | 'group' | 'index' | 'attached'>): string =>
+  podName(testnet, node.attached ? `${node.group}-${node.index}` : node.name)
 /** Returns the name of the node or the service that runs in a pod of the testnet. */
 export function nodeOfPod(testnet: string, { name, labels }: Pick<ObjectMeta, 'name' | 'labels'>): string {
   const own = name.startsWith(`${testnet}-`) ? name.slice(testnet.length + 1) : name

@@ -34,6 +34,10 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
   resources: [pods]
   # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
   verbs: [list, watch, delete, patch]
+# For the label by which a namespace lets Testnets select its pods. In a Role this covers only that Role's namespace.
+- apiGroups: ['']
+  resources: [namespaces]
+  verbs: [get]
 - apiGroups: ['']
   resources: [persistentvolumeclaims]
   verbs: [list, watch]

@@ -1,0 +1,53 @@
+// What the operator, the runner and the observers share about pods that others have made (`groups[].pods`, ADR 119).
+import { z } from 'zod'
+
+/** Trellis reads and disturbs such pods only in a Namespace that has this label. */
+export const ATTACH_LABEL = 'trellis.dev/attach'
+export const ATTACH_ALLOWED = 'allowed'
+export const MAX_POD_MEMBERS = 256
+
+export const selectsPods = ({ groups }: { readonly groups: readonly { readonly pods?: unknown }[] }): boolean =>
+  groups.some(({ pods }) => pods !== undefined)
+
+const identitySchema = z.strictObject({
+  peerId: z.string().min(1).max(128).optional().describe('The id by which its peers list it, if its API says.'),
+  validator: z.string().min(1).max(128).optional().describe('The address or key of its validator, if its API says.'),
+  weight: z.int().min(1).optional().describe('The weight of that validator.'),
+})
+
+export const podMemberSchema = z.strictObject({
+  name: z.string().max(63).describe('Name of the node in faults and verdicts, which is that of its first pod.'),
+  group: z.string().max(63).describe('The group that selects it.'),
+  pod: z.string().max(253).describe('Name of its latest pod.'),
+  uid: z.string().max(64).describe('The uid of that pod.'),
+  owner: z.string().max(320).optional().describe('The controller that would replace the pod under another name.'),
+  goneSince: z.iso.datetime().max(64).optional().describe('Since when it has had no pod.'),
+  identity: identitySchema.optional().describe('What the node has said of itself. Absent until it has answered.'),
+})
+export type PodMember = z.infer<typeof podMemberSchema>
+
+/** The routes on the administration port of an observer. */
+export const observerRoutes = { aim: '/v1/observed/pod', node: '/v1/observed/node', silence: '/v1/observed/silence' }
+/** An observer reads an address only for this long after the last call, because another pod may get it. */
+export const AIM_LEASE_MS = 15_000
+export const AIM_EVERY_MS = 2_000
+
+export const observerAimSchema = z.strictObject({
+  /** While the lease of a runner lasts, the operator's calls change nothing. */
+  by: z.enum(['operator', 'runner']),
+  /** Absent while the node has no pod with an address. */
+  pod: z.object({ uid: z.string().max(64), ip: z.union([z.ipv4(), z.ipv6()]) }).optional(),
+  /** The node that the caller means. The observer of another one then reads nothing. */
+  node: z.string().max(63).optional(),
+})
+export type ObserverAim = z.infer<typeof observerAimSchema>
+
+export const observerReportSchema = z.object({
+  /** The digest that came with its configuration; absent before the first. */
+  revision: z.string().max(64).optional(),
+  /** What the node in the present pod has said of itself. */
+  identity: identitySchema.optional(),
+  /** Why that node cannot be read, with the fix. */
+  problem: z.string().optional(),
+})
+export type ObserverReport = z.infer<typeof observerReportSchema>
