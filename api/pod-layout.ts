@@ -3,6 +3,8 @@
 
 /** The variable of the node's container that has a `PodLayout` as JSON. */
 export const LAYOUT_VARIABLE = 'TRELLIS_POD_LAYOUT'
+/** This variable has, as JSON, what the image had in those that were changed for the supervisor; null stands for none. */
+export const IMAGE_ENV_VARIABLE = 'TRELLIS_IMAGE_ENV'
 export const SCRIPTS_FOLDER = '/opt/trellis-scripts'
 
 export interface PodLayout {

@@ -91,6 +91,18 @@ const clientSettings = z.strictObject({
       'Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. On one machine Trellis builds it once, with Go. On Kubernetes it replaces the tag of the image. Not with `command`.',
     ),
   image: image.optional().describe("On Kubernetes: the container image with the client. Default: the group's `image`."),
+  dataPaths: z
+    .array(
+      z
+        .string()
+        .max(512)
+        .regex(/^(\/\.?[A-Za-z0-9_{}@+-][A-Za-z0-9_{}@+.-]*)+$/, 'expected an absolute path such as /data'),
+    )
+    .max(8)
+    .optional()
+    .describe(
+      'In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`.',
+    ),
   args: z
     .array(clientText)
     .max(64)

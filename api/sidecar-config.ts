@@ -21,7 +21,12 @@ const files = z.record(z.string(), z.string())
 /** Program first, with absolute paths. */
 const command = z.array(z.string()).min(1)
 const env = z.record(z.string(), z.string())
-const publicKey = z.string().length(64)
+/** A node whose keys Trellis has not made is known by an address or by its name. */
+const publicKey = z.string().min(1).max(128)
+const genesis = genesisSchema.extend({
+  validators: z.array(z.strictObject({ publicKey, weight: z.number().positive() })).max(MAX_ROSTER),
+})
+const paths = z.array(z.string().regex(/^\/.+$/)).max(32)
 
 /** In a PID namespace, this variable of a sidecar has the pid under which the machine and the supervisor know the node. */
 export const NODE_PID_VARIABLE = 'TRELLIS_NODE_PID'
@@ -46,7 +51,7 @@ const roster = {
     .max(MAX_ROSTER),
 }
 /** The part that a sidecar reads again while it runs. */
-export const sidecarRosterSchema = z.object(roster)
+export const sidecarRosterSchema = z.object({ ...roster, peerId: z.string().optional(), genesis })
 export type SidecarRoster = z.infer<typeof sidecarRosterSchema>
 
 const setupStepsSchema = z.strictObject({
@@ -61,6 +66,13 @@ export type SetupSteps = z.infer<typeof setupStepsSchema>
 const clientSchema = z.strictObject({
   name: z.enum([...clientNames, 'exec']),
   command,
+  /**
+   * Present when the command is the container's own. It keeps its folder and its variables, and its port for peers is unknown.
+   * With `restarts` it may exit again and again while its testnet starts.
+   */
+  entrypoint: z.strictObject({ restarts: z.boolean() }).optional(),
+  pathPrefix: z.string().optional(),
+  isReadOnly: z.boolean().optional(),
   /** Further processes, which start before it. `listens` is among `ports`. */
   processes: z.array(
     z.strictObject({ name, command, env: env.optional(), listens: name.optional(), connects: name.optional() }),
@@ -154,7 +166,7 @@ export type ClientConfig = z.infer<typeof clientSchema>
 
 const serviceConfigSchema = z.strictObject({
   /** The nodes that it uses. `statusUrl`: where the sidecar reaches their public port. `endpoints`: the URLs for the service. */
-  uses: z.array(z.strictObject({ name, peerId: z.string(), statusUrl: z.string(), endpoints: env })).min(1),
+  uses: z.array(z.strictObject({ name, peerId: z.string(), statusUrl: z.string(), endpoints: env })),
   /** Without a namespace of its own, each port in those URLs is a relay of the sidecar to a port of a node. */
   relays: z.array(z.strictObject({ port, node: name, to: z.strictObject({ host: z.string(), port }) })),
   /** What `trellis env` knows without a node. The preset `client` derives the accounts, where they are not listed. */
@@ -178,11 +190,15 @@ export const sidecarConfigSchema = z.strictObject({
   peerId: z.string().max(128),
   logLevel: z.enum(logLevels).default('info'),
   /** What the testnet began with. */
-  genesis: genesisSchema,
+  genesis,
   /** Identifies the client's chain, 64 hex digits. */
   genesisHash: z.string().length(64),
   /** Absolute; the client's data and configuration. */
   dataDir: z.string(),
+  /** In a container: further folders and files with its data. A wipe restores what they had before the first start. */
+  dataPaths: paths.optional(),
+  /** Data that other nodes write too. Faults act on this node's writes there, but a wipe and damage spare them. */
+  sharedPaths: paths.optional(),
   listen: z.strictObject({ host: z.string(), p2p: port, http: port, admin: port }),
   /** The host at which other nodes reach it, when it differs from `listen.host`. */
   announce: z.string().optional(),

@@ -16,6 +16,7 @@ export interface RosterWatchOptions<R extends Roster> {
   readonly schema: z.ZodType<R>
   /** As it was when the node started. */
   readonly current: Roster
+  readonly everyMs?: number | undefined
   readonly onChange: (roster: R) => void
   /** Gets one warning for files that cannot be read or used; the last roster stays in force. */
   readonly log: Log
@@ -34,7 +35,10 @@ export class RosterWatch<R extends Roster> {
   }
 
   start(): void {
-    this.#timer = setTimeout(() => void this.#poll().finally(() => this.#timer && this.start()), POLL_EVERY_MS)
+    this.#timer = setTimeout(
+      () => void this.#poll().finally(() => this.#timer && this.start()),
+      this.#options.everyMs ?? POLL_EVERY_MS,
+    )
     this.#timer.unref()
   }
 

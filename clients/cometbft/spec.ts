@@ -64,6 +64,7 @@ export const cometbftApiSpec = {
   promises: cometbftConsensus.promises,
   blockRequest: { rpc: 'block', params: { height: '{height}' } },
   statusRequest: { rpc: 'status', params: {} },
+  keep: ['config', 'priv_validator_state.json'],
   guessesTransactions: true,
   paysFromAccounts: true,
 } as const satisfies WithPromises<ApiSpec>

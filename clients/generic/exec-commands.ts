@@ -19,7 +19,10 @@ const MAX_CHARS = { stdout: 16 * 1_024 * 1_024, stderr: 8_192 }
 export const MAX_SHOWN_CHARS = 200
 
 interface Place extends Pick<ChainApiParts, 'node'> {
-  readonly config: { readonly dataDir: string; readonly client: Pick<ChainApiParts['config']['client'], 'env'> }
+  readonly config: {
+    readonly dataDir: string
+    readonly client: Pick<ChainApiParts['config']['client'], 'env' | 'entrypoint'>
+  }
   /** Whether the command opens the client's data, so that a later power loss must know of its writes. */
   readonly isTraced?: boolean
 }
@@ -32,7 +35,7 @@ function start(
 ) {
   const name = replaceUrlPasswords(words.join(' '), () => REDACTED).slice(0, MAX_SHOWN_CHARS)
   const child = node.spawn(words, {
-    cwd: dataDir,
+    cwd: client.entrypoint ? process.cwd() : dataDir,
     env: { ...clientEnvironment(dataDir, client), ...(!isTraced && exemptFromFaults) },
     hasInput: true,
   })

@@ -33,6 +33,8 @@ export interface NodeObserverParts
 interface Reading extends ClientReading {
   readonly production: Production | undefined
   readonly ended: AbortController
+  readonly config: ObservedNode
+  isStarted?: true
 }
 
 function needsProcess(): never {
@@ -91,6 +93,7 @@ export class NodeObserver {
   /** Begins to ask the client. Resolves with true when it is set up, and with false after a `reset` or a `stop`. */
   async start(): Promise<boolean> {
     const { watch, production, ended } = this.#reading
+    this.#reading.isStarted = true
     await watch.start()
     if (ended.signal.aborted) return false
     this.#startLoad()
@@ -109,9 +112,13 @@ export class NodeObserver {
     this.#current = undefined
   }
 
-  /** Takes over a change of the configuration before `start`. */
+  /** Takes over a change of the configuration. After `start`, the client is read anew. */
   reconfigure(): void {
-    this.#current = { ...this.#createReading(), startedAt: this.startedAt }
+    const { startedAt, isStarted, ended, watch } = this.#reading
+    this.#current = { ...this.#createReading(), startedAt, ended }
+    if (!isStarted) return
+    watch.stop()
+    void this.start()
   }
 
   stop(): void {
@@ -152,6 +159,7 @@ export class NodeObserver {
     })
     const problem = new ClientProblem(api, watch, production)
     return {
+      config,
       api,
       watch,
       problem,

@@ -7,8 +7,10 @@ const NOT_INHERITED = [
 ]
 
 /** Returns the changes of the environment for a client and for the commands that query it, which may look for its files in `HOME`. */
-export const clientEnvironment = (dataDir: string, { env }: Partial<Pick<ClientConfig, 'env'>>): NodeJS.ProcessEnv => ({
-  ...Object.fromEntries(NOT_INHERITED.map(variable => [variable, undefined])),
-  HOME: dataDir,
+export const clientEnvironment = (
+  dataDir: string,
+  { env, entrypoint }: Partial<Pick<ClientConfig, 'env' | 'entrypoint'>>,
+): NodeJS.ProcessEnv => ({
+  ...(!entrypoint && { ...Object.fromEntries(NOT_INHERITED.map(variable => [variable, undefined])), HOME: dataDir }),
   ...env,
 })

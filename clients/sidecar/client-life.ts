@@ -60,6 +60,9 @@ interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
 /** One timer serves all clients of this process. It starts late, because a time lapse first changes the clocks. */
 let lateness: Lateness | undefined
 
+const identitiesOf = ({ nodes, genesis }: SidecarRoster): string =>
+  JSON.stringify([genesis.validators, nodes.map(({ peerId, validator }) => [peerId, validator])])
+
 export class ClientLife {
   readonly host: ProcessHost
   readonly connections: ClientConnections
@@ -163,11 +166,12 @@ export class ClientLife {
         crashIn: line => (this.#stopped.signal.aborted ? undefined : this.#observer.problem.read(line)),
       }),
     })
-    this.connections = config.client.inPod
-      ? new PodConnections(config, node, () => this.nodes)
-      : config.client.direct
-        ? new DirectConnections(config, node)
-        : (parts.service?.createRelays(this.#links) ?? this.#createRelays())
+    this.connections =
+      config.client.inPod || config.client.entrypoint
+        ? new PodConnections(config, node, () => this.nodes)
+        : config.client.direct
+          ? new DirectConnections(config, node)
+          : (parts.service?.createRelays(this.#links) ?? this.#createRelays())
     this.#ports = new EndpointPorts(config, () => this.#observer.watch.parameters)
   }
 
@@ -257,8 +261,16 @@ export class ClientLife {
 
   /** Takes over other nodes, whose clients may then connect, and other links between regions. */
   updateRoster(roster: SidecarRoster): void {
-    this.nodes = roster.nodes
-    this.#links.stand(standingLinks(this.#parts.config, roster))
+    const { config } = this.#parts
+    const { nodes, peerId, genesis } = roster
+    this.nodes = nodes
+    // Such nodes make their own keys, so their identities are known only once they run.
+    if (config.client.entrypoint && !config.service && !this.#stopped.signal.aborted) {
+      const isNew = identitiesOf(config) !== identitiesOf(roster)
+      Object.assign(config, { nodes, peerId, genesis })
+      if (isNew) this.#observer.reconfigure()
+    }
+    this.#links.stand(standingLinks(config, roster))
     this.#parts.log.info('roster changed', { nodes: roster.nodes.length, links: roster.links.length })
   }
 

@@ -205,7 +205,7 @@ export class ClientProcess {
     const child = node.spawn(command, {
       process: name,
       isClient,
-      cwd: config.dataDir,
+      cwd: config.client.entrypoint ? process.cwd() : config.dataDir,
       env: { ...clientEnvironment(config.dataDir, config.client), ...env, ...watch?.env },
     })
     const { stopSignal, cleanExitCodes = [] } = config.client

@@ -38,7 +38,10 @@ export class DirectConnections implements ClientConnections {
   /** The hold also keeps a connection from opening or closing, so a socket in any state counts, unless the last process left it. */
   get hasTraffic(): boolean {
     const withPeers = this.#sockets('tcp')
-      .filter(({ remoteHost }) => this.peerWith(remoteHost) !== undefined)
+      .filter(({ remoteHost }) =>
+        // Without a known port for peers, the gate holds all traffic.
+        this.#config.client.entrypoint ? !/^(0|127)\.|^\[/.test(remoteHost) : this.peerWith(remoteHost) !== undefined,
+      )
       .map(({ localPort, remoteHost, remotePort }) => `${localPort} ${remoteHost}:${remotePort}`)
     this.#leftovers ??= new Set(withPeers)
     return this.connections?.length !== 0 || !this.#leftovers.isSupersetOf(new Set(withPeers))
@@ -62,7 +65,8 @@ export class DirectConnections implements ClientConnections {
   }
 
   get dialFailure(): string | undefined {
-    const { host, p2p } = this.#config.client
+    const { host, p2p, entrypoint } = this.#config.client
+    if (entrypoint) return undefined
     const listens = [...this.#sockets('tcp'), ...this.#sockets('udp')].some(({ localPort }) => localPort === p2p)
     return listens ? undefined : notListening({ host, p2p })
   }

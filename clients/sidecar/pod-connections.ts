@@ -71,6 +71,8 @@ export class PodConnections extends DirectConnections {
   /** Returns the last answer, and renews an old one in the background. */
   protected override peerWith(address: string): string | undefined {
     if (address === '' || /^(0|127)\.|^\[/.test(address)) return undefined
+    const listed = this.#nodes().find(({ host }) => host === address)
+    if (listed) return listed.name === this.#name ? undefined : listed.peerId
     const known = this.#known.get(address) ?? { peerId: undefined, until: 0 }
     if (performance.now() > known.until) {
       known.until = Number.POSITIVE_INFINITY

@@ -31,6 +31,8 @@ import { withPodAddresses } from './pod-addresses.ts'
 
 /** A sidecar mostly sleeps, and each wake-up costs CPU time. */
 const LAG_RESOLUTION_MS = 500
+/** The start of a testnet waits until its sidecars have read the identities of its nodes. */
+const IDENTITIES_EVERY_MS = 250
 /** A start waits at most this long until the one before it has closed its relays. */
 const CLOSES_WITHIN_MS = workLimitMs(4_000)
 
@@ -135,7 +137,8 @@ export class SupervisedClient {
     })
     start.life = life
     const onChange = life.updateRoster.bind(life)
-    const roster = new RosterWatch({ files, schema: sidecarRosterSchema, current: config, onChange, log })
+    const everyMs = config.client.entrypoint && IDENTITIES_EVERY_MS
+    const roster = new RosterWatch({ files, schema: sidecarRosterSchema, current: config, everyMs, onChange, log })
     group.gone.addEventListener('abort', () => void life.stopClient().catch(fail))
     group.beforeKill = () => life.reportEnds()
     group.terminate = () => {

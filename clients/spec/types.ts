@@ -56,6 +56,8 @@ export interface ApiSpec {
   readonly isReadOnly?: true
   /** Whether `finality.checkpointInterval` is the length of its epochs. */
   readonly hasEpochs?: true
+  /** What a wipe keeps of a client that makes its own files: its keys, and what prevents a second signature. */
+  readonly keep?: readonly string[]
   /** Whether `exec.accounts` pay for Trellis' transactions. */
   readonly paysFromAccounts?: true
   /** Whether another build may accept Trellis' transactions although its application has no use for them. */

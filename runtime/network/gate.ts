@@ -9,13 +9,14 @@ const ANY = 'ip daddr & 0.0.0.0'
 /**
  * Returns the script for `nft -f`. A closed gate stays closed when it is applied again. Peers can connect meanwhile, and TCP sends
  * their first bytes again.
- * @param ports those at which clients listen for peers
+ * @param ports those at which clients listen for peers; without any, all but DNS is held
  * @param until when the gate stops taking orders, milliseconds since the epoch
  */
 export function gateScript(ports: readonly number[], until: number): string {
   const order = (content: string): string =>
     `ip daddr ${GATE.host} udp dport ${GATE.port} udp length ${UDP_HEADER_BYTES + content.length}`
-  const withPeers = (end: string): string => `meta l4proto { tcp, udp } th ${end} { ${[...new Set(ports)].join(', ')} }`
+  const withPeers = (end: string): string =>
+    `meta l4proto { tcp, udp } th ${ports.length > 0 ? `${end} { ${[...new Set(ports)].join(', ')} }` : 'sport != 53'}`
   return `add table ${TABLE}
 add set ${TABLE} closed { type ipv4_addr; flags dynamic, timeout; size 8; }
 add chain ${TABLE} orders { type filter hook output priority filter; policy accept; }

@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants } from 'node:os'
 import type { Duplex } from 'node:stream'
+import { IMAGE_ENV_VARIABLE } from '../../api/pod-layout.ts'
 import { freeze, thaw } from '../../foundation/freeze.ts'
 import { withNode } from '../../foundation/node-command.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -24,6 +25,14 @@ const DRAIN_MS = workLimitMs(1_000)
 /** A killed process first completes a call that waits for the disk. */
 const GONE_WITHIN_MS = workLimitMs(3_000)
 const GONE_POLL_MS = workLimitMs(5)
+
+/** These changes give the programs of an image its variables back (testnet/container-start.ts). */
+const imageEnv: NodeJS.ProcessEnv = Object.fromEntries(
+  Object.entries<string | null>(JSON.parse(process.env[IMAGE_ENV_VARIABLE] ?? '{}')).map(([name, value]) => [
+    name,
+    value ?? undefined,
+  ]),
+)
 
 export interface GroupPlace extends Pick<ProgramPlacement, 'enter' | 'nice'> {
   /** Takes the place of `enter` for the first process, and also prepares the namespaces for a start. */
@@ -105,9 +114,9 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     if (this.gone.aborted)
       return new IndirectChild({ program: command[0]!, hasInput: true, sendSignal() {} }).refuse(constants.errno.ESRCH)
     const { enter, nice = 0 } = this.#place
-    const changes = { ...this.#place.env, ...options.env }
+    const words = withNode(withScriptPaths(command, podLayout.scripts), { ...process.env, ...options.env })
+    const changes = { ...this.#place.env, ...(words[0] !== process.execPath && imageEnv), ...options.env }
     const env = { ...process.env, ...changes }
-    const words = withNode(withScriptPaths(command, podLayout.scripts), env)
     if (this.#traced) return this.#track(this.#traced.spawn(words, { ...options, env }))
     // The container of a process may have another Node.js than ours.
     const line = enter ? commandLine(words, { enter, nice }) : command

@@ -96,6 +96,10 @@ export class ServiceClient {
     const { uses } = this.#service
     // A service has no peers that could hide what it has lost.
     connections.open()
+    if (uses.length === 0) {
+      this.#reader = new ServiceReader({ node, config }, {})
+      return
+    }
     log.info('waiting for its nodes', { nodes: uses.map(({ name }) => name) })
     if (this.#relayed) await pause(ROWS_WITHIN_MS, signal)
     const [parameters] = await Promise.all(uses.map(used => this.#untilReady(used, signal)))

@@ -1,0 +1,62 @@
+// Makes the configuration of a sidecar around the entrypoint that an image or a Compose file has written (ADR 116). Pure.
+import { timeoutsOf } from '../../api/exec.ts'
+import { type SidecarConfig, sidecarConfigSchema } from '../../api/sidecar-config.ts'
+import type { ExpandedTestnet } from '../../testnet/spec.ts'
+import { describeApi } from '../families/specs.ts'
+import type { ObservedNode } from '../observer/observed-node.ts'
+
+interface WrittenEntrypoint
+  extends Pick<SidecarConfig, 'dataDir' | 'listen' | 'adminToken' | 'dataPaths' | 'sharedPaths'> {
+  readonly name: string
+  /** The entrypoint with its arguments. It inherits the working folder, the user and the variables of the container. */
+  readonly command: readonly string[]
+  /** How to read the node from inside of its container. Absent for a service that is only a target. */
+  readonly observed?: ObservedNode['client'] | undefined
+  readonly stopSignal?: SidecarConfig['client']['stopSignal']
+  readonly stopTimeoutMs: number
+  /** Whether it has a restart policy. */
+  readonly restarts: boolean
+  /** The IP address of each node, as far as they are known. */
+  readonly hosts?: Readonly<Record<string, string>> | undefined
+}
+
+/** A running sidecar takes over the identities, weights and addresses of a later result. */
+export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntrypoint): SidecarConfig {
+  const { command, observed, stopSignal, stopTimeoutMs, restarts, hosts, ...place } = written
+  const { name, listen } = place
+  const { genesis, nodes, services = [], watchWrites } = testnet
+  const {
+    group = name,
+    role = 'service',
+    region = '',
+    peerId = name,
+  } = [...nodes, ...services].find(it => it.name === name) ?? {}
+  const { exec, dataPaths = [] } = nodes.find(it => it.name === name)?.client?.settings ?? {}
+  const { stored, alarms, cleanExitCodes, keep = [] } = exec ?? {}
+  const index = nodes.find(it => it.name === name)?.index
+  const filled = (text: string): string => text.replaceAll('{name}', name).replaceAll('{index}', `${index}`)
+  const url = observed && new URL(observed.speaks!.url!)
+  const api = url && Number(url.port || (url.protocol === 'https:' ? 443 : 80))
+  return sidecarConfigSchema.parse({
+    ...{ ...place, group, role, region, peerId, genesis, watchWrites },
+    testnet: testnet.name,
+    genesisHash: '0'.repeat(64),
+    dataPaths: [...(place.dataPaths ?? []), ...dataPaths.map(filled)],
+    client: {
+      ...{ name: 'exec', ...timeoutsOf(exec), ...observed },
+      ...{ command, stopSignal, stopTimeoutMs, alarms, cleanExitCodes, stored: stored?.map(filled) },
+      ...{ entrypoint: { restarts }, env: {}, files: {}, initial: {}, processes: [], dials: [], direct: true },
+      ...{ host: '127.0.0.1', p2p: listen.p2p, api: api ?? listen.p2p },
+      ...(api ? { ports: { api }, endpointPorts: ['api'] } : { ports: {} }),
+      keep: [...keep, ...(describeApi(observed?.speaks?.standard).keep ?? [])],
+    },
+    ...(!observed && { service: { uses: [], relays: [], chain: { chainId: genesis.chainId } } }),
+    nodes: nodes.map(({ name, peerId, validator }) => ({
+      name,
+      peerId,
+      validator,
+      host: hosts?.[name] ?? name,
+      p2p: listen.p2p,
+    })),
+  })
+}
