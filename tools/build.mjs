@@ -135,11 +135,13 @@ await bundleInParts('node')
 await bundle({
   entryPoints: {
     'node-webrtc': '@libp2p/webrtc',
-    ...entryPointsOf('lease-worker', 'judge-worker'),
     ...entryPointsOf('keeper'),
-    ...entryPointsOf('pod-main', 'throttle-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
-    ...entryPointsOf('results'),
+    ...entryPointsOf('pod-main', 'throttle-child', 'signature-worker', 'execution', 'agent'),
   },
+})
+// The programs of the operator's image share most of their code.
+await bundleInParts('operator', {
+  entryPoints: entryPointsOf('operator', 'lease-worker', 'judge-worker', 'runner', 'results'),
 })
 await bundleInParts('sidecar')
 await bundleInParts('network')
