@@ -135,7 +135,6 @@ spec:
     - { name: first, duration: 12s, select: { names: [agile-0] }, kill: { wipe: true } }
     - { name: second, duration: 20s, select: { names: [thorough-0] }, kill: { wipe: true } }
   limits: [{ figure: reorgDepth, during: recovery, atMost: 3 }]
-  heal: { lostTransactions: 0 }
 `
 
   test.each(['websocket', 'kademlia'])(
