@@ -1,11 +1,12 @@
 // Reads the one document that a command works on from its file.
 import { existsSync, globSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { InputError, type RuleViolation } from '../api/errors.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { type Testnet, testnetSchema } from '../api/testnet.ts'
 import { parseResources, type Resource } from '../chaos/experiment/resources.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import { packageFolder } from '../foundation/package-folder.ts'
 import { UsageError } from './errors.ts'
 import { readInput } from './input-file.ts'
 import { testnetKindIn } from './presets.ts'
@@ -89,6 +90,27 @@ export function filesInFolder(path: string): string[] | undefined {
   if (files.length > MAX_FOLDER_FILES)
     throw new UsageError(`${path} has ${files.length} YAML files`, `a folder may have at most ${MAX_FOLDER_FILES}`)
   return files.map(file => join(path, file))
+}
+
+const libraryFolder = (): string => join(packageFolder(), 'examples/chaos')
+
+/** Returns the files of the library of experiments, sorted by name. */
+export const libraryFiles = (): string[] => filesInFolder(libraryFolder()) ?? []
+
+/**
+ * Returns the path that a user means: a path as it is, the file of an experiment of the library such as `halves`, or for `all` the
+ * library's folder. @throws UsageError for a name that is neither a file nor in the library
+ */
+export function experimentPath(given: string): string {
+  if (!/^[a-z][a-z0-9-]*$/.test(given) || existsSync(given)) return given
+  if (given === 'all') return libraryFolder()
+  const names = libraryFiles().map(file => basename(file, '.yaml'))
+  if (names.includes(given)) return join(libraryFolder(), `${given}.yaml`)
+  throw new UsageError(
+    `${given} does not exist`,
+    `name a file, or an experiment of the library: ${names.join(', ')}`,
+    'not-found',
+  )
 }
 
 /** Throws InputError with the places of the violations, if there are any. */

@@ -29,6 +29,7 @@ export function checkExec({ spec }: Testnet): RuleViolation[] {
     const isOtherSetup = exec.setup && JSON.stringify(exec.setup) !== JSON.stringify(firstSetup?.client?.exec?.setup)
     const violations: RuleViolation[] = [
       ...checkCommand(client, spec),
+      ...checkEngineCommands(exec),
       ...checkVersion(client, spec),
       ...checkQuery(exec, spec),
       ...checkLoad(exec, role, spec),
@@ -63,6 +64,14 @@ const checkCommand = ({ exec }: ClientSettings, { chain }: Spec): RuleViolation[
     path: ['exec', 'command'],
     message: 'is missing',
     fix: 'write the program and its arguments',
+  })
+
+/** A container is a child of its engine, so no fault on the command that has started it would reach it. */
+const checkEngineCommands = ({ command }: ExecSettings): RuleViolation[] =>
+  when(/^(\S*\/)?(sudo )?(docker|podman|nerdctl)(-compose)? /.test(command?.join(' ') ?? ''), {
+    path: ['exec', 'command'],
+    message: 'starts a container, and faults would hit only this command, not the container',
+    fix: 'write the image into `client.image`, and here the command inside it (docs/guides/containers.md)',
   })
 
 function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] {

@@ -10,6 +10,7 @@ import { compare, valuesText } from '../../chaos/report/comparison.ts'
 import { figureOf, resultWords } from '../../chaos/report/outcome.ts'
 import {
   type ExperimentFile,
+  experimentPath,
   filesInFolder,
   readDocuments,
   readExperimentFile,
@@ -59,7 +60,7 @@ const MAX_SEED_FOLDERS = 10
 
 /** Returns false when it was interrupted before there was a result. */
 export async function chaosRun(
-  file: string,
+  given: string,
   options: RunOptions,
   terminal: Terminal,
   setExit: SetExit,
@@ -67,6 +68,7 @@ export async function chaosRun(
   const { simulated = false, replace = false, detach = false } = options
   const chosen = await clusterOf(options, terminal)
   checkWorld(options, chosen !== undefined)
+  const file = experimentPath(given)
   const inFolder = filesInFolder(file)
   const sources = inFolder ? readFolder(file, inFolder) : [{ file, ...readExperimentFile(file) }]
   const document = sources[0]!
@@ -142,7 +144,7 @@ export async function chaosRun(
     else if (done.length === 0) setExit(exitCode.interrupted)
     else reportComparison(compare({ ...about, combinations: requests.length }, done), options, terminal, setExit)
     if (isCompared) for (const line of folderLines(folders.filter(Boolean), terminal)) terminal.err(line)
-    if (options.seeds !== undefined) for (const line of replays(done, file, options, terminal)) terminal.err(line)
+    if (options.seeds !== undefined) for (const line of replays(done, given, options, terminal)) terminal.err(line)
     return done.length > 0
   } finally {
     display.close()

@@ -15,7 +15,10 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
   const chaos = program.command('chaos').description('break a testnet on purpose and judge whether it healed')
   const run = chaos
     .command('run <file>')
-    .description('run a ChaosExperiment on the testnet it names, or all those in a folder')
+    .summary('run a ChaosExperiment on the testnet it names, or all those in a folder')
+    .description(
+      'Runs the ChaosExperiment of a file, or all those in a folder. In place of a file, name an experiment of the library, such as `halves`, or write `all`.',
+    )
   addReportOptions(addPlaceOptions(run))
     .option('--on <testnet>', 'use this testnet: a file, which is started for the run, or the name of one that runs')
     .addOption(timeLapseOption("run other projects' clients faster; needs --on with a file"))

@@ -5,7 +5,13 @@ import type { Command } from 'commander'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { valuesOf } from '../../api/vary.ts'
 import type { Resource } from '../../chaos/experiment/resources.ts'
-import { readDocuments, readExperiment, readTestnetFile, readTestnetOrName } from '../../sdk/documents.ts'
+import {
+  experimentPath,
+  readDocuments,
+  readExperiment,
+  readTestnetFile,
+  readTestnetOrName,
+} from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { planRuns } from '../../sdk/experiment-plan.ts'
 import { previewHere } from '../../sdk/local/driver.ts'
@@ -51,7 +57,7 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
           '`plan` no longer reads a cluster',
           'leave out the flag, or see what would change with `trellis plan FILE --resolved | kubectl diff -f -`',
         )
-      const documents = readDocuments(file)
+      const documents = readDocuments(experimentPath(file))
       if (options.resolved) {
         const document = readTestnetFile(file, options.name, documents)
         const [{ apiVersion, kind }, written] = [document.testnet, withScripts(document, file)]

@@ -8,7 +8,7 @@ import { duration } from '../../api/units.ts'
 import { INSTEAD_OF_VARY } from '../../api/variations.ts'
 import { parseResources, type Resource } from '../../chaos/experiment/resources.ts'
 import { MAX_TIME_LAPSE } from '../../foundation/time-lapse.ts'
-import { type ExperimentFile, readDocuments, readExperimentFile, refuse } from '../documents.ts'
+import { type ExperimentFile, experimentPath, readDocuments, readExperimentFile, refuse } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import type { HostInput } from '../library/protocol.ts'
 import { testnetKindIn } from '../presets.ts'
@@ -85,7 +85,10 @@ export function readSingleRun(input: HostInput, testnet: string): { file: string
     ...rest,
     spec: { testnet, ...spec },
   })
-  const { file, documents } = readHostInput(typeof input === 'string' ? input : complete(input), 'ChaosExperiment')
+  const { file, documents } = readHostInput(
+    typeof input === 'string' ? experimentPath(input) : complete(input),
+    'ChaosExperiment',
+  )
   const experiment = readExperimentFile(file, documents)
   const series = (['variations', 'repeat', 'schedule'] as const).filter(field => experiment.parsed.value.spec[field])
   const fix = 'remove it and write a loop in your test, or use `trellis chaos run`'

@@ -1,29 +1,12 @@
 // The experiments in examples/chaos, which the dashboard can start.
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
-import { packageFolder } from '../../foundation/package-folder.ts'
-import { readExperimentFile } from '../documents.ts'
+import { libraryFiles, readExperimentFile } from '../documents.ts'
 import { planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { readInput } from '../input-file.ts'
 import type { LibraryEntry } from './picture.ts'
 
-const FOLDER = 'examples/chaos'
-const MAX_FILES = 200
-
 /** Returns the experiments that fit the testnet, sorted by file name. */
-export function library(place: TestnetUnderTest): LibraryEntry[] {
-  const folder = join(packageFolder(), FOLDER)
-  let files: string[]
-  try {
-    files = readdirSync(folder).filter(file => file.endsWith('.yaml'))
-  } catch {
-    return []
-  }
-  return files
-    .sort()
-    .slice(0, MAX_FILES)
-    .flatMap(file => entryOf(join(folder, file), place) ?? [])
-}
+export const library = (place: TestnetUnderTest): LibraryEntry[] =>
+  libraryFiles().flatMap(file => entryOf(file, place) ?? [])
 
 /** Undefined when the file cannot be read, or `trellis plan` would refuse it. */
 function entryOf(file: string, place: TestnetUnderTest): LibraryEntry | undefined {
