@@ -23,6 +23,7 @@ import { checkLossLimit } from '../testnet/load.ts'
 import { whyUnfit } from '../testnet/portable.ts'
 import { refuse } from './documents.ts'
 import { UnfitError, UsageError } from './errors.ts'
+import { unusedFieldsText } from './model/unused-fields.ts'
 
 /** A transaction beside its payload: sender, recipient, amount, nonce and signature. */
 const TRANSACTION_BYTES = 180
@@ -35,6 +36,16 @@ function leftOut({ spec }: ChaosExperiment, { limits = [], heal }: Experiment): 
   if (spec.heal.lostTransactions !== heal.lostTransactions) names.push('lostTransactions')
   const text = `the limit on ${listed([...new Set(names)])} is left out, because this chain does not promise that under these faults`
   return names.length > 0 ? [{ fatal: false, text }] : []
+}
+
+/** On one machine, `up` reports the fields of the Testnet. */
+function unused(experiment: ChaosExperiment, { testnet, world }: TestnetUnderTest): Warning[] {
+  if (world === 'cluster') return []
+  const texts =
+    world === 'local'
+      ? [unusedFieldsText(experiment, 'processes')]
+      : [testnet, experiment].map(document => unusedFieldsText(document, 'simulation'))
+  return texts.flatMap(text => (text ? { fatal: false, text } : []))
 }
 
 /** A warning ends with advice on how to change the experiment, which is of no use to somebody who only runs it. */
@@ -103,7 +114,12 @@ export function planRuns(
       refuseIfPortable(withoutAdvice(obstacle) ?? whyUnfit(experiment, testnet) ?? withoutAdvice(doubt))
     const traits = compile(experiment, facts.nodes).flatMap(fault => (fault.isOnServices ? [] : fault.traits))
     const gaps = gapWarnings(facts, traits).map(text => ({ fatal: false, text: `it cannot pass, because ${text}` }))
-    const warnings = [...plan.warnings, ...gaps, ...leftOut(run.experiment, experiment)]
+    const warnings = [
+      ...plan.warnings,
+      ...gaps,
+      ...leftOut(run.experiment, experiment),
+      ...unused(run.experiment, place),
+    ]
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
     planned.push({ ...run, testnet, plan: { ...plan, warnings } })
     return []

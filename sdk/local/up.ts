@@ -22,6 +22,7 @@ import { assertNoNamespace } from '../documents.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { troubleReporter } from '../model/node-troubles.ts'
 import { startLine } from '../model/start-line.ts'
+import { unusedFieldsText } from '../model/unused-fields.ts'
 import { shownPath } from '../shown-path.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
 import { buildReleases, programsOf } from './programs.ts'
@@ -40,6 +41,8 @@ export async function upHere(
   const { testnet, file, from, timeLapse, lifetime } = request
   const { name } = testnet.metadata
   assertNoNamespace(testnet)
+  const unused = unusedFieldsText(testnet, 'processes')
+  if (unused) progress.line(`warning: ${unused}`)
   await buildReleases(testnet, text => progress.line(text))
   const options = { testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal }
   const root = lifetime === 'private' ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)

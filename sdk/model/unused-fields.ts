@@ -1,0 +1,39 @@
+// The fields of a file that have no effect outside a cluster. One file must run in every world, so they are reported, and not refused.
+import type { Testnet } from '../../api/testnet.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
+import { listed } from '../../foundation/listed.ts'
+
+const inLayers = (...fields: string[]): string[] =>
+  ['defaults', 'groups', 'services'].flatMap(layer => fields.map(field => `${layer}.${field}`))
+
+const ofCluster = [...inLayers('pod.*', 'storage', 'resources.requests', 'expose'), 'chaos.runnerPod']
+
+/** Paths below `spec`, without indexes. A `*` stands for every field. */
+const unusedBy = {
+  processes: ofCluster,
+  simulation: [...ofCluster, ...inLayers('resources.limits'), 'image', 'ttl'],
+}
+const ofExperiment = ['testnetVersion', 'faults.run.image', 'checks.image', 'workload.image']
+const where = { processes: 'on one machine', simulation: 'in a simulation' }
+
+/** Returns the places below `path` that have a value at this pattern. */
+function placesOf(value: unknown, pattern: readonly string[], path: string): string[] {
+  const [first, ...rest] = pattern
+  if (value === undefined) return []
+  if (first === undefined) return [path]
+  if (Array.isArray(value)) return value.flatMap((each, index) => placesOf(each, pattern, `${path}[${index}]`))
+  return Object.entries(value as object).flatMap(([key, each]) =>
+    first === key || first === '*' ? placesOf(each, rest, `${path}.${key}`) : [],
+  )
+}
+
+/** Returns a sentence that names the document's fields which do nothing in this world; undefined when it has none. */
+export function unusedFieldsText(
+  { kind, spec }: Testnet | ChaosExperiment,
+  world: keyof typeof unusedBy,
+): string | undefined {
+  const patterns = kind === 'Testnet' ? unusedBy[world] : ofExperiment
+  const places = patterns.flatMap(pattern => placesOf(spec, pattern.split('.'), 'spec'))
+  if (places.length === 0) return undefined
+  return `${listed(places, Infinity)} of the ${kind} ${places.length > 1 ? 'have' : 'has'} no effect ${where[world]}`
+}
