@@ -1,4 +1,4 @@
-// The images that ran in the pods of a run, so that a verdict names the builds that it is about.
+// The images and programs of a run, so that a verdict names the builds that it is about.
 import { z } from 'zod'
 
 /** A testnet has 64 groups, and a node up to nine processes. */
@@ -6,10 +6,10 @@ const MAX_RAN_IMAGES = 1_024
 const MAX_USERS = 5_100
 
 const ranImageSchema = z.object({
-  /** The name under which the machine knows it. */
-  image: z.string().max(600),
+  /** The name under which the machine knows it, or the absolute path of a program. */
+  image: z.string().max(4_096),
   digest: z.string().max(600),
-  /** The nodes, services and commands in whose pods it ran. */
+  /** The nodes, services and commands that used it. */
   users: z.array(z.string().max(253)).max(MAX_USERS),
 })
 export const ranImagesSchema = z.array(ranImageSchema).max(MAX_RAN_IMAGES)

@@ -216,7 +216,7 @@ export interface Verdict {
   readonly timeLapse?: number | undefined
   /** The seed and hash of a simulated run, as in its record. */
   readonly simulation?: { readonly seed: string; readonly hash: string } | undefined
-  /** In a cluster: each image that ran, with its digest and the nodes, services and commands that used it. */
+  /** What ran, with its digest and the nodes, services and commands that used it. `image` is the name of an image, or the absolute path of a program. */
   readonly images?:
     | readonly { readonly image: string; readonly digest: string; readonly users: readonly string[] }[]
     | undefined

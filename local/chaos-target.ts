@@ -20,6 +20,7 @@ import { ordersInFiles } from './maintenance-orders.ts'
 import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
 import { isAlive } from './process-identity.ts'
+import { ranPrograms } from './ran-programs.ts'
 import { hasAttachedNodes, hasNamespaces, readRecord, recordReader, type TestnetRecord } from './record.ts'
 import { nodeConfigFile, readJson } from './state-folder.ts'
 import { inTimeLapse } from './time-lapse.ts'
@@ -55,6 +56,7 @@ async function trueTimeTarget(folder: string, record: TestnetRecord, experiment:
 function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
   // Safe, because `up` of the same version wrote it from a checked document.
   const expanded = expand(record.testnet as Testnet)
+  const begunAt = Date.now()
   const readLatest = recordReader(folder)
   const hosts = new Map(record.nodes.map(node => [node.name, (node.inside ?? node.address).host]))
   const ports = new Map(record.nodes.map(({ name, address }) => [name, address.client]))
@@ -95,6 +97,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     wallet: walletsOf(expanded, nodes),
     startsWithinMs: longestStartMs(expanded),
     interruptions: () => listManualRestarts(readLatest()),
+    images: () => ranPrograms(readLatest()?.nodes ?? [], begunAt),
     exits: () =>
       (readLatest()?.nodes ?? []).flatMap(({ name, exits = [] }) => exits.map(exit => ({ node: name, ...exit }))),
     gone: async () =>

@@ -30,6 +30,7 @@ export interface NodeReports {
   /** `logStart` is the size of the log at the node's last start. */
   status(status: ProcessStatus, logStart: number): void
   exits(exits: readonly ProcessExit[]): void
+  programs(programs: NodeRecord['programs']): void
 }
 
 interface ChildSite {

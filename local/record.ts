@@ -12,6 +12,9 @@ const MAX_RECORDED_NODES = 10_000
 /** More than the ends of all processes in the crashes after which a node is given up, so that the first one is still there. */
 export const MAX_RECORDED_EXITS = 64
 
+/** Enough for several builds of a node with the most processes. */
+export const MAX_RECORDED_PROGRAMS = 64
+
 const process = z.object({
   pid: z.int().positive(),
   /** Boot and start time of the process, because a pid may be reused. */
@@ -84,6 +87,11 @@ const node = z.object({
   reason: z.string().optional(),
   /** The last ends of its processes; absent without any. */
   exits: z.array(exitSchema).max(MAX_RECORDED_EXITS).optional(),
+  /** The programs and scripts that its processes have run. `until`: when another build took its place. */
+  programs: z
+    .array(z.object({ path: z.string(), digest: z.string(), until: z.number().optional() }))
+    .max(MAX_RECORDED_PROGRAMS)
+    .optional(),
   /** When it joins; absent when it has joined, and for nodes that exist from the beginning. */
   joins: joinTimeSchema.optional(),
 })

@@ -5,6 +5,7 @@ import { Namespaces } from './network/namespaces.ts'
 import type { LinkCalls } from './network/protocol.ts'
 import { childHandle, type NodeReports, type SupervisedHandle } from './node-handle.ts'
 import { hasSidecar } from './program.ts'
+import { reportingPrograms } from './ran-programs.ts'
 import { hasNamespaces, type NodeRecord, type TestnetRecord } from './record.ts'
 import { Sidecars } from './sidecars.ts'
 
@@ -41,10 +42,12 @@ export function processSite({ folder, record, warn, onLost }: SiteOptions): Node
       await sidecars.start(record)
       void sidecars.ended.then(how => network?.isEnding || onLost(`the process of the sidecars ${how}`))
     },
-    handle: (node, reports) =>
-      hasSidecar(record, node)
+    handle(node, given) {
+      const reports = reportingPrograms(given, folder, record, node)
+      return hasSidecar(record, node)
         ? sidecars.handle(node, reports)
-        : childHandle(node, reports, { folder, record, network, isStarting: () => isStarting }),
+        : childHandle(node, reports, { folder, record, network, isStarting: () => isStarting })
+    },
     links: (call, request) => network!.call(call, request),
     markReady() {
       isStarting = false

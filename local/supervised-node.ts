@@ -45,6 +45,7 @@ export class SupervisedNode {
     this.#record = { ...options.record, state, process: null, reason: joins && joinText(joins) }
     this.#process = options.connect({
       status: (status, logStart) => this.#setStatus(status, logStart),
+      programs: programs => this.#status && this.#update({ programs }),
       exits: exits => {
         this.#record = { ...this.#record, exits: [...(this.#record.exits ?? []), ...exits].slice(-MAX_RECORDED_EXITS) }
       },

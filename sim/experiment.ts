@@ -63,7 +63,8 @@ export async function runInWorld(world: World, job: SimulationJob, write: (text:
   await recordExperiment({ target, journal, experiment: seededExperiment(job) })
   const checksums = await Promise.all(target.nodes.map(({ name }) => world.command(name, { kind: 'checksum' })))
   const hash = digest.copy().update(JSON.stringify(checksums)).digest('hex').slice(0, HASH_DIGITS)
-  append({ kind: 'facts', facts: { simulation: { seed: job.seed, hash } } })
+  const images = job.program && [{ ...job.program, users: target.nodes.map(({ name }) => name) }]
+  append({ kind: 'facts', facts: { simulation: { seed: job.seed, hash }, ...(images && { images }) } })
   append({ kind: 'end' })
 }
 

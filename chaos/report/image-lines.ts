@@ -1,4 +1,4 @@
-// The images of a run in a cluster, as reports name them.
+// The images and programs of a run, as reports name them.
 import type { Verdict } from '../../api/verdict.ts'
 
 const MAX_NAMED = 6
@@ -9,5 +9,6 @@ export const imageLines = ({ images = [] }: Pick<Verdict, 'images'>): string[] =
     const more = users.length > MAX_NAMED ? ` and ${users.length - MAX_NAMED} more` : ''
     const builds = images.filter(other => other.image === image).length
     const warning = builds > 1 ? `; ${builds} different builds ran under this name` : ''
-    return `Image ${image}@${digest} ran in ${users.slice(0, MAX_NAMED).join(', ')}${more}${warning}`
+    const what = image.startsWith('/') ? `Program ${image} (${digest})` : `Image ${image}@${digest}`
+    return `${what} ran in ${users.slice(0, MAX_NAMED).join(', ')}${more}${warning}`
   })

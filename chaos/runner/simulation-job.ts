@@ -9,6 +9,8 @@ export interface SimulationJob {
   readonly experiment: ChaosExperiment
   /** Every random choice follows from it. */
   readonly seed: string
+  /** The simulator's own program, which has the code of the nodes. */
+  readonly program?: { readonly image: string; readonly digest: string } | undefined
   /** Where the simulator writes the log lines of all nodes. */
   readonly logFile?: string | undefined
 }

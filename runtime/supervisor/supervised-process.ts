@@ -30,6 +30,8 @@ export interface ProcessStatus {
   readonly restarts: number
   /** Whether it has crashed since it was last started on request. */
   readonly hasCrashed: boolean
+  /** The build that runs in place of the one in the node's configuration. */
+  readonly build?: OtherBuild | undefined
 }
 
 /** What differs between one machine and a pod. */
@@ -125,7 +127,8 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
 
   get status(): ProcessStatus {
     const hasCrashed = this.#crashes.length > 0
-    return { state: this.#state, reason: this.#reason, pid: this.pid, restarts: this.#restarts, hasCrashed }
+    const build = this.#otherBuild ?? this.#keptBuild
+    return { state: this.#state, reason: this.#reason, pid: this.pid, restarts: this.#restarts, hasCrashed, build }
   }
 
   /** The present life, until its output is complete. */
@@ -147,7 +150,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     const { dataDir, onCrash } = this.#site
     try {
       if (dataDir) mkdirSync(dataDir, { recursive: true, mode: 0o700 })
-      this.#life = this.#running = this.#site.begin(this.#otherBuild ?? this.#keptBuild)
+      this.#life = this.#running = this.#site.begin(this.status.build)
       this.#exited = this.#watch(this.#life)
       this.#set('running')
     } catch (error) {

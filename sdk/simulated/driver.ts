@@ -6,6 +6,7 @@ import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
 import { type ChaosExperiment, hasCommands } from '../../chaos/experiment/schema.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import { fileDigest } from '../../foundation/file-digest.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { assertNoNamespace, refuse } from '../documents.ts'
 import type { RunDriver } from '../driver.ts'
@@ -23,6 +24,7 @@ const MAX_REASON_CHARS = 1_000
 export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
   /** Simulators are used again, because a first run takes up to twice as long. */
   const idle: Simulator[] = []
+  let script: string | undefined
   const withSimulator = <T>(use: (simulator: Simulator) => Promise<T>): Promise<T> => {
     const simulator = idle.pop() ?? new Simulator(simulatorScript())
     return use(simulator).finally(() => idle.push(simulator))
@@ -42,7 +44,8 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
     },
     record: async (request, _progress, signal) => {
       const { testnet, experiment, seed = seedOf(testnet) } = request
-      const job = { testnet, experiment, seed }
+      script ??= simulatorScript()
+      const job = { testnet, experiment, seed, program: { image: script, digest: await fileDigest(script) } }
       const { onText, finish } = receiveJournal(request)
       try {
         await withSimulator(simulator => simulator.run(job, signal, onText))
@@ -90,6 +93,7 @@ export function assertSimulated({ metadata, spec }: Testnet): void {
     throw new UsageError(`${metadata.name} ${what}, which cannot be simulated`, 'leave out --simulated')
   }
   if (isAttached(spec)) fail('lists nodes that already run')
+  if (spec.groups.some(({ image }) => image)) fail('gives a group an image of its own')
   if (spec.services?.length) fail('has services')
   if (spec.chain.execution) fail(`runs ${spec.chain.execution}`)
   if (protocolOf(spec) !== 'trellis') fail(`runs clients of the protocol \`${protocolOf(spec)}\``)

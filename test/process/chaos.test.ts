@@ -2,6 +2,7 @@
 // cannot be simulated. The tests share one testnet and run in order.
 // @module-tag full
 // @module-tag judging
+import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -167,6 +168,13 @@ await import(${JSON.stringify(own)})
   expect(verdict.result, verdict.reason ?? stderr).toBe('passed')
   for (const effect of ['pause of miner-2', 'kill of miner-2', 'miner-3 were 1.5 s ahead'])
     expect(findingIn(verdict, 'effect').value).toContain(effect)
+  const ran = (image: string, users: unknown) => ({
+    image,
+    users,
+    digest: `sha256:${hash('sha256', readFileSync(image))}`,
+  })
+  expect(verdict.images).toContainEqual(ran(own, expect.arrayContaining(['miner-0', 'miner-2'])))
+  expect(verdict.images).toContainEqual(ran(join(cli.folder, 'other-build.mjs'), ['miner-0', 'miner-1']))
   // The next experiment waits for the nodes, which are starting their own build.
   const next = cli.start(['chaos', 'run', cli.file('after.yaml', experiment('after', halves))])
   await expect.poll(() => next.output().stderr, { timeout: 60_000, interval: 50 }).toMatch(/steady state|✗/)
