@@ -1,5 +1,5 @@
 // Records each change of a folder until the folder is synced: what its names meant before. A deleted file stays as a
-// hard link. runtime/host/folder-changes.ts reads the table, and undoes changes after a power loss (ADR 104).
+// hard link, or from another mount as a copy. runtime/host/folder-changes.ts reads the table, and undoes changes after a power loss (ADR 104).
 //
 // The tracer may be killed at any moment. So a change is recorded before its call runs: to undo one that never
 // happened does nothing.
@@ -16,7 +16,8 @@
 enum kind { CREATION, DELETION, RENAME };
 struct entry {
   /** The folder is 0 for an entry that needs no undo. The inode and its mode are 0 if the name did not exist. */
-  uint64_t folder, inode, mode;
+  uint64_t folder, inode;
+  uint32_t mode, owner;
   char name[NAME_MAX + 1];
 };
 struct change {
@@ -36,6 +37,8 @@ static struct table {
 
 /** The change whose call is under way. No other call that stops for the tracer begins meanwhile. */
 static struct change *running;
+/** That call removes the last name of a file of which only a copy is kept. */
+static bool frees_inode;
 static struct timespec committed_at;
 
 bool folders_open(void) { return (table = map_file(unsynced_path("folders"), sizeof *table)); }
@@ -65,7 +68,7 @@ static void release(struct change *change) {
   struct stat kept;
   if (change == running) running = NULL;
   if (change->kind == CREATION || lstat(kept_path(number), &kept) < 0) return;
-  if (kept.st_nlink == 1) mark_deleted(kept.st_ino, number);
+  if (kept.st_nlink == 1 && kept.st_ino == change->target.inode) mark_deleted(kept.st_ino, number);
   unlink(kept_path(number));
 }
 
@@ -142,6 +145,7 @@ static struct place find_place(const struct tracee *tracee, int base, uint64_t a
   place.entry.folder = found ? folder.st_ino : 0;
   place.entry.inode = file.st_ino;
   place.entry.mode = file.st_mode;
+  place.entry.owner = file.st_uid;
   place.bytes = file.st_blocks * 512;
   place.links = file.st_nlink;
   return place;
@@ -155,7 +159,11 @@ static void record(struct tracee *tracee, enum kind kind, const struct place *ta
   struct change *change = take_slot();
   uint64_t number = ++table->latest;
   bool keeps_file = target->entry.inode && !S_ISDIR(target->entry.mode);
-  if (keeps_file && !shadow_check(link(target->path, kept_path(number)) == 0 || errno == ENOENT)) return;
+  char kept[PATH_MAX + 128];
+  strcpy(kept, kept_path(number));
+  bool needs_copy = keeps_file && link(target->path, kept) < 0 && errno != ENOENT;
+  if (needs_copy && !shadow_check(errno == EXDEV && shadow_copy_file(target->path, kept))) return;
+  frees_inode = needs_copy && target->links == 1;
   *change = (struct change){0, kind, target->bytes, target->entry, source};
   __atomic_store_n(&change->number, number, __ATOMIC_SEQ_CST);
   running = change;
@@ -190,6 +198,6 @@ void folders_after_call(const struct tracee *tracee, int64_t result) {
   if (result < 0) release(running);
   // An undo would bring it back without its files.
   else if (is_folder && running->kind == DELETION && !is_rmdir) shadow_problem = "has moved a folder out of its data";
-  else if (is_folder && !is_exchange(tracee)) mark_deleted(running->target.inode, running->number);
+  else if ((is_folder || frees_inode) && !is_exchange(tracee)) mark_deleted(running->target.inode, running->number);
   running = NULL;
 }

@@ -142,6 +142,7 @@ static const struct part {
 } parts[] = {
     {"check", check_request, NULL},
     {"open", open_request, NULL},
+    {"data", data_request, NULL},
     {"clock", clock_request, clock_step},
     {"skewed", skewed_request, NULL},
     {"lapse", lapse_request, NULL},

@@ -222,11 +222,12 @@ void lapse_on_exit(struct tracee *tracee, int64_t result);
 void peek(const struct tracee *tracee, uint64_t address, void *target, size_t size);
 /** Opens a path as the tracee's `openat` would, and sets `link` to the link of the returned descriptor in /proc. */
 int open_as(const struct tracee *tracee, int folder, const char *path, char link[static MAX_LINK]);
-/** Visits all that is in the data folder, until `visit` returns true. */
+const char *data_request(const char *path);
+/** Visits all that is in the data folders, until `visit` returns true. */
 void each_data_file(bool (*visit)(const char *path, const struct stat *file));
 /** Returns the path in the data folder of what a link in /proc leads to, or NULL. It is valid until the next call. */
 const char *path_in_data(const char *link, const struct stat *file);
-/** Whether the file is on the file system of the data folder. */
+/** Whether the file is on the file system of a data folder. */
 bool is_beside_data(const struct stat *file);
 /** Forgets which inodes were not found in the data folder. */
 void forget_outside_files(void);
@@ -273,6 +274,8 @@ void folders_sync(ino_t folder);
 #define ALL_FILES ((ino_t)-1)
 /** Why the shadows are no longer right, or NULL. They must then be deleted before any tracee continues. */
 extern const char *shadow_problem;
+/** Copies a file with its shadow. Returns false and sets errno when it cannot. */
+bool shadow_copy_file(const char *from, const char *to);
 /** Returns `has_succeeded`, and makes the first failure the problem. */
 bool shadow_check(bool has_succeeded);
 /** Takes over the shadows that the node's last process has left. */

@@ -5,6 +5,7 @@
 #include <sys/uio.h>
 
 #define REMEMBERED_FILES 256
+#define MAX_ROOTS 256
 #define OPEN_FOLDERS 32
 /** From the kernel's headers, which older systems lack. */
 enum { RESOLVE_IN_ROOT = 0x10 };
@@ -29,6 +30,16 @@ int open_as(const struct tracee *tracee, int folder, const char *path, char link
   return file;
 }
 
+/** The data folder and the further paths, up to a NULL. */
+static const char *roots[MAX_ROOTS + 1] = {data_folder};
+#define EACH_ROOT for (const char **root = roots; *root; root++)
+
+/** "data PATH" adds a folder or a file to the data. It has no symbolic links, and need not exist yet. */
+const char *data_request(const char *path) {
+  static int count = 1;
+  return path[0] == '/' && count < MAX_ROOTS && (roots[count++] = strdup(path)) ? NULL : "invalid or too many data paths";
+}
+
 static bool (*visit_file)(const char *path, const struct stat *file);
 
 static int on_file(const char *path, const struct stat *file, int type, struct FTW *place) {
@@ -38,12 +49,12 @@ static int on_file(const char *path, const struct stat *file, int type, struct F
 
 void each_data_file(bool (*visit)(const char *path, const struct stat *file)) {
   visit_file = visit;
-  nftw(data_folder, on_file, OPEN_FOLDERS, FTW_PHYS);
+  EACH_ROOT if (nftw(*root, on_file, OPEN_FOLDERS, FTW_PHYS) > 0) return;
 }
 
-/** `folder` ends with a slash. */
 static bool is_within(const char *path, const char *folder) {
-  size_t length = strlen(folder) - 1;
+  size_t length = strlen(folder);
+  if (length > 0 && folder[length - 1] == '/') length--;
   return strncmp(path, folder, length) == 0 && (path[length] == '/' || path[length] == '\0');
 }
 
@@ -74,7 +85,8 @@ static uint64_t mount_of(const char *path) {
 
 bool is_beside_data(const struct stat *file) {
   struct stat data;
-  return stat(data_folder, &data) == 0 && data.st_dev == file->st_dev;
+  EACH_ROOT if (stat(*root, &data) == 0 && data.st_dev == file->st_dev) return true;
+  return false;
 }
 
 static bool may_have_other_path(const char *link, const struct stat *file) {
@@ -88,7 +100,7 @@ const char *path_in_data(const char *link, const struct stat *file) {
   ssize_t length = readlink(link, path, sizeof path - 1);
   if (length < 0) return NULL;
   path[length] = '\0';
-  if (is_within(path, data_folder)) return is_within(path, own_folder) ? NULL : path;
+  EACH_ROOT if (is_within(path, *root)) return is_within(path, own_folder) ? NULL : path;
   if (!may_have_other_path(link, file)) return NULL;
   search = &searches[file->st_ino % REMEMBERED_FILES];
   struct stat found;

@@ -3,6 +3,7 @@
 //
 // The tracer may be killed between any two of its own calls. So a page is written before its mark, and marks before the header.
 #include "native.h"
+#include <sys/sendfile.h>
 #include <sys/statvfs.h>
 
 /** Each takes up to three descriptors. Half of them may be those of the deleted files that folders.c keeps. */
@@ -217,6 +218,39 @@ static bool continue_shadow(const char *path, const struct stat *file) {
 }
 
 void shadow_continue_all(void) { each_data_file(continue_shadow); }
+
+static bool copy_bytes(int source, const char *path) {
+  int copy = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+  ssize_t count;
+  for (off_t at = 0; (count = sendfile(copy, source, &at, MAX_BYTES)) > 0;) {}
+  close(copy);
+  return count == 0;
+}
+
+bool shadow_copy_file(const char *from, const char *to) {
+  struct stat file, copy;
+  char text[PATH_MAX] = "";
+  if (readlink(from, text, sizeof text - 1) > 0) return symlink(text, to) == 0;
+  // A socket or a pipe has no content to bring back.
+  if (lstat(from, &file) < 0 || !S_ISREG(file.st_mode)) return true;
+  int source = open(from, O_RDONLY);
+  errno = EFBIG;
+  bool is_copied = file.st_size <= MAX_BYTES && copy_bytes(source, to) && stat(to, &copy) == 0;
+  close(source);
+  if (!is_copied || chmod(to, file.st_mode) < 0 || (getuid() == 0 && chown(to, file.st_uid, file.st_gid) < 0)) return false;
+  if (shadow_state(&file) == UNCHANGED) return true;
+  if (shadow_count == MAX_SHADOWS || used_bytes > MAX_BYTES / 2) shadow_delete_unused();
+  struct shadow twin = *find(&file);
+  twin.device = copy.st_dev;
+  twin.inode = copy.st_ino;
+  twin.opened_at = now_ms();
+  if (twin.image >= 0 && !copy_bytes(twin.image, path_of(&twin, ".pages"))) return false;
+  twin.index = open(path_of(&twin, ""), O_WRONLY | O_CREAT | O_TRUNC, 0600);
+  if (twin.marks) shadow_check(pwrite(twin.index, twin.marks, twin.mark_count, sizeof(struct header)) == (ssize_t)twin.mark_count);
+  write_header(&twin);
+  close(twin.index);
+  return !continue_shadow(to, &copy);
+}
 
 /** Tells a file from O_TMPFILE, which the kernel calls "#INODE", from a deleted one, which can never get a name again. */
 static bool may_get_name(const char *link) {

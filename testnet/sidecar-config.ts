@@ -200,6 +200,7 @@ export function plannedSidecars(
       peerId: node.peerId,
       logLevel: node.logLevel,
       dataDir: dataDirOf(name),
+      ...(inPods && settings.dataPaths && { dataPaths: settings.dataPaths }),
       ...(expanded.watchWrites && { watchWrites: true }),
       listen: { host, p2p, http, admin },
       ...(client.isTriggered &&

@@ -27,7 +27,11 @@ function findGap(history: RunHistory, hit: PowerLossHit): Gap | undefined {
   const blind = whyNothingDropped(hit)
   if (blind) return { reason: blind, fix: lost ? 'change how the client stores its data' : watchAll }
   const elsewhere = whyElsewhere(history, hit)
-  if (elsewhere) return { reason: elsewhere, fix: 'let the client keep its files in `{home}`' }
+  if (elsewhere)
+    return {
+      reason: elsewhere,
+      fix: 'let the client keep its files in `{home}`, or in a container name their folder in `client.dataPaths`',
+    }
   const { watchedSince = 0, ranUnwatched, hasOverflowed, folders } = lost!
   // Older records name no model, and tell only when the watch began.
   const scheduledAt = history.record.phases.find(({ phase }) => phase === 'inject')?.at ?? 0

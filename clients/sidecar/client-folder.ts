@@ -9,6 +9,7 @@ import type { ClientStart } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { MOVED_FILE, WIPE_FILE } from '../../api/wipe.ts'
 import { ConfigError } from '../../runtime/config.ts'
+import { hasInitialData, restoreInitialData } from '../../runtime/host/initial-data.ts'
 import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
 
 /** Exists once the commands that prepare the client have run. */
@@ -16,14 +17,15 @@ const PREPARED = '.prepared'
 /** What restarts have changed in the files that are written at every start. */
 const CHANGES_FILE = join(HOST_FOLDER, 'changed-files.json')
 /** The files of Trellis, and that of a volume's file system. */
-const NOT_OF_CLIENT = [WIPE_FILE, ARCHIVE_FILE, HOST_FOLDER, MOVED_FILE, 'lost+found']
+const NOT_OF_CLIENT = [WIPE_FILE, ARCHIVE_FILE, MOVED_FILE, 'lost+found']
+const isOfClient = (name: string): boolean => !NOT_OF_CLIENT.includes(name) && !name.startsWith(HOST_FOLDER)
 
 type FileChanges = NonNullable<Maintenance['files']>
 
 export class ClientFolder {
-  readonly #config: Pick<SidecarConfig, 'dataDir' | 'client'>
+  readonly #config: Pick<SidecarConfig, 'dataDir' | 'client' | 'dataPaths' | 'sharedPaths'>
 
-  constructor(config: Pick<SidecarConfig, 'dataDir' | 'client'>) {
+  constructor(config: Pick<SidecarConfig, 'dataDir' | 'client' | 'dataPaths' | 'sharedPaths'>) {
     this.#config = config
   }
 
@@ -39,14 +41,16 @@ export class ClientFolder {
   get content(): ClientStart['data'] {
     const { dataDir } = this.#config
     if (this.#has(WIPE_FILE)) return 'wiped'
-    return existsSync(dataDir) && readdirSync(dataDir).some(name => !NOT_OF_CLIENT.includes(name)) ? 'kept' : 'none'
+    if (hasInitialData(this.#config)) return 'kept'
+    return existsSync(dataDir) && readdirSync(dataDir).some(isOfClient) ? 'kept' : 'none'
   }
 
   /** Deletes all that the client has stored, apart from `keep`, if that was requested. */
   wipeIfAsked(): void {
     const { dataDir, client } = this.#config
     if (!this.#has(WIPE_FILE)) return
-    deleteAllBut(dataDir, [...NOT_OF_CLIENT, ...client.keep])
+    deleteAllBut(dataDir, [...readdirSync(dataDir).filter(name => !isOfClient(name)), ...client.keep])
+    restoreInitialData(this.#config, client.keep)
     // Last: after a crash in between the wipe is repeated.
     rmSync(join(dataDir, WIPE_FILE))
   }

@@ -8,6 +8,7 @@ import type { ClientStart } from '../../api/observation.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { saveInitialData } from '../../runtime/host/initial-data.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import type { NewEvent } from '../../runtime/observe/events.ts'
@@ -23,7 +24,7 @@ const CONNECT_EVERY_MS = 100
 
 export interface ClientProcessParts {
   readonly node: NodeProcess
-  readonly config: Pick<SidecarConfig, 'dataDir' | 'client'>
+  readonly config: Pick<SidecarConfig, 'dataDir' | 'client' | 'dataPaths' | 'sharedPaths'>
   /** Watches each process of the client, but not the commands that prepare it. */
   readonly alarms?: Pick<Alarms, 'watch'>
   /** Awaited when the files are written, just before the processes start. */
@@ -107,6 +108,7 @@ export class ClientProcess {
     const { client } = config
     if (this.#folder.content === 'wiped') await this.#countAsSynced()
     this.#folder.wipeIfAsked()
+    saveInitialData(config)
     await this.#folder.writeFiles()
     if (!(await this.#prepare(signal))) return
     const taken = await whyPortIsTaken(client, node, signal)

@@ -3,6 +3,7 @@
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { readDescriptors } from '../../foundation/descriptors.ts'
 import { processTree } from '../../foundation/process-usage.ts'
+import { dataRoots } from '../../runtime/host/data-files.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { scrapeClient } from '../../runtime/observe/read-metrics.ts'
 import { createUsageMeter } from '../../runtime/observe/usage.ts'
@@ -18,11 +19,15 @@ export function createClientMeter(
   pidsOf: () => readonly number[],
   isServing: () => boolean,
 ): ReturnType<typeof createUsageMeter> {
-  const { dataDir, client } = place.config
+  const { dataDir, client, dataPaths } = place.config
   let servers: number[] | 'outside' | undefined
   // A daemon is no descendant of the program that started it.
   const withServers = () => [...pidsOf(), ...(Array.isArray(servers) ? servers : [])]
-  const measure = createUsageMeter(withServers, dataDir, () => scrapeClient(client.metricsUrl))
+  const measure = createUsageMeter(
+    withServers,
+    [dataDir, ...dataRoots(dataPaths?.length ? { dataPaths } : place.config)],
+    () => scrapeClient(client.metricsUrl),
+  )
   return async query => {
     if (!servers && isServing()) {
       servers = findServers(place, pidsOf())

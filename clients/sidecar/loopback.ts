@@ -32,8 +32,8 @@ export async function forwardLoopback(
   node: NodeProcess,
   signal: AbortSignal,
 ) {
-  const { host, direct, inPod, endpointPorts, ports } = client
-  if (!direct || LOOPBACK_HOSTS.includes(host)) return
+  const { host, direct, inPod, entrypoint, endpointPorts, ports } = client
+  if (!direct || (LOOPBACK_HOSTS.includes(host) && !entrypoint)) return
   const api = new URL(apiTargetOf(client).url)
   const wanted = endpointPorts.map(name => ports[name]!)
   if (client.speaks && api.hostname === host) wanted.push(Number(api.port))
@@ -47,7 +47,10 @@ export async function forwardLoopback(
     for (const [port, count] of looks) {
       const hosts = listeners.flatMap(({ localHost, localPort }) => (localPort === port ? localHost : []))
       if (hosts.length === 0) continue
-      const isHidden = hosts.every(each => LOOPBACK_HOSTS.includes(each))
+      // An entrypoint is read on loopback, and may listen only at the address of its container.
+      const isHidden = hosts.every(each =>
+        entrypoint ? ![host, '0.0.0.0'].includes(each) : LOOPBACK_HOSTS.includes(each),
+      )
       looks.set(port, count + 1)
       if (isHidden && count < SETTLING_LOOKS && !isOnlyLoopback.has(`${host}:${port}`)) continue
       looks.delete(port)
@@ -57,7 +60,8 @@ export async function forwardLoopback(
   }
 
   function forward(port: number, to: string): void {
-    if (inPod) return void forwardConnections(createServer().listen({ host, port, signal }), { host: to, port })
+    if (inPod || entrypoint)
+      return void forwardConnections(createServer().listen({ host, port, signal }), { host: to, port })
     const command = [...ownNode(), '--eval', FORWARDER, host, String(port), to]
     // If it fails, the node's silence is explained by where the client listens.
     const child = node.spawn(command, { env: exemptFromFaults, hasInput: true }).on('error', () => {})

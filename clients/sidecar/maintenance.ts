@@ -44,7 +44,7 @@ export async function maintain(
 
 async function carryOut(
   { run = [], files = {}, timeoutMs }: MaintenanceOrder,
-  { name, genesis, client: { host, ports } }: MaintainedNode,
+  { name, genesis, client: { host, ports, entrypoint } }: MaintainedNode,
   client: ClientProcess,
   done: { readonly files: string[]; readonly commands: string[]; output: string },
 ): Promise<Outcome> {
@@ -55,6 +55,8 @@ async function carryOut(
   }
   const unknown = placeholdersIn([run, files]).find(placeholder => !Object.hasOwn(values, placeholder))
   if (unknown) throw new Error(`the node has no {${unknown}}`)
+  if (entrypoint && (Object.keys(files).length > 0 || placeholdersIn(run).includes('home')))
+    throw new Error('the node has no {home} and no `files`; use `run` with the paths of its container')
   await client.changeFiles(fill(files, values))
   done.files.push(...Object.keys(files))
   const timeUp = AbortSignal.timeout(workLimitMs(timeoutMs))

@@ -1,5 +1,6 @@
 // A group of nodes as a StatefulSet. Its pods start all at once and keep their names and data.
 
+import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { PodOptions } from '../../api/pod-options.ts'
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { runsClients } from '../../api/testnet.ts'
@@ -115,6 +116,9 @@ function podSpec(input: BuildInput, group: Group, workload: PodWorkload, pod: Po
   const node = container(workload, nodes.imagePullPolicy, clientPortsOf(spec, group.spec), client?.container)
   const supervisor = supervisorEnvironment({ port: SUPERVISOR_PORT, stopTimeoutMs: longestStopMs(group) })
   node.env!.push(...Object.entries(supervisor).map(([name, value]) => ({ name, value })))
+  for (const mountPath of new Set(group.spec.client?.dataPaths))
+    if (!node.volumeMounts!.some(mount => mount.mountPath === mountPath))
+      node.volumeMounts!.push({ name: DATA_VOLUME, mountPath, subPath: HOST_FOLDER + mountPath.replaceAll('/', '=') })
   const mountsSetup = !group.spec.service && hasSetup(spec)
   if (mountsSetup) node.volumeMounts!.push(setupMount)
   return {

@@ -12,6 +12,7 @@ export interface FormerEntry {
   /** It is 0 when the name did not exist. */
   readonly inode: bigint
   readonly mode: number
+  readonly owner?: number
 }
 
 /** A change after which its folder was not synced. */

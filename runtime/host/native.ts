@@ -79,11 +79,13 @@ export class NativeTracer {
   readonly #folder: string
   readonly #isNodeTarget: boolean
   readonly #ask: AskTracer
+  readonly #roots: readonly string[]
   #isOpen = false
   #problem: Promise<string | undefined> | undefined
 
-  /** `isNodeTarget`: faults act on this process too, and not only on those that it starts. */
-  constructor(dataDir: string, isNodeTarget: boolean, ask = askOwnTracer) {
+  /** `isNodeTarget`: faults act on this process too, and not only on those that it starts. `roots`: further paths with data. */
+  constructor(dataDir: string, isNodeTarget: boolean, ask = askOwnTracer, roots: readonly string[] = []) {
+    this.#roots = roots
     this.#ask = ask
     this.#folder = join(dataDir, HOST_FOLDER)
     this.#isNodeTarget = isNodeTarget
@@ -109,7 +111,8 @@ export class NativeTracer {
   async request(verb: string, ...values: readonly (number | string)[]): Promise<void> {
     if (!this.#isOpen) {
       mkdirSync(this.#folder, { recursive: true })
-      const reason = await this.#ask(`open ${Number(this.#isNodeTarget)} ${this.#folder}`)
+      let reason = await this.#ask(`open ${Number(this.#isNodeTarget)} ${this.#folder}`)
+      for (const root of this.#roots) reason ??= await this.#ask(`data ${root}`)
       if (reason !== undefined) throw new Error(reason)
       this.#isOpen = true
     }

@@ -2,6 +2,7 @@
 import type { HostFault } from '../../api/host-faults.ts'
 import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../node-process.ts'
+import { type DataPaths, dataRoots } from './data-files.ts'
 import { inheritLeases, leaveWatches, readLeftLeases } from './hand-over.ts'
 import { combineFaults, type FaultHost } from './host.ts'
 import { NativeTracer } from './native.ts'
@@ -12,7 +13,7 @@ import { Throttle, whyNoThrottle } from './throttle.ts'
 const STANDING_WATCH: HostFault = { kind: 'powerLoss', id: 'watchWrites', endsAt: Number.MAX_SAFE_INTEGER }
 
 export interface ProcessHostOptions {
-  readonly config: {
+  readonly config: DataPaths & {
     readonly dataDir: string
     readonly cpuLimit?: number | undefined
     readonly watchWrites?: boolean | undefined
@@ -40,7 +41,7 @@ export interface ProcessHost extends FaultHost, Pick<NativeTracer, 'hasSkewedAll
 
 /** Our own node skews its clock itself (runtime/clock.ts), so only the host of a client has to apply clock faults. */
 export function processHost({ config, client, node }: ProcessHostOptions): ProcessHost {
-  const tracer = new NativeTracer(config.dataDir, !client?.isAlone, node.askTracer)
+  const tracer = new NativeTracer(config.dataDir, !client?.isAlone, node.askTracer, dataRoots(config))
   const throttle = new Throttle(node, { own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
   const applyToDisk = realDisk(tracer)
   let isSkewed = false

@@ -28,7 +28,8 @@ const SETTLED = 'settled'
 /** The notes that stay true when nothing is unsynced. */
 const LASTING = /^(since|settled|written|outside-\d+)$/
 /** What the kernel offers as files, the caches that Python, Java and Node.js write by themselves, and locks. */
-const NO_DATA = /^\/(proc|sys)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.(so|pid|lock)$/
+export const NOT_CLIENT_DATA =
+  /^\/(proc|sys)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.(so|pid|lock)$/
 
 /** The folder exists while the node is watched. */
 export const watchFolderOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'unsynced')
@@ -61,7 +62,7 @@ export function readWatch(dataDir: string, now: number): Omit<LostData, 'bytes' 
   const read = (name: string) => (names.includes(name) ? readFileSync(join(folder, name), 'utf8') : undefined)
   const [since, blind, written] = ['since', 'blind', 'written'].map(read)
   const outside = names.filter(name => name.startsWith('outside-')).map(read)
-  const wroteOutside = outside.find(path => path && !NO_DATA.test(path))
+  const wroteOutside = outside.find(path => path && !NOT_CLIENT_DATA.test(path))
   return {
     watchedSince: Number(since || now),
     ...(hasRunUnwatched(dataDir) && { ranUnwatched: true }),

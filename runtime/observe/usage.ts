@@ -19,14 +19,14 @@ const FILES_AT_ONCE = 200
  */
 export function createUsageMeter(
   pidsOf: () => readonly number[],
-  dataDir: string,
+  data: string | readonly string[],
   scrape: () => Promise<string>,
 ): (query: MetricsQuery) => Promise<NodeUsage | undefined> {
   const waits = new CpuWaits()
   return async query => {
     // These take longest, so they come first: the times are then those of the moment of the answer.
     const metrics = (query.withGauges || query.selectors.length > 0) && selectMetrics(await scrape(), query)
-    const diskBytes = await bytesBelow(dataDir)
+    const diskBytes = await bytesBelow([data].flat())
     const pids = countedProcesses(pidsOf())
     const used = readProcessUsage(pids)
     const waitMs = waits.read(pids)
@@ -36,8 +36,8 @@ export function createUsageMeter(
   }
 }
 
-async function bytesBelow(root: string): Promise<number> {
-  const paths = [root]
+async function bytesBelow(roots: readonly string[]): Promise<number> {
+  const paths = [...roots]
   let bytes = 0
   for (const [index, path] of paths.entries()) {
     if (index % FILES_AT_ONCE === FILES_AT_ONCE - 1) await new Promise(resolve => setImmediate(resolve))
@@ -47,7 +47,7 @@ async function bytesBelow(root: string): Promise<number> {
       // The shadows of files for a power loss are not the node's data.
       else
         for (const name of readdirSync(path).slice(0, MAX_FILES - paths.length))
-          if (name !== HOST_FOLDER) paths.push(join(path, name))
+          if (!name.startsWith(HOST_FOLDER) && !roots.includes(join(path, name))) paths.push(join(path, name))
     } catch {
       // Files come and go meanwhile.
     }

@@ -18,6 +18,7 @@ import { listen } from '../../foundation/http-listener.ts'
 import { socketChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { readConfig } from '../config.ts'
+import { whyWipeMisses } from '../host/initial-data.ts'
 import { authorizer } from '../http/authorization.ts'
 import { HttpError } from '../http/errors.ts'
 import { isUpgraded, routeUpgrades } from '../http/upgrade.ts'
@@ -46,6 +47,13 @@ const EXIT_KILLED = 137
 const settingsSchema = z.object({
   name: z.string(),
   dataDir: z.string(),
+  dataPaths: z.array(z.string()).optional(),
+  sharedPaths: z.array(z.string()).optional(),
+  client: z
+    .object({ entrypoint: z.object({ restarts: z.boolean() }), startTimeoutMs: z.number() })
+    .partial()
+    .optional(),
+  service: z.object({}).optional(),
   adminToken: z.string(),
   listen: z.object({ host: z.string(), http: z.int() }),
 })
@@ -65,7 +73,16 @@ const rootLog = new Log({ write: line => void process.stdout.write(line) })
 type PodNode = (dataDir: string) => Pick<ProcessSite, 'begin' | 'lastLines'>
 
 async function supervise(
-  { name, dataDir, adminToken, listen: { host, http } }: z.infer<typeof settingsSchema>,
+  {
+    name,
+    dataDir,
+    adminToken,
+    listen: { host, http },
+    client,
+    service,
+    dataPaths,
+    sharedPaths,
+  }: z.infer<typeof settingsSchema>,
   create: PodNode,
 ) {
   const { port, stopTimeoutMs }: SupervisorTerms = JSON.parse(process.env[SUPERVISOR_VARIABLE] ?? '')
@@ -83,6 +100,9 @@ async function supervise(
 
   const node = new SupervisedProcess({
     dataDir,
+    dataPaths,
+    sharedPaths,
+    awaitsPeers: () => client?.entrypoint?.restarts === true && Date.now() < startedAt + client.startTimeoutMs!,
     stopTimeoutMs,
     begin: build => {
       killed.remove()
@@ -104,11 +124,22 @@ async function supervise(
     onExits: (ended, _at, askedBy) => {
       exits = [...exits, ...ended].slice(-MAX_POD_EXITS)
       log.info(`${name} ${ended[0]!.reason}`, askedBy && { askedBy })
+      // Only its end shows that a service is a one-off task.
+      if (
+        service &&
+        client?.entrypoint &&
+        !askedBy &&
+        exits.every(({ code, sent }) => code !== null && !sent) &&
+        ended[0]!.code === 0
+      )
+        process.exit(0)
     },
   })
 
   const calls: PodCalls = {
     async act(action, options) {
+      const missed = options?.wipe && whyWipeMisses({ dataDir, dataPaths, sharedPaths }, node.life?.roots ?? [])
+      if (missed) throw new Error(missed)
       if (!['kill', 'halt', 'pause'].includes(action)) return await node.act(action)
       // Without an end, a fault would outlive a runner that dies.
       const terms = termsSchema.parse(options)

@@ -9,6 +9,7 @@ import { type EndRequest, type ProcessExit, readExits, USUAL_STOP_TIMEOUT_MS } f
 import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { ownTimeLapse, toTrueTime, workLimitMs } from '../../foundation/time-lapse.ts'
+import type { DataPaths } from '../host/data-files.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
 import { alarmAt } from './alarm.ts'
 import type { OtherBuild } from './command-line.ts'
@@ -35,7 +36,7 @@ export interface ProcessStatus {
 }
 
 /** What differs between one machine and a pod. */
-export interface ProcessSite<Life = NodeLife> {
+export interface ProcessSite<Life = NodeLife> extends DataPaths {
   readonly dataDir: string
   /** The time that the node's client may take to shut down; 0 without a client. */
   readonly stopTimeoutMs: number
@@ -49,6 +50,8 @@ export interface ProcessSite<Life = NodeLife> {
   onExits(exits: readonly ProcessExit[], at: number, askedBy?: EndRequest['askedBy']): void
   /** Whether somebody still waits for the testnet to be ready. */
   isStarting?(): boolean
+  /** Whether it is expected to exit until its peers exist, so that crashes do not add up. */
+  awaitsPeers?(): boolean
   /** Whether all processes are being ended, so that an end is no crash. */
   isEnding?(): boolean
   /** Makes sure that a pause ends even without the supervisor. Returns the function that cancels this. */
@@ -269,7 +272,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     this.#set('killed')
     if (!this.#isOver) this.#undoAt(until, () => this.#revive())
     if (wipe) this.#wipe()
-    return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir!, loss, Date.now()) }) }
+    return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir!, loss, Date.now(), this.#site) }) }
   }
 
   /** Marks the data folder. The node itself deletes its chain when it starts, because only it knows its files. */
@@ -355,6 +358,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     const how = failure ?? this.#killedFor ?? ofClient ?? own
     // A time lapse makes no start faster, so the rule counts in true time.
     const now = toTrueTime(ownTimeLapse, at)
+    if (this.#site.awaitsPeers?.()) this.#crashes = this.#crashes.slice(-2)
     const decision =
       failure === undefined
         ? decideRestart(this.#crashes, now, code, Math.random, this.#site.isStarting?.())

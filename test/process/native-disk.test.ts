@@ -1,6 +1,16 @@
 // What the native tracer does to the calls and files of real processes. clients/disks.test.ts has whole testnets.
 import { execFileSync, spawn } from 'node:child_process'
-import { chmodSync, linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
@@ -24,9 +34,16 @@ function dataFolder(): string {
   return join(root, 'data')
 }
 
+/** Returns a node's folder on another mount than its data, as in a container. */
+function distantHome(): string {
+  const home = mkdtempSync('/dev/shm/trellis-')
+  onTestFinished(() => rmSync(home, { recursive: true }))
+  return home
+}
+
 /** Runs the script (test/fixtures/disk-user.ts) in a data folder. */
-async function run(script: string, mode = 'above', folder = dataFolder()) {
-  const user = [process.execPath, join(import.meta.dirname, '../fixtures/disk-user.ts'), folder, script]
+async function run(script: string, mode = 'above', folder = dataFolder(), home = folder) {
+  const user = [process.execPath, join(import.meta.dirname, '../fixtures/disk-user.ts'), folder, script, home]
   const child = spawn('program' in tracer ? tracer.program : '', [mode, ...user], { detached: true })
   const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr)])
   expect(errors).toBe('')
@@ -36,7 +53,9 @@ async function run(script: string, mode = 'above', folder = dataFolder()) {
     counters: new NativeTracer(folder, true).counters(),
     losePower: (laterMs = 0, how: { torn?: true; folders?: FolderModel } = {}) => {
       const { watchedSince, folders, unsynced, ...lost } =
-        applyFileLoss(folder, { kind: 'powerLoss', ...how }, Date.now() + laterMs) ?? {}
+        applyFileLoss(home, { kind: 'powerLoss', ...how }, Date.now() + laterMs, {
+          dataPaths: home === folder ? [] : [folder],
+        }) ?? {}
       return watchedSince === undefined ? undefined : lost
     },
     read: (file: string) => readFileSync(join(folder, file), 'utf8'),
@@ -185,36 +204,47 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     expect(readFolderChanges(folder, 'strict').changes).toEqual([])
   })
 
-  test('can undo any series of changes to folders, across a kill', async () => {
-    const path = fc.constantFrom('d', 'e', 'g', 'd/f', 'd/e', 'e/f', 'e/e', 'e/e/f').map(name => `r + '/${name}'`)
-    const step = fc.oneof(
-      fc
-        .tuple(fc.constantFrom('rename', 'rename', 'link'), path, path)
-        .map(([call, a, b]) => `${call}Sync(${a}, ${b})`),
-      fc.tuple(fc.constantFrom('mkdir', 'rm'), path).map(([call, a]) => `${call}Sync(${a}, { recursive: true })`),
-      fc.tuple(fc.constantFrom('write', 'append'), path).map(([call, a]) => `${call}FileSync(${a}, '1')`),
-    )
-    const roots = Array.from({ length: 40 }, (_, root) => root)
-    // Each call of `sample` begins with the same seed.
-    const calls = fc.sample(step, 2 * 15 * roots.length)
-    const steps = () =>
-      calls
-        .splice(0, 15)
-        .map(call => `try { fs.${call} } catch {}`)
-        .join(' ')
-    const script = () => `${WATCH}; ${roots.map(root => `{ const r = ${root}; ${steps()} }`).join('\n')}`
-    const folder = dataFolder()
-    for (const root of roots) {
-      mkdirSync(join(folder, `${root}/d`), { recursive: true })
-      for (const file of ['d/f', 'g']) writeFileSync(join(folder, `${root}/${file}`), `${root} ${file}`)
-    }
-    const before = treeOf(folder)
-    await run(script(), 'above', folder)
-    const { losePower } = await run(script(), 'above', folder)
-    expect(treeOf(folder)).not.toEqual(before)
-    losePower(0, { folders: 'strict' })
-    expect(treeOf(folder)).toEqual(before)
+  test('empties a file on another mount that was replaced twice without a sync', async () => {
+    const script = `${SETUP}; sh('for n in 1 2; do printf $n > t; mv t g; done')`
+    const { folder, losePower } = await run(script, 'above', dataFolder(), distantHome())
+    expect(losePower()).toEqual({ bytes: 1, files: [join(folder, 'g')] })
+    expect([treeOf(folder), readdirSync(folder)]).toEqual([{ ...BEFORE, g: '' }, ['d', 'g']])
   })
+
+  test.each(['its own', 'another'])(
+    'can undo any series of changes to folders on %s mount, across a kill',
+    async mount => {
+      const path = fc.constantFrom('d', 'e', 'g', 'd/f', 'd/e', 'e/f', 'e/e', 'e/e/f').map(name => `r + '/${name}'`)
+      const step = fc.oneof(
+        fc
+          .tuple(fc.constantFrom('rename', 'rename', 'link'), path, path)
+          .map(([call, a, b]) => `${call}Sync(${a}, ${b})`),
+        fc.tuple(fc.constantFrom('mkdir', 'rm'), path).map(([call, a]) => `${call}Sync(${a}, { recursive: true })`),
+        fc.tuple(fc.constantFrom('write', 'append'), path).map(([call, a]) => `${call}FileSync(${a}, '1')`),
+      )
+      const roots = Array.from({ length: 40 }, (_, root) => root)
+      // Each call of `sample` begins with the same seed.
+      const calls = fc.sample(step, 2 * 15 * roots.length)
+      const steps = () =>
+        calls
+          .splice(0, 15)
+          .map(call => `try { fs.${call} } catch {}`)
+          .join(' ')
+      const script = () => `${WATCH}; ${roots.map(root => `{ const r = ${root}; ${steps()} }`).join('\n')}`
+      const folder = dataFolder()
+      for (const root of roots) {
+        mkdirSync(join(folder, `${root}/d`), { recursive: true })
+        for (const file of ['d/f', 'g']) writeFileSync(join(folder, `${root}/${file}`), `${root} ${file}`)
+      }
+      const before = treeOf(folder)
+      const home = mount === 'another' ? distantHome() : folder
+      await run(script(), 'above', folder, home)
+      const { losePower } = await run(script(), 'above', folder, home)
+      expect(treeOf(folder)).not.toEqual(before)
+      losePower(0, { folders: 'strict' })
+      expect(treeOf(folder)).toEqual(before)
+    },
+  )
 
   test('keeps what a later process has synced, and names the syncs that are missing', async () => {
     const { folder } = await run(`${SETUP}; sh('printf 1 > g; printf 1 > h; printf 1 > i; ${REPLACE}')`)

@@ -1,0 +1,91 @@
+// A wipe of the data paths of a container. Keys and the genesis live there too, so it restores what they had before the first start.
+import {
+  type BigIntStats,
+  constants,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { processTree } from '../../foundation/process-usage.ts'
+import { copyEntry, type DataPaths, dataRoots, fileStatsOf, filesAt, liesIn, ownDataFiles } from './data-files.ts'
+import { NOT_CLIENT_DATA, readWatch } from './shadows.ts'
+
+type Place = DataPaths & { readonly dataDir: string }
+
+/** The copy delays the first start. Each file counts with at least a ten-thousandth of this. */
+const MAX_COPIED_BYTES = 2 ** 30
+
+const copyOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, 'initial')
+/** This note has the time of the copy, and as its text the reason if there is none. */
+const noteOf = (place: Place): string => `${copyOf(place)}-saved`
+export const hasInitialData = (place: Place): boolean => fileStatsOf(noteOf(place)) !== undefined
+
+/** Keeps a copy, unless an earlier start has. */
+export function saveInitialData(place: Place): void {
+  if (!place.dataPaths || hasInitialData(place)) return
+  rmSync(copyOf(place), { recursive: true, force: true })
+  mkdirSync(copyOf(place), { recursive: true })
+  const files = [...ownDataFiles(place)]
+  const bytes = files.reduce((sum, [, { size }]) => sum + Math.max(Number(size), MAX_COPIED_BYTES / 10_000), 0)
+  const fits = bytes <= MAX_COPIED_BYTES
+  if (fits) for (const [path] of files) copyEntry(path, join(copyOf(place), path))
+  writeFileSync(noteOf(place), fits ? '' : 'the node began with more than 1 GiB or 10,000 files; mount some read-only')
+}
+
+/** What has not changed needs no wipe, and may be read-only. */
+function changedAmong(files: Iterable<[string, BigIntStats]>, place: Place) {
+  const savedAt = fileStatsOf(noteOf(place))?.mtimeNs ?? Infinity
+  return [...files].filter(([, { ctimeNs }]) => ctimeNs >= savedAt)
+}
+
+/** Restores the copy. Each of `keep` spares the files and folders whose paths end with it, below a data path. */
+export function restoreInitialData(place: Place, keep: readonly string[]): void {
+  if (!hasInitialData(place)) return
+  const roots = dataRoots(place)
+  const isKept = (path: string): boolean =>
+    liesIn(path, place.dataDir) ||
+    keep.some(kept => `${path}/`.includes(`/${kept}/`, roots.find(root => liesIn(path, root))!.lastIndexOf('/')))
+  for (const [path, stats] of changedAmong(ownDataFiles(place), place).reverse()) {
+    const copy = join(copyOf(place), path)
+    if (isKept(path) || (stats.isDirectory() && (fileStatsOf(copy) || readdirSync(path).length > 0))) continue
+    // A file that is mounted cannot be deleted.
+    if (roots.includes(path) && fileStatsOf(copy)) writeFileSync(path, readFileSync(copy))
+    else rmSync(path, { recursive: true })
+  }
+  for (const [path] of filesAt(copyOf(place)))
+    if (!fileStatsOf(`/${path}`)) copyEntry(join(copyOf(place), path), `/${path}`)
+}
+
+/** Returns why a wipe would leave the node its chain, with the fix. `pids`: its processes, if it runs. */
+export function whyWipeMisses(place: Place, pids: readonly number[]): string | undefined {
+  if (!hasInitialData(place)) return undefined
+  const own = [...ownDataFiles(place), ...filesAt('/', place.dataDir)]
+  const roots = [place.dataDir, ...dataRoots({ dataPaths: place.dataPaths })]
+  const written = [...processTree(pids).flatMap(filesWrittenBy), readWatch(place.dataDir, 0)?.wroteOutside]
+  const missed = written.find(path => path && !roots.some(root => liesIn(path, root)))
+  const fix = 'name the folder that only this node writes in `client.dataPaths`'
+  if (missed) return `the node writes to ${missed}, which a wipe does not cover; ${fix}`
+  if (!changedAmong(own, place).some(([, stats]) => stats.isFile()))
+    return `the node has written nothing that a wipe covers; ${fix}`
+  return readFileSync(noteOf(place), 'utf8') || undefined
+}
+
+/** Returns the files that a process has open for writing, besides its output. */
+const filesWrittenBy = (pid: number): string[] =>
+  globSync(`/proc/${pid}/fd/*`).flatMap(link => {
+    try {
+      const path = readlinkSync(link)
+      const isWritten = Number(fileStatsOf(link)!.mode) & constants.S_IWUSR && statSync(path).isFile()
+      return isWritten && !/\/[12]$/.test(link) && !NOT_CLIENT_DATA.test(path) ? path : []
+    } catch {
+      // It is a socket or a deleted file, or was closed meanwhile.
+      return []
+    }
+  })
