@@ -24,6 +24,10 @@ export function checkExec({ spec }: Testnet): RuleViolation[] {
     const path: Path = ['spec', 'groups', index, 'client']
     const placed = (violation: RuleViolation): RuleViolation => ({ ...violation, path: [...path, ...violation.path] })
     if (!client) return []
+    if (client.dataPaths && spec.chain.execution)
+      return [placed(refused(['dataPaths'], 'chain.execution', 'remove it'))]
+    if (client.dataPaths?.some(each => each.includes('{')))
+      return [placed({ path: ['dataPaths'], message: 'has placeholders only with `spec.compose`', fix: 'remove them' })]
     if (!client.exec) return [...checkVersion(client, spec), ...checkPlaceholders(client, spec)].map(placed)
     const { exec } = client
     const isOtherSetup = exec.setup && JSON.stringify(exec.setup) !== JSON.stringify(firstSetup?.client?.exec?.setup)

@@ -1,5 +1,6 @@
 // The process that supervises and observes clients. `main.ts --config FILE...` is the first process of a client's pod.
 // With `--shared` it serves all clients of a testnet on one machine (shared.ts).
+import { IMAGE_ENV_VARIABLE } from '../../api/pod-layout.ts'
 import { configFiles } from '../../runtime/config.ts'
 import { podTracer } from '../../runtime/supervisor/containers/spawn.ts'
 import { daemonMark } from '../../runtime/supervisor/daemons.ts'
@@ -13,13 +14,14 @@ containDefects()
 if (first === '--install' && path !== undefined) installSidecar(path)
 else if (first === '--shared') serveTestnet()
 else
-  void supervisePod(
-    dataDir =>
-      new SupervisedClient({
-        files: configFiles(process.argv.slice(2)),
-        tracer: podTracer(),
-        env: daemonMark(dataDir),
-        write: output => void process.stdout.write(output),
-        sharesProcess: false,
-      }),
-  )
+  void supervisePod(dataDir => {
+    const tracer = podTracer()
+    return new SupervisedClient({
+      files: configFiles(process.argv.slice(2)),
+      tracer,
+      // Daemons stay descendants of a tracer, so the programs of an image need no variable of ours.
+      env: IMAGE_ENV_VARIABLE in process.env && 'command' in tracer ? {} : daemonMark(dataDir),
+      write: output => void process.stdout.write(output),
+      sharesProcess: false,
+    })
+  })

@@ -10,7 +10,7 @@ const ofCluster = [...inLayers('pod.*', 'storage', 'resources.requests', 'expose
 
 /** Paths below `spec`, without indexes. A `*` stands for every field. */
 const unusedBy = {
-  processes: ofCluster,
+  processes: [...ofCluster, 'groups.client.dataPaths'],
   simulation: [...ofCluster, ...inLayers('resources.limits'), 'image', 'ttl'],
 }
 const ofExperiment = ['testnetVersion', 'faults.run.image', 'checks.image', 'workload.image']
