@@ -9,7 +9,7 @@ import { objectName } from './metadata.ts'
 import { placeholdersIn } from './placeholders.ts'
 
 /** One process observes them all. */
-const MAX_ATTACHED_NODES = 256
+export const MAX_ATTACHED_NODES = 256
 const identity = z.string().min(1).max(128).optional()
 
 const listedNode = z.strictObject({
@@ -26,6 +26,7 @@ const listedNode = z.strictObject({
     .optional()
     .describe("The weight of its validator, where the API reports none. Default: the group's."),
   peerId: identity.describe('The id by which its peers list it. Default: what its API says, or else its name.'),
+  source: z.string().min(1).max(253).optional().describe('Set by Trellis: the selected container, service or pod.'),
 })
 export type ListedNode = z.infer<typeof listedNode>
 
@@ -75,9 +76,15 @@ export const pathPrefixOf = (url: string): string => new URL(url).pathname.repla
 /** Whether `cut` acts on one link. Otherwise it isolates its node. */
 export const cutsOneLink = ({ cut }: NodeCommands): boolean => placeholdersIn(cut).some(it => it.startsWith('other.'))
 
-/** Whether the nodes of the testnet already run. */
-export const isAttached = ({ groups }: { readonly groups: readonly { readonly nodes?: unknown }[] }): boolean =>
-  groups.some(({ nodes }) => nodes !== undefined)
+type NodeSources = { readonly [Field in 'nodes' | 'containers' | 'pods']?: unknown }
+
+/** Whether the team's own files have made the nodes, with their keys and genesis, so that the Testnet lists or selects them. */
+export const hasListedNodes = ({ groups }: { readonly groups: readonly NodeSources[] }): boolean =>
+  groups.some(({ nodes, containers, pods }) => (nodes ?? containers ?? pods) !== undefined)
+
+/** Whether the nodes of the testnet already run, without a supervisor of ours. Those of Compose get one. */
+export const isAttached = (spec: { readonly groups: readonly NodeSources[]; readonly compose?: unknown }): boolean =>
+  hasListedNodes(spec) && spec.compose === undefined
 
 /** Whether the file lets Trellis send transactions to attached nodes. Their own wallets and accounts never pay. */
 export const maySend = ({ submit, accounts = [], api }: ExecSettings = {}): boolean =>

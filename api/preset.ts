@@ -46,11 +46,12 @@ export function resolvePresets(written: object, read: PresetReader): Resolution 
   const unchanged = { plain: testnet, violations: [], problem: () => undefined }
   if (!Array.isArray(groups) || !isFields(ownChain)) return unchanged
   const violations: RuleViolation[] = []
+  const mayWrite = valueAt(testnet, ['spec', 'compose']) !== undefined
   const uses = groups.flatMap((group: unknown, index) => {
     const own = splitClient(valueAt(group, ['client']))
     if (!own) return []
     const [whole, path] = [read(own.from), ['spec', 'groups', index, 'client', ...own.field]]
-    const layers = Array.isArray(whole) && listsNodes(group) ? whole.map(readingPart) : whole
+    const layers = Array.isArray(whole) && listsNodes(group) ? whole.map(it => readingPart(it, mayWrite)) : whole
     if ('from' in own.rest || (own.field[0] === 'from' && 'preset' in own.rest))
       violations.push({ path, message: 'a client has either `preset` or `from`', fix: 'remove one of them' })
     if (!Array.isArray(layers)) violations.push({ path, ...layers })
@@ -97,27 +98,31 @@ export function resolvePresets(written: object, read: PresetReader): Resolution 
   }
 }
 
-const listsNodes = (group: unknown): group is { nodes: unknown[] } => Array.isArray(valueAt(group, ['nodes']))
+const listsNodes = (group: unknown): boolean => ['nodes', 'containers', 'pods'].some(field => valueAt(group, [field]))
 
 /** Adds what follows from a list of nodes that already run: their number, and that no protocol of Trellis starts them. */
 function withAttachedDefaults(testnet: object): object {
   const spec = valueAt(testnet, ['spec'])
   if (!isFields(spec) || !Array.isArray(spec.groups) || !spec.groups.some(listsNodes)) return testnet
-  const groups = spec.groups.map(group => (listsNodes(group) ? { count: group.nodes.length || 1, ...group } : group))
+  const groups = spec.groups.map(group =>
+    Array.isArray(group?.nodes) ? { count: group.nodes.length || 1, ...group } : group,
+  )
   return { ...testnet, spec: override({ chain: { protocol: 'exec' } }, { ...spec, groups }) }
 }
 
 /** Returns what a preset says about reading a node. Only the testnet's own file may let Trellis write to one that runs. */
-function readingPart({ chain: { finality, promises }, client, problem }: PresetLayer): PresetLayer {
+function readingPart({ chain: { finality, promises }, client, problem }: PresetLayer, mayWrite: boolean): PresetLayer {
   const given = (fields: Fields) => Object.fromEntries(Object.entries(fields).filter(([, it]) => it !== undefined))
-  const { api, status, watch, produce } = isFields(client.exec) ? client.exec : ({} as Fields)
+  const { api, status, watch, produce, submit, lookup, read } = isFields(client.exec) ? client.exec : ({} as Fields)
   const url = isFields(api) && typeof api.url === 'string' ? api.url.replace(/^https?:\/\/[^/]*/, '{url}') : undefined
   const exec = given({ api: isFields(api) ? given({ ...api, url, startingBlocks: undefined }) : api, status, watch })
+  // Commands would need the preset's own programs and files.
+  if (mayWrite && isFields(submit)) Object.assign(exec, given({ submit, lookup, read }))
   // Such a lottery is the one that Trellis holds when it asks for the blocks.
   const isOurs = produce !== undefined && isFields(promises) && promises.blocks === 'lottery'
   // Fresh reads are a promise about its `exec.read`.
   const kept = isFields(promises)
-    ? given({ ...promises, freshReads: undefined, ...(isOurs && { blocks: 'unknown' }) })
+    ? given({ ...promises, ...(!exec.read && { freshReads: undefined }), ...(isOurs && { blocks: 'unknown' }) })
     : promises
   return { chain: given({ finality, promises: kept }), client: { exec }, variations: {}, problem }
 }

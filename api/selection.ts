@@ -1,5 +1,5 @@
 // How a group names nodes that the team's own files describe: containers, the services of a Compose file, or pods. Before a
-// testnet is expanded, each selection is resolved into the group's `nodes` (attached.ts).
+// testnet is expanded, each selection is resolved into the group's `nodes` (testnet/selected.ts).
 import { z } from 'zod'
 
 const names = z.array(z.string().min(1).max(253)).min(1).max(256)
@@ -10,6 +10,10 @@ const port = z
   .min(1)
   .max(65_535)
   .describe('The port at which each node serves its API inside its container. It need not be published.')
+const validators = z
+  .record(z.string().max(253), z.string().min(1).max(128))
+  .optional()
+  .describe('By the name of each node, the address or key by which blocks name its validator, if its API does not say.')
 
 export const containerSelectionSchema = z
   .strictObject({
@@ -17,6 +21,7 @@ export const containerSelectionSchema = z
     labels: labels.optional().describe('Selects the running containers that have all of these labels.'),
     services: names.optional().describe('The names of services in `spec.compose`.'),
     port,
+    validators,
   })
   .describe('The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.')
 
@@ -25,6 +30,7 @@ export const podSelectionSchema = z
     labels: labels.describe("Selects the pods of the Testnet's namespace that have all of these labels."),
     container: z.string().min(1).max(63).optional().describe('The container of the node, if the pods have several.'),
     port,
+    validators,
   })
   .describe('The nodes are pods that already run. Their namespace must have opted in.')
 

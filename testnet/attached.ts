@@ -6,11 +6,16 @@ import type { NodeSpec } from './spec.ts'
 
 /** Returns the fields that replace those which Trellis derives from its seed for the nodes that it starts. */
 export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeight: number) {
-  const { name, url, peerId = name, validator = name, weight = groupWeight } = node
+  const { name, url, source, peerId = name, validator = name, weight = groupWeight } = node
   return {
     peerId,
     ...(isProducer(group) && { validator: validator.replace(/^0x/, ''), weight }),
-    attached: { url, commands: group.commands ?? {} },
+    attached: {
+      url,
+      commands: group.commands ?? {},
+      ...(source && { source }),
+      ...(group.containers?.services && { isSupervised: true as const }),
+    },
   } satisfies Partial<NodeSpec>
 }
 

@@ -1,7 +1,7 @@
 // The URLs at which applications reach a node, wherever it runs, and what they need to know of its chain. Pure.
 
 import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints } from '../api/access.ts'
-import { isAttached } from '../api/attached.ts'
+import { hasListedNodes } from '../api/attached.ts'
 import { fill } from '../api/placeholders.ts'
 import { APPLICATION_ACCOUNTS, FUNDED_RUN_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../clients/presets/endpoints.ts'
@@ -54,7 +54,7 @@ export async function chainAccess(testnet: Testnet, reported: ChainParameters): 
   const { name } = testnet.metadata
   const client = groupClient(testnet, { group: testnet.spec.groups[0]!.name })
   // Trellis did not choose the id of an attached chain.
-  const chosenId = isAttached(testnet.spec) ? '' : (client?.chainId ?? chainIdOf(testnet))
+  const chosenId = hasListedNodes(testnet.spec) ? '' : (client?.chainId ?? chainIdOf(testnet))
   const { chainId = chosenId, ...parameters } = reported
   const accounts = client ? ((await client.accounts?.(reported)) ?? []) : ownAccounts(testnet)
   return { testnet: name, chainId, parameters, accounts }

@@ -82,7 +82,7 @@ export function testnetFacts(
     ...(unreported.length > 0 && { unreported }),
     ...(nodes.some(getsGuessedTransactions) && { guessesTransactions: true }),
     ...(nodes.every(({ client }) => describeApi(client?.client.api).takesProposals) && { takesProposals: true }),
-    ...(nodes.some(({ attached }) => attached) && { isAttached: true }),
+    ...(nodes[0]?.attached && (nodes[0].attached.isSupervised ? { isListed: true } : { isAttached: true })),
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
     ...(attackers.length > 0 && {
       attackers: attackers.map(node => node.name),
@@ -105,7 +105,7 @@ export function testnetFacts(
           ...(validator && positions.size > MAX_LISTED_VALIDATORS && { validatorIndex: positions.get(validator)! }),
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(peers && { peers }),
-          ...(node.attached && { commands: commandNames(node.attached.commands) }),
+          ...(node.attached && !node.attached.source && { commands: commandNames(node.attached.commands) }),
           ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),
           ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
           ...servicesUsing(name, served),

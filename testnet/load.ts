@@ -1,6 +1,6 @@
 // What a Testnet's file says about the workload of its runs.
 
-import { isAttached } from '../api/attached.ts'
+import { hasListedNodes, isAttached } from '../api/attached.ts'
 import { TRANSACTION_OVERHEAD_BYTES } from '../api/check/chain.ts'
 import type { RuleViolation } from '../api/errors.ts'
 import { hasOwnQuery, sendsTransactions } from '../api/exec.ts'
@@ -26,7 +26,7 @@ export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], block
     ...(asked && { rate: asked.rate }),
     modestRate: Math.min(MODEST.perSecond, byBlocks, MODEST.perSecondAtAllNodes / nodes.length),
     payloadBytes,
-    ...(asked && !isAttached(spec) && { senders: nodes.flatMap(({ name, load }) => (load ? name : [])) }),
+    ...(asked && !hasListedNodes(spec) && { senders: nodes.flatMap(({ name, load }) => (load ? name : [])) }),
     ...(limit && { limit }),
     ...(whyNoSending && { whyNoSending }),
   }

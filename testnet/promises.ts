@@ -1,4 +1,4 @@
-import { isAttached } from '../api/attached.ts'
+import { hasListedNodes } from '../api/attached.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { defaultPromises } from '../api/default-promises.ts'
 import type { ExecSettings } from '../api/exec.ts'
@@ -31,7 +31,7 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     // A snap sync of geth downloads all blocks too.
     !spec.chain.execution && spec.groups.some(mayLackOldBlocks) && { prunes: true },
     // Somebody else has configured these nodes, and decides which of them mine.
-    isAttached(spec) && { prunes: true, ...(defaultPromises(spec).blocks === 'lottery' && { blocks: 'unknown' }) },
+    hasListedNodes(spec) && { prunes: true, ...(defaultPromises(spec).blocks === 'lottery' && { blocks: 'unknown' }) },
     spec.chain.promises,
   )
   if (promises.blocks !== 'duties' || promises.finality !== 'checkpoints') return promises

@@ -53,8 +53,15 @@ export interface NodeSpec {
     /** The public key of `keys.network`. */
     readonly publicKey: string
   }
-  /** Present for a node that already runs. It does not have the `keys`. */
-  readonly attached?: { readonly url: string; readonly commands: NodeCommands }
+  /** Present for a node that the file lists or selects. It does not have the `keys`. */
+  readonly attached?: {
+    readonly url: string
+    readonly commands: NodeCommands
+    /** The name of its container, service or pod. Without one, only the commands can act on it. */
+    readonly source?: string
+    /** Present when Trellis starts it after all, with a supervisor around its entrypoint. */
+    readonly isSupervised?: true
+  }
   /** Present for nodes behind NAT. */
   readonly reachable?: false
   /** The groups that it dials, where its own group lists them. */

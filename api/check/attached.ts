@@ -1,4 +1,4 @@
-// Rules of a Testnet whose nodes already run. It may have only the fields that Trellis can honour there.
+// Rules of a Testnet that lists or selects its nodes. It may have only the fields that Trellis can honour there.
 import {
   attachedPlaceholders,
   cutsOneLink,
@@ -10,7 +10,7 @@ import {
 } from '../attached.ts'
 import { apiSettingsOf, isExpression, mappedUrl } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
-import { hasOwnQuery } from '../exec.ts'
+import { hasOwnQuery, sendsTransactions } from '../exec.ts'
 import { valueAt } from '../explain.ts'
 import { fill } from '../placeholders.ts'
 import { isProducer } from '../roles.ts'
@@ -22,15 +22,28 @@ import { checkTexts } from './placeholders.ts'
 type Spec = Testnet['spec']
 
 /** Paths below `spec`, without the index of a group. */
-const honoured = [
+const ofAll = [
   ...['seed', 'ttl', 'load.rate', 'load.payload', 'load.limit', 'network.topology.shape'],
   ...['protocol', 'blockInterval', 'finality', 'promises'].map(field => `chain.${field}`),
-  ...['name', 'role', 'count', 'weight', 'peers', 'nodes', 'commands'].map(field => `groups.${field}`),
+  ...['name', 'role', 'count', 'weight', 'peers', 'nodes'].map(field => `groups.${field}`),
   ...['api', 'status', 'watch', 'submit', 'lookup', 'read', 'accounts', 'startTimeout'].map(
     field => `groups.client.exec.${field}`,
   ),
 ]
-const NOT_HERE = 'does not apply to nodes that already run'
+const ofExec = (...fields: string[]): string[] => fields.map(field => `groups.client.exec.${field}`)
+/** The further paths by the field that names the nodes. */
+const honouredWith = {
+  nodes: ['groups.commands'],
+  containers: ['groups.containers', ...ofExec('cleanExitCodes', 'stopTimeout', 'alarms')],
+  pods: ['groups.pods', 'chaos.runnerPod', ...ofExec('cleanExitCodes', 'stopTimeout')],
+}
+const withCompose = [
+  'compose',
+  'chaos.watchWrites',
+  'groups.client.dataPaths',
+  ...ofExec('stopSignal', 'keep', 'stored'),
+]
+const NOT_HERE = 'does not apply to nodes that Trellis has not configured'
 const NAME_THE_API = 'say how the nodes are read, for example with `client: { exec: { api: cometbft } }` in each group'
 
 const when = (isBroken: unknown, path: Path, message: string, fix: string): RuleViolation[] =>
@@ -38,17 +51,21 @@ const when = (isBroken: unknown, path: Path, message: string, fix: string): Rule
 const below = (path: Path, violations: readonly RuleViolation[]): RuleViolation[] =>
   violations.map(each => ({ ...each, path: [...path, ...each.path] }))
 
-/** Returns the violations of a testnet in which a group has `nodes` or `commands`. */
+/** Returns the violations of a testnet with `compose`, or in which a group lists or selects nodes or has `commands`. */
 export function checkAttached({ spec }: Testnet): RuleViolation[] {
-  const { groups, chain, load, network } = spec
-  const unlisted = groups.findIndex(({ nodes }) => !nodes)
+  const { groups, chain, load, network, compose } = spec
+  const source =
+    compose || groups.some(it => it.containers) ? 'containers' : groups.some(it => it.pods) ? 'pods' : 'nodes'
+  const unlisted = groups.findIndex(group => !group[source])
   if (unlisted >= 0) {
-    const message = 'is missing: with `nodes` or `commands` in any group, Trellis starts no node'
-    return when(true, ['spec', 'groups', unlisted, 'nodes'], message, 'list the nodes by `name` and `url`')
+    const message = 'is missing: Trellis configures no node of this testnet, and all groups must name theirs in one way'
+    const fix = source === 'nodes' ? 'list the nodes by `name` and `url`' : `select the ${source} of this group`
+    return when(true, ['spec', 'groups', unlisted, source], message, fix)
   }
   const blank = { name: 'blank', role: 'full', client: {} }
   const defaults = testnetSpecSchema.parse({ load: {}, groups: groups.map(() => blank) })
-  const sends = groups.every(({ client }) => maySend(client?.exec))
+  const honoured = [...ofAll, ...honouredWith[source], ...(compose ? withCompose : [])]
+  const sends = groups.every(({ client }) => (compose ? sendsTransactions : maySend)(client?.exec))
   const needsSender = (isNeeded: unknown, path: Path): RuleViolation[] =>
     when(
       isNeeded && !sends,
@@ -59,42 +76,83 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
   return below(
     ['spec'],
     [
-      ...unhonoured(spec, defaults, []),
+      ...unhonoured(spec, defaults, honoured, []),
       ...when(chain.protocol !== 'exec', ['chain', 'protocol'], NOT_HERE, `remove it, and ${NAME_THE_API}`),
       ...when(network.topology.shape === 'random', ['network', 'topology'], NOT_HERE, 'remove it'),
       ...checkDistinct(groups),
       ...needsSender(load?.rate, ['load']),
       ...when(
-        load?.rate && load.limit?.fees === undefined && groups.some(({ client }) => client?.exec?.accounts?.length),
+        !compose &&
+          load?.rate &&
+          load.limit?.fees === undefined &&
+          groups.some(({ client }) => client?.exec?.accounts?.length),
         ['load', 'limit', 'fees'],
         'is missing: the workload would spend the funds of `client.exec.accounts`',
         `write the most that one run may spend, in the chain's smallest unit, as in \`limit: { fees: "5000000" }\``,
       ),
       ...needsSender(chain.promises?.emptyBlocks === false, ['chain', 'promises', 'emptyBlocks']),
       ...groups.flatMap((group, index) =>
-        below(['groups', index], [...checkNodes(group, spec), ...checkClient(group, spec), ...checkCommands(group)]),
+        below(
+          ['groups', index],
+          [checkSelection, checkNodes, checkClient, checkCommands].flatMap(check => check(group, spec)),
+        ),
       ),
     ],
   )
 }
 
 /** Returns a violation for each field that is neither honoured nor at its default. */
-function unhonoured(value: unknown, defaults: Spec, path: Path): RuleViolation[] {
+function unhonoured(value: unknown, defaults: Spec, honoured: readonly string[], path: Path): RuleViolation[] {
   const field = path.filter(part => typeof part === 'string').join('.')
   // Both have passed the schema, so their keys are in the same order.
   if (honoured.includes(field) || JSON.stringify(value) === JSON.stringify(valueAt(defaults, path))) return []
   if (field !== '' && !honoured.some(each => each.startsWith(`${field}.`)))
     return [{ path, atKey: true, message: NOT_HERE, fix: 'remove it' }]
   return Object.entries(value as object).flatMap(([part, each]) =>
-    unhonoured(each, defaults, [...path, Array.isArray(value) ? Number(part) : part]),
+    unhonoured(each, defaults, honoured, [...path, Array.isArray(value) ? Number(part) : part]),
   )
+}
+
+function checkSelection({ containers, pods, nodes = [], client }: TestnetGroup, { compose }: Spec): RuleViolation[] {
+  const selection = containers ?? pods
+  if (!selection)
+    return when(
+      nodes.some(it => it.source),
+      ['nodes'],
+      'has a `source`',
+      'write `containers` or `pods`',
+    )
+  const field = containers ? 'containers' : 'pods'
+  const ways = ['names', 'labels', 'services'].filter(way => valueAt(selection, [way]))
+  const { url = '{url}' } = apiSettingsOf(client?.exec?.api)
+  return [
+    ...when(
+      nodes.some(it => !it.source),
+      ['nodes'],
+      `follows from \`${field}\``,
+      'remove one of the two',
+    ),
+    ...when(
+      ways.length !== 1 || (ways[0] === 'services') !== Boolean(compose),
+      [field],
+      compose ? 'needs `services`, and neither `names` nor `labels`' : 'needs either `names` or `labels`',
+      'write `services` with `spec.compose`, and `names` or `labels` for containers that already run',
+    ),
+    ...when(JSON.stringify(selection.labels) === '{}', [field, 'labels'], `would select all ${field}`, 'write a label'),
+    ...when(
+      !/^(\{url\}|https?:\/\/([^/]*@)?\{host\}:\{port\})([/?]|$)/.test(url),
+      ['client', 'exec', 'api', 'url'],
+      `does not lead to \`${field}.port\``,
+      'write for example `{url}/rpc`, or `https://user:password@{host}:{port}`',
+    ),
+  ]
 }
 
 function checkNodes(group: TestnetGroup, { groups }: Spec): RuleViolation[] {
   const { nodes = [], count, role } = group
   const all = groups.flatMap(each => each.nodes ?? [])
   return [
-    ...when(count !== nodes.length, ['count'], 'is not the number of `nodes`', 'remove it'),
+    ...when(count !== (nodes.length || 1), ['count'], 'follows from the nodes that the group names', 'remove it'),
     ...when(!isProducer(group) && role !== 'full', ['role'], NOT_HERE, 'write `validator`, `miner` or `full`'),
     ...nodes.flatMap((node, index) => {
       const earlier = all.slice(0, all.indexOf(node))
@@ -119,7 +177,7 @@ function checkNodes(group: TestnetGroup, { groups }: Spec): RuleViolation[] {
 function checkDistinct(groups: Spec['groups']): RuleViolation[] {
   const firstWith = new Map<string, ListedNode>()
   return groups.flatMap((group, groupIndex) =>
-    group.nodes!.flatMap((node, index) => {
+    (group.nodes ?? []).flatMap((node, index) => {
       const request = headRequestText(group, node, index)
       const first = request === undefined ? node : firstWith.getOrInsert(request, node)
       // `checkNodes` reports equal URLs.

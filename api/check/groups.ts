@@ -1,6 +1,6 @@
 // Rules of a Testnet's groups and of the settings of their nodes.
 
-import { isAttached } from '../attached.ts'
+import { hasListedNodes } from '../attached.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { didYouMean } from '../explain.ts'
 import { MAX_VALIDATORS } from '../genesis-limits.ts'
@@ -159,7 +159,7 @@ function checkCounts(groups: readonly TestnetGroup[]): RuleViolation[] {
   const miners = groups.filter(isProducer).reduce((sum, { count }) => sum + count, 0)
   if (total > MAX_NODES)
     violations.push({ path, message: `${total} nodes are more than ${MAX_NODES}`, fix: 'lower the counts' })
-  if (miners === 0 && !isAttached({ groups }))
+  if (miners === 0 && !hasListedNodes({ groups }))
     violations.push({ path, message: 'no group produces blocks', fix: 'add a group of role miner or validator' })
   if (miners > MAX_VALIDATORS) {
     violations.push({

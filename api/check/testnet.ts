@@ -1,6 +1,7 @@
 // The kind Testnet for the parser: schema, rules between fields, and hints for common mistakes.
 
 import { familyHints } from '../../clients/families/specs.ts'
+import { hasListedNodes } from '../attached.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
@@ -29,11 +30,12 @@ import { checkVariations } from './variations.ts'
 export function checkTestnet(testnet: Testnet): RuleViolation[] {
   const unresolved = checkResolved(testnet)
   if (unresolved.length > 0) return unresolved
-  if (testnet.spec.groups.some(({ nodes, commands }) => nodes ?? commands)) {
+  const { groups, compose } = testnet.spec
+  if (compose || hasListedNodes({ groups }) || groups.some(({ commands }) => commands)) {
     const own = checkAttached(testnet)
-    return own.length > 0
-      ? own
-      : [checkGroups, checkNetwork, checkPeers, checkProtocol].flatMap(check => check(testnet))
+    // The rules of a topology need the number of nodes.
+    const ofTopology = groups.every(({ nodes }) => nodes) ? [checkNetwork, checkPeers] : []
+    return own.length > 0 ? own : [checkGroups, ...ofTopology, checkProtocol].flatMap(check => check(testnet))
   }
   return [
     ...checkGroups(testnet),

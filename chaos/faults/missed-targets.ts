@@ -9,6 +9,7 @@ import type { ProcessStop } from '../history/stops.ts'
 import { nodesOutOfReach } from '../history/usage-figures.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { actsOnLinks } from '../model/link-rules.ts'
+import { actsByCommands } from '../model/testnet-facts.ts'
 import { keepsNodesDown } from '../model/traits.ts'
 import type { FaultEffect } from './effect.ts'
 
@@ -31,7 +32,9 @@ function unreached(history: RunHistory, { compiled: { traits, targets, fault } }
     const sign = outside.has(node)
       ? 'runs outside of the processes that Trellis started'
       : stop && signOfLife(history, stop)
-    return sign ? `${node} ${sign}; ${history.record.testnet.isAttached ? 'correct `commands`' : IN_FOREGROUND}` : []
+    return sign
+      ? `${node} ${sign}; ${actsByCommands(history.record.testnet) ? 'correct `commands`' : IN_FOREGROUND}`
+      : []
   })
 }
 

@@ -1,6 +1,7 @@
 // The validators of a chain over the run, as its nodes reported them.
 
 import type { RunRecord, Sample } from '../journal/record.ts'
+import { hasForeignGenesis } from '../model/testnet-facts.ts'
 
 /** Weights by the name of the node; a validator that is no node of the testnet has its key as its name. */
 export type Weights = ReadonlyMap<string, number>
@@ -24,9 +25,9 @@ export class EraLog {
   readonly #sets = new Map<unknown, { readonly weights: Weights; readonly number: number }>()
   readonly #numbers = new Map<string, number>()
 
-  constructor({ nodes, validators, isAttached }: RunRecord['testnet']) {
+  constructor({ nodes, validators, ...testnet }: RunRecord['testnet']) {
     // Only the reports show the validators that a testnet of attached nodes does not list.
-    this.#isFixed = validators === 'fixed' && !isAttached
+    this.#isFixed = validators === 'fixed' && !hasForeignGenesis(testnet)
     this.#names = new Map(nodes.map(({ name, validator }) => [validator, name]))
   }
 
@@ -54,8 +55,8 @@ export class EraLog {
 }
 
 /** Returns the weights of the validators in the last reported set that a testnet of attached nodes does not list. */
-export function unlistedWeights({ isAttached, nodes }: RunRecord['testnet'], eras: readonly ValidatorEra[]): number[] {
-  const all = isAttached ? [...(eras.at(-1)?.weights ?? [])] : []
+export function unlistedWeights({ nodes, ...testnet }: RunRecord['testnet'], eras: readonly ValidatorEra[]): number[] {
+  const all = hasForeignGenesis(testnet) ? [...(eras.at(-1)?.weights ?? [])] : []
   return all.flatMap(([key, weight]) => (nodes.some(({ name }) => name === key) ? [] : weight))
 }
 

@@ -34,7 +34,7 @@ const runNodeSchema = z.object({
   validatorIndex: z.int().min(0).optional(),
   /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
   peers: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** For an attached node: the names of the user's commands, and `isolate` if its `cut` can do only that. */
+  /** For a node that is attached by its URL: the names of the user's commands, and `isolate` if its `cut` can do only that. */
   commands: z.array(text).max(16).optional(),
   /** The processes of its client, with the ports between them. */
   processes: z
@@ -63,8 +63,10 @@ export const testnetFactsSchema = z.object({
   /** `isMajority`: it takes more than this half of the weight, whatever the kind of finality. */
   quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1), isMajority: z.literal(true).optional() }),
   ...promiseFields,
-  /** Present when Trellis did not start the nodes. They may be only a part of their network. */
+  /** Present when Trellis did not start the nodes, so that they have no supervisor. */
   isAttached: z.literal(true).optional(),
+  /** Present when Trellis supervises nodes that others have configured. */
+  isListed: z.literal(true).optional(),
   /** Older records lack it. */
   load: loadFactsSchema.optional(),
   /** True when Trellis decides when blocks are produced. */
@@ -96,3 +98,10 @@ export type TestnetFacts = z.infer<typeof testnetFactsSchema>
 /** The properties of a testnet that the length of a run depends on. */
 export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
   Partial<Pick<TestnetFacts, 'blocks' | 'finality'>>
+
+/** Whether others have made the keys and the genesis. The nodes may then be only a part of their network. */
+export const hasForeignGenesis = ({ isAttached, isListed }: Pick<TestnetFacts, 'isAttached' | 'isListed'>): boolean =>
+  Boolean(isAttached ?? isListed)
+
+/** Whether only the user's commands act on the nodes. Trellis then sees neither their packets nor their exits. */
+export const actsByCommands = ({ nodes }: Pick<TestnetFacts, 'nodes'>): boolean => nodes[0]?.commands !== undefined

@@ -13,6 +13,7 @@ import { timelineOf } from '../history/timeline.ts'
 import { nodesOutOfReach } from '../history/usage-figures.ts'
 import { Reachability, type TimeSpan } from '../model/connectivity.ts'
 import { isSafeWith } from '../model/quorum.ts'
+import { actsByCommands } from '../model/testnet-facts.ts'
 import { effectsOf } from './effects.ts'
 import { followsAgainAt, holdsQuorum } from './health.ts'
 
@@ -82,14 +83,17 @@ function unknownCommands(history: RunHistory): Excuse[] {
   const { record, compiled, stops, stopped, names, lastRoundAt } = history
   if (!record.testnet.isAttached) return []
   const excuse = { to: Infinity, harm: 'unknown', doubt: 'failed-command', unnoticedMs: POLL_MS } as const
+  const place = actsByCommands(record.testnet) ? 'in `commands`' : 'as a fault'
   const unproven = record.windows.flatMap(({ fault, plannedStart: from, failures: [failure] }) => {
     const onAll = (text: string): Excuse[] => names.map(node => ({ ...excuse, node, from, text }))
     if (compiled.get(fault)?.traits.commands === 'beside-nodes')
-      return onAll(`the step ${fault} may have caused that; write what stops or cuts nodes in \`commands\``)
+      return onAll(`the step ${fault} may have caused that; write what stops or cuts nodes ${place}`)
     if (failure) return onAll(`the fault ${fault} went wrong on ${failure.node}: ${failure.message}`)
     const effect = effectsOf(history).find(({ window }) => window.record.fault === fault)
     return effect?.holds === false && !effect.isIdle ? onAll(`the fault ${fault} did not do what it should`) : []
   })
+  // An engine or a kubelet reports whether it has started a node.
+  if (!actsByCommands(record.testnet)) return unproven
   const neverBack = stops.flatMap(({ node, how, from, to }) => {
     if (to >= lastRoundAt || stopped.has(node) || timelineOf(history, node).answers.some(({ at }) => at >= to))
       return []

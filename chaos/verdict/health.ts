@@ -13,6 +13,7 @@ import { drops } from '../model/grudge.ts'
 import { isLasting, staggerOf } from '../model/link-rules.ts'
 import { votingPower } from '../model/quorum.ts'
 import { LEASE_MS } from '../model/run-length.ts'
+import { actsByCommands } from '../model/testnet-facts.ts'
 import { effectsOf, partitionsOf } from './effects.ts'
 
 interface Disturbance extends TimeSpan {
@@ -26,7 +27,7 @@ export const healthOf = oncePerHistory(history => undisturbed(history, unionOf))
 /** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */
 export const answersOwed = oncePerHistory(history =>
   // A command of the user may cut a node from its observer too.
-  mayHaveLeader(history.record.testnet) || history.record.testnet.isAttached
+  mayHaveLeader(history.record.testnet) || actsByCommands(history.record.testnet)
     ? healthOf(history)
     : undisturbed(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
 )
@@ -65,7 +66,7 @@ function touches(history: RunHistory): (Disturbance & { readonly node: string })
     if (!compiled || effect?.isIdle || compiled.fault.when?.halt) return []
     const { traits } = compiled
     // The user's commands cut and heal one link after the other, which may take long.
-    if (effect && traits.splitsNetwork && history.record.testnet.isAttached)
+    if (effect && traits.splitsNetwork && actsByCommands(history.record.testnet))
       return window.targets.flatMap(node => [
         { node, from: window.plannedStart, to: effect.window.from, isUnproven: true },
         { node, from: effect.window.to, to: effect.window.gone, isUnproven: false },

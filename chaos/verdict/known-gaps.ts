@@ -4,12 +4,16 @@
 import { hasRotation, hasSlots, isFinalByVotes } from '../../api/promises.ts'
 import type { Finding, FindingId, Gap } from '../../api/verdict.ts'
 import { sumOfWeights } from '../model/quorum.ts'
-import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { actsByCommands, hasForeignGenesis, type TestnetFacts } from '../model/testnet-facts.ts'
 
 /** Returns the gap of blocks whose producers are unknown. Only a schedule promises each validator a block. */
 export const unknownProducers = (testnet: TestnetFacts, reason = 'no block names its producer'): Gap => ({
   reason,
-  fix: testnet.isAttached ? 'give each node its `validator`' : "report a validator's name or public key as `producer`",
+  fix: actsByCommands(testnet)
+    ? 'give each node its `validator`'
+    : hasForeignGenesis(testnet)
+      ? 'write `validators` beside the `port` of each group'
+      : "report a validator's name or public key as `producer`",
   isPromised: (hasRotation(testnet) || hasSlots(testnet)) && sumOfWeights(testnet.nodes) > 0,
 })
 
@@ -17,7 +21,7 @@ export const unknownValidatorSet: Gap = { reason: 'the clients report no validat
 
 /** Returns the gaps that every run on this testnet has in one check. */
 export function knownGaps(testnet: TestnetFacts, id: Finding['id']): Gap[] {
-  const { unreported = [], reportsDoubleSigning = false, finality, validators, isAttached } = testnet
+  const { unreported = [], reportsDoubleSigning = false, finality, validators } = testnet
   const unproven = {
     reason: 'the clients report no proofs of double signing',
     fix: `report \`doubleSigners\`${reportsDoubleSigning ? '' : ' and write `promises.reportsDoubleSigning: true`'}`,
@@ -27,7 +31,7 @@ export function knownGaps(testnet: TestnetFacts, id: Finding['id']): Gap[] {
     ['signing', reportsDoubleSigning ? unreported.includes('doubleSigners') : isFinalByVotes(finality), unproven],
     [
       'crash',
-      isAttached,
+      actsByCommands(testnet),
       { reason: 'Trellis sees no exit codes of attached nodes', fix: 'read their logs in a check' },
     ],
     ['validators', unreported.includes('producer'), unknownProducers(testnet)],

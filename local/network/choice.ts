@@ -1,6 +1,6 @@
 // Decides whether the clients of a testnet get namespaces or relays.
 
-import { isAttached } from '../../api/attached.ts'
+import { hasListedNodes } from '../../api/attached.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { getsMemberAddresses, udpPortsOf, whyDirect } from '../../testnet/direct.ts'
 import { seedNodesOf } from '../../testnet/seeds.ts'
@@ -25,7 +25,7 @@ export async function chooseNetwork(
   expanded: ExpandedTestnet,
   progress: (text: string) => void,
 ): Promise<NetworkChoice> {
-  if (!runsClients(spec) || isAttached(spec)) return { direct: false, place: record => record }
+  if (!runsClients(spec) || hasListedNodes(spec)) return { direct: false, place: record => record }
   const isWanted = spec.chaos?.kernel !== false
   const obstacle = isWanted
     ? await obstacleOf(expanded)

@@ -1,6 +1,6 @@
 // What `trellis check FILE` runs: the smallest form of a testnet, and the experiments on it. Pure.
 
-import { isAttached } from '../../api/attached.ts'
+import { hasListedNodes, isAttached } from '../../api/attached.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain } from '../../api/parse.ts'
@@ -54,7 +54,7 @@ function experimentWith(testnet: Testnet, faults: readonly object[]): ChaosExper
  * node, because it may have an adapter of its own or be the sentries of another. Without such a form it returns the testnet itself.
  */
 export function smallestForm(testnet: Testnet): Testnet {
-  if (isAttached(testnet.spec)) return testnet
+  if (hasListedNodes(testnet.spec)) return testnet
   const forms = SIZES.flatMap(size => {
     const checked = checkPlain(testnetKind, withValidators(testnet, size))
     return 'value' in checked ? checked.value : []

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { namesSchema } from '../../../api/criteria.ts'
 import { pluralIs } from '../../../foundation/format.ts'
 import { directions } from '../../model/grudge.ts'
+import { actsByCommands } from '../../model/testnet-facts.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import type { FaultDraft } from '../choices.ts'
 import { faultOn } from '../choices.ts'
@@ -188,7 +189,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
     action.direction === 'both' && !UNDIRECTED.includes(action.shape) ? 'cut' : undefined,
   act: holdLinks,
   effect: (history, window) =>
-    (history.record.testnet.isAttached ? observedPartitionEffect : partitionEffect)(history, window),
+    (actsByCommands(history.record.testnet) ? observedPartitionEffect : partitionEffect)(history, window),
   search: {
     variants: [
       { kind: 'partition', weight: 3, draw: faultOn(['one', 'one', 'spare'], [8, 26], () => isolation) },

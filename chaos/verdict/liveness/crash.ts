@@ -6,6 +6,7 @@ import { crashText } from '../../history/process-lines.ts'
 import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
+import { actsByCommands } from '../../model/testnet-facts.ts'
 import {
   type Answer,
   type CheckResult,
@@ -22,7 +23,8 @@ import { hasEndedWith } from './alarms.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {
   const timelines = [...timelinesOf(history).values()]
-  if (history.record.testnet.isAttached) return { answers: timelines.flatMap(own => unexplainedReturn(history, own)) }
+  if (actsByCommands(history.record.testnet))
+    return { answers: timelines.flatMap(own => unexplainedReturn(history, own)) }
   // A crash that has an excuse must not hide a later one.
   const hasExcuse = ({ node, at }: NodeExit): boolean => !!findExcuse(history, 'start', [node], { from: at, to: at })
   const first = [...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)}`).values()]

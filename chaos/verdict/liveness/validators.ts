@@ -26,6 +26,7 @@ import { aimedAt } from '../../model/link-rules.ts'
 import { sumOfWeights } from '../../model/quorum.ts'
 import { settleMs } from '../../model/run-length.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
+import { hasForeignGenesis } from '../../model/testnet-facts.ts'
 import type { Experiment } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
 import { unknownProducers, unknownValidatorSet } from '../known-gaps.ts'
@@ -52,7 +53,7 @@ export function checkValidators(history: RunHistory): CheckResult {
   const changes = setChanges(history, rules)
   if (!heal) return { answers: changes.filter(({ holds }) => !holds), limit }
   // Without a reported set, nobody knows the shares of attached validators among those that the file does not name.
-  if (record.testnet.isAttached && eras.length === 0 && keptBlocks(history).some(({ maker }) => !maker))
+  if (hasForeignGenesis(record.testnet) && eras.length === 0 && keptBlocks(history).some(({ maker }) => !maker))
     return {
       answers: changes,
       limit,
@@ -89,7 +90,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     // A node that catches up passes through the sets of the past.
     if (at < injecting || fromHeight <= highestHead(before.at(-1))) return []
     return [...new Set([...earlier.keys(), ...weights.keys()])].flatMap(name => {
-      if (history.record.testnet.isAttached && !history.names.includes(name)) return []
+      if (hasForeignGenesis(history.record.testnet) && !history.names.includes(name)) return []
       const [was, is] = [earlier.get(name) ?? 0, weights.get(name) ?? 0]
       const kind = is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
       return kind

@@ -12,6 +12,7 @@ import type { Weights } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import { hasQuorum } from '../../model/quorum.ts'
+import { actsByCommands, hasForeignGenesis } from '../../model/testnet-facts.ts'
 import { type CheckResult, doubts, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
 import { unprovenBarriers } from '../effects.ts'
 import { setbacksOf } from '../setbacks.ts'
@@ -23,6 +24,11 @@ export interface FinalityReport {
   readonly hash: string
   readonly height: number
 }
+
+/** Returns whether the nodes are all validators that there are. Of a genesis that others have made, only reports show that. */
+const knowsAllWeights = ({ record: { testnet }, eras, names }: RunHistory): boolean =>
+  !hasForeignGenesis(testnet) ||
+  (eras.length > 0 && eras.every(({ weights }) => weights.keys().every(name => names.includes(name))))
 
 export function checkFork(history: RunHistory): CheckResult {
   const { record } = history
@@ -49,7 +55,7 @@ export function checkFork(history: RunHistory): CheckResult {
     it.isCertain ? { ...it, ...(isAttached && { premises: ['disk' as const] }) } : [],
   )
   // The user's commands do not show exactly when which votes could pass.
-  const knowsVoters = isVoted && !isAttached
+  const knowsVoters = isVoted && !actsByCommands(record.testnet) && knowsAllWeights(history)
   const breaches = knowsVoters ? withoutQuorum(history, reports) : []
   const answers = [
     ...proofsOf([...(isApart ? [] : conflicts), ...reverted]),
@@ -60,8 +66,8 @@ export function checkFork(history: RunHistory): CheckResult {
     answers: orPasses(answers, `finalized up to height ${highest}, ${plural(conflicts.length, 'conflict')}`),
     limit: `${isApart ? 'only the sides contradict each other' : 'no conflict'}; no final block reverted${knowsVoters ? '; none without the quorum' : ''}`,
     remarks:
-      isVoted && isAttached && history.windows.length > 0
-        ? ['attached nodes are not checked for blocks that became final without the quorum']
+      isVoted && !knowsVoters && history.windows.length > 0
+        ? [`${isAttached ? 'attached' : 'these'} nodes are not checked for blocks that became final without the quorum`]
         : [],
     checked: {
       count: new Set(reports.flatMap(({ hash, height }) => (height > 0 ? hash : []))).size,

@@ -1,0 +1,68 @@
+// Turns what the selections of a Testnet have matched into the `nodes` of its groups. Pure.
+import { type ListedNode, MAX_ATTACHED_NODES } from '../api/attached.ts'
+import { checkTestnet } from '../api/check/testnet.ts'
+import type { RuleViolation } from '../api/errors.ts'
+import type { Testnet } from '../api/testnet.ts'
+
+const MAX_NAME_CHARS = 63
+
+/** A container, service or pod. One that brings a `name` keeps it, and its place in the order. */
+export type SelectedSource = Partial<Omit<ListedNode, 'url'>> & { readonly source: string }
+
+/** Sorts `node2` before `node10`, whatever the locale. */
+export function compareNaturally(a: string, b: string): number {
+  const [left, right] = [a, b].map(text => `${text.replace(/\d+/g, digits => digits.padStart(20, '0'))} ${text}`)
+  return Number(left! > right!) - Number(left! < right!)
+}
+
+/** Returns a valid name for a node that is not among those taken. A long name keeps its end, which has the number. */
+export function nodeNameFor(source: string, taken: ReadonlySet<string> = new Set()): string {
+  const plain =
+    source
+      .toLowerCase()
+      .replace(/[^a-z0-9-]+/g, '-')
+      .replace(/^-+|-+$/g, '') || 'node'
+  for (let count = 1; ; count++) {
+    const name = `${plain}${count > 1 ? `-${count}` : ''}`.slice(-MAX_NAME_CHARS).replace(/^-+/, '')
+    if (!taken.has(name)) return name
+  }
+}
+
+/**
+ * Returns the testnet with `nodes` and `count`, or the rules that it then breaks. `found` has the matches by the name of
+ * their group. The host of a node's URL is only its name: each world has its own way to the port.
+ */
+export function withSelected(
+  testnet: Testnet,
+  found: ReadonlyMap<string, readonly SelectedSource[]>,
+): { readonly value: Testnet } | { readonly violations: RuleViolation[] } {
+  const violations: RuleViolation[] = []
+  const groupOf = new Map<string, string>()
+  const groupNames = new Set(testnet.spec.groups.map(({ name }) => name))
+  // A name that is valid as it stands never goes to another node.
+  const taken = new Set([...groupNames, ...[...found.values()].flat().map(({ name, source }) => name ?? source)])
+  const groups = testnet.spec.groups.map((group, index) => {
+    const { port, validators = {} } = (group.containers ?? group.pods)!
+    const field = group.pods ? 'pods' : 'containers'
+    const refuse = (message: string, fix: string) =>
+      violations.push({ path: ['spec', 'groups', index, field], message, fix })
+    const own = (found.get(group.name) ?? []).toSorted((a, b) => (a.name ? 0 : compareNaturally(a.source, b.source)))
+    if (own.length === 0) refuse('matches nothing', `start the ${field}, or correct the selection`)
+    if (own.length > MAX_ATTACHED_NODES) refuse(`matches more than ${MAX_ATTACHED_NODES} ${field}`, 'select fewer')
+    const written = new Map(Object.entries(validators))
+    const nodes = own.map((each): ListedNode => {
+      const { source } = each
+      if (groupOf.has(source))
+        refuse(`selects ${source}, which the group ${groupOf.get(source)} already has`, 'select each node once')
+      groupOf.set(source, group.name)
+      const name = each.name ?? (nodeNameFor(source, groupNames) === source ? source : nodeNameFor(source, taken))
+      taken.add(name)
+      const validator = each.validator ?? written.get(source) ?? written.get(name)
+      return { ...each, name, url: `http://${name}.invalid:${port}`, ...(validator && { validator }) }
+    })
+    return { ...group, nodes, count: nodes.length }
+  })
+  const value = { ...testnet, spec: { ...testnet.spec, groups } }
+  if (violations.length === 0) violations.push(...checkTestnet(value))
+  return violations.length > 0 ? { violations } : { value }
+}
