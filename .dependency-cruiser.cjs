@@ -40,6 +40,7 @@ const layers = {
   'clients/presets': base,
   'clients/setup': [...base, 'runtime/node-process', 'clients/families/recipes'],
   'clients/observer': serving,
+  'clients/observer/listed': [...reading, 'testnet/spec', 'clients/families/readers'],
   'clients/generic': [...reading, 'runtime/host'],
   'clients/checks': reading,
   [family]: reading,

@@ -3,7 +3,7 @@
 import { hash, randomBytes } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { isAttached, notStartedByTrellis } from '../api/attached.ts'
+import { hasListedNodes, isAttached, notStartedByTrellis } from '../api/attached.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { milliCores } from '../api/quantity.ts'
@@ -12,6 +12,7 @@ import { type Testnet, testnetSchema } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { findGenesisFile } from '../clients/families/specs.ts'
 import { exclusively, LockBusy } from '../foundation/exclusively.ts'
+import { selectedPorts } from '../testnet/attached.ts'
 import { chainTermsOf } from '../testnet/chain-terms.ts'
 import { expand } from '../testnet/expand.ts'
 import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
@@ -74,14 +75,14 @@ export async function provision(
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
   const stopped = findTestnet(root, given.metadata.name)?.record?.testnet as Testnet | undefined
-  const attaching = isAttached(given.spec) ? await import('./attached/configs.ts') : undefined
+  const attaching = hasListedNodes(given.spec) ? await import('./attached/configs.ts') : undefined
   if (attaching && from)
     throw new LocalError(
       'refused',
       ...notStartedByTrellis(given.metadata.name, 'restore their data', 'leave out --from'),
     )
   const testnet = attaching
-    ? await attaching.identifyNodes(given, clientCommand, signal)
+    ? given
     : withSavedIdentity(root, withGenesisHash(given, file, from?.manifest.testnet ?? stopped), from)
   const { name } = testnet.metadata
   if (testnet.spec.suspend) {
@@ -109,7 +110,9 @@ export async function provision(
     const record = await orAsBefore(folder, kept, async () => {
       const names = processesIn(expanded).map(node => node.name)
       const addresses = await planAddresses(names, folder, usedHosts(root, name), {
-        portsOf: attaching ? () => undefined : clientPorts(expanded, direct),
+        portsOf: attaching
+          ? name => selectedPorts(expanded.nodes.find(node => node.name === name))
+          : clientPorts(expanded, direct),
       })
       const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
       if (timeLapse) chosen.timeLapse = { factor: timeLapse, origin: chosen.createdAt }
@@ -130,7 +133,7 @@ export async function provision(
   })
   return await orAsBefore(folder, kept, async () => {
     if (from) await (await import('./saved/restore.ts')).restoreData(from, folder, record)
-    if (attaching) attaching.writeObserverConfigs(folder, expanded, clientCommand)
+    if (attaching) attaching.writeObserverConfigs(folder, expanded, record, clientCommand)
     else await setUp(writeConfigs(folder, expanded, record, clientCommand), signal)
     return { folder, record, resumed }
   })
@@ -263,7 +266,7 @@ function recordOf(
       region,
       peerId,
       address: addresses.get(name)!,
-      ...(attached && { origin: new URL(attached.url).origin }),
+      ...(attached && !attached.isSupervised && { origin: new URL(attached.url).origin }),
       ...(isService({ role }) && { program: nodeProgram({}, SERVICE_PROGRAM) }),
       limits: limitsOf(testnet, group),
       ...(client && { stopTimeoutMs: timeoutsOf(client.settings.exec).stopTimeoutMs }),

@@ -1,6 +1,7 @@
 // Where the nodes of a testnet on this machine run: as processes, or in the containers of an engine. The supervisor, the runner
 // and the commands are the same for both, because every site serves the ports of a node at the `address` of its record, and
 // writes its output to its log file.
+import type { ExpandedTestnet } from '../testnet/spec.ts'
 import { Namespaces } from './network/namespaces.ts'
 import type { LinkCalls } from './network/protocol.ts'
 import { childHandle, type NodeReports, type SupervisedHandle } from './node-handle.ts'
@@ -12,6 +13,8 @@ import { Sidecars } from './sidecars.ts'
 export interface NodeSite {
   /** Prepares all that the nodes need. @throws LocalError */
   open(signal: AbortSignal): Promise<void>
+  /** Takes over the identities that listed or selected nodes have reported after `open`. */
+  identified?(expanded: ExpandedTestnet): Promise<void>
   /** Returns the handle of a node, which works after `open`. */
   handle(node: NodeRecord, reports: NodeReports): SupervisedHandle
   /** Passes on a call of a run about link rows. @throws Error with the reason */

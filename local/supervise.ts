@@ -2,6 +2,8 @@
 // nodes. Their data is kept, except at the end of a ttl and when the owner of a temporary testnet is gone.
 
 import type { Server } from 'node:net'
+import { hasListedNodes } from '../api/attached.ts'
+import type { Testnet } from '../api/testnet.ts'
 import { alarmAt } from '../runtime/supervisor/alarm.ts'
 import { upAdvice } from './advice.ts'
 import { serveControl } from './control.ts'
@@ -67,6 +69,12 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   let isUnproven = record.restored !== undefined
   try {
     await site.open(ended)
+    if (hasListedNodes((record.testnet as Partial<Testnet>).spec ?? { groups: [] })) {
+      const { identifyNodes } = await import('./attached/configs.ts')
+      const { testnet, expanded } = await identifyNodes(folder, record.testnet as Testnet, ended)
+      supervisor.setIdentities(testnet, expanded.nodes)
+      await site.identified?.(expanded)
+    }
     ended.throwIfAborted()
     supervisor.start()
     control = await serveControl(folder, {

@@ -62,6 +62,12 @@ export class Supervisor {
     return { ...this.#base, nodes: [...this.#nodes.values()].map(node => node.record) }
   }
 
+  /** Takes over what the nodes have said of themselves. */
+  setIdentities(testnet: unknown, nodes: readonly { readonly name: string; readonly peerId: string }[]): void {
+    this.#base = { ...this.#base, testnet }
+    for (const { name, peerId } of nodes) this.#nodes.get(name)!.record.peerId = peerId
+  }
+
   /** Starts all nodes that do not join later. Throws LocalError, before it starts any, when the record cannot be written. */
   start(): void {
     writeRecord(this.#options.folder, this.record)

@@ -28,3 +28,7 @@ export const commandNames = (commands: NodeCommands): string[] => [
   ...Object.keys(commands),
   ...(commands.cut && !cutsOneLink(commands) ? ['isolate'] : []),
 ]
+
+/** Returns the port of a selected node inside its container or pod; undefined for any other node. */
+export const selectedPorts = (node: NodeSpec | undefined): { readonly api: number } | undefined =>
+  node?.attached?.source ? { api: Number(attachedValues(node).port) } : undefined

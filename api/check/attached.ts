@@ -35,7 +35,14 @@ const ofExec = (...fields: string[]): string[] => fields.map(field => `groups.cl
 const honouredWith = {
   nodes: ['groups.commands'],
   containers: ['groups.containers', ...ofExec('cleanExitCodes', 'stopTimeout', 'alarms')],
-  pods: ['groups.pods', 'chaos.runnerPod', ...ofExec('cleanExitCodes', 'stopTimeout')],
+  pods: [
+    'groups.pods',
+    'suspend',
+    'defaults.pod',
+    'defaults.resources',
+    'chaos.runnerPod',
+    ...ofExec('cleanExitCodes', 'stopTimeout'),
+  ],
 }
 const withCompose = [
   'compose',
@@ -152,7 +159,12 @@ function checkNodes(group: TestnetGroup, { groups }: Spec): RuleViolation[] {
   const { nodes = [], count, role } = group
   const all = groups.flatMap(each => each.nodes ?? [])
   return [
-    ...when(count !== (nodes.length || 1), ['count'], 'follows from the nodes that the group names', 'remove it'),
+    ...when(
+      !group.pods && count !== (nodes.length || 1),
+      ['count'],
+      'follows from the nodes that the group names',
+      'remove it',
+    ),
     ...when(!isProducer(group) && role !== 'full', ['role'], NOT_HERE, 'write `validator`, `miner` or `full`'),
     ...nodes.flatMap((node, index) => {
       const earlier = all.slice(0, all.indexOf(node))

@@ -11,6 +11,8 @@ export interface ObservedClient
     Partial<Pick<ClientConfig, 'host' | 'api' | 'ports' | 'env' | 'command' | 'direct' | 'inPod' | 'metricsUrl'>> {
   /** Goes before the paths of a mapping, for a node that is served below a path. */
   readonly pathPrefix?: string
+  /** Present for a container or pod of others, whose address Trellis has found. */
+  readonly isSelected?: true
   /** With true, no transaction is sent to it. */
   readonly isReadOnly?: boolean
 }

@@ -4,9 +4,7 @@ import { UNKNOWN_PID } from '../../api/observation.ts'
 import type { ProcessAct } from '../../chaos/target/target.ts'
 import type { AttachedObserver } from '../../clients/observer/attached-observer.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
-import type { RunningServer } from '../../foundation/http-listener.ts'
 import { pause } from '../../foundation/pause.ts'
-import { Log } from '../../runtime/observe/log.ts'
 import type { NodeAction } from '../../runtime/supervisor/supervised-process.ts'
 import type { NodeRecord } from '../record.ts'
 import { nodeConfigFile, readJson } from '../state-folder.ts'
@@ -62,26 +60,13 @@ export class AttachedNode {
 
   async #observe(): Promise<void> {
     // The supervisors of other testnets need none of these modules.
-    const { AttachedObserver } = await import('../../clients/observer/attached-observer.ts')
-    const { loadApi } = await import('../../clients/families/readers.ts')
-    const { startPublicServer } = await import('../../runtime/http/public.ts')
-    const { startAdminServer } = await import('../../runtime/http/admin.ts')
-    const { walletRoutes } = await import('../../clients/observer/wallet-routes.ts')
-    const { commandsUntil } = await import('./configs.ts')
+    const { serveAttached } = await import('../../clients/observer/listed/serve.ts')
     const [{ name, address }, { signal }] = [this.record, this.#stopped]
     const config = readJson(nodeConfigFile(this.#options.folder, name)) as ObservedNode
-    const log = new Log({ write: () => {} })
-    const createApi = await loadApi(config.client)
-    this.#attached = new AttachedObserver({ config, log, createApi, node: commandsUntil(signal) })
-    const { view, metrics, events } = this.#attached.observer
-    const routes = walletRoutes(this.#attached.observer.wallet())
-    // A request that the node fails to answer is reported to its sender.
-    const place = { host: address.host, onDefect: () => {} }
-    const servers: RunningServer[] = []
+    const { attached, close } = await serveAttached(config, address)
+    this.#attached = attached
+    const { view } = attached.observer
     try {
-      const shown = { view, metrics, events: { events, startedAt: Date.now() } }
-      servers.push(await startPublicServer({ ...place, ...shown, port: address.http }))
-      servers.push(await startAdminServer({ ...place, routes, port: address.admin }))
       for (; !signal.aborted; await pause(STATE_EVERY_MS, signal)) {
         const problem = view.problem()
         if (view.ready()) this.#setState('ready')
@@ -90,8 +75,7 @@ export class AttachedNode {
         else if (view.storeFailure()) this.#setState('unable', view.storeFailure())
       }
     } finally {
-      await Promise.all(servers.map(server => server.close()))
-      this.#attached.stop()
+      await close()
     }
   }
 

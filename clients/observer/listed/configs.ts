@@ -1,0 +1,61 @@
+// Tells the observers how to read nodes that a Testnet lists or selects.
+import { homedir } from 'node:os'
+import { isAbsolute } from 'node:path'
+import { listedNodeValues, maySend, pathPrefixOf } from '../../../api/attached.ts'
+import { apiSettingsOf, mapApiFiles, mappedUrl, requestVariables } from '../../../api/client-api.ts'
+import { timeoutsOf, walletRequestsOf } from '../../../api/exec.ts'
+import { fill } from '../../../api/placeholders.ts'
+import { OWN_NODE } from '../../../foundation/own-node-word.ts'
+import type { ExpandedTestnet, NodeSpec } from '../../../testnet/spec.ts'
+import type { ObservedNode } from '../observed-node.ts'
+
+/** Stands for the genesis, which most APIs do not name. */
+const NO_GENESIS = '0'.repeat(64)
+/** The placeholders that get their values with each request. */
+const LATER = Object.values(requestVariables).flat()
+
+export interface ObserverPlaces {
+  readonly dataDirOf: (node: string) => string
+  /** Returns a command with absolute paths. Throws when its program is missing. */
+  readonly commandOf: (node: NodeSpec, command: readonly string[]) => string[]
+  /** Returns the origin at which the observer reaches the port of a selected node. */
+  readonly urlOf?: (node: NodeSpec) => string | undefined
+}
+
+export function observerConfigs(
+  expanded: ExpandedTestnet,
+  { dataDirOf, commandOf, urlOf }: ObserverPlaces,
+): ObservedNode[] {
+  const { name: testnet, genesis, promises } = expanded
+  const nodes = expanded.nodes.map(({ name, peerId, validator }) => ({ name, peerId, validator }))
+  // The workload's accounts are derived from these, and must be the same at all nodes.
+  const accounts = expanded.nodes.map(({ client }) => client!.settings.exec!.accounts).find(given => given?.length)
+  return expanded.nodes.map(node => {
+    const { name, group, role, region, peerId } = node
+    const url = urlOf?.(node) ?? node.attached!.url
+    const values = listedNodeValues({ name, url }, node.index)
+    const exec = fill(node.client!.settings.exec!, values, LATER)
+    const fileAt = (path: string): string =>
+      isAbsolute(path) ? path : commandOf(node, [OWN_NODE, `./${path}`]).at(-1)!
+    // A path after `{url}` belongs before the query of the node's URL.
+    const path = /^\{url\}(\/.*)/.exec(apiSettingsOf(node.client!.settings.exec!.api).url ?? '')?.[1]
+    const below = path && { url: mappedUrl(url, pathPrefixOf(url), fill(path, values)) }
+    const client: ObservedNode['client'] = {
+      name: 'exec',
+      ...(node.attached!.source && { isSelected: true }),
+      speaks: { url, ...mapApiFiles(apiSettingsOf(exec.api), fileAt), ...below },
+      pathPrefix: pathPrefixOf(url),
+      status: exec.status && commandOf(node, exec.status),
+      watch: exec.watch && commandOf(node, exec.watch),
+      ...walletRequestsOf(node.client!.settings.exec!, values, words => commandOf(node, words)),
+      accounts,
+      isReadOnly: !node.attached!.isSupervised && !maySend(exec),
+      env: { HOME: homedir() },
+      finality: promises.finality,
+      startTimeoutMs: timeoutsOf(exec).startTimeoutMs,
+      ...(promises.blockTimes === 'other' && { blockTimes: 'other' }),
+    }
+    const dataDir = dataDirOf(name)
+    return { name, testnet, group, role, region, peerId, genesis, genesisHash: NO_GENESIS, nodes, dataDir, client }
+  })
+}

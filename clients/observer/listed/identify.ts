@@ -1,0 +1,95 @@
+// Asks nodes whose keys Trellis has not made who they are.
+import { addAbortListener } from 'node:events'
+import { type ListedNode, pathPrefixOf } from '../../../api/attached.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { REDACTED } from '../../../foundation/redaction.ts'
+import { type NodeProcess, thisProcess } from '../../../runtime/node-process.ts'
+import { Log } from '../../../runtime/observe/log.ts'
+import { loadApi } from '../../families/readers.ts'
+import type { ChainApi } from '../chain-api.ts'
+import { NodeObserver } from '../node-observer.ts'
+import type { ObservedNode } from '../observed-node.ts'
+
+const RETRY_MS = 250
+
+export type ReportedIdentity = Pick<ListedNode, 'peerId' | 'validator' | 'weight'>
+
+/** A node does not answer, or is not what the file says. */
+export class NotIdentified extends Error {
+  readonly fix: string
+
+  constructor(message: string, fix: string) {
+    super(message)
+    this.fix = fix
+  }
+}
+
+/** Returns the means to run the commands that read a node. Those that still run when the signal aborts are killed. */
+export const commandsUntil = (signal: AbortSignal): Pick<NodeProcess, 'spawn'> => ({
+  spawn(command, options) {
+    signal.throwIfAborted()
+    const child = thisProcess.spawn(command, options)
+    const listener = addAbortListener(signal, () => {
+      child.stdin?.destroy()
+      child.kill('SIGKILL')
+    })
+    return child.once('close', () => listener[Symbol.dispose]())
+  },
+})
+
+/** Throws when two URLs lead to one node, which always agrees with itself. */
+export function refuseSameNode(found: ReadonlyMap<string, ReportedIdentity>): void {
+  const firstWith = new Map<string, string>()
+  for (const [name, { peerId }] of found) {
+    const first = peerId ? firstWith.getOrInsert(peerId, name) : name
+    if (first === name) continue
+    const problem = `${first} and ${name} both report the id ${peerId}, so they are one node, which would hide a fork`
+    throw new NotIdentified(problem, 'list each node once, at a URL that leads only to it, and leave out proxies')
+  }
+}
+
+/** Returns a reader that asks only when it is called. */
+export async function createReader(config: ObservedNode, signal: AbortSignal): Promise<ChainApi> {
+  const [createApi, log] = [await loadApi(config.client), new Log({ write: () => {} })]
+  return new NodeObserver({ config, createApi, log, node: commandsUntil(signal) }).api
+}
+
+/** Returns what the node says of itself, as soon as it answers. @throws NotIdentified, or the reason of the signal */
+export async function identifyNode(
+  config: ObservedNode,
+  withinMs: number,
+  signal: AbortSignal,
+): Promise<ReportedIdentity> {
+  const { name, role, nodes } = config
+  const { validator } = nodes.find(node => node.name === name)!
+  const api = await createReader(config, signal)
+  const own = await firstAnswer(config, api, Date.now() + withinMs, signal)
+  const members = api.validators?.()?.members
+  const weight = own?.weight ?? (members && (members.find(({ key }) => key === validator)?.weight ?? 0))
+  if (validator === undefined) return { ...(own && { peerId: own.peerId }) }
+  if (weight !== 0) return { ...own, ...(weight && { weight }) }
+  const keys = members ? `, or write as its \`validator\` one of ${listed(members.map(({ key }) => key))}` : ''
+  const message = `${name} has \`role: ${role}\`, but the chain does not list it as a validator`
+  throw new NotIdentified(message, `move it to a group with \`role: full\`${keys}`)
+}
+
+async function firstAnswer({ name, client }: ObservedNode, api: ChainApi, deadline: number, signal: AbortSignal) {
+  for (; ; await pause(RETRY_MS, signal)) {
+    signal.throwIfAborted()
+    try {
+      await api.head()
+      return await api.identity?.()
+    } catch (error) {
+      if (Date.now() < deadline) continue
+      // The error for a host with several addresses has only a code.
+      const { message, code } = error as NodeJS.ErrnoException
+      const [place, field] = client.isSelected ? ["its group's `port`", 'port'] : [shownUrl(client.speaks!.url!), 'url']
+      const problem = `${name} cannot be read at ${place}: ${message || code}`
+      throw new NotIdentified(problem, `start the node, or correct its \`${field}\` or \`client.exec\``)
+    }
+  }
+}
+
+/** Returns a URL without its password and query, and without a part of its path that is as long as a provider's key. */
+const shownUrl = (url: string): string => new URL(url).origin + pathPrefixOf(url).replace(/[\w-]{20,}/g, REDACTED)
