@@ -73,6 +73,7 @@ const clientSchema = z.strictObject({
   entrypoint: z.strictObject({ restarts: z.boolean() }).optional(),
   pathPrefix: z.string().optional(),
   isReadOnly: z.boolean().optional(),
+  isSelected: z.literal(true).optional(),
   /** Further processes, which start before it. `listens` is among `ports`. */
   processes: z.array(
     z.strictObject({ name, command, env: env.optional(), listens: name.optional(), connects: name.optional() }),

@@ -12,7 +12,7 @@ export interface ObservedClient
   /** Goes before the paths of a mapping, for a node that is served below a path. */
   readonly pathPrefix?: string
   /** Present for a container or pod of others, whose address Trellis has found. */
-  readonly isSelected?: true
+  readonly isSelected?: true | undefined
   /** With true, no transaction is sent to it. */
   readonly isReadOnly?: boolean
 }
