@@ -12,6 +12,8 @@ export type LocalErrorCode =
   | 'unreadable-state'
   | 'no-addresses'
   | 'no-network'
+  | 'no-engine'
+  | 'no-image'
   | 'disk-full'
   | 'no-permission'
   | 'node-failed'

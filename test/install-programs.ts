@@ -13,6 +13,7 @@ import { debianClient } from './clients/debian.ts'
 import { lodestarProgram } from './clients/lodestar.ts'
 import { NEWEST_COMETBFT } from './clients/testnet.ts'
 import { installedKubeBinaries, kubeBinaries } from './cluster/kube-binary.ts'
+import { enginePrograms } from './containers/engines.ts'
 import { findChromium } from './support/chromium.ts'
 import { pythonWith } from './support/python-library.ts'
 import { registryPrograms } from './support/registries.ts'
@@ -59,6 +60,7 @@ const forFullTier = [
   async () => report(await lodestarProgram(log)),
   async () => report(await seaweedProgram(log)),
   async () => report(await registryPrograms(log)),
+  async () => report(await enginePrograms(log)),
   async () => report(await pythonWith('websockets')),
   async () => report(await pythonWith('grpcio-tools')),
   async () => whyNoVm() ?? (await getParts().catch((error: Error) => report({ missing: error.message }))),

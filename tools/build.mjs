@@ -65,6 +65,14 @@ const packedPrefixes = {
       return { contents: `export default new Uint32Array(new Uint8Array(Buffer.from('${packed}', 'base64')).buffer)` }
     }),
 }
+/** Trellis connects through the user's `ssh` and needs no BuildKit. These parts of dockerode would bring native addons and gRPC. */
+const onlyEngineApi = {
+  name: 'only-engine-api',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /(docker-modem\/lib\/ssh|dockerode\/lib\/(session|buildkit))\.js$/ }, () => ({
+      contents: 'module.exports = {}',
+    })),
+}
 /** Leaves a module out: it is a bundle of its own at `path`, which is read only when it is imported. */
 const loadedFrom = (filter, path, how = 'dynamic-import') => ({
   name: 'loaded-from',
@@ -92,7 +100,7 @@ const options = {
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
   external: [...nativePackageNames, WEBRTC_PACKAGE, 'react-devtools-core'],
-  plugins: [httpWithoutClient, zodInEnglish, onlyUnicode, fewMediaTypes, packedPrefixes, withoutWebrtc],
+  plugins: [httpWithoutClient, zodInEnglish, onlyUnicode, fewMediaTypes, packedPrefixes, onlyEngineApi, withoutWebrtc],
   // CommonJS dependencies (express) call require at run time.
   banner: {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",

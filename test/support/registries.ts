@@ -76,7 +76,7 @@ interface OciRegistryOptions {
 
 /** Starts docker-registry. Those that are started in the same folder have the same contents. */
 export const startOciRegistry = (
-  { dockerRegistry }: RegistryPrograms,
+  { dockerRegistry }: Pick<RegistryPrograms, 'dockerRegistry'>,
   folder: string,
   { port = 0, tls, prefix = [] }: OciRegistryOptions,
 ): Promise<RunningRegistry> =>

@@ -1,0 +1,28 @@
+// The files that a program of this machine needs in an otherwise empty image. The Dockerfile copies this module without others.
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { machine } from 'node:os'
+import { basename, join } from 'node:path'
+
+/** The C library's program that loads others; the kernel would look for it in the client's image. */
+export const isLoader = (library: string): boolean => basename(library).startsWith('ld-')
+
+/** Returns the libraries and the loader of a program that is linked with glibc, and nothing for any other. */
+export function linkedLibraries(program: string): string[] {
+  // With this variable the loader lists the libraries instead of running the program: `libmnl.so.0 => /lib/... (0x...)`.
+  const { stdout } = spawnSync(program, ['--version'], { env: { LD_TRACE_LOADED_OBJECTS: '1' }, encoding: 'utf8' })
+  return stdout?.match(/(?<=\s)\/\S+(?= \(0x| =>)/g) ?? []
+}
+
+/** Returns the programs that apply link rules, their libraries and the tables of delays by their paths in an image, if all are installed. */
+export function kernelToolFiles(): Map<string, string> | undefined {
+  const tables = [`/usr/lib/${machine()}-linux-gnu/tc`, '/usr/lib/tc', '/usr/lib64/tc'].filter(existsSync)
+  const files = new Map(tables.map(path => [path, path]))
+  for (const name of ['nft', 'tc', 'ip', 'nsenter', 'unshare']) {
+    const program = ['/usr/sbin', '/sbin', '/usr/bin', '/bin'].map(path => join(path, name)).find(existsSync)
+    if (program === undefined) return undefined
+    files.set(`/usr/sbin/${name}`, program)
+    for (const library of linkedLibraries(program)) files.set(library, library)
+  }
+  return files
+}

@@ -1,0 +1,59 @@
+// Copies files into and out of a container and its volumes, through the engine's API. The container need not run.
+import { createReadStream, mkdirSync, readdirSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { extract, Header, type HeaderData, Pax } from 'tar'
+import type { Engine } from './engine.ts'
+
+const BLOCK_BYTES = 512
+
+/** With neither `content` nor `from` it is an empty folder. Root owns it by default. */
+export interface ContainerFile {
+  readonly path: string
+  readonly content?: string | Uint8Array
+  /** A file or a whole folder of this machine. Links are followed. */
+  readonly from?: string
+  readonly mode?: number
+  readonly uid?: number
+  readonly gid?: number
+}
+
+async function* blocksOf(file: ContainerFile): AsyncGenerator<Uint8Array> {
+  const { content, from, uid = 0, gid = 0 } = file
+  const stats = from === undefined ? undefined : statSync(from)
+  const isFolder = stats?.isDirectory() ?? content === undefined
+  if (stats && !isFolder && !stats.isFile()) return
+  const [path, size] = [file.path.replace(/^\/+/, ''), isFolder ? 0 : (stats?.size ?? Buffer.byteLength(content!))]
+  const mode = (file.mode ?? stats?.mode ?? (isFolder ? 0o755 : 0o644)) & 0o7777
+  const fields: HeaderData = { path, size, mode, uid, gid, mtime: new Date(), type: isFolder ? 'Directory' : 'File' }
+  const header = new Header(fields)
+  if (header.encode()) yield new Pax(fields).encode()
+  yield header.block!
+  if (size > 0) yield* from ? createReadStream(from, { end: size - 1 }) : [Buffer.from(content!)]
+  if (size % BLOCK_BYTES > 0) yield Buffer.alloc(BLOCK_BYTES - (size % BLOCK_BYTES))
+  for (const name of from && isFolder ? readdirSync(from) : [])
+    yield* blocksOf({ ...file, path: join(path, name), from: join(from!, name) })
+}
+
+/** Returns the files as a tar archive. */
+export function tarOf(files: readonly ContainerFile[]): Readable {
+  async function* blocks() {
+    for (const file of files) yield* blocksOf(file)
+    yield Buffer.alloc(2 * BLOCK_BYTES)
+  }
+  return Readable.from(blocks())
+}
+
+/** Writes the files below `folder`, which must exist. For Podman, files of a volume need a `folder` in that volume. */
+export async function putFiles(engine: Engine, id: string, folder: string, files: readonly ContainerFile[]) {
+  // Without the option, Podman gives all files to the container's user.
+  await engine.docker.getContainer(id).putArchive(tarOf(files), { path: folder, copyUIDGID: false })
+}
+
+/** Copies the contents of the container's `folder` into the folder `to` of this machine. */
+export async function getFiles(engine: Engine, id: string, folder: string, to: string): Promise<void> {
+  mkdirSync(to, { recursive: true })
+  const archive = await engine.docker.getContainer(id).getArchive({ path: folder })
+  await pipeline(archive, extract({ cwd: to, strip: 1, preserveOwner: false }))
+}

@@ -1,0 +1,43 @@
+// The labels of all that Trellis creates in an engine. It removes nothing that lacks them.
+import { setTimeout as sleep } from 'node:timers/promises'
+import type Dockerode from 'dockerode'
+
+export const OWNER_LABEL = 'trellis.dev/owner'
+const [MAX_REMOVAL_ROUNDS, REMOVAL_PAUSE_MS] = [40, 250]
+
+/** `owner` differs between all testnets that may share an engine. The name of the testnet is for people. */
+export const ownedLabels = (owner: string, testnet: string): Record<string, string> => ({
+  [OWNER_LABEL]: owner,
+  'trellis.dev/testnet': testnet,
+})
+
+/**
+ * Removes the owner's containers, and then its networks and volumes. It retries, because the agent may remove the same.
+ * `except` has the ids of containers and the names of volumes that stay. @throws the engine's error
+ */
+export async function removeOwned(
+  { docker }: { readonly docker: Dockerode },
+  owner: string,
+  { keepVolumes = false, except = [] as readonly string[] } = {},
+): Promise<void> {
+  const filters = { label: [`${OWNER_LABEL}=${owner}`] }
+  for (let round = 1; ; round++) {
+    const errors: unknown[] = []
+    const note = (error: { statusCode?: number }) => error.statusCode === 404 || errors.push(error)
+    const removeAll = (ids: string[], remove: (id: string) => Promise<unknown>) =>
+      Promise.all(ids.filter(id => !except.includes(id)).map(id => remove(id).catch(note)))
+    const containers = (await docker.listContainers({ all: true, filters })).map(({ Id }) => Id)
+    await removeAll(containers, async id => {
+      // Podman's forced removal would first wait for a clean stop.
+      await Promise.allSettled([docker.getContainer(id).kill()])
+      await docker.getContainer(id).remove({ force: true, v: true })
+    })
+    const networks = (await docker.listNetworks({ filters })).map(({ Id }) => Id)
+    await removeAll(networks, id => docker.getNetwork(id).remove())
+    const volumes = keepVolumes ? [] : (await docker.listVolumes({ filters })).Volumes?.map(({ Name }) => Name)
+    await removeAll(volumes ?? [], name => docker.getVolume(name).remove())
+    if (errors.length === 0) return
+    if (round === MAX_REMOVAL_ROUNDS) throw errors[0]
+    await sleep(REMOVAL_PAUSE_MS)
+  }
+}
