@@ -42,7 +42,7 @@ export function findNextStart({ events }: Pick<RunRecord, 'events'>, node: strin
 /** Returns the interruption for a change. All but a restart last until the end of the run. */
 export function changeAt(from: number, node: string, change: NonNullable<Interruption['change']>): Interruption {
   const to = change === 'restarted' ? from : null
-  const endsProcess = change !== 'joined' && change !== 'reconfigured'
+  const endsProcess = change !== 'joined' && change !== 'reconfigured' && change !== 'paused'
   return { node, from, to, change, ...(endsProcess && { takes: 'process' }), reasons: [] }
 }
 
@@ -74,7 +74,7 @@ export const beganInRecord = ({ phases }: RunRecord, { from }: Interruption): bo
 /** Returns interruptions as stops, so that every check knows when nodes were down and what they may have lost. */
 export const interruptionStops = (record: RunRecord, interruptions: readonly Interruption[]): ProcessStop[] =>
   interruptions
-    .filter(({ change, takes }) => takes || !change)
+    .filter(({ change, takes }) => takes || !change || change === 'paused')
     .map(({ node, from, to, takes, isRequested, data = 'kept' }) => ({
       node,
       from,

@@ -190,7 +190,7 @@ const workloadSchema = z.object({
 const phaseNames = ['preflight', 'steady-state', 'inject', 'heal', 'observe', 'done'] as const
 export type PhaseName = (typeof phaseNames)[number]
 
-const changeSchema = z.enum(['joined', 'removed', 'restarted', 'suspended', 'reconfigured'])
+const changeSchema = z.enum(['joined', 'removed', 'restarted', 'suspended', 'reconfigured', 'stopped', 'paused'])
 
 export const MAX_INTERRUPTION_REASONS = 8
 

@@ -1,11 +1,12 @@
 // Decides which failures are not the client's, because Trellis, Kubernetes or a person may have caused them. Each
 // excuse reaches only some nodes, some time and some kinds of failure (ADR 99).
 
+import { isLasting } from '../model/link-rules.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Doubt } from '../../api/verdict.ts'
-import { NOTICED_WITHIN_MS, POLL_MS } from '../history/constants.ts'
+import { NOTICED_WITHIN_MS, POLL_MS, SPELL_MS } from '../history/constants.ts'
 import { followsWithinMs } from '../history/heal.ts'
-import type { RunHistory } from '../history/history.ts'
+import type { RunHistory, Window } from '../history/history.ts'
 import { beganInRecord, interruptionText, isDisturbance } from '../history/interruptions.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { isWithin, partsInside, totalMs } from '../history/spans.ts'
@@ -100,7 +101,17 @@ function unknownCommands(history: RunHistory): Excuse[] {
     const text = `the command \`${how === 'pause' ? 'resume' : 'start'}\` may not have worked for ${node}; see its log`
     return { ...excuse, node, from, text }
   })
-  return [...unproven, ...neverBack]
+  return [...unproven, ...neverBack, ...history.windows.flatMap(window => unprovenHeal(history, window))]
+}
+
+/** Only a block that crosses a former cut shows that the user's command has healed it. */
+function unprovenHeal({ blocks, lastRoundAt, stopped }: RunHistory, { compiled, from, to }: Window): Excuse[] {
+  if (!compiled.traits.splitsNetwork || isLasting(compiled) || to >= lastRoundAt) return []
+  const sides = (compiled.sides ?? []).filter(side => side.some(node => !stopped.has(node)))
+  const fresh = [...blocks.known.values()].filter(({ seenAt, notBefore }) => Number.isFinite(notBefore) && seenAt > from + SPELL_MS)
+  if (fresh.some(({ arrivals }) => sides.every(side => side.some(node => arrivals.has(node))))) return []
+  const text = `no block has crossed the cut of ${compiled.fault.name} since, so the command \`heal\` may not have worked`
+  return sides.flat().map(node => ({ node, from: to, to: Infinity, harm: 'disturbance', doubt: 'failed-command', text }))
 }
 
 /** Returns the ends of wrappers whose client may have run on, so that the next one finds its ports and data taken. */

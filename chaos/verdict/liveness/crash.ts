@@ -30,7 +30,10 @@ export function checkCrash(history: RunHistory): CheckResult {
   const first = [...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)}`).values()]
   const answers = [
     ...first.map(own => crashAnswer(history, own)),
-    ...proofsOf(timelines.flatMap(own => unexplainedRestarts(history, own))),
+    // An observer outside of a node takes any closed port for its end.
+    ...(history.record.testnet.isAttached
+      ? timelines.flatMap(own => (own.crashes.length > 0 ? [] : unexplainedReturn(history, own)))
+      : proofsOf(timelines.flatMap(own => unexplainedRestarts(history, own)))),
   ]
   return {
     answers: orPasses(answers, 'no process ended by itself, and no shutdown failed'),
@@ -70,6 +73,6 @@ function unexplainedRestarts(history: RunHistory, { name, processes, crashes }: 
 function unexplainedReturn(history: RunHistory, { name, processes }: NodeTimeline): Answer[] {
   const at = processes.find(({ cause }) => cause === 'none')?.startedAt
   if (at === undefined) return []
-  const text = `${name} went away and came back ${moment(history, at)}, and no fault had stopped it through \`commands\`; its log shows whether it crashed`
+  const text = `${name} went away and came back ${moment(history, at)}, and no fault had stopped it${actsByCommands(history.record.testnet) ? ' through `commands`' : ''}; its log shows whether it crashed`
   return [doubts('interrupted', { text, at, nodes: [name] }, false)]
 }
