@@ -18,7 +18,7 @@ const validators = z
 export const containerSelectionSchema = z
   .strictObject({
     names: names.optional().describe('The names of containers that already run.'),
-    labels: labels.optional().describe('Selects the running containers that have all of these labels.'),
+    labels: labels.optional().describe('Selects the containers that have all of these labels. Each of them must run.'),
     services: names.optional().describe('The names of services in `spec.compose`.'),
     port,
     validators,

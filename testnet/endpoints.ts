@@ -1,7 +1,8 @@
 // The URLs at which applications reach a node, wherever it runs, and what they need to know of its chain. Pure.
 
 import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints } from '../api/access.ts'
-import { hasListedNodes } from '../api/attached.ts'
+import { hasListedNodes, listedNodeValues } from '../api/attached.ts'
+import { apiSettingsOf } from '../api/client-api.ts'
 import { fill } from '../api/placeholders.ts'
 import { APPLICATION_ACCOUNTS, FUNDED_RUN_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../clients/presets/endpoints.ts'
@@ -34,7 +35,11 @@ export function groupClient(testnet: Testnet, { group }: Pick<EndpointNode, 'gro
 export function nodeEndpoints(testnet: Testnet, node: EndpointNode, { host, http, client = {} }: NodePorts): Endpoints {
   const trellis = `http://${host}:${http}`
   const listed = testnet.spec.groups.flatMap(({ nodes = [] }) => nodes).find(({ name }) => name === node.name)
-  if (listed) return { rpc: listed.url, trellis }
+  if (listed)
+    return {
+      rpc: listed.source ? selectedUrl(testnet, listed.name, `http://${host}:${client.api}`) : listed.url,
+      trellis,
+    }
   const program = groupClient(testnet, node)
   const templates = program?.endpoints
   if (!templates) return { rpc: trellis, metrics: `${trellis}/metrics`, trellis }
@@ -47,6 +52,13 @@ export function nodeEndpoints(testnet: Testnet, node: EndpointNode, { host, http
     port in client && hasPort(program, port, node.parameters) && !node.closedPorts?.includes(port)
   const open = Object.entries(templates).filter(([, template]) => portsIn(template).every(isOpen))
   return { ...Object.fromEntries(open.map(([name, template]) => [name, fill(template, values)])), trellis }
+}
+
+/** Returns the URL of a selected node's API, whose port is at the origin, with the scheme, credentials and path of `api.url`. */
+function selectedUrl({ spec }: Testnet, name: string, origin: string): string {
+  const { client, nodes } = spec.groups.find(({ nodes }) => nodes!.some(node => node.name === name))!
+  const index = nodes!.findIndex(node => node.name === name)
+  return fill(apiSettingsOf(client?.exec?.api).url ?? origin, listedNodeValues({ name, url: origin }, index))
 }
 
 /** Returns the id and the funded accounts of the chain. `reported`: the parameters in the status of a node; empty while none answers. */

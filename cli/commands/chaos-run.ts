@@ -21,6 +21,7 @@ import { UnfitError, UsageError } from '../../sdk/errors.ts'
 import type { PlannedRun } from '../../sdk/experiment-plan.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { openSavedIfNamed } from '../../sdk/local/saved.ts'
+import { readResolved } from '../../sdk/local/selections.ts'
 import { runWarnings } from '../../sdk/model/run-warnings.ts'
 import { numbered } from '../../sdk/recorded-run.ts'
 import type { RunResult } from '../../sdk/run.ts'
@@ -74,7 +75,8 @@ export async function chaosRun(
   const document = sources[0]!
   const { value: experiment } = document.parsed
   const cluster = chosen?.withNamespaceOf(document.written)
-  const on = options.on === undefined ? undefined : readTestnetOrName(options.on)
+  const read = chosen || simulated ? readTestnetOrName : readResolved
+  const on = options.on === undefined ? undefined : await read(options.on, terminal.env)
   // The operator runs one experiment on a Testnet that exists. For anything more, this command starts each run.
   const isForOperator = cluster !== undefined && !inFolder && typeof on !== 'object'
   if (isForOperator) assertFollowable(document, options)

@@ -1,4 +1,5 @@
 // trellis check: whether this machine or a cluster can run testnets, or whether a testnet's file describes its client correctly.
+
 import type { Command } from 'commander'
 import { exitCodes } from '../../api/verdict.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
@@ -13,6 +14,7 @@ import { readTestnet } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { localDriver } from '../../sdk/local/driver.ts'
+import { resolveSelections } from '../../sdk/local/selections.ts'
 import { placements } from '../../testnet/expand.ts'
 import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
 import { interruptible } from '../interruptible.ts'
@@ -63,7 +65,7 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
   if (options.context || options.namespace || options.kubeconfig)
     throw new UsageError('a testnet is checked only on this machine', 'leave out the file or the cluster')
   checkReports(options)
-  const written = readTestnet(file, undefined)
+  const written = await resolveSelections(readTestnet(file, undefined), file, terminal.env)
   const testnet = options.allNodes ? written : smallestForm(written)
   const driver = localDriver(terminal.env)
   const progress = stderrProgress(terminal.live)

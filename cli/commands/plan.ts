@@ -5,17 +5,12 @@ import type { Command } from 'commander'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { valuesOf } from '../../api/vary.ts'
 import type { Resource } from '../../chaos/experiment/resources.ts'
-import {
-  experimentPath,
-  readDocuments,
-  readExperiment,
-  readTestnetFile,
-  readTestnetOrName,
-} from '../../sdk/documents.ts'
+import { experimentPath, readDocuments, readExperiment, readTestnetFile } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { planRuns } from '../../sdk/experiment-plan.ts'
 import { previewHere } from '../../sdk/local/driver.ts'
 import { localTestnetUnderTest } from '../../sdk/local/run.ts'
+import { readResolved, resolveSelections } from '../../sdk/local/selections.ts'
 import { withScripts } from '../../sdk/scripts.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
@@ -67,25 +62,26 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       if (documents.every(({ kind }) => kind === 'ChaosExperiment'))
         return experimentPlan(file, documents, options, terminal, setExit)
       if (options.on !== undefined) throw new UsageError('--on is only for experiments', 'leave it out')
-      const result = await previewHere(readTestnetFile(file, options.name, documents).testnet, terminal.env)
+      const { testnet } = readTestnetFile(file, options.name, documents)
+      const result = await previewHere(await resolveSelections(testnet, file, terminal.env), terminal.env)
       const format = options.output ?? 'table'
       if (format === 'json' || format === 'yaml') terminal.out(encode(result, format))
       else terminal.out(planText(result, { wide: format === 'wide', columns: terminal.columns }))
     })
 }
 
-function experimentPlan(
+async function experimentPlan(
   file: string,
   documents: readonly ParsedDocument<Resource>[],
   { on, output = 'table' }: PlanOptions,
   terminal: Terminal,
   setExit: SetExit,
-): void {
+): Promise<void> {
   const document = readExperiment(file, documents)
   const { metadata, spec } = document.value
   const runs = planRuns(
     document,
-    localTestnetUnderTest(readTestnetOrName(on ?? spec.testnet), terminal.env),
+    localTestnetUnderTest(await readResolved(on ?? spec.testnet, terminal.env), terminal.env),
     Date.now(),
   )
   const all = {

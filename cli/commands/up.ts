@@ -7,6 +7,7 @@ import type { StartedTestnet } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { openSavedIfNamed } from '../../sdk/local/saved.ts'
+import { resolveSelections } from '../../sdk/local/selections.ts'
 import { nodeTroubles } from '../../sdk/model/node-troubles.ts'
 import { explainError } from '../errors.ts'
 import type { SetExit } from '../exit-codes.ts'
@@ -74,7 +75,8 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
     return advice ? `, its data is kept: ${advice}` : ''
   }
   try {
-    const request = { ...document, file, from, lifetime, timeoutMs, forceConflicts, force } as const
+    const testnet = cluster ? document.testnet : await resolveSelections(document.testnet, file, terminal.env)
+    const request = { ...document, testnet, file, from, lifetime, timeoutMs, forceConflicts, force } as const
     started = await driver.up({ ...request, allowsFailedNodes: true }, progress, AbortSignal.any([stop, ended.signal]))
     if (cluster && detach) return terminal.err(next)
     const stored = await started.ready()

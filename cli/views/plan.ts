@@ -5,10 +5,15 @@ import type { PlannedNode, TestnetPreview } from '../../sdk/model/testnet-previe
 import { linksText } from './links.ts'
 import { formatTable } from './table.ts'
 
+const TOUCHES = `Trellis reads the port, the log and the events of these containers, and touches no others.
+Only a fault acts on them: it adds packet rules to their network, or kills, stops or pauses them, and then undoes that.
+Trellis adds containers of its own that do this, and removes them when it detaches.`
+
 export function planText(plan: TestnetPreview, options: { wide: boolean; columns: number }): string {
   const { chain, promises } = plan
   const services = plan.nodes.filter(isService).length
-  const isAttached = plan.nodes.some(({ attached }) => attached)
+  const isAttached = plan.nodes.some(({ attached, selected }) => attached ?? selected)
+  const { selected } = plan.nodes[0]!
   const head = [
     `Testnet ${plan.testnet}: ${plural(plan.nodes.length - services, 'node')}, ${services > 0 ? `${plural(services, 'service')}, ` : ''}${plural(chain.validators, 'validator')}${promises ? '' : `, ${plural(chain.accounts, 'account')}`}`,
     ...(!promises && twoSidesCanFinalize(chain.quorum)
@@ -29,8 +34,14 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
       ? [
           { title: 'NAME', cell: node => node.name },
           { title: 'ROLE', cell: node => node.role },
-          { title: 'ALREADY RUNS AT', cell: node => node.attached!.origin },
-          { title: 'COMMANDS', cell: node => node.attached!.commands.join(' ') || '-' },
+          {
+            title: selected ? (selected.isSupervised ? 'SERVICE' : 'CONTAINER') : 'ALREADY RUNS AT',
+            cell: node => node.selected?.source ?? node.attached?.origin ?? node.name,
+          },
+          {
+            title: selected ? 'PORT' : 'COMMANDS',
+            cell: node => `${node.selected?.port ?? (node.attached?.commands.join(' ') || '-')}`,
+          },
         ]
       : [
           { title: 'NAME', cell: node => node.name },
@@ -45,7 +56,13 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
     options,
   )
   const links = linksText(plan.links, options.columns)
-  return [...head, '', nodes, ...(links ? ['', links] : [])].join('\n')
+  return [
+    ...head,
+    '',
+    nodes,
+    ...(links ? ['', links] : []),
+    ...(selected?.isSupervised === false ? ['', TOUCHES] : []),
+  ].join('\n')
 }
 
 function finalityText({ chain: { finality, checkpointInterval, quorum }, promises }: TestnetPreview): string {

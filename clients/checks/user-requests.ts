@@ -16,9 +16,9 @@ export interface CheckedServer {
 
 /** Returns the sender for a server. It keeps no connection, which could be closed just when the next request begins. */
 export function requestsTo({ url, client = {} }: CheckedServer, { headers }: ValueRequest): ApiRequests {
-  const { host, speaks: { tls, cookieFile } = {} } = client
+  const { host, isSelected, speaks: { tls, cookieFile } = {} } = client
   const speaks = { url, tls, cookieFile, headers: { connection: 'close', ...headers } }
-  return new ApiRequests({ ...(host !== undefined && { host }), speaks })
+  return new ApiRequests({ ...(host !== undefined && { host }), isSelected, speaks })
 }
 
 /** Sends the request at `field`, and returns its `value`. @throws as `ApiRequests.send` does */

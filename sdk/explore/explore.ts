@@ -6,7 +6,7 @@ import type { StepListener } from '../driver.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
 import { drawingFor } from './drawing.ts'
 import { runSearch } from './run-search.ts'
-import { exploreSettingsSchema, readSearch } from './settings.ts'
+import { exploreSettingsSchema, readResolvedSearch } from './settings.ts'
 
 /** Returns the report, also when the signal aborts. @throws InputError or UsageError when the search cannot begin */
 export async function explore(
@@ -15,7 +15,7 @@ export async function explore(
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<SearchReport> {
-  const { settings, ...searched } = readSearch(exploreSettingsSchema, options, input)
+  const { settings, ...searched } = await readResolvedSearch(exploreSettingsSchema, options, input)
   if (searched.hasExperiment && settings.limits === undefined)
     progress.line('the experiment in the same file is not used; `--limits FILE` would apply its limits to every run')
   const { out = 'found', seed = randomBytes(3).toString('hex') } = settings

@@ -13,6 +13,7 @@ import { assertNoNamespace, readTestnetFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput } from '../host/inputs.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
+import { resolveWritten } from '../local/selections.ts'
 import { assertSimulated } from '../simulated/driver.ts'
 
 const MAX_JOBS = 256
@@ -61,7 +62,7 @@ export function readSearch<Settings extends CommonSettings>(
   schema: z.ZodType<Settings>,
   options: SearchSettings,
   input: HostInput,
-): SearchedTestnet & { readonly settings: Settings } {
+): SearchedTestnet & { readonly settings: Settings; readonly file: string } {
   const settings = checkArguments('options', schema, options)
   const { file, documents } = readHostInput(input, 'Testnet')
   const { testnet, written } = readTestnetFile(file, undefined, documents)
@@ -82,7 +83,16 @@ export function readSearch<Settings extends CommonSettings>(
     testnet,
     written: { apiVersion, kind, ...written, spec } as WrittenTestnet,
     variations: variations as Variations,
+    file,
     folder: dirname(file),
     hasExperiment: documents.length > 1,
   }
+}
+
+/** Does the same, and resolves the services of a Compose file into nodes. */
+export async function readResolvedSearch<Settings extends CommonSettings>(
+  ...given: Parameters<typeof readSearch<Settings>>
+) {
+  const { file, ...read } = readSearch(...given)
+  return read.settings.cluster ? read : await resolveWritten(read, file)
 }

@@ -14,7 +14,7 @@ import { localDriver } from '../local/driver.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { planCandidate } from './check.ts'
 import { runSearch } from './run-search.ts'
-import { readSearch, shrinkSettingsSchema } from './settings.ts'
+import { readResolvedSearch, shrinkSettingsSchema } from './settings.ts'
 
 /** Real runs after which an experiment that has not failed is given up. */
 const REAL_RUNS = 3
@@ -27,7 +27,7 @@ export async function shrinkExperiment(
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<SearchReport> {
-  const { settings, testnet, written, folder } = readSearch(shrinkSettingsSchema, options, on)
+  const { settings, testnet, written, folder } = await readResolvedSearch(shrinkSettingsSchema, options, on)
   const { simulated, cluster, seed = seedOf(testnet) } = settings
   if (settings.seed !== undefined && !simulated) throw new UsageError('--seed needs --simulated', 'add it')
   const { file, experiment } = readSingleRun(input, testnet.metadata.name)

@@ -24,6 +24,7 @@ import type { HostCalls, HostSettings, JudgedRun, TestnetLayout } from '../libra
 import type { NodeHandle } from '../library/types.ts'
 import { localDriver } from '../local/driver.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
+import { resolveWritten } from '../local/selections.ts'
 import { PROGRAM } from '../program-names.ts'
 import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
 import { type EndedRun, run, worseOf } from '../run.ts'
@@ -80,7 +81,8 @@ export class LibraryHost implements Handlers {
     const name = options.name ?? withRandomSuffix(this.#writtenName)
     const from = await openSavedIfNamed(options.from)
     const seed = seedOf(from ? continuing(original.testnet, from.manifest.testnet) : original.testnet)
-    const own = withSeedOfFile(readTestnetFile(file, name, documents), seed)
+    const seeded = withSeedOfFile(readTestnetFile(file, name, documents), seed)
+    const own = cluster ? seeded : await resolveWritten(seeded, file)
     this.#testnet = own.testnet
     this.#runner = this.#driver = await openDriver(options, own.written)
     await assertFreeName(this.#driver, name)

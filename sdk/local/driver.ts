@@ -76,7 +76,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     logs: async (request, onLines, signal) => {
       const testnet = chooseTestnet(root, request.testnet)
       const { folder, record } = testnet
-      if (request.node !== SUPERVISOR) assertStarted(testnet, 'read their logs')
+      if (request.node !== SUPERVISOR && !record?.nodes[0]?.address.client) assertStarted(testnet, 'read their logs')
       const { node = SUPERVISOR } = request
       if (node !== SUPERVISOR) checkNode(testnet, node, record?.nodes.map(({ name }) => name) ?? [], [SUPERVISOR])
       await localLogs(folder, record ?? { nodes: [] }, request, onLines, signal)

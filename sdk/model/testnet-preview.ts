@@ -16,6 +16,8 @@ export interface PlannedNode {
   readonly http: number
   /** For a node that already runs: its URL without the path and the credentials, and the names of its commands. */
   readonly attached?: { readonly origin: string; readonly commands: readonly string[] }
+  /** For a selected node: its container, service or pod, the port of its API there, and whether Trellis starts it. */
+  readonly selected?: { readonly source: string; readonly port: number; readonly isSupervised: boolean }
 }
 
 export interface TestnetPreview {
@@ -71,9 +73,17 @@ export function previewTestnet(
           host: address?.host ?? '',
           p2p: address?.p2p ?? 0,
           http: address?.http ?? 0,
-          ...(attached && {
-            attached: { origin: new URL(attached.url).origin, commands: Object.keys(attached.commands) },
+          ...(attached?.source && {
+            selected: {
+              source: attached.source,
+              port: Number(new URL(attached.url).port || 80),
+              isSupervised: attached.isSupervised === true,
+            },
           }),
+          ...(attached &&
+            !attached.source && {
+              attached: { origin: new URL(attached.url).origin, commands: Object.keys(attached.commands) },
+            }),
         }
       },
     ),

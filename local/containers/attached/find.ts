@@ -1,0 +1,62 @@
+// Finds the containers that a Testnet selects. It only reads.
+import { formatPath } from '../../../api/errors.ts'
+import { didYouMean } from '../../../api/explain.ts'
+import type { Testnet, TestnetGroup } from '../../../api/testnet.ts'
+import { withSelected } from '../../../testnet/selected.ts'
+import { LocalError } from '../../errors.ts'
+import { connectEngine } from '../engine.ts'
+import { OWNER_LABEL } from '../labels.ts'
+
+/** Returns whether the group selects a container. Names must match in full, which the engine's own filter does not demand. */
+export function selectsContainer(
+  { containers }: TestnetGroup,
+  name: string,
+  has: Record<string, string> | null,
+): boolean {
+  const { names, labels = {} } = containers!
+  if (has?.[OWNER_LABEL] !== undefined) return false
+  return names?.includes(name) ?? Object.entries(labels).every(([key, value]) => has?.[key] === value)
+}
+
+/** Returns the testnet with its containers as nodes. @throws LocalError */
+export async function resolveContainers(testnet: Testnet, env: NodeJS.ProcessEnv): Promise<Testnet> {
+  const { docker, host } = await connectEngine(env)
+  const all = (await docker.listContainers({ all: true })).map(({ Names, Labels, State }) => ({
+    // A link of another container adds a name with two slashes.
+    source: Names.find(name => name.lastIndexOf('/') === 0)?.slice(1) ?? '',
+    labels: Labels,
+    state: State,
+  }))
+  const found = testnet.spec.groups.map((group, index) => {
+    const refusal = (message: string, fix: string) =>
+      new LocalError('not-found', `spec.groups[${index}].containers: ${message}`, fix)
+    const { names, labels = {} } = group.containers!
+    const own = all.filter(({ source, labels }) => selectsContainer(group, source, labels))
+    const missing = names?.find(name => !own.some(({ source }) => source === name))
+    if (missing) {
+      const others = all.flatMap(({ source }) => (names!.includes(source) ? [] : source))
+      throw refusal(
+        `you have no container ${missing} at ${host}`,
+        didYouMean(missing, others) ?? 'start it, or write its name as `docker ps` shows it',
+      )
+    }
+    const pairs = Object.entries(labels).map(pair => pair.join('='))
+    if (own.length === 0)
+      throw refusal(
+        `no container at ${host} has the labels ${pairs.join(', ')}`,
+        'start the nodes, or write the labels that `docker inspect` shows',
+      )
+    // To leave it out would hide a node that has crashed.
+    const idle = own.find(({ state }) => state !== 'running')
+    if (idle)
+      throw refusal(
+        `the container ${idle.source} does not run (it is ${idle.state})`,
+        `${idle.state === 'paused' ? 'unpause' : 'start'} it, or select only the others`,
+      )
+    return [group.name, own.map(({ source }) => ({ source }))] as const
+  })
+  const selected = withSelected(testnet, new Map(found))
+  if ('value' in selected) return selected.value
+  const { path, message, fix } = selected.violations[0]!
+  throw new LocalError('refused', `${formatPath(path)}: ${message}`, fix)
+}

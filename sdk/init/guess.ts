@@ -1,0 +1,129 @@
+// Writes a Testnet from what the services of a Compose project have answered, and marks each guess. Pure.
+import { stringify } from 'yaml'
+import { API_VERSION } from '../../api/metadata.ts'
+import { apiProbes } from '../../clients/families/probes.ts'
+import { compareNaturally, nodeNameFor } from '../../testnet/selected.ts'
+import type { ProbedPort } from './probe.ts'
+
+const MAX_NAME_CHARS = 30
+const PROXY = /nginx|proxy|envoy|traefik|caddy|socat|gateway|balancer/i
+const BESIDE_CHAIN = /prometheus|grafana|exporter|explorer|faucet|jaeger|postgres|redis/i
+
+export interface ProbedService {
+  readonly service: string
+  readonly image: string
+  readonly ports: readonly ProbedPort[]
+}
+type Candidate = ProbedService & ProbedPort
+
+export interface GuessedTestnet {
+  readonly text: string
+  /** What the user has to fill in before the file works. */
+  readonly missing: string | undefined
+}
+
+const inline = (value: unknown): string =>
+  stringify(value, { collectionStyle: 'flow', lineWidth: 0, singleQuote: true }).trim()
+const isNamed = (pattern: RegExp, { service, image }: ProbedService): boolean =>
+  pattern.test(`${service} ${image.split('/').at(-1)}`)
+const firstOfEach = <T>(all: readonly T[], keyOf: (each: T) => unknown): T[] =>
+  [...Map.groupBy(all, keyOf).values()].map(same => same[0]!)
+
+/** Returns the services of one chain, each with the port of its API. Without a known API, those of the commonest image. */
+function chooseNodes(services: readonly ProbedService[]): Candidate[] {
+  const all = services.flatMap(each => each.ports.map(port => ({ ...each, ...port })))
+  const unknown = all.filter(it => !it.node && !isNamed(BESIDE_CHAIN, it) && !isNamed(PROXY, it))
+  const best = [
+    ...apiProbes.map(probe => all.filter(({ node }) => node?.probe === probe)),
+    unknown.filter(it => it.needsCredentials),
+    unknown.filter(it => it.scheme),
+    unknown,
+  ].find(some => some.length > 0)
+  const chains = Map.groupBy(
+    firstOfEach(best ?? [], it => it.service),
+    ({ node, image }) => (node ? node.network : image),
+  )
+  const [chain = []] = [...chains.values()].sort((a, b) => b.length - a.length)
+  // Unlike a proxy, a node also listens for its peers.
+  const suspicion = (it: Candidate): number =>
+    2 * Number(isNamed(PROXY, it)) + Number(it.ports.every(({ node }) => node))
+  const sorted = chain.toSorted((a, b) => suspicion(a) - suspicion(b))
+  const nodes = firstOfEach(sorted, it => it.node?.id ?? it).filter(
+    it => it.node?.id || it.image === sorted[0]!.image || suspicion(it) === suspicion(sorted[0]!),
+  )
+  return chain.filter(it => nodes.includes(it))
+}
+
+/** Returns the lines that say how a node is read. */
+function clientLines({ node, port, scheme, needsCredentials }: Candidate): string[] {
+  const probe = node?.probe ?? apiProbes.find(({ usualPorts }) => needsCredentials && usualPorts?.includes(port))
+  const url = `${scheme}://${needsCredentials ? 'USER:PASSWORD@' : ''}{host}:{port}`
+  const needsUrl = needsCredentials || scheme === 'https'
+  if (!probe)
+    return [
+      '# FILL IN how a node is read, with your own paths and fields (docs/guides/json-apis.md):',
+      '# client:',
+      '#   exec:',
+      '#     api:',
+      ...(needsUrl ? [`#       url: '${url}'`] : []),
+      '#       head: { get: /status, height: height, hash: hash }',
+      "#       block: { get: '/blocks/{height}', hash: hash, parent: parent }",
+    ]
+  const { exec, ...preset } = probe.client
+  const client = needsUrl ? { ...preset, exec: { api: { standard: exec?.api, url } } } : probe.client
+  return [`client: ${inline(client)}${node ? '' : ' # FILL IN the credentials; guessed: the API, from its port'}`]
+}
+
+/** `compose`: the field of that name. */
+export function guessTestnet(project: string, compose: object, probed: readonly ProbedService[]): GuessedTestnet {
+  const services = firstOfEach(probed, it => it.service).sort((a, b) => compareNaturally(a.service, b.service))
+  const chosen = chooseNodes(services)
+  const nodes: Candidate[] = chosen.length > 0 ? chosen : services.map(each => ({ ...each, port: 0 }))
+  const { node: known, needsCredentials } = nodes[0]!
+  const areRolesKnown = nodes.some(({ node }) => node?.isValidator)
+  const isFull = ({ node }: Candidate): boolean => areRolesKnown && !node?.isValidator
+  const taken = new Set(services.map(({ service }) => service))
+  const sorted = nodes.toSorted((a, b) => Number(isFull(a)) - Number(isFull(b)))
+  const groups = [...Map.groupBy(sorted, it => `${isFull(it)} ${it.scheme} ${it.port}`).values()].flatMap(own => {
+    const first = own[0]!
+    const name = nodeNameFor(isFull(first) ? 'full' : 'validators', taken)
+    taken.add(name)
+    const why = known ? `they answer as ${known.probe.title}` : 'no port answers a standard API'
+    const fields = [
+      `role: ${isFull(first) ? 'full' : 'validator'}${areRolesKnown ? '' : ' # guessed: nodes that make no blocks need a group with `role: full`'}`,
+      `containers: ${inline({ services: own.map(it => it.service), port: first.port })} # guessed: ${why}`,
+      ...clientLines(first),
+    ]
+    return [`    - name: ${name}`, ...fields.map(line => `      ${line}`)]
+  })
+  const others = services.filter(({ service }) => !known || !nodes.some(node => node.service === service))
+  const lines = [
+    `apiVersion: ${API_VERSION}`,
+    'kind: Testnet',
+    `metadata: ${inline({ name: nodeNameFor(project.replace(/^[^a-z]*/i, '').slice(0, MAX_NAME_CHARS) || 'testnet') })}`,
+    'spec:',
+    `  compose: ${inline(compose)}`,
+    ...Object.entries(known?.spec ?? {}).map(
+      ([field, value]) => `  ${field}: ${inline(value)} # guessed: from the API`,
+    ),
+    ...(groups.some(line => line.endsWith('# client:'))
+      ? [
+          '  # FILL IN when a block is final: instant, reported or none.',
+          '  # chain: { promises: { finality: instant } }',
+        ]
+      : []),
+    '  groups:',
+    ...groups,
+    ...others.map(
+      ({ service, ports }) =>
+        `# ${known ? `guessed: ${service} is no node of this chain; it` : service} listens on ${ports.map(portText).join(', ') || 'no port'}`,
+    ),
+  ]
+  const missing = needsCredentials ? 'The API asks for credentials' : 'No service answers a standard API'
+  return { text: `${lines.join('\n')}\n`, missing: known ? undefined : missing }
+}
+
+function portText({ port, scheme, needsCredentials, node }: ProbedPort): string {
+  const speaks = node?.probe.title ?? (needsCredentials ? `${scheme} with credentials` : scheme)
+  return speaks ? `${port} (${speaks})` : `${port}`
+}

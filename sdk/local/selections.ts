@@ -1,0 +1,28 @@
+// Resolves the containers or services that a Testnet selects into its nodes. Only such a Testnet loads the code for engines.
+import type { Testnet } from '../../api/testnet.ts'
+import { readTestnetOrName, type TestnetFile } from '../documents.ts'
+
+/** Changes nothing in the engine. @throws LocalError */
+export async function resolveSelections(testnet: Testnet, file: string, env: NodeJS.ProcessEnv): Promise<Testnet> {
+  if (!testnet.spec.groups[0]!.containers) return testnet
+  return await (await import('../../local/containers/attached/find.ts')).resolveContainers(testnet, env)
+}
+
+/** Does the same for the argument of `--on`, which may also be the name of a testnet that runs. */
+export async function readResolved(on: string, env: NodeJS.ProcessEnv): Promise<Testnet | string> {
+  const read = readTestnetOrName(on)
+  return typeof read === 'string' ? read : await resolveSelections(read, on, env)
+}
+
+/** Also puts the nodes into the testnet as it is written, from which a search derives its own. */
+export async function resolveWritten<Given extends TestnetFile>(given: Given, file: string): Promise<Given> {
+  const testnet = await resolveSelections(given.testnet, file, process.env)
+  if (testnet === given.testnet) return given
+  const [{ groups, compose }, written] = [testnet.spec, given.written.spec as Testnet['spec']]
+  const resolved = groups.map(({ nodes, count }, index) => ({ ...written.groups[index], nodes, count }))
+  return {
+    ...given,
+    testnet,
+    written: { ...given.written, spec: { ...written, groups: resolved, ...(compose && { compose }) } },
+  }
+}
