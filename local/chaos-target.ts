@@ -39,7 +39,7 @@ export async function chaosTarget(folder: string, record: TestnetRecord, experim
 
 async function trueTimeTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
   const target = userspaceTarget(folder, record)
-  if (hasNamespaces(record)) {
+  if (hasNamespaces(record) || record.engine?.appliesLinks) {
     // The wait for a common start would delay a fault by many blocks of a time lapse.
     const { links, usesDelayLine } = await runLinks(folder, experiment, target.testnet, !record.timeLapse)
     const note = 'this kernel has no netem, so a process of Trellis delays the packets'
@@ -58,7 +58,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
   const expanded = expand(record.testnet as Testnet)
   const begunAt = Date.now()
   const readLatest = recordReader(folder)
-  const hosts = new Map(record.nodes.map(node => [node.name, (node.inside ?? node.address).host]))
+  const hosts = new Map(record.nodes.map(node => [node.name, (node.container ?? node.inside ?? node.address).host]))
   const ports = new Map(record.nodes.map(({ name, address }) => [name, address.client]))
   const nodes = localEndpoints(folder, record)
   const stopsWithinMs = longestStopMs(expanded)
@@ -73,7 +73,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     fidelity: 'userspace',
     reportsUsage: true,
     ...nodeFaultStores(nodes),
-    ...(!hasNamespaces(record) && { maintenance: ordersInFiles(folder) }),
+    ...(!hasNamespaces(record) && !record.engine && { maintenance: ordersInFiles(folder) }),
     testnet: testnetFacts(
       expanded,
       node => hosts.get(node) ?? '',
@@ -88,31 +88,34 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
       resume: async node => void (await controlNode(folder, node, 'resume')),
       restart: async (node, _signal, build) => {
         if (!build) return await controlNode(folder, node, build === null ? 'restore' : 'restart')
-        const { command, args, keep, until } = build
-        const other = { command, args: args && argumentsOf(node, args), keep }
+        const { command, image, args, keep, until } = build
+        const other = record.engine ? { image, args, keep } : { command, args: args && argumentsOf(node, args), keep }
         // The duration of the fault begins when its last target has shut down.
         return await controlNode(folder, node, 'restart', { build: other, until: until + stopsWithinMs })
       },
     },
     wallet: walletsOf(expanded, nodes),
     startsWithinMs: longestStartMs(expanded),
-    interruptions: () => listManualRestarts(readLatest()),
+    interruptions: () => [
+      ...listManualRestarts(readLatest()),
+      ...(readLatest()?.nodes ?? []).flatMap(node => node.interruptions ?? []),
+    ],
     images: () => ranPrograms(readLatest()?.nodes ?? [], begunAt),
     exits: () =>
       (readLatest()?.nodes ?? []).flatMap(({ name, exits = [] }) => exits.map(exit => ({ node: name, ...exit }))),
     gone: async () =>
       isAlive(readRecord(folder)?.supervisor ?? null) ? undefined : `testnet ${expanded.name} was taken down`,
-    ...(hasAttachedNodes(record) && commandFaults(folder, record.file, expanded.nodes)),
+    ...(hasAttachedNodes(record) && !record.engine && commandFaults(folder, record.file, expanded.nodes)),
   }
 }
 
 /** Returns the ports of the nodes, with their tokens. */
 export const localEndpoints = (folder: string, record: TestnetRecord): ChaosTarget['nodes'] =>
-  record.nodes.map(({ name, address, inside }) => ({
+  record.nodes.map(({ name, address, inside, origin }) => ({
     name,
     statusUrl: `http://${address.host}:${address.http}`,
     adminUrl: `http://${address.host}:${address.admin}`,
-    ...(inside && { adminToken: adminTokenOf(folder, name) }),
+    ...((inside || (record.engine && !origin)) && { adminToken: adminTokenOf(folder, name) }),
   }))
 
 const adminTokenOf = (folder: string, node: string): string =>

@@ -9,7 +9,7 @@ import { ConnectionLost, connectRpc, type RemoteCalls } from '../foundation/rpc/
 import type { ActionOptions, NodeAction } from '../runtime/supervisor/supervised-process.ts'
 import { LocalError } from './errors.ts'
 import type { LinkCalls } from './network/protocol.ts'
-import { readRecord, stopGraceMs, type TestnetRecord } from './record.ts'
+import { CONTAINER_START_MS, readRecord, stopGraceMs, type TestnetRecord } from './record.ts'
 import { controlFile, readJson } from './state-folder.ts'
 
 const REQUEST_TIMEOUT_MS = 15_000
@@ -48,7 +48,9 @@ export async function controlNode(
   options: ActionOptions = {},
 ): Promise<ProcessAct> {
   const shutsDown = ['halt', 'restart', 'restore'].includes(action)
-  const stopMs = shutsDown ? Math.max(USUAL_STOP_TIMEOUT_MS, stopGraceMs(readRecord(folder)?.nodes)) : 0
+  const record = shutsDown ? readRecord(folder) : undefined
+  const swapMs = record?.engine ? CONTAINER_START_MS : 0
+  const stopMs = shutsDown ? Math.max(USUAL_STOP_TIMEOUT_MS, stopGraceMs(record?.nodes)) + swapMs : 0
   return await ask(folder, calls => calls.act(node, action, options), stopMs)
 }
 

@@ -1,8 +1,10 @@
 // The only place where data of a testnet is deleted. `npm run lint` allows only `trellis down`, the end of a ttl and the end of a
 // temporary testnet to use it. A restore that fails is deleted too, because its file has the data. In all other cases in which
 // a testnet ends or fails to start, its data is kept.
+
 import { rmSync } from 'node:fs'
 import { fromSystemError } from './errors.ts'
+import type { TestnetRecord } from './record.ts'
 import { removalOptions } from './state-folder.ts'
 
 /** No process of the testnet may run any more. Throws LocalError when the folder cannot be deleted. */
@@ -12,4 +14,9 @@ export function deleteTestnet(folder: string): void {
   } catch (error) {
     throw fromSystemError(error, folder)
   }
+}
+
+/** Removes what Trellis has created for the testnet in a container engine, if it uses one. @throws LocalError */
+export async function clearEngine(record: TestnetRecord | undefined, keepData = false): Promise<void> {
+  if (record?.engine) await (await import('./containers/testnet-engine.ts')).removeFromEngine(record, keepData)
 }

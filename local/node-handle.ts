@@ -31,6 +31,7 @@ export interface NodeReports {
   status(status: ProcessStatus, logStart: number): void
   exits(exits: readonly ProcessExit[]): void
   programs(programs: NodeRecord['programs']): void
+  container(facts: Pick<NodeRecord, 'container' | 'interruptions' | 'programs'>): void
 }
 
 interface ChildSite {

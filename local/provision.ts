@@ -55,6 +55,8 @@ export interface ProvisionOptions {
   readonly from?: SavedFile | undefined
   /** The factor by which the clients' clocks run faster. */
   readonly timeLapse?: number | undefined
+  /** It chooses the container engine. */
+  readonly env?: NodeJS.ProcessEnv
   /** Ends the setup of the clients. */
   readonly signal?: AbortSignal
 }
@@ -71,7 +73,7 @@ export interface ProvisionedTestnet {
  * run left, and reports that to `progress`.
  */
 export async function provision(
-  { root, testnet: given, file, program, clientCommand, from, timeLapse, signal }: ProvisionOptions,
+  { root, testnet: given, file, program, clientCommand, from, timeLapse, signal, env }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
   const stopped = findTestnet(root, given.metadata.name)?.record?.testnet as Testnet | undefined
@@ -97,6 +99,8 @@ export async function provision(
   const expanded = expand(testnet)
   for (const node of processesIn(expanded)) for (const program of programsOf(node)) clientCommand(node, [program])
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)
+  const isInEngine = testnet.spec.groups.some(({ containers }) => containers)
+  const engine = isInEngine ? await (await import('./containers/engine.ts')).connectEngine(env) : undefined
   makeRoot(root)
   const before = usable(root, testnet)
   if (before?.standing === 'dead') await endOrphans(before, progress)
@@ -115,6 +119,8 @@ export async function provision(
           : clientPorts(expanded, direct),
       })
       const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
+      const owner = kept?.engine?.owner ?? randomBytes(6).toString('hex')
+      if (engine) chosen.engine = { host: engine.host, owner, appliesLinks: direct || attaching !== undefined }
       if (timeLapse) chosen.timeLapse = { factor: timeLapse, origin: chosen.createdAt }
       if (from) {
         const { nodes, block } = from.manifest

@@ -20,6 +20,14 @@ function programPaths(folder: string, record: TestnetRecord, node: NodeRecord, b
   return [...new Set([...paths.filter(isAbsolute), ...(hasSidecar(record, node) ? [] : [own])])]
 }
 
+type Programs = NonNullable<NodeRecord['programs']>
+
+/** Returns the list in which the `present` programs have taken the place of the others at this time. */
+export function withPresentPrograms(programs: Programs = [], present: Programs, at: number): Programs {
+  const others = programs.filter(old => !present.some(now => now.path === old.path && now.digest === old.digest))
+  return [...others.map(old => ({ until: at, ...old })), ...present].slice(-MAX_RECORDED_PROGRAMS)
+}
+
 /** Returns the same reports, which now also get the programs of each start. */
 export function reportingPrograms(
   reports: NodeReports,
@@ -27,15 +35,14 @@ export function reportingPrograms(
   record: TestnetRecord,
   node: NodeRecord,
 ): NodeReports {
-  let programs: NonNullable<NodeRecord['programs']> = []
+  let programs: Programs = []
   let noted = Promise.resolve()
   let lastStart: number | undefined
 
   async function noteStart(build: OtherBuild | undefined, at: number): Promise<void> {
     const describe = async (path: string) => ({ path, digest: await fileDigest(path).catch(() => 'unreadable') })
     const present = await Promise.all(programPaths(folder, record, node, build).map(describe))
-    const others = programs.filter(old => !present.some(now => now.path === old.path && now.digest === old.digest))
-    programs = [...others.map(old => ({ until: at, ...old })), ...present].slice(-MAX_RECORDED_PROGRAMS)
+    programs = withPresentPrograms(programs, present, at)
     reports.programs(programs)
   }
 

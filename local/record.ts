@@ -1,9 +1,11 @@
 // testnet.json: the record of a local testnet, written by its supervisor and read by all other commands.
+
 import { statSync } from 'node:fs'
 import { z } from 'zod'
 import { type JoinTime, joinTimeSchema } from '../api/join-time.ts'
 import { linkSchema } from '../api/link.ts'
 import { exitSchema } from '../api/node-exit.ts'
+import { interruptionSchema } from '../chaos/journal/record.ts'
 import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
 import { LocalError } from './errors.ts'
 import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
@@ -14,6 +16,9 @@ export const MAX_RECORDED_EXITS = 64
 
 /** Enough for several builds of a node with the most processes. */
 export const MAX_RECORDED_PROGRAMS = 64
+
+/** An engine has this long to start a container, until the supervisor in it answers. */
+export const CONTAINER_START_MS = 120_000
 
 const process = z.object({
   pid: z.int().positive(),
@@ -68,6 +73,10 @@ const node = z.object({
    * of `address` lead to the same ports there, and these also over UDP.
    */
   inside: z.object({ host: z.string(), udpPorts: z.array(z.int()) }).optional(),
+  /** Present once its container is known. `host`: the address at which its peers reach it. */
+  container: z.object({ id: z.string(), host: z.string() }).optional(),
+  /** The last times that the engine or a person kept its container from running. */
+  interruptions: z.array(interruptionSchema).max(MAX_RECORDED_EXITS).optional(),
   /** Program and first arguments of its process, where they are not those of the testnet's nodes. */
   program: z.array(z.string()).min(1).optional(),
   /** `resources.limits`, as Kubernetes quantities. */
@@ -87,7 +96,7 @@ const node = z.object({
   reason: z.string().optional(),
   /** The last ends of its processes; absent without any. */
   exits: z.array(exitSchema).max(MAX_RECORDED_EXITS).optional(),
-  /** The programs and scripts that its processes have run. `until`: when another build took its place. */
+  /** The programs, scripts or images that its processes have run. `until`: when another build took its place. */
   programs: z
     .array(z.object({ path: z.string(), digest: z.string(), until: z.number().optional() }))
     .max(MAX_RECORDED_PROGRAMS)
@@ -133,6 +142,8 @@ const record = z.object({
   reason: z.string().optional(),
   /** Program and first arguments of a node process. */
   program: z.array(z.string()).min(1),
+  /** Present if the nodes are containers. `owner` labels all that Trellis creates for them in the engine at `host`. */
+  engine: z.object({ host: z.string(), owner: z.string(), appliesLinks: z.boolean() }).optional(),
   /** Why clients of other projects connect through relays. */
   whyNoNamespaces: z.string().optional(),
   /** The permanent links, where the nodes have namespaces and so do not apply them themselves. */

@@ -92,9 +92,11 @@ export function keepFromNowOn(folder: string): void {
   }
 }
 
+export const isUnused = (folder: string): boolean => existsSync(unusedFile(folder))
+
 /** Removes the folder of a testnet of which no node was ever ready. False when it may contain a chain. */
 export function discardUnused(folder: string): boolean {
-  if (!existsSync(unusedFile(folder))) return false
+  if (!isUnused(folder)) return false
   rmSync(folder, removalOptions)
   return true
 }

@@ -19,8 +19,9 @@ import { nodeFolder } from './state-folder.ts'
 import { emptyTargets } from './targets-file.ts'
 import type { LocalTestnet } from './testnets.ts'
 
-/** Returns the time for a supervisor to end: the grace period of its nodes and some more. */
-export const supervisorGraceMs = (record: TestnetRecord | undefined): number => stopGraceMs(record?.nodes) + 5_000
+/** Returns the time for a supervisor to end: the grace period of its nodes and some more, most of all for an engine. */
+export const supervisorGraceMs = (record: TestnetRecord | undefined): number =>
+  stopGraceMs(record?.nodes) + (record?.engine ? 60_000 : 5_000)
 const POLL_MS = 25
 
 /**

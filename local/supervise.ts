@@ -7,13 +7,13 @@ import type { Testnet } from '../api/testnet.ts'
 import { alarmAt } from '../runtime/supervisor/alarm.ts'
 import { upAdvice } from './advice.ts'
 import { serveControl } from './control.ts'
-import { deleteTestnet } from './delete-testnet.ts'
+import { clearEngine, deleteTestnet } from './delete-testnet.ts'
 import { LocalError } from './errors.ts'
 import { awaitJoins } from './joining.ts'
 import type { LocalMetrics } from './metrics.ts'
 import { hasAttachedNodes, readRecord, type TestnetRecord } from './record.ts'
-import { processSite } from './site.ts'
-import { discardUnused, testnetFolder } from './state-folder.ts'
+import { type NodeSite, processSite, type SiteOptions } from './site.ts'
+import { discardUnused, isUnused, testnetFolder } from './state-folder.ts'
 import { leaveStopped } from './stop-testnet.ts'
 import { Supervisor } from './supervisor.ts'
 import { scrapeTargets, writeTargets } from './targets-file.ts'
@@ -49,7 +49,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   if (record === undefined)
     throw new LocalError('not-found', `there is no testnet ${name} to run`, 'start it with `trellis up FILE`')
   const lost = new AbortController()
-  const site = processSite({ folder, record, warn, onLost: what => lost.abort(processLost(record, what)) })
+  const site = await chooseSite({ folder, record, warn, onLost: what => lost.abort(processLost(record, what)) })
   const supervisor = new Supervisor({
     folder,
     record,
@@ -106,16 +106,19 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   await site.close()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
   const keepsNothing = isUnproven || hasAttachedNodes(record)
-  if (
-    (by === 'ttl' && failure === undefined) ||
-    (keepsNothing && by !== 'request') ||
-    isInVain ||
-    options.isUnwanted?.()
-  )
-    deleteTestnet(folder)
+  const isDeleted =
+    (by === 'ttl' && failure === undefined) || (keepsNothing && by !== 'request') || isInVain || options.isUnwanted?.()
+  if (isDeleted || (by !== 'request' && isUnused(folder))) await clearEngine(record).catch(error => warn(error.message))
+  if (isDeleted) deleteTestnet(folder)
   else if (by === 'request' || !discardUnused(folder)) leaveStopped(folder, supervisor.record)
   if (failure !== undefined) throw failure
   return by
+}
+
+/** The code for engines is loaded only for containers. */
+async function chooseSite(options: SiteOptions): Promise<NodeSite> {
+  if (!options.record.engine) return processSite(options)
+  throw new Error('this testnet has no site')
 }
 
 const processLost = (record: TestnetRecord, what: string): LocalError =>

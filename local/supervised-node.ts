@@ -46,6 +46,7 @@ export class SupervisedNode {
     this.#process = options.connect({
       status: (status, logStart) => this.#setStatus(status, logStart),
       programs: programs => this.#status && this.#update({ programs }),
+      container: facts => this.#update(facts),
       exits: exits => {
         this.#record = { ...this.#record, exits: [...(this.#record.exits ?? []), ...exits].slice(-MAX_RECORDED_EXITS) }
       },

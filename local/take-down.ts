@@ -1,5 +1,7 @@
 // `trellis down`: stops a testnet, and deletes its data unless it is to be kept.
-import { deleteTestnet } from './delete-testnet.ts'
+
+import { clearEngine, deleteTestnet } from './delete-testnet.ts'
+import { isUnused } from './state-folder.ts'
 import { stopTestnet } from './stop-testnet.ts'
 import type { LocalTestnet } from './testnets.ts'
 
@@ -10,6 +12,7 @@ export async function takeDown(
   progress: (text: string) => void,
 ): Promise<number> {
   const orphans = await stopTestnet(testnet, progress)
+  await clearEngine(testnet.record, keepData && !isUnused(testnet.folder))
   if (!keepData) deleteTestnet(testnet.folder)
   return orphans
 }

@@ -96,15 +96,15 @@ export const platformReasonText = ({ reason, message }: Interruption['reasons'][
 
 /** Returns a text such as `Kubernetes interrupted miner-0 (OOMKilled: a container ended with exit code 137)`. */
 export function interruptionText(interruption: Interruption): string {
-  const { node, to, isRequested, reasons, change, data } = interruption
+  const { node, to, isRequested, reasons, change, data, by = 'Kubernetes' } = interruption
   if (change) return changesText([interruption])
   if (reasons[0]?.reason === DEFECT) return `${DEFECT} interrupted ${node} (it ${reasons[0].message})`
   const why = reasons.map(platformReasonText).at(isRequested ? -1 : 0) ?? 'no reason is given'
   const loss = data === 'lost' ? ' and took its data, which only `storage` keeps' : ''
-  if (!isRequested) return `Kubernetes interrupted ${node} (${why})${loss}`
+  if (!isRequested) return `${by} interrupted ${node} (${why})${loss}`
   return loss && to !== null
     ? `Kubernetes replaced the pod of ${node}${loss}`
-    : `Kubernetes was still starting the container of ${node} (${why})`
+    : `${by} was still starting the container of ${node} (${why})`
 }
 
 /** Returns a text such as `miner-6, miner-7 joined; miner-0 was restarted`. */

@@ -195,7 +195,7 @@ const changeSchema = z.enum(['joined', 'removed', 'restarted', 'suspended', 'rec
 export const MAX_INTERRUPTION_REASONS = 8
 
 /** A time in which the platform, such as Kubernetes, kept a node from running, or in which a person changed it. */
-const interruptionSchema = z.object({
+export const interruptionSchema = z.object({
   /** The testnet's name for a change of all of it. */
   node,
   from: millis,
@@ -209,6 +209,8 @@ const interruptionSchema = z.object({
   data: z.enum(['kept', 'lost']).optional(),
   /** The node was to start, and the platform only took this long to provide its container or the addresses of pods. */
   isRequested: z.literal(true).optional(),
+  /** The platform, if it is not Kubernetes. */
+  by: z.enum(['Docker', 'Podman']).optional(),
   /** What the platform reported, in order. */
   reasons: z.array(z.object({ at: millis, reason: text, message: message.optional() })).max(MAX_INTERRUPTION_REASONS),
 })

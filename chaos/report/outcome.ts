@@ -35,7 +35,7 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   'no-steady-state': 'no steady state',
   'failed-command': 'a step or check gave no result',
   'changed-testnet': 'the testnet was changed',
-  interrupted: 'Kubernetes interrupted a node',
+  interrupted: 'the platform interrupted a node',
   aborted: 'the run was aborted',
   'internal-error': 'a bug in Trellis',
 }

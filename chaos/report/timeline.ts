@@ -106,7 +106,12 @@ function healEntries(history: RunHistory, verdict: Verdict): RunEntry[] {
 function interruptionEntries(interruption: Interruption): RunEntry[] {
   const { node, from, to, isRequested, reasons, change } = interruption
   if (change) return [{ at: from, kind: 'change', text: interruptionText(interruption) }]
-  const entry = (at: number, text: string): RunEntry => ({ at, node, kind: 'kubernetes', text })
+  const entry = (at: number, text: string): RunEntry => ({
+    at,
+    node,
+    kind: interruption.by ? 'engine' : 'kubernetes',
+    text,
+  })
   const level = isRequested ? 'info' : 'warn'
   return [
     ...reasons.map(each => ({ ...entry(each.at, platformReasonText(each)), level }) as const),

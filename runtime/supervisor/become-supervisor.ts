@@ -8,6 +8,8 @@ export interface SupervisorTerms {
   readonly port: number
   /** The time that the node's client may take to shut down; 0 without a client. */
   readonly stopTimeoutMs: number
+  /** With true the node waits for the call `start`, so that the rules of its network are installed first. */
+  readonly awaitsStart?: boolean
 }
 
 /** Returns the variable with which the program of a node starts below a supervisor. */

@@ -7,7 +7,9 @@ import { isPathWord } from '../../api/scripts.ts'
 /** Another build of a node, for `replace` and `upgrade`. What is absent stays as it is. */
 export interface OtherBuild {
   readonly command?: string | undefined
-  /** All arguments of the client. */
+  /** For a container, which the supervisor of the testnet replaces. */
+  readonly image?: string | undefined
+  /** All arguments of the client; for a container, only those of `client.args`. */
   readonly args?: readonly string[] | undefined
   /** It becomes the node's own build, until the testnet is stopped. */
   readonly keep?: boolean | undefined

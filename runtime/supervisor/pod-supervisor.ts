@@ -16,7 +16,7 @@ import {
 } from '../../api/pod-supervisor.ts'
 import { listen } from '../../foundation/http-listener.ts'
 import { socketChannel } from '../../foundation/rpc/channels.ts'
-import { connectRpc } from '../../foundation/rpc/connection.ts'
+import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { readConfig } from '../config.ts'
 import { whyWipeMisses } from '../host/initial-data.ts'
 import { authorizer } from '../http/authorization.ts'
@@ -32,6 +32,7 @@ import {
   type ActionOptions,
   type NodeAction,
   type ProcessSite,
+  type ProcessStatus,
   SupervisedProcess,
   type SupervisorAct,
 } from './supervised-process.ts'
@@ -67,6 +68,22 @@ export interface PodCalls {
   read(since: number): SupervisorReport
 }
 
+/** The further calls of a testnet's supervisor on one machine, which keeps its connection. */
+export interface FollowerCalls extends PodCalls {
+  /** Sends the state, the ends after this time, and from then on each change. `isStarting`: as in `ProcessSite`. */
+  follow(since: number, isStarting: boolean): void
+  /** Starts a node that has waited for this. With `isAfresh`, a kill in an earlier container no longer counts. */
+  start(isAfresh: boolean): Promise<void>
+  stop(force: boolean): Promise<void>
+}
+
+export interface FollowerReports {
+  status(status: ProcessStatus): void
+  exit(exit: ProcessExit): void
+  /** The container has got SIGTERM. */
+  stopping(): void
+}
+
 const startedAt = Date.now()
 const rootLog = new Log({ write: line => void process.stdout.write(line) })
 
@@ -85,7 +102,7 @@ async function supervise(
   }: z.infer<typeof settingsSchema>,
   create: PodNode,
 ) {
-  const { port, stopTimeoutMs }: SupervisorTerms = JSON.parse(process.env[SUPERVISOR_VARIABLE] ?? '')
+  const { port, stopTimeoutMs, awaitsStart }: SupervisorTerms = JSON.parse(process.env[SUPERVISOR_VARIABLE] ?? '')
   // Otherwise a built-in node would become a supervisor too.
   delete process.env[SUPERVISOR_VARIABLE]
   const { begin, lastLines } = create(dataDir)
@@ -97,12 +114,14 @@ async function supervise(
   let oomKillsBefore = 0
   let failure: { readonly at: number; readonly reason: string | undefined } | undefined
   let requestedAt = 0
+  let follower: { readonly rpc: RpcConnection<FollowerReports>; readonly isStarting: boolean } | undefined
 
   const node = new SupervisedProcess({
     dataDir,
     dataPaths,
     sharedPaths,
     awaitsPeers: () => client?.entrypoint?.restarts === true && Date.now() < startedAt + client.startTimeoutMs!,
+    isStarting: () => follower?.isStarting === true && !client?.entrypoint?.restarts,
     stopTimeoutMs,
     begin: build => {
       killed.remove()
@@ -117,12 +136,14 @@ async function supervise(
       if (wait?.to === null) waited.write({ ...wait, to: Date.now() })
     },
     lastLines,
-    onStatus: ({ state, reason }) => {
+    onStatus: ({ state, reason }): void => {
+      follower?.rpc.notify('status', node.status)
       failure = state === 'failed' ? { at: Date.now(), reason } : undefined
       if (failure) log.error('the node has failed', { error: reason })
     },
     onExits: (ended, _at, askedBy) => {
       exits = [...exits, ...ended].slice(-MAX_POD_EXITS)
+      for (const exit of ended) follower?.rpc.notify('exit', exit)
       log.info(`${name} ${ended[0]!.reason}`, askedBy && { askedBy })
       // Only its end shows that a service is a one-off task.
       if (
@@ -136,11 +157,19 @@ async function supervise(
     },
   })
 
-  const calls: PodCalls = {
+  const calls: Omit<FollowerCalls, 'follow'> = {
+    async start(isAfresh) {
+      if (node.status.state !== 'stopped') return
+      const until = isAfresh ? 0 : (killed.read() ?? 0)
+      if (until > Date.now()) await node.act('kill', { until })
+      else node.start()
+    },
+    stop: force => node.stop(force),
     async act(action, options) {
       const missed = options?.wipe && whyWipeMisses({ dataDir, dataPaths, sharedPaths }, node.life?.roots ?? [])
       if (missed) throw new Error(missed)
-      if (!['kill', 'halt', 'pause'].includes(action)) return await node.act(action)
+      if (!['kill', 'halt', 'pause'].includes(action))
+        return await node.act(action, { wipe: options?.wipe, byHand: options?.byHand })
       // Without an end, a fault would outlive a runner that dies.
       const terms = termsSchema.parse(options)
       const leftMs = Math.ceil(terms.until - Date.now())
@@ -176,7 +205,15 @@ async function supervise(
     if (url !== POD_CALLS.path || !isUpgraded(request)) throw new HttpError('not-found', 'no such route')
     requestedAt = Date.now()
     response.writeHead(101, { connection: 'upgrade', upgrade: POD_CALLS.protocol }).flushHeaders()
-    return connectRpc(socketChannel(socket, POD_CALLS.maxChars), calls)
+    const follow: FollowerCalls['follow'] = (since, isStarting) => {
+      if (follower?.rpc !== rpc) {
+        for (const exit of calls.read(since).exits) rpc.notify('exit', exit)
+        rpc.notify('status', node.status)
+      }
+      follower = { rpc, isStarting }
+    }
+    const rpc = connectRpc<FollowerReports>(socketChannel(socket, POD_CALLS.maxChars), { ...calls, follow })
+    return rpc
   }
 
   const server = await listen(
@@ -187,20 +224,24 @@ async function supervise(
   routeUpgrades(server, POD_CALLS.protocol)
   const stop = (): void => {
     terminationLog.info(SUPERVISOR_STOPPING)
+    follower?.rpc.notify('stopping')
     void Promise.all([server.close(), node.stop()]).then(() => process.exit(0))
   }
   process.on('SIGTERM', stop).on('SIGINT', stop)
 
   setInterval(() => {
-    if (!failure || Date.now() < Math.max(failure.at + FAILED_MS.noticed, requestedAt + FAILED_MS.afterRequest)) return
+    if (
+      follower ||
+      !failure ||
+      Date.now() < Math.max(failure.at + FAILED_MS.noticed, requestedAt + FAILED_MS.afterRequest)
+    )
+      return
     const last = exits.slice(-1).map(({ output: _, ...exit }) => exit)
     terminationLog.error('cannot run', { error: failure.reason, exits: last })
     process.exit(1)
   }, FAILED_MS.checkedEvery)
 
-  const until = killed.read() ?? 0
-  if (until > Date.now()) await node.act('kill', { until })
-  else node.start()
+  if (!awaitsStart) await calls.start(false)
 }
 
 /** Supervises the node whose configuration the arguments of this process name, until the container ends. */

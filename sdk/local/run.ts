@@ -92,10 +92,10 @@ async function acquireTestnet(
 }
 
 /** Returns the token of the supervisor, and those of the administration ports. */
-function tokensOf(folder: string, { nodes }: TestnetRecord): string[] {
+function tokensOf(folder: string, { nodes, engine }: TestnetRecord): string[] {
   const files = [
     controlFile(folder),
-    ...nodes.flatMap(({ name, inside }) => (inside ? nodeConfigFile(folder, name) : [])),
+    ...nodes.flatMap(({ name, inside }) => (inside || engine ? nodeConfigFile(folder, name) : [])),
   ]
   return files.flatMap(file => {
     const { token, adminToken } = (readJson(file) ?? {}) as { token?: string; adminToken?: string }

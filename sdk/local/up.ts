@@ -44,7 +44,7 @@ export async function upHere(
   const unused = unusedFieldsText(testnet, 'processes')
   if (unused) progress.line(`warning: ${unused}`)
   await buildReleases(testnet, text => progress.line(text))
-  const options = { testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal }
+  const options = { testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal, env }
   const root = lifetime === 'private' ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
   const removeRoot = (): void => void (lifetime === 'private' && rmSync(root, removalOptions))
   try {

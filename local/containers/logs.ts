@@ -1,0 +1,43 @@
+// Copies the output of a container from its engine into the log file of its node.
+import { appendFileSync } from 'node:fs'
+import { PassThrough } from 'node:stream'
+import { finished } from 'node:stream/promises'
+import { OutputLines } from '../../runtime/supervisor/output-lines.ts'
+import { appendToLog } from '../log-file.ts'
+import { type Engine, engineMessage } from './engine.ts'
+
+/**
+ * Copies the lines of the container's present start, and resolves when it has ended or the signal aborts. Never rejects.
+ * A supervisor stamps its lines itself. Those of other containers get the time of their arrival, so `tail` should limit the older ones.
+ */
+export async function copyContainerLog(
+  { docker }: Engine,
+  id: string,
+  path: string,
+  { isSupervised = false, tail, signal }: { isSupervised?: boolean; tail?: number; signal: AbortSignal },
+): Promise<void> {
+  const write = (text: string): void => {
+    try {
+      appendFileSync(path, text, { mode: 0o600 })
+    } catch {
+      // The disk is full, or the testnet's folder is gone.
+    }
+  }
+  const sink = (): PassThrough => {
+    const lines = new OutputLines({ name: undefined, write, onLine() {} })
+    return new PassThrough({ encoding: 'utf8' }).on('data', isSupervised ? write : text => lines.take(text))
+  }
+  try {
+    const container = docker.getContainer(id)
+    const { Config, State } = await container.inspect()
+    // An engine may note the start after the first line, so the end of the previous start is the limit.
+    const endedAt = Date.parse(State.Running ? State.FinishedAt : '')
+    const range = { since: endedAt > 0 ? endedAt / 1_000 : 0, ...(tail !== undefined && { tail }) }
+    const output = await container.logs({ follow: true, stdout: true, stderr: true, abortSignal: signal, ...range })
+    if (Config.Tty) output.pipe(sink())
+    else docker.modem.demuxStream(output, sink(), sink())
+    await finished(output)
+  } catch (error) {
+    if (!signal.aborted) appendToLog(path, Date.now(), `the container's log cannot be read: ${engineMessage(error)}`)
+  }
+}
