@@ -31,7 +31,7 @@ const schema = z.strictObject({
         .regex(GLOB_PATTERN, "expected a path below the node's data folder")
         .meta({ examples: ['*.log', 'data/**/*.ldb'] })
         .describe(
-          "A path below the node's data folder, with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged.",
+          "A path below the node's data folder (in a container, also below a volume or one of `client.dataPaths`), with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged.",
         ),
       how: z
         .enum(['flip', 'truncate'])

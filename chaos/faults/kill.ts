@@ -41,6 +41,7 @@ export const killFault: FaultType<typeof schema, KillAction> = {
     example: { file: 'examples/chaos/rolling-kills.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The process gets SIGKILL. The kernel keeps what it has written, so `kill` cannot find a missing `fsync`. Use [`powerLoss`](powerLoss.md) for that.',
+      'In a container, `wipe` returns its volumes and `client.dataPaths` to their state before the first start. Name keys that the node makes itself in `client.exec.keep`. If nodes share a volume, name the part of each, as in `dataPaths: ["/chain/node{index}"]`.',
       'Without a `duration`, the nodes stay down until the end of the run.',
       'Transactions that waited in the memory of a killed node may be lost. That fails the run only if you set `heal.lostTransactions`.',
     ],
