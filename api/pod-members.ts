@@ -9,6 +9,12 @@ export const MAX_POD_MEMBERS = 256
 export const selectsPods = ({ groups }: { readonly groups: readonly { readonly pods?: unknown }[] }): boolean =>
   groups.some(({ pods }) => pods !== undefined)
 
+/** The refusal of the other ways to name nodes, by the command and by the API server. */
+export const ONLY_PODS = {
+  message: '`nodes`, `commands`, `containers` and `compose` do not work in a cluster',
+  fix: 'select pods with `pods`, or run `trellis up` without a cluster',
+}
+
 const identitySchema = z.strictObject({
   peerId: z.string().min(1).max(128).optional().describe('The id by which its peers list it, if its API says.'),
   validator: z.string().min(1).max(128).optional().describe('The address or key of its validator, if its API says.'),
@@ -33,7 +39,7 @@ export const AIM_LEASE_MS = 15_000
 export const AIM_EVERY_MS = 2_000
 
 export const observerAimSchema = z.strictObject({
-  /** While the lease of a runner lasts, the operator's calls change nothing. */
+  /** While a runner keeps calling, the operator's calls change nothing. */
   by: z.enum(['operator', 'runner']),
   /** Absent while the node has no pod with an address. */
   pod: z.object({ uid: z.string().max(64), ip: z.union([z.ipv4(), z.ipv6()]) }).optional(),
@@ -48,6 +54,6 @@ export const observerReportSchema = z.object({
   /** What the node in the present pod has said of itself. */
   identity: identitySchema.optional(),
   /** Why that node cannot be read, with the fix. */
-  problem: z.string().optional(),
+  problem: z.object({ what: z.string(), fix: z.string() }).optional(),
 })
 export type ObserverReport = z.infer<typeof observerReportSchema>

@@ -250,7 +250,7 @@ const group = z.strictObject({
     .min(1)
     .max(MAX_NODES)
     .default(1)
-    .describe(`Number of nodes. All groups together may have ${MAX_NODES}.`),
+    .describe(`Number of nodes. All groups together may have ${MAX_NODES}. With \`pods\`: the least number of pods.`),
   nodes: listedNodesSchema.optional(),
   containers: containerSelectionSchema.optional(),
   pods: podSelectionSchema.optional(),

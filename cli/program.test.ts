@@ -73,7 +73,7 @@ test.each([
   [['run', 'cut.yaml', '--on', 'net.yaml'], 'Did you mean `trellis chaos run`?'],
   [['reprot'], 'Did you mean `trellis chaos report`?'],
   [['chaos', 'replay'], 'was removed; `trellis chaos report` has the timeline'],
-  [['plan', 'net.yaml', '-n', 'lab'], 'kubectl diff'],
+  [['plan', 'examples/quickstart.yaml', '-n', 'lab'], 'kubectl diff'],
   [['dump', '-o', 'net.tar.gz'], 'write `-o FOLDER`'],
   [['chaos', 'explore'], 'Did you mean `trellis explore`?'],
   [['explore', 'net.yaml', '--vary', 'a=1'], '`variations: { network.stack: [gossipsub, casper] }`'],

@@ -110,6 +110,8 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     pollTimes,
     recheckSecretsMs: options.recheckSecretsMs,
     experimentOn: key => chaos?.reconciler.experimentOn(key),
+    onChange: changed,
+    closed: closed.signal,
   })
   const source = new TestnetReadSource(stores, testnets, poller)
   const controller: Controller = new Controller({

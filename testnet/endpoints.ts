@@ -4,6 +4,7 @@ import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints } from
 import { hasListedNodes, listedNodeValues } from '../api/attached.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { fill } from '../api/placeholders.ts'
+import { selectsPods } from '../api/pod-members.ts'
 import { APPLICATION_ACCOUNTS, FUNDED_RUN_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../clients/presets/endpoints.ts'
 import { clientOf } from './expand.ts'
@@ -15,6 +16,8 @@ import { processGroupsOf } from './services.ts'
 export interface NodePorts {
   readonly host: string
   readonly http: number
+  /** The API of a selected pod, while it has an address. The other fields are then those of its observer. */
+  readonly podUrl?: string | undefined
   readonly client?: Readonly<Record<string, number>> | undefined
 }
 
@@ -32,8 +35,13 @@ export function groupClient(testnet: Testnet, { group }: Pick<EndpointNode, 'gro
 }
 
 /** Returns the endpoints without those at closed ports. `trellis` is the API that Trellis serves for every node. */
-export function nodeEndpoints(testnet: Testnet, node: EndpointNode, { host, http, client = {} }: NodePorts): Endpoints {
+export function nodeEndpoints(
+  testnet: Testnet,
+  node: EndpointNode,
+  { host, http, client = {}, podUrl }: NodePorts,
+): Endpoints {
   const trellis = `http://${host}:${http}`
+  if (selectsPods(testnet.spec)) return { ...(podUrl && { rpc: podUrl }), trellis }
   const listed = testnet.spec.groups.flatMap(({ nodes = [] }) => nodes).find(({ name }) => name === node.name)
   if (listed)
     return {

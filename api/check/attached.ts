@@ -1,4 +1,5 @@
 // Rules of a Testnet that lists or selects its nodes. It may have only the fields that Trellis can honour there.
+
 import {
   attachedPlaceholders,
   cutsOneLink,
@@ -18,6 +19,7 @@ import { type Testnet, type TestnetGroup, testnetSpecSchema } from '../testnet.t
 import { checkClientApi } from './client-api.ts'
 import { checkQuery } from './exec.ts'
 import { checkTexts } from './placeholders.ts'
+import { checkPodReading } from './pods.ts'
 
 type Spec = Testnet['spec']
 
@@ -101,7 +103,9 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
       ...groups.flatMap((group, index) =>
         below(
           ['groups', index],
-          [checkSelection, checkNodes, checkClient, checkCommands].flatMap(check => check(group, spec)),
+          [checkSelection, checkNodes, checkClient, checkCommands, checkPodReading].flatMap(check =>
+            check(group, spec),
+          ),
         ),
       ),
     ],

@@ -206,7 +206,7 @@ const published = namesIn(protocolSpecs).filter(name => describeProtocol(name).h
 export const protocolRules: readonly Rule[] = [
   {
     path: 'spec',
-    rule: `!(${isForeignInCel}) || self.chain.protocol in ${JSON.stringify(published).replaceAll('"', "'")} || has(self.image) || self.groups.all(group, has(group.image))`,
+    rule: `!(${isForeignInCel}) || self.chain.protocol in ${JSON.stringify(published).replaceAll('"', "'")} || has(self.image) || self.groups.all(group, has(group.image) || has(group.pods))`,
     message: 'is missing: in a cluster, this protocol needs an image with the client',
     fieldPath: '.image',
   },

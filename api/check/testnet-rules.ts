@@ -4,6 +4,7 @@
 
 import { familyRules } from '../../clients/families/specs.ts'
 import { MAX_GENESIS_ACCOUNTS, MAX_VALIDATORS } from '../genesis-limits.ts'
+import { ONLY_PODS } from '../pod-members.ts'
 import { builtInSettings } from '../settings.ts'
 import {
   builtInLoad,
@@ -33,15 +34,40 @@ const sum = (role?: string): string =>
 const nodes = sum()
 /** Light nodes are not part of the topology. */
 const peered = "self.groups.filter(g, g.role != 'light').map(g, g.count).sum()"
+const SELECTS = 'has(self.groups[0].pods)'
 const SHAPE = 'self.network.topology.shape'
 const OWN_ACCOUNTS = `(${sum('load')} * self.?load.?accounts.orValue(${builtInLoad.accounts}) + ${FUNDED_RUN_ACCOUNTS})`
 
 const groups: readonly Rule[] = [
+  ...['nodes', 'commands', 'containers', 'compose'].map(field => ({
+    path: field === 'compose' ? 'spec' : 'spec.groups[]',
+    rule: `!has(self.${field})`,
+    message: `${ONLY_PODS.message}: ${ONLY_PODS.fix}`,
+    fieldPath: `.${field}`,
+  })),
   {
-    path: 'spec.groups[]',
-    rule: '!has(self.nodes) && !has(self.commands)',
-    message: 'the operator cannot attach to nodes that already run: use trellis up on a machine that reaches them',
-    fieldPath: '.nodes',
+    path: 'spec.groups[].pods',
+    rule: 'size(self.labels) > 0',
+    message: 'would select every pod: name at least one label',
+    fieldPath: '.labels',
+  },
+  {
+    path: 'spec',
+    rule: `self.groups.all(g, has(g.pods) == ${SELECTS})`,
+    message: 'either all groups have `pods`, or none',
+    fieldPath: '.groups',
+  },
+  {
+    path: 'spec',
+    rule: `${SELECTS} == has(oldSelf.groups[0].pods)`,
+    message: '`pods` cannot be added or removed: create a new testnet',
+    fieldPath: '.groups',
+  },
+  {
+    path: 'spec',
+    rule: `!${SELECTS} || self.chain.?protocol.orValue('') == 'exec'`,
+    message: 'must be exec with `pods`: write that, or apply what `trellis plan FILE --resolved` prints',
+    fieldPath: '.chain.protocol',
   },
   {
     path: 'spec.groups[]',
@@ -76,7 +102,7 @@ const groups: readonly Rule[] = [
   { path: 'spec', rule: `${nodes} <= ${MAX_NODES}`, message: `more than ${MAX_NODES} nodes`, fieldPath: '.groups' },
   {
     path: 'spec',
-    rule: `self.groups.exists(g, ${isProducerInCel('g')})`,
+    rule: `${SELECTS} || self.groups.exists(g, ${isProducerInCel('g')})`,
     message: 'no group produces blocks: add a group of role miner or validator',
     fieldPath: '.groups',
   },
@@ -187,7 +213,7 @@ const network: readonly Rule[] = [
   },
   {
     path: 'spec',
-    rule: `${SHAPE} != 'ring' || ${peered} >= 3`,
+    rule: `${SHAPE} != 'ring' || ${SELECTS} || ${peered} >= 3`,
     message: 'a ring needs 3 nodes: add nodes or write full',
     fieldPath: '.network.topology.shape',
   },

@@ -3,9 +3,17 @@
 
 import type { Command } from 'commander'
 import type { ParsedDocument } from '../../api/parse.ts'
+import { selectsPods } from '../../api/pod-members.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import { valuesOf } from '../../api/vary.ts'
 import type { Resource } from '../../chaos/experiment/resources.ts'
-import { experimentPath, readDocuments, readExperiment, readTestnetFile } from '../../sdk/documents.ts'
+import {
+  experimentPath,
+  readDocuments,
+  readExperiment,
+  readTestnetFile,
+  readTestnetOrName,
+} from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { planRuns } from '../../sdk/experiment-plan.ts'
 import { previewHere } from '../../sdk/local/driver.ts'
@@ -18,7 +26,7 @@ import type { Terminal } from '../terminal.ts'
 import { experimentPlanText, runsPlanText } from '../views/experiment-plan.ts'
 import { planText } from '../views/plan.ts'
 import { checkReports, type ReportOptions } from './chaos-reports.ts'
-import { addPlaceOptions, type PlaceOptions } from './place.ts'
+import { addPlaceOptions, callDriver, namesCluster, type PlaceOptions } from './place.ts'
 
 interface PlanOptions extends PlaceOptions, Pick<ReportOptions, 'report' | 'reportJson' | 'junit'> {
   readonly name?: string
@@ -28,30 +36,22 @@ interface PlanOptions extends PlaceOptions, Pick<ReportOptions, 'report' | 'repo
 }
 
 export function addPlan(program: Command, terminal: Terminal, setExit: SetExit): void {
-  const plan = addPlaceOptions(program.command('plan <file>'))
-  // The flags of a cluster are accepted only to say what has replaced them.
-  for (const option of plan.options) option.hideHelp()
-  plan
+  addPlaceOptions(program.command('plan <file>'))
     .summary('show what `up` would create')
     .description(
-      'For a Testnet, shows what `up` would create: nodes, regions, addresses on this machine, and links. For a ChaosExperiment, shows which nodes its faults hit, which sides they leave, which of them keep the quorum, and what would make the run inconclusive.',
+      'For a Testnet, shows what `up` would create: nodes, regions, addresses on this machine, and links; in a cluster, the pods that it selects. For a ChaosExperiment, shows which nodes its faults hit, which sides they leave, which of them keep the quorum, and what would make the run inconclusive.',
     )
     .option('--name <name>', 'use another name, as with `up`')
     .option(
       '--resolved',
       'only print the Testnet with the fields of its presets and its scripts, for kubectl, Helm or Argo CD',
     )
-    .option('--on <testnet>', 'the testnet for an experiment: a file, or the name of one on this machine')
+    .option('--on <testnet>', 'the testnet for an experiment: a file, or the name of one that runs')
     .option('--report <file>', 'check that `chaos run` could write its HTML report there')
     .option('--report-json <file>', 'the same for the verdict as JSON')
     .option('--junit <file>', 'the same for JUnit XML')
     .addOption(outputOption(['table', 'wide', 'yaml', 'json']))
     .action(async (file: string, options: PlanOptions) => {
-      if (!options.resolved && (options.context ?? options.namespace ?? options.kubeconfig))
-        throw new UsageError(
-          '`plan` no longer reads a cluster',
-          'leave out the flag, or see what would change with `trellis plan FILE --resolved | kubectl diff -f -`',
-        )
       const documents = readDocuments(experimentPath(file))
       if (options.resolved) {
         const document = readTestnetFile(file, options.name, documents)
@@ -62,28 +62,60 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       if (documents.every(({ kind }) => kind === 'ChaosExperiment'))
         return experimentPlan(file, documents, options, terminal, setExit)
       if (options.on !== undefined) throw new UsageError('--on is only for experiments', 'leave it out')
-      const { testnet } = readTestnetFile(file, options.name, documents)
-      const result = await previewHere(await resolveSelections(testnet, file, terminal.env), terminal.env)
+      const testnet = await withSelections(
+        readTestnetFile(file, options.name, documents).testnet,
+        file,
+        options,
+        terminal,
+      )
+      const result = await previewHere(testnet, terminal.env)
       const format = options.output ?? 'table'
       if (format === 'json' || format === 'yaml') terminal.out(encode(result, format))
       else terminal.out(planText(result, { wide: format === 'wide', columns: terminal.columns }))
     })
 }
 
+/** Returns the testnet with the containers or pods that it selects. */
+async function withSelections(
+  testnet: Testnet,
+  file: string,
+  options: PlaceOptions,
+  terminal: Terminal,
+): Promise<Testnet> {
+  if (selectsPods(testnet.spec) && namesCluster(options, terminal)) {
+    const { withSelectedPods } = await import('../../sdk/cluster/selected-pods.ts')
+    return await callDriver(options, terminal, (_driver, _progress, stop, cluster) =>
+      withSelectedPods(cluster!, testnet, stop),
+    )
+  }
+  if (!(options.context ?? options.namespace ?? options.kubeconfig))
+    return await resolveSelections(testnet, file, terminal.env)
+  throw new UsageError(
+    '`plan` reads a cluster only for a Testnet with `pods`',
+    'leave out the flag, or see what would change with `trellis plan FILE --resolved | kubectl diff -f -`',
+  )
+}
+
 async function experimentPlan(
   file: string,
   documents: readonly ParsedDocument<Resource>[],
-  { on, output = 'table' }: PlanOptions,
+  { on, output = 'table', ...place }: PlanOptions,
   terminal: Terminal,
   setExit: SetExit,
 ): Promise<void> {
   const document = readExperiment(file, documents)
   const { metadata, spec } = document.value
-  const runs = planRuns(
-    document,
-    localTestnetUnderTest(await readResolved(on ?? spec.testnet, terminal.env), terminal.env),
-    Date.now(),
-  )
+  const target = namesCluster(place, terminal) && readTestnetOrName(on ?? spec.testnet)
+  const runs =
+    target && (typeof target === 'string' || selectsPods(target.spec))
+      ? await callDriver(place, terminal, (driver, _progress, stop) =>
+          driver.plan({ document, file, on: target }, stop),
+        )
+      : planRuns(
+          document,
+          localTestnetUnderTest(await readResolved(on ?? spec.testnet, terminal.env), terminal.env),
+          Date.now(),
+        )
   const all = {
     experiment: metadata.name,
     testnet: runs[0]?.plan.testnet,

@@ -17,7 +17,7 @@ export class AttachedObserver {
   constructor(parts: Pick<NodeObserverParts, 'config' | 'createApi' | 'log' | 'node'>) {
     this.observer = new NodeObserver({
       ...parts,
-      onGone: () => this.#beginAgain(),
+      onGone: () => this.beginAgain(),
       lagMs: () => this.#lateness.worstMs,
     })
     void this.observer.start()
@@ -29,7 +29,7 @@ export class AttachedObserver {
     const answers = async (): Promise<boolean> => (await this.#answers()) || (hasEnded && (await this.#answers()))
     for (const deadline = Date.now() + SILENT_WITHIN_MS; await answers(); await pause(RETRY_MS))
       if (Date.now() >= deadline) return false
-    if (hasEnded) this.#beginAgain()
+    if (hasEnded) this.beginAgain()
     else this.observer.watch.expire()
     return true
   }
@@ -44,7 +44,8 @@ export class AttachedObserver {
     return (await Promise.race([head, pause(ANSWERS_WITHIN_MS)])) !== undefined
   }
 
-  #beginAgain(): void {
+  /** Forgets what the node has said, because it has ended. */
+  beginAgain(): void {
     this.observer.reset()
     void this.observer.start()
   }

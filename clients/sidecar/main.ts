@@ -1,5 +1,5 @@
 // The process that supervises and observes clients. `main.ts --config FILE...` is the first process of a client's pod.
-// With `--shared` it serves all clients of a testnet on one machine (shared.ts).
+// With `--shared` it serves all clients of a testnet on one machine (shared.ts), and with `--observe` it only reads a selected pod.
 import { IMAGE_ENV_VARIABLE } from '../../api/pod-layout.ts'
 import { configFiles } from '../../runtime/config.ts'
 import { podTracer } from '../../runtime/supervisor/containers/spawn.ts'
@@ -13,6 +13,8 @@ const [first, path] = process.argv.slice(2)
 containDefects()
 if (first === '--install' && path !== undefined) installSidecar(path)
 else if (first === '--shared') serveTestnet()
+else if (first === '--observe')
+  void import('../observer/pod/process.ts').then(({ observePod }) => observePod(process.argv.slice(3)))
 else
   void supervisePod(dataDir => {
     const tracer = podTracer()

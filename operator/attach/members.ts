@@ -1,6 +1,8 @@
 // Decides which pods of a namespace are the nodes of a Testnet that selects them. Pure.
+
 import { ATTACH_ALLOWED, ATTACH_LABEL, type PodMember } from '../../api/pod-members.ts'
 import type { TestnetGroup } from '../../api/testnet.ts'
+import { compareNaturally } from '../../testnet/selected.ts'
 import { ownerLabels, TESTNET_LABEL } from '../build/names.ts'
 import type { Namespace, Pod } from '../runtime/resource.ts'
 
@@ -33,7 +35,7 @@ export function nodeContainerName({ container, port }: PodSelection, { metadata,
 }
 
 /** Returns the controller whose replacements have other names. All ReplicaSets of a Deployment count as one. */
-function renamingOwner({ metadata }: Pod): string | undefined {
+export function renamingOwner({ metadata }: Pod): string | undefined {
   const owner = metadata.ownerReferences?.find(({ controller }) => controller)
   if (!owner || owner.kind === 'StatefulSet' || !metadata.generateName) return undefined
   return `${owner.kind}/${owner.name.replace(`-${metadata.labels?.['pod-template-hash']}`, '')}`
@@ -61,11 +63,8 @@ export function followPods(
   })
 }
 
-/** Pads the numbers in the pod's name, so that node-2 comes before node-10. */
-const sortKey = ({ metadata }: Pod): string => metadata.name.replace(/\d+/g, digits => digits.padStart(10, '0'))
-
 /** Returns the live pods that the group selects, in the order of their names. */
 export const livePodsOf = ({ pods: selection }: SelectingGroup, pods: readonly Pod[]): Pod[] =>
   pods
     .filter(pod => selection && isSelected(selection, pod) && isLivePod(pod))
-    .sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))
+    .sort((a, b) => compareNaturally(a.metadata.name, b.metadata.name))

@@ -46,10 +46,7 @@ export function configuration(input: BuildInput): Configuration {
     data: { [TESTNET_FILE]: JSON.stringify(of(expanded.nodes[0]!.name).testnet), ...(input.direct && DIRECT_ENTRY) },
   }
   bounded('ConfigMap', own.name, config.data, 'fewer genesis accounts, validators or nodes')
-  const admin = secret(own, {
-    [ADMIN_TOKEN]: adminToken,
-    [ADMIN_FILE]: JSON.stringify({ adminToken }),
-  })
+  const admin = adminSecret(own, adminToken)
   const groups = groupsOf(input).map(({ name, role, nodes, spec }) => {
     const meta = metadata(revisionObject(expanded.name, input.spec, spec), groupLabels(expanded.name, name, role))
     const file = (node: string) => `${podName(expanded.name, node)}.json`
@@ -83,6 +80,9 @@ export function configuration(input: BuildInput): Configuration {
 /** Returns the genesis in the text of TESTNET_FILE; undefined when it has no valid one. */
 export const genesisIn = (text: string | undefined): Genesis | undefined =>
   genesisSchema.safeParse((tryParseJson(text) as { genesis?: unknown } | undefined)?.genesis).data
+
+export const adminSecret = (metadata: Secret['metadata'], adminToken: string): Secret =>
+  secret(metadata, { [ADMIN_TOKEN]: adminToken, [ADMIN_FILE]: JSON.stringify({ adminToken }) })
 
 export const secret = (metadata: Secret['metadata'], texts: Readonly<Record<string, string>>): Secret => ({
   metadata,

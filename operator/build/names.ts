@@ -29,7 +29,7 @@ export const environmentSecret = (testnet: string, group: string): string => `${
 /** Returns the name that a StatefulSet gives the pod. A service is the first and only pod of its own. */
 export const podName = (testnet: string, node: string): string => `${testnet}-${node}${isNodeName(node) ? '' : '-0'}`
 /** Returns the pod that serves the ports of a node. For a selected pod, that is its observer. */
-export const podOfNode = (testnet: string, node: Pick<ProcessSpec, 'name' | 'group' | 'index' | 'attached'>): string =>
+export const podOfNode = (testnet: string, node: ProcessSpec): string =>
   podName(testnet, node.attached ? `${node.group}-${node.index}` : node.name)
 /** Returns the name of the node or the service that runs in a pod of the testnet. */
 export function nodeOfPod(testnet: string, { name, labels }: Pick<ObjectMeta, 'name' | 'labels'>): string {

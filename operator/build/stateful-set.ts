@@ -5,12 +5,12 @@ import type { PodOptions } from '../../api/pod-options.ts'
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { runsClients } from '../../api/testnet.ts'
 import { supervisorEnvironment } from '../../runtime/supervisor/become-supervisor.ts'
-import { SERVICE_PROGRAM } from '../../testnet/program.ts'
+import { bundleOf, flagsOf, SERVICE_PROGRAM } from '../../testnet/program.ts'
 import { longestStopMs } from '../../testnet/start-timeout.ts'
 import { digest } from '../runtime/drift.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
 import { clientPortsOf, METRICS_PATH_ANNOTATION, type PodClientPorts } from './client-ports.ts'
-import { ADMIN_FILE, GROUP_FILE, TESTNET_FILE } from './configuration.ts'
+import { ADMIN_FILE, ADMIN_TOKEN, GROUP_FILE, TESTNET_FILE } from './configuration.ts'
 import type { BuildInput, Group } from './input.ts'
 import {
   groupLabels,
@@ -52,12 +52,14 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   const annotations = {
     ...(settings.nodes.scrapeAnnotations && !group.spec.service && scrapeAnnotations(ports.http)),
     ...pod.annotations,
-    [REVISION_ANNOTATION]: groupRevision(spec, group.spec),
+    // An observer takes new settings while it runs.
+    ...(!group.spec.pods && { [REVISION_ANNOTATION]: groupRevision(spec, group.spec) }),
     ...(metrics && { [METRICS_PATH_ANNOTATION]: metrics.path }),
   }
+  const base = podSpec(input, group, workload, pod)
   const template = {
     metadata: { labels: { ...pod.labels, ...labels }, annotations },
-    spec: withContents(podSpec(input, group, workload, pod), input, group),
+    spec: withContents(group.spec.pods ? asObserver(base, input) : base, input, group),
   }
   return {
     metadata: {
@@ -158,6 +160,25 @@ function podSpec(input: BuildInput, group: Group, workload: PodWorkload, pod: Po
       ...(mountsSetup ? [setupVolume(owner)] : []),
     ],
   }
+}
+
+/** Turns the pod of a client into one that only observes a selected pod, with the sidecar of the node image. */
+function asObserver(
+  { initContainers: _, containers, volumes, ...pod }: PodSpec,
+  { spec, settings }: BuildInput,
+): PodSpec {
+  const { livenessProbe: _unsupervised, ...node } = containers[0]!
+  const observer = {
+    ...node,
+    image: settings.nodes.image,
+    command: ['/usr/local/bin/node', ...flagsOf(spec), `/app/${bundleOf(spec)}.js`],
+    args: ['--observe', `${CONFIG_DIR}/${ADMIN_TOKEN}`, String(ports.http), String(ports.admin)],
+    env: node.env!.filter(({ name }) => !name.startsWith('TRELLIS_')),
+    ports: node.ports!.filter(({ name }) => name === 'http' || name === 'admin'),
+    volumeMounts: [{ name: ADMIN_VOLUME, mountPath: CONFIG_DIR, readOnly: true }],
+    startupProbe: { tcpSocket: { port: 'admin' }, periodSeconds: 1, failureThreshold: 1_000_000 },
+  }
+  return { ...pod, containers: [observer], volumes: volumes!.filter(({ name }) => name === ADMIN_VOLUME) }
 }
 
 function container(

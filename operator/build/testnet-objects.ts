@@ -1,7 +1,7 @@
 // All objects of a testnet, in the order in which they are applied: first what pods need, then the pods. Pure.
 import { marked } from '../runtime/drift.ts'
 import { type ApiResource, type KubeObject, resources, type StatefulSet } from '../runtime/resource.ts'
-import { configuration } from './configuration.ts'
+import { adminSecret, configuration } from './configuration.ts'
 import { exposeIngress, exposePolicy, exposeRoutes, exposeService } from './expose.ts'
 import { type BuildInput, type Group, groupsOf } from './input.ts'
 import { bootstrapEntry, disruptionBudget, networkPolicy, nodesService } from './network.ts'
@@ -35,6 +35,24 @@ export function testnetObjects(input: BuildInput): WantedObject[] {
         ...exposing(input, group),
       ]
     }),
+  ]
+}
+
+/** Returns the objects of a Testnet that selects pods; none while a group has no member. Observers get their configuration by a call. */
+export function observerObjects(input: BuildInput): WantedObject[] {
+  if (!input.spec.groups.every(({ nodes }) => nodes)) return []
+  const { metadata, spec } = networkPolicy({ ...input, direct: false })
+  const egress = input.spec.groups.map(({ pods }) => ({
+    to: [{ podSelector: { matchLabels: pods!.labels } }],
+    ports: [{ protocol: 'TCP', port: pods!.port }],
+  }))
+  return [
+    want(resources.networkPolicies, { metadata, spec: { ...spec!, egress } }),
+    want(resources.services, nodesService(input)),
+    // The operator finds its Secrets by the ConfigMaps of the same names.
+    want(resources.configMaps, { metadata }),
+    want(resources.secrets, adminSecret(metadata, input.adminToken)),
+    ...groupsOf(input).map(group => want(resources.statefulSets, statefulSet(input, group))),
   ]
 }
 

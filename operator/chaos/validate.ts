@@ -1,5 +1,6 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
 
+import { selectsPods } from '../../api/pod-members.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
 import { blockIntervalOf, testnetDocument } from '../../api/testnet.ts'
 import { checkAgainst, checkNodeCount } from '../../chaos/experiment/check.ts'
@@ -30,6 +31,11 @@ export function whyNot(
   experiment: ValidExperiment,
   testnet: ValidTestnet,
 ): { reason: string; message: string } | undefined {
+  // Until then, selected pods and their weights may be missing. No run starts before it either.
+  const isProvisioned = testnet.status?.conditions?.some(
+    it => it.type === 'Provisioned' && it.status === 'True' && it.observedGeneration === testnet.metadata.generation,
+  )
+  if (selectsPods(testnet.spec) && !isProvisioned) return undefined
   const nodes = placements(testnetDocument(testnet))
   const tooLarge = checkNodeCount(nodes)
   if (tooLarge) return { reason: 'TooLarge', message: `${tooLarge.message}: ${tooLarge.fix}` }

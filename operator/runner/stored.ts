@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { selectsPods } from '../../api/pod-members.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type Testnet, testnetDocument } from '../../api/testnet.ts'
 import type { FaultSpec } from '../../chaos/experiment/schema.ts'
@@ -71,7 +72,7 @@ async function readTestnet(
   const { metadata, spec } = checked.valid
   const shared = await api.get(resources.configMaps, { ...name, name: testnetObject(name.name) }, signal)
   const genesis = genesisIn(shared.data?.[TESTNET_FILE])
-  if (!genesis)
+  if (!genesis && !selectsPods(spec))
     throw new InvalidInputError(`ConfigMap ${testnetObject(name.name)} has no genesis: wait until the testnet is ready`)
   const document = testnetDocument({ metadata, spec })
   return {

@@ -4,7 +4,7 @@ import { isHonest } from '../../api/attack.ts'
 import type { JoinTime } from '../../api/join-time.ts'
 import { followsChain } from '../../api/roles.ts'
 import { blockIntervalOf } from '../../api/testnet.ts'
-import { groupObject, podName } from '../build/names.ts'
+import { groupObject, podOfNode } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
 import { isForeign } from '../runtime/owner.ts'
 import { type Pod, resources, type StatefulSet } from '../runtime/resource.ts'
@@ -37,7 +37,10 @@ export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: n
   const awaited = awaitedGroups(world, now)
   const expected = ({ name, nodes }: Blueprint['groups'][number]) => (spec.suspend || awaited.has(name) ? [] : nodes)
   const names = groups.flatMap(group => expected(group).map(node => node.name))
-  const ready = names.filter(node => readyPods.has(podName(name, node)))
+  const readyNodes = new Set(
+    groups.flatMap(expected).flatMap(node => (readyPods.has(podOfNode(name, node)) ? node.name : [])),
+  )
+  for (const node of world.attachment?.unsettled ?? []) readyNodes.delete(node)
   const aside = new Set(groups.flatMap(group => (followsChain(group) ? [] : group.nodes.map(node => node.name))))
   const answersAmong = (some: readonly string[], heard: Rounds): PollAnswers =>
     answersOf(
@@ -62,15 +65,15 @@ export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: n
         template: (world.hold && set?.metadata.annotations?.[TEMPLATE_ANNOTATION]) ?? group.template,
         stored: set,
         pods: set ? podsOf(set, pods) : noPods,
-        ready: nodes.filter(node => readyPods.has(podName(name, node.name))).length,
+        ready: nodes.filter(node => readyNodes.has(node.name)).length,
       }
     }),
     answers: {
       ...answers,
       attackers: groups.flatMap(group => (isHonest(group) ? [] : group.nodes.map(node => node.name))),
     },
-    health: chainHealth(answersAmong(ready, rounds), blockIntervalMs),
-    waiting: names.filter(node => !readyPods.has(podName(name, node))),
+    health: chainHealth(answersAmong([...readyNodes], rounds), blockIntervalMs),
+    waiting: names.filter(node => !readyNodes.has(node)),
     awaited,
     blockIntervalMs,
   }

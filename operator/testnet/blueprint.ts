@@ -2,6 +2,7 @@
 
 import { API_VERSION } from '../../api/metadata.ts'
 import type { Genesis } from '../../api/node-config.ts'
+import { selectsPods } from '../../api/pod-members.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
@@ -10,7 +11,7 @@ import { checkConnections, connectsDirectly, startsDirect } from '../build/conne
 import { type Group, groupsOf } from '../build/input.ts'
 import { testnetObject } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
-import { testnetObjects, type WantedObject } from '../build/testnet-objects.ts'
+import { observerObjects, testnetObjects, type WantedObject } from '../build/testnet-objects.ts'
 import { checkFit } from '../build/unfit-spec.ts'
 import { storageOf } from '../build/workload.ts'
 import type { OperatorConfig } from '../config.ts'
@@ -97,9 +98,9 @@ function draw(world: TestnetWorld, genesis: Genesis | undefined, settings: Opera
   let objects: WantedObject[] | undefined
   let blocked: Blueprint['blocked']
   try {
-    const unfit = [...checkFit(spec, settings), ...checkConnections(input)]
+    const unfit = [...checkFit(spec, settings), ...(selectsPods(spec) ? [] : checkConnections(input))]
     if (unfit.length > 0) blocked = { reason: 'Invalid', message: problemLines(unfit).join('; ') }
-    else objects = testnetObjects(input)
+    else objects = selectsPods(spec) ? observerObjects(input) : testnetObjects(input)
   } catch (error) {
     if (!(error instanceof TooLargeError)) throw error
     blocked = { reason: 'TooLarge', message: error.message }

@@ -1,17 +1,19 @@
 // The Testnet controller: observe, plan, apply, report. It is level-based: a key is only a name, and each reconciliation
 // plans from the present state.
 
+import { selectsPods } from '../../api/pod-members.ts'
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { isService } from '../../api/roles.ts'
 import { blockIntervalOf } from '../../api/testnet.ts'
-import { nodeOfPod, ports, ROLE_LABEL } from '../build/names.ts'
+import { Attachment } from '../attach/attachment.ts'
+import { ports, ROLE_LABEL } from '../build/names.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { Api } from '../runtime/api.ts'
 import { ifFound, isNotFound, isRefusal } from '../runtime/api-error.ts'
 import type { ReconcileResult } from '../runtime/controller.ts'
 import type { EventRecorder } from '../runtime/events.ts'
-import { type ApiResource, type KubeObject, nameOf, resources } from '../runtime/resource.ts'
+import { type ApiResource, type KubeObject, keyOf, nameOf, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import { applyPlan } from './apply.ts'
 import { HeldSpecs } from './experiment-hold.ts'
@@ -19,11 +21,11 @@ import { ChainAccesses } from './exposure.ts'
 import { drawToken, observeTestnet, worldKey } from './observe.ts'
 import { OwnSecrets, readSecret, secretsBeside } from './own-secrets.ts'
 import { earliest, invalidPlan, Planner } from './plan.ts'
-import { isReady, isSupervised, isUp } from './pods.ts'
+import { isReady, isSupervised, isUp, nodeServedBy } from './pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './poller.ts'
 import { Refusals } from './refusals.ts'
 import { SetupKeeper } from './setup-keeper.ts'
-import { StoredTestnets, testnets, withReadableTestnetStatus } from './stored-testnet.ts'
+import { StoredTestnets, testnets, withMembers, withReadableTestnetStatus } from './stored-testnet.ts'
 import { routes, type Stores } from './stores.ts'
 import type { ExperimentHold, Notice, StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
 import { WriteMemory } from './write-memory.ts'
@@ -42,6 +44,10 @@ export interface ControllerParts {
   readonly recheckSecretsMs?: number | undefined
   /** The experiment that runs on a testnet; `unknown` until the experiments have been listed. */
   readonly experimentOn: (key: string) => ExperimentHold | 'unknown' | undefined
+  /** Called when a selected pod or the report of an observer has changed. */
+  readonly onChange: (key: string) => void
+  /** Ends the watches of selected pods. */
+  readonly closed: AbortSignal
 }
 
 /** What this process remembers of a testnet between two reconciliations. All of it may be lost. */
@@ -52,6 +58,7 @@ interface Memory {
   readonly refusals: Refusals
   readonly secrets: OwnSecrets
   statusWrittenAt: number | undefined
+  attachment?: Attachment
 }
 
 export class TestnetController {
@@ -77,6 +84,7 @@ export class TestnetController {
     // The garbage collector deletes its objects, because it owns them.
     if (!stored || stored.metadata.deletionTimestamp) {
       this.#parts.poller.forget(key)
+      this.#remembered.get(key)?.attachment?.stop()
       this.#remembered.delete(key)
       return {}
     }
@@ -90,13 +98,18 @@ export class TestnetController {
       await this.#report(stored, plan, of, signal)
       return { requeueAfterMs: plan.requeueAfterMs }
     }
-    const { world, plan } = await this.#observeAndPlan(checked.valid, of, signal)
+    const testnet = selectsPods(checked.valid.spec)
+      ? await this.#selectPods(key, checked.valid, of, signal)
+      : checked.valid
+    if (!testnet) return { requeueAfterMs: REQUEUE_MS }
+    const { world, plan } = await this.#observeAndPlan(testnet, of, signal)
     if (plan.expire) {
       const { namespace, name, uid } = stored.metadata
       await this.#parts.writer.delete(testnets, { namespace, name }, { uid }, signal)
       return {}
     }
     this.#parts.poller.follow(key, this.following(world))
+    of.attachment?.guideObservers(world)
     const outcome = await applyPlan(plan, {
       writer: this.#parts.writer,
       memory: this.memory,
@@ -108,7 +121,7 @@ export class TestnetController {
     const learned = of.refusals.learn(outcome, plan.apply, performance.now(), Math.random)
     // The status that says Ready must also have the addresses of what was just exposed.
     const hasExposed = outcome.taken.length > 0 && world.testnet.spec.groups.some(({ expose }) => expose)
-    const written = hasExposed ? this.#observe(checked.valid, of, []).stored : []
+    const written = hasExposed ? this.#observe(testnet, of, []).stored : []
     const after = { ...world, stored: new Map([...world.stored, ...written]), refusals: of.refusals.list() }
     const final = learned || hasExposed ? this.planner.plan(after, Date.now()) : plan
     await this.#report(
@@ -139,7 +152,7 @@ export class TestnetController {
   world(key: string): TestnetWorld | undefined {
     const stored = this.#stored(key)
     const checked = stored && this.#checked.check(stored)
-    return checked?.valid && this.#observe(checked.valid, this.#memoryOf(key, checked.valid), [])
+    return checked?.valid && this.#observe(withMembers(checked.valid), this.#memoryOf(key, checked.valid), [])
   }
 
   /** Which nodes to poll, and how often. */
@@ -147,7 +160,7 @@ export class TestnetController {
     const { name } = testnet.metadata
     const targets = pods.flatMap(pod =>
       isUp(pod) && !isService({ role: pod.metadata.labels?.[ROLE_LABEL] })
-        ? [{ name: nodeOfPod(name, pod.metadata), host: pod.status!.podIP!, port: ports.http }]
+        ? [{ name: nodeServedBy(testnet, pod), host: pod.status!.podIP!, port: ports.http }]
         : [],
     )
     const { status } = testnet
@@ -159,7 +172,7 @@ export class TestnetController {
       testnet: name,
       targets,
       unready: pods
-        .filter(pod => isSupervised(pod) && !isReady(pod))
+        .filter(pod => !selectsPods(testnet.spec) && isSupervised(pod) && !isReady(pod))
         .map(pod => ({ name: pod.metadata.name, host: pod.status!.podIP!, port: SUPERVISOR_PORT })),
       intervalMs: pollIntervalMs({ ...of, settled: converged }, pollTimes),
       apartMs: pollIntervalMs({ ...of, settled: true }, pollTimes),
@@ -177,6 +190,7 @@ export class TestnetController {
   #memoryOf(key: string, { metadata: { uid = '' } }: StoredTestnet): Memory {
     const known = this.#remembered.get(key)
     if (known?.uid === uid) return known
+    known?.attachment?.stop()
     const fresh = {
       uid,
       token: drawToken(),
@@ -188,16 +202,33 @@ export class TestnetController {
     return fresh
   }
 
+  /** Returns the testnet with the pods that it selects now as its nodes; undefined until they have been listed. */
+  async #selectPods(
+    key: string,
+    testnet: ValidTestnet,
+    of: Memory,
+    signal: AbortSignal,
+  ): Promise<ValidTestnet | undefined> {
+    const { api, onChange, closed } = this.#parts
+    of.attachment ??= new Attachment(api, () => onChange(key), closed)
+    const held = this.#hold(withMembers(testnet))
+    if (!(await of.attachment.select(held.hold ? held : { testnet }, signal))) return undefined
+    return withMembers(testnet, of.attachment.members)
+  }
+
+  #hold(testnet: ValidTestnet): Pick<TestnetWorld, 'testnet' | 'hold'> {
+    const experiment = this.#parts.experimentOn(keyOf(testnet.metadata))
+    return this.#held.hold(testnet, experiment === 'unknown' ? undefined : experiment, Date.now())
+  }
+
   #observe(
     testnet: ValidTestnet,
     of: Memory,
     found: readonly { resource: ApiResource; object: KubeObject }[],
   ): TestnetWorld {
-    const { stores, poller, experimentOn } = this.#parts
+    const { stores, poller } = this.#parts
     const { namespace, name } = testnet.metadata
-    const experiment = experimentOn(`${namespace}/${name}`)
-    const held = this.#held.hold(testnet, experiment === 'unknown' ? undefined : experiment, Date.now())
-    const world = observeTestnet(held, {
+    const world = observeTestnet(this.#hold(testnet), {
       stores,
       memory: this.memory,
       rounds: poller.rounds(`${namespace}/${name}`),
@@ -210,7 +241,7 @@ export class TestnetController {
       monotonic: performance.now(),
     })
     of.token = world.adminToken
-    return world
+    return { ...world, attachment: of.attachment?.stateOf(world.testnet) }
   }
 
   /**

@@ -1,14 +1,16 @@
 // The view of a node, from the state of its pod and from its own status.
+
 import { type JoinTime, joinText } from '../../api/join-time.ts'
 import type { NodeView, NodeViewState } from '../../api/read-api.ts'
 import { isTwin, TWIN_NOTE } from '../../api/roles.ts'
 import { reportedView } from '../../testnet/reported-view.ts'
 import type { ProcessSpec } from '../../testnet/spec.ts'
-import { podName, ports } from '../build/names.ts'
+import { nodeContainerName } from '../attach/members.ts'
+import { podOfNode, ports } from '../build/names.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { findingsByPod } from './causes.ts'
 import type { PodProblem } from './pod-problem.ts'
-import { isReady, isTerminating, nodeContainer } from './pods.ts'
+import { isReady, isTerminating, isUp, nodeContainer } from './pods.ts'
 import type { StatusAnswer, TestnetWorld } from './world.ts'
 
 /** Causes that do not disappear without a change. */
@@ -26,14 +28,17 @@ export function nodeViews(
   const { testnet, pods, rounds } = world
   const byName = new Map(pods.map(pod => [pod.metadata.name, pod]))
   const findings = findingsByPod(world, now)
-  return nodes.map(({ name, role, group, region, peerId }) => {
-    const pod = byName.get(podName(testnet.metadata.name, name))
+  return nodes.map(node => {
+    const { name, role, group, region, peerId } = node
+    const pod = byName.get(podOfNode(testnet.metadata.name, node))
     const finding = pod && findings.get(pod.metadata.name)
     const answer = rounds.latest.get(name)
     const status = answer?.status ?? rounds.earlier.get(name)?.status
     const joins = awaited.get(group)
     const silent = answer !== undefined && status === undefined && !isTwin({ role })
-    const state = joins ? 'not-joined' : stateOf(testnet.spec.suspend, pod, finding, silent)
+    // An observer is ready only while its node answers.
+    const isUnread = node.attached && silent && pod && isUp(pod)
+    const state = joins ? 'not-joined' : isUnread ? 'silent' : stateOf(testnet.spec.suspend, pod, finding, silent)
     const ip = pod?.status?.podIP
     return {
       name,
@@ -47,15 +52,28 @@ export function nodeViews(
       url: ip ? `http://${ip.includes(':') ? `[${ip}]` : ip}:${ports.http}` : '',
       pod: pod?.metadata.name ?? '',
       machine: pod?.spec?.nodeName ?? '',
+      ...(node.attached && selectedPodView(world, node)),
       reason: joins
         ? joinText(joins)
         : state === 'ready'
           ? isTwin({ role })
             ? TWIN_NOTE
             : ''
-          : (answer?.status?.storeFailure ?? reasonOf(state, finding, answer)),
+          : (answer?.status?.storeFailure ?? reasonOf(state, isUnread ? undefined : finding, answer)),
     }
   })
+}
+
+/** Returns the fields that describe the node's own pod instead of its observer. Only the leader watches that pod. */
+function selectedPodView(
+  { testnet, attachment }: TestnetWorld,
+  node: ProcessSpec,
+): Pick<NodeView, 'pod' | 'machine' | 'restarts'> {
+  const member = testnet.status?.members?.find(({ name }) => name === node.name)
+  const pod = attachment?.pods.find(({ metadata }) => metadata.uid === member?.uid)
+  const container = pod && nodeContainerName(testnet.spec.groups.find(({ name }) => name === node.group)!.pods!, pod)
+  const restarts = pod?.status?.containerStatuses?.find(({ name }) => name === container)?.restartCount ?? 0
+  return { pod: member?.pod ?? '', machine: pod?.spec?.nodeName ?? '', restarts }
 }
 
 function stateOf(

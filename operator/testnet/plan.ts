@@ -2,6 +2,7 @@
 
 import { type Condition, testnetConditions } from '../../api/conditions.ts'
 import { joinsText } from '../../api/join-time.ts'
+import { AIM_EVERY_MS } from '../../api/pod-members.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
@@ -68,6 +69,7 @@ export class Planner {
         ready,
         ...addressesOf(world, blueprint, name),
       })),
+      members: world.attachment?.members,
       answered: seen.answers.asked ? seen.answers.latest : undefined,
       previous: testnet.status,
     })
@@ -76,7 +78,12 @@ export class Planner {
       apply: changes.apply,
       remove: changes.remove,
       notices: transitions(testnet.status, status, blueprint.expanded.joinedAfterGenesis),
-      requeueAfterMs: earliest(leftMs, nextJoinMs(seen.awaited, now), settled ? undefined : REQUEUE_MS),
+      requeueAfterMs: earliest(
+        leftMs,
+        nextJoinMs(seen.awaited, now),
+        settled ? undefined : REQUEUE_MS,
+        world.attachment && AIM_EVERY_MS,
+      ),
     })
   }
 
@@ -143,13 +150,15 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
   const { joinedAfterGenesis } = blueprint.expanded
   const remarks = [joinedAfterGenesis.length === 0 ? '' : afterGenesis(joinedAfterGenesis), joinsText(seen.awaited)]
   const causes = causesOf(world, now)
+  const problem = world.attachment?.problem
   const ready = desired - seen.waiting.length
   const conditions = assessConditions({
     provision: {
       hold: holdOf(world, blueprint),
       suspended: spec.suspend,
       withoutStorage: blueprint.groups.filter(({ keepsData }) => !keepsData).map(({ name }) => name),
-      blocked: changes.blocked,
+      isAttached: world.attachment !== undefined,
+      blocked: changes.blocked ?? (problem && { reason: problem.reason, message: `${problem.what}: ${problem.fix}` }),
       causes,
       rollout: rollout.progress,
       desired,

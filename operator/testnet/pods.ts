@@ -1,4 +1,7 @@
 // Reads the state of a pod.
+
+import type { Testnet } from '../../api/testnet.ts'
+import { GROUP_LABEL, nodeOfPod } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { KubeObject, Pod, StatefulSet } from '../runtime/resource.ts'
 
@@ -55,3 +58,8 @@ export function podsOf({ metadata }: Pick<StatefulSet, 'metadata'>, pods: readon
     pod.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid),
   )
 }
+
+/** Returns the name of the node that runs in one of the testnet's own pods, or that this pod observes. */
+export const nodeServedBy = ({ metadata, spec }: KubeObject & Pick<Testnet, 'spec'>, pod: Pod): string =>
+  spec.groups.find(({ name }) => name === pod.metadata.labels?.[GROUP_LABEL])?.nodes?.[ordinalOf(pod)]?.name ??
+  nodeOfPod(metadata.name, pod.metadata)

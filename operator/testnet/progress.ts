@@ -19,6 +19,8 @@ const patienceMs: Readonly<Record<string, number>> = {
   // Refused objects are retried within 20 s, and a webhook or a service account may be just about to appear.
   AdmissionRefused: 30_000,
   GatewayApiMissing: 30_000,
+  NotOptedIn: 30_000,
+  WrongSelection: 30_000,
   // The kubelet has tried three times. A slow pull is no problem of this kind.
   ImagePull: 60_000,
   // The kubelet has tried four times.
@@ -27,6 +29,9 @@ const patienceMs: Readonly<Record<string, number>> = {
   CrashLoop: 120_000,
   WrongAdapter: 120_000,
   HeadsDiffer: 120_000,
+  // The same release may still be starting the selected pods.
+  PodsMissing: 300_000,
+  Unreadable: 300_000,
 }
 /** A fork ends only with further blocks, so a slow chain gets at least so many block intervals. */
 const FORK_BLOCKS = 20

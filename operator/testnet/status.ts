@@ -17,6 +17,7 @@ export interface StatusParts {
   readonly specDigest?: string
   readonly conditions: NonNullable<TestnetStatus['conditions']>
   readonly groups: NonNullable<TestnetStatus['groups']>
+  readonly members?: TestnetStatus['members']
   /** The statuses of the nodes that answered in the latest round; undefined before the first round of this process. */
   readonly answered: readonly NodeStatus[] | undefined
   /** The stored status, whose heights are kept until then. */
@@ -24,7 +25,7 @@ export interface StatusParts {
 }
 
 export function testnetStatus(parts: StatusParts): TestnetStatus {
-  const { generation, specDigest, conditions, groups, answered, previous } = parts
+  const { generation, specDigest, conditions, groups, members, answered, previous } = parts
   const desired = groups.reduce((total, group) => total + group.desired, 0)
   const ready = groups.reduce((total, group) => total + group.ready, 0)
   return {
@@ -33,6 +34,7 @@ export function testnetStatus(parts: StatusParts): TestnetStatus {
     conditions,
     nodes: { desired, ready, summary: `${ready}/${desired}` },
     groups,
+    ...(members && { members }),
     ...(answered || !previous ? chainStatus(answered ?? []) : chainOf(previous)),
   }
 }
@@ -97,6 +99,7 @@ function matters({
   conditions = [],
   nodes,
   groups = [],
+  members,
   headCount = 0,
   heads = [],
 }: TestnetStatus) {
@@ -106,6 +109,7 @@ function matters({
     conditions: conditions.map(({ type, status, reason, observedGeneration: of }) => [type, status, reason, of]),
     desired: nodes?.desired,
     groups: groups.map(({ ready: _, ...group }) => group),
+    members,
     headCount,
     // The number of members matters only when the network is split: that of a single head changes with every lost answer.
     split: headCount > 1 ? heads.map(({ members }) => members) : [],

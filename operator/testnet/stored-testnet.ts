@@ -1,8 +1,13 @@
 // The Testnet as the API server returns it, and whether this operator understands it.
+
 import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
+import { type PodMember, selectsPods } from '../../api/pod-members.ts'
 import { testnetStatusSchema } from '../../api/status.ts'
+import { testnetDocument } from '../../api/testnet.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { withSelected } from '../../testnet/selected.ts'
+import { digest } from '../runtime/drift.ts'
 import { resource } from '../runtime/resource.ts'
 import { type CheckedObject, checkStoredObject, withReadableStatus as readable } from '../stored-document.ts'
 import type { StoredTestnet, ValidTestnet } from './world.ts'
@@ -11,7 +16,33 @@ export const testnets = resource<StoredTestnet>(API_VERSION, 'Testnet', 'testnet
 
 export type CheckedTestnet = CheckedObject<ValidTestnet>
 
-export const checkStored = (stored: StoredTestnet): CheckedTestnet => checkStoredObject(testnetKind, stored)
+/** Checks the spec. The pods that the status lists become the `nodes` of their groups. */
+export function checkStored(stored: StoredTestnet): CheckedTestnet {
+  const checked = checkStoredObject(testnetKind, stored)
+  return checked.valid ? { valid: withMembers(checked.valid) } : checked
+}
+
+type Resolved = ReturnType<typeof withSelected>
+/** The last result for each spec, because a blueprint is cached by the identity of its spec. */
+const resolutions = new WeakMap<object, { readonly key: string; readonly resolved: Resolved }>()
+
+/** Returns the document with these members as its nodes. It does not change when a pod is replaced. */
+export function resolveMembers(testnet: ValidTestnet, members: readonly PodMember[]): Resolved {
+  const found = [...Map.groupBy(members, ({ group }) => group)].map(
+    ([group, own]) => [group, own.map(({ name, identity }) => ({ ...identity, name, source: name }))] as const,
+  )
+  const [key, known] = [digest(found), resolutions.get(testnet.spec)]
+  const resolved = known?.key === key ? known.resolved : withSelected(testnetDocument(testnet), new Map(found))
+  resolutions.set(testnet.spec, { key, resolved })
+  return resolved
+}
+
+/** Returns the testnet with its members as nodes, if they are valid. The spec in the plan of a run keeps its own. */
+export function withMembers(testnet: ValidTestnet, members = testnet.status?.members ?? []): ValidTestnet {
+  if (!selectsPods(testnet.spec) || testnet.spec.groups.some(({ nodes }) => nodes)) return testnet
+  const resolved = resolveMembers(testnet, members)
+  return 'value' in resolved ? { ...testnet, spec: resolved.value.spec } : testnet
+}
 
 /** The Testnet with the readable fields of its status. */
 export const withReadableTestnetStatus = (stored: StoredTestnet): StoredTestnet => readable(stored, testnetStatusSchema)
@@ -19,7 +50,7 @@ export const withReadableTestnetStatus = (stored: StoredTestnet): StoredTestnet 
 /** Testnets whose result is cached. */
 const MAX_REMEMBERED = 1_024
 
-/** Checks each generation of a Testnet once. */
+/** Checks each generation of a Testnet once. The spec is as the user wrote it, without members. */
 export class StoredTestnets {
   readonly #known = new RecentMap<
     string,
@@ -30,7 +61,7 @@ export class StoredTestnets {
     const { uid = '', generation } = stored.metadata
     const known = this.#known.get(uid)
     const same = known !== undefined && generation !== undefined && known.generation === generation
-    const checked = same ? known.checked : checkStored(stored)
+    const checked = same ? known.checked : checkStoredObject(testnetKind, stored)
     this.#known.set(uid, { generation, checked })
     return checked.valid ? { valid: { ...stored, spec: checked.valid.spec } } : checked
   }

@@ -16,6 +16,8 @@ export interface Provision {
   /** The experiment for which changes wait; undefined when none do. */
   readonly hold?: TestnetWorld['hold']
   readonly suspended: boolean
+  /** Whether its pods only observe those of others. */
+  readonly isAttached?: boolean
   /** Groups whose data is deleted with their pods. */
   readonly withoutStorage: readonly string[]
   /** Why no objects are applied; undefined when they are. */
@@ -76,7 +78,8 @@ function causeText({ message, pods }: Cause, others: readonly Cause[], desired: 
   return `${pods > 0 ? `${pods} of ${desired} pods, ` : ''}${message}${also && `. Also: ${also}`}`
 }
 
-function suspension({ withoutStorage }: Provision): string {
+function suspension({ withoutStorage, isAttached }: Provision): string {
+  if (isAttached) return 'no observer runs, and the selected pods are left alone'
   const lost =
     withoutStorage.length === 0 ? '' : `; ${some(withoutStorage)} will start without data, because it has no storage`
   return `no node runs, and stored data is kept${lost}`
@@ -102,7 +105,7 @@ export function assessConditions(input: ConditionInput): Condition[] {
     ...network.map(({ name, holds, code, reason }) => ({
       type: name,
       ...(provision.suspended
-        ? no('Suspended', 'no node runs')
+        ? no('Suspended', provision.isAttached ? 'no observer runs' : 'no node runs')
         : !answers.asked
           ? unchanged(before(name))
           : holds

@@ -2,10 +2,12 @@
 // poller, the pure `Planner` makes a `Plan` of it, and `applyPlan` writes that.
 
 import type { ChainAccess } from '../../api/access.ts'
+import type { PodMember } from '../../api/pod-members.ts'
 import type { PodTrouble } from '../../api/pod-supervisor.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { StatusAnswer } from '../../chaos/target/node-watcher.ts'
+import type { AttachProblem } from '../attach/selection.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { ApiResource, Event, KubeObject, PersistentVolumeClaim, Pod, StatefulSet } from '../runtime/resource.ts'
 import type { StoredObject } from '../stored-document.ts'
@@ -52,6 +54,17 @@ export interface TestnetWorld {
   readonly testnet: ValidTestnet
   /** The experiment that runs, and the changes of the spec that wait until it is over. */
   readonly hold?: (Omit<ExperimentHold, 'testnet'> & { readonly changes: readonly string[] }) | undefined
+  /** With `groups[].pods`. The world's own `pods` are then the observers. */
+  readonly attachment?:
+    | {
+        readonly members: PodMember[]
+        /** These include the pods of the members. */
+        readonly pods: readonly Pod[]
+        /** The nodes that have no pod or no identity, or whose observer has an old configuration. */
+        readonly unsettled: readonly string[]
+        readonly problem: AttachProblem | undefined
+      }
+    | undefined
   /** All stored objects whose names the testnet's objects have, also those of other owners, by `<plural>/<name>`. */
   readonly stored: ReadonlyMap<string, KubeObject>
   readonly statefulSets: readonly StatefulSet[]

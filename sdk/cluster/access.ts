@@ -1,7 +1,9 @@
 // How applications reach the nodes of a testnet in a cluster: from its pods by their names, or from this machine through tunnels.
+import { selectsPods } from '../../api/pod-members.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { endpointPorts } from '../../clients/presets/endpoints.ts'
 import { nodeHost, podName, ports } from '../../operator/build/names.ts'
+import { inUrl } from '../../operator/runner/pod-addresses.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { groupClient } from '../../testnet/endpoints.ts'
@@ -9,7 +11,10 @@ import { type TestnetAccess, testnetAccess, withoutAccess } from '../model/acces
 import type { NodeRow } from '../model/node-rows.ts'
 import type { WithNotes } from '../model/with-notes.ts'
 import type { Cluster } from './connect.ts'
+import { listNodePods } from './pods.ts'
 import { FORWARD_HOST, forwardPort } from './port-forward.ts'
+
+const LIST_WITHIN_MS = 30_000
 
 /** With `forwardUntil`, the endpoints are ports of this machine until that signal aborts. */
 export async function clusterAccess(
@@ -25,7 +30,28 @@ export async function clusterAccess(
     return withoutAccess(name, { ...rows, notes: [...rows.notes, note] })
   }
   const testnet = testnetDocument(valid)
+  const selected = selectsPods(valid.spec)
+    ? await listNodePods(cluster, stored, AbortSignal.timeout(LIST_WITHIN_MS))
+    : []
   return await testnetAccess(testnet, rows, async node => {
+    const { pods, nodes = [] } = valid.spec.groups.find(group => group.name === node.group) ?? {}
+    if (pods) {
+      const observer = `${node.group}-${nodes.findIndex(each => each.name === node.name)}`
+      const { metadata, status } = selected.find(each => each.node === node.name)?.pod ?? {}
+      if (!forwardUntil)
+        return {
+          host: nodeHost(name, observer, cluster.namespace),
+          http: ports.http,
+          podUrl: status?.podIP && `http://${inUrl(status.podIP)}:${pods.port}`,
+        }
+      const podUrl =
+        metadata && `http://${FORWARD_HOST}:${await forwardPort(cluster, metadata.name, pods.port, forwardUntil)}`
+      return {
+        host: FORWARD_HOST,
+        http: await forwardPort(cluster, podName(name, observer), ports.http, forwardUntil),
+        podUrl,
+      }
+    }
     const found = groupClient(testnet, node)
     const client = found ? endpointPorts(found) : {}
     if (!forwardUntil) return { host: nodeHost(name, node.name, cluster.namespace), http: ports.http, client }

@@ -1,7 +1,7 @@
 // Applies a Testnet to a cluster and waits until the operator reports it as ready.
 
-import { isAttached } from '../../api/attached.ts'
 import { timeoutsOf } from '../../api/exec.ts'
+import { ONLY_PODS, selectsPods } from '../../api/pod-members.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -27,6 +27,7 @@ const QUIET_MS = 10_000
 const NOT_WORKING_MS = 30_000
 /** Kubernetes restarts a container at once after its first crash, and waits 10 s after its second. */
 const SECOND_CRASH_MS = 5_000
+const ATTACH_MS = 10_000
 
 export type ApplyResult = 'created' | 'changed' | 'unchanged'
 
@@ -37,8 +38,9 @@ export async function applyTestnet(
   { force, dryRun = false }: { readonly force: boolean; readonly dryRun?: boolean },
   signal: AbortSignal,
 ): Promise<{ readonly testnet: StoredTestnet; readonly applied: ApplyResult }> {
-  if (isAttached(spec as Testnet['spec']))
-    throw new UsageError('the operator cannot attach to nodes that already run', 'leave out the cluster')
+  const { compose, groups } = spec as Testnet['spec']
+  if (compose || groups.some(({ nodes, containers, commands }) => nodes ?? containers ?? commands))
+    throw new UsageError(ONLY_PODS.message, ONLY_PODS.fix)
   // The operator would only say it in the status.
   const [problem] = checkStored({ metadata, spec } as StoredTestnet).problems ?? []
   if (problem !== undefined) throw new UsageError(problem, 'nothing was applied')
@@ -71,6 +73,8 @@ export function patienceMs({ metadata, status }: StoredTestnet): number {
   const has = (...reasons: string[]) => status?.conditions?.some(({ reason = '' }) => reasons.includes(reason))
   if (has('CrashLoop', 'OOMKilled')) return metadata.generation === 1 ? SECOND_CRASH_MS : NOT_WORKING_MS
   if (has('WrongAdapter')) return metadata.generation === 1 ? 0 : NOT_WORKING_MS
+  // The observer has already tried for ten seconds, and the operator takes a few to see a repair.
+  if (has('Unreadable', 'NotOptedIn', 'WrongSelection')) return ATTACH_MS
   return has('NotWorking') ? NOT_WORKING_MS : Number.POSITIVE_INFINITY
 }
 
@@ -85,6 +89,7 @@ export async function waitReady(
   const { name, uid, generation = 0 } = applied.metadata
   const timeoutMs = givenMs ?? clusterReadyMs(applied)
   const started = performance.now()
+  const down = `${cluster.command(`down ${name}`)} ${selectsPods(applied.spec as Testnet['spec']) ? 'detaches' : 'deletes it with its data'}`
   let last = applied
   let workedAt = started
   for (;;) {
@@ -97,16 +102,13 @@ export async function waitReady(
     const line = seen ? waitingFor(last.status ?? {}) : quietLine(cluster, performance.now() - started)
     onProgress(line)
     if (signal.aborted)
-      throw new InterruptedError(
-        `${name} is not ready yet: ${line}`,
-        `it keeps running without this command; ${cluster.command(`down ${name}`)} deletes it with its data`,
-      )
+      throw new InterruptedError(`${name} is not ready yet: ${line}`, `it keeps running without this command; ${down}`)
     const bearsMs = seen ? patienceMs(last) : Number.POSITIVE_INFINITY
     if (!Number.isFinite(bearsMs)) workedAt = performance.now()
     if (performance.now() - started > timeoutMs || performance.now() - workedAt > bearsMs)
       throw new UsageError(
         `${name} is not ready after ${Math.round(Math.min(timeoutMs, performance.now() - started) / 1_000)} s: ${line}`,
-        `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${cluster.command(`down ${name}`)} deletes it with its data`,
+        `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${down}`,
         'not-ready',
       )
     await pause(POLL_EVERY_MS, signal)

@@ -1,6 +1,9 @@
 // Testnets in a cluster: their objects from the API server, their nodes from the operator.
 
+import { notStartedByTrellis } from '../../api/attached.ts'
 import type { Branch } from '../../api/branch.ts'
+import { selectsPods } from '../../api/pod-members.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
@@ -23,6 +26,7 @@ import { chosenPods, podLogs } from './pod-logs.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
 import { recordInCluster } from './run.ts'
 import { findSearch, stopSearch } from './searches.ts'
+import { withSelectedPods } from './selected-pods.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
 import {
   chooseClusterTestnet,
@@ -60,6 +64,7 @@ export function clusterDriver(
           `testnet ${name} already exists ${cluster.place}`,
           `use it with \`--on ${name}\`, or choose another namespace with -n`,
         )
+      await withSelectedPods(cluster, document.testnet, stop, { mayGrow: true })
       // An abort must not leave a temporary testnet behind that nobody knows of.
       const { testnet, applied } = await applyTestnet(
         cluster,
@@ -80,7 +85,8 @@ export function clusterDriver(
     },
     plan: async ({ document, on }, stop) => {
       assertNotAborted(document.value)
-      if (typeof on !== 'string') return planRuns(document, { testnet: on, world: 'cluster' }, Date.now())
+      if (typeof on !== 'string')
+        return planRuns(document, { testnet: await withSelectedPods(cluster, on, stop), world: 'cluster' }, Date.now())
       return planRuns(document, await clusterTestnetUnderTest(cluster, on, stop), Date.now())
     },
     record: (request, progress, stop) => recordInCluster(cluster, env, request, progress, stop),
@@ -144,7 +150,7 @@ export function clusterDriver(
         )
       const testnet = await chooseClusterTestnet(cluster, name, stop)
       await takeDownTestnet(cluster, testnet, timeoutMs, onProgress, stop)
-      return { name: testnet.metadata.name, orphans: 0 }
+      return { name: testnet.metadata.name, orphans: 0, isDetached: selectsPods(testnet.spec as Testnet['spec']) }
     },
     save: async () => {
       throw new UsageError('only a testnet on this machine can be saved', 'in a cluster take snapshots of its volumes')
@@ -157,6 +163,8 @@ export function clusterDriver(
         )
       const testnet = await chooseClusterTestnet(cluster, named, stop)
       const { name } = testnet.metadata
+      if (selectsPods(testnet.spec as Testnet['spec']))
+        throw new UsageError(...notStartedByTrellis(name, 'restart one', 'use `kubectl delete pod`, or a fault'))
       const found = (await chosenPods(cluster, testnet, node, stop))[0]!
       const experiment = force ? undefined : await runningExperimentOn(cluster, testnet, stop)
       if (experiment !== undefined)

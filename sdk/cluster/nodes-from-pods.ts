@@ -14,6 +14,7 @@ import { operatorConfigSchema } from '../../operator/config.ts'
 import { ApiError } from '../../operator/runtime/api-error.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import { Planner } from '../../operator/testnet/plan.ts'
+import { nodeServedBy } from '../../operator/testnet/pods.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet, TestnetWorld, ValidTestnet } from '../../operator/testnet/world.ts'
 import { requestTrouble } from '../../runtime/supervisor/trouble.ts'
@@ -64,6 +65,7 @@ export async function nodesFromPods(
   const alone = (why: string): PodsView => ({ nodes, heads: undefined, source: `the pods alone: ${why}` })
   if (!running[0]) return alone('none of them runs')
   if (running.length > MAX_ASKED_NODES) return alone(`more than ${MAX_ASKED_NODES} nodes are not asked one by one`)
+  const serving = new Map(world.pods.map(pod => [nodeServedBy(valid, pod), pod.metadata.name]))
   if (await isForwardForbidden(cluster, running[0].pod, signal))
     return alone('heights, heads and peers need permission to `get` pods/portforward, which the role `edit` has')
   const troubles = new Map<string, PodTrouble>()
@@ -71,7 +73,7 @@ export async function nodesFromPods(
   const answers = await pLimit(MAX_TUNNELS).map(running, async ({ name, pod, state }) => {
     signal.throwIfAborted()
     const done = new AbortController()
-    const forward = (port: number) => forwardPort(cluster, pod, port, done.signal)
+    const forward = (port: number) => forwardPort(cluster, serving.get(name) ?? pod, port, done.signal)
     try {
       const trouble =
         state !== 'ready' && (await requestTrouble(FORWARD_HOST, await forward(SUPERVISOR_PORT), ANSWER_WITHIN_MS))

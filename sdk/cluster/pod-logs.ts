@@ -3,6 +3,7 @@
 import pLimit from 'p-limit'
 import { nearestOf } from '../../api/explain.ts'
 import { asWritten, type LogLine, parseLog } from '../../api/log-line.ts'
+import { selectsPods } from '../../api/pod-members.ts'
 import { runsClients } from '../../api/testnet.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { tryParseJson } from '../../foundation/json.ts'
@@ -18,7 +19,7 @@ import { byTime, MAX_MERGED_LINES, mergeLogs, noticeAt, withoutRuns } from '../l
 import { hasAllChosen, isFromSource, selectLines } from '../logs/select.ts'
 import { listExperiments } from './chaos-experiments.ts'
 import type { Cluster } from './connect.ts'
-import { listTestnetPods, type TestnetPod } from './pods.ts'
+import { listNodePods, type TestnetPod } from './pods.ts'
 import { chooseClusterTestnet } from './testnet-objects.ts'
 import { fetchText, followLines } from './text.ts'
 
@@ -60,9 +61,9 @@ export async function podLogs(
     throw new UsageError(`${pods.length} nodes are more than the ${MAX_FOLLOWED_PODS} that can be followed`, 'name one')
   const [parse, now] = [parserOf(testnet), Date.now()]
   const logs = await pLimit(MAX_AT_ONCE).map(pods, async each => {
-    let log = await fetchLog(cluster, each.pod, (request.tail ?? 0) + SPARE_LINES, signal)
+    let log = await fetchLog(cluster, each, (request.tail ?? 0) + SPARE_LINES, signal)
     if (!hasAllChosen(parse(each.node, log.stamped), request, now))
-      log = await fetchBoth(cluster, each.pod, linesPerPod(pods), signal)
+      log = await fetchBoth(cluster, each, linesPerPod(pods), signal)
     return { ...each, ...log, lines: selectLines(parse(each.node, log.stamped), request, now) }
   })
   onLines(mergeLogs(logs.map(({ lines }) => ({ size: lines.length, read: () => lines }))))
@@ -86,19 +87,24 @@ export async function tailPod(
   signal: AbortSignal,
 ): Promise<string[]> {
   const [chosen] = await chosenPods(cluster, testnet, node, signal)
-  const { stamped, problem } = await fetchLog(cluster, chosen!.pod, lines, signal)
+  const { stamped, problem } = await fetchLog(cluster, chosen!, lines, signal)
   return problem ? [`${node} has no log: ${problem}`] : asWritten(stamped.map(withoutStamp))
 }
 
 /** The log of a pod that has gone during a run. */
-export type FormerLog = Pick<TestnetPod, 'node' | 'pod'> & ServedLog
+export type FormerLog = TestnetPod & ServedLog
 
 /** Adds the last lines of a pod that is going to `saved`, until its container ends, and closes `cluster`. Never rejects. */
 export async function saveLog(cluster: Cluster, going: Omit<FormerLog, 'stamped'>, saved: FormerLog[]): Promise<void> {
   if (saved.length >= MAX_FORMER.pods) return cluster.close()
   const stamped: string[] = []
   saved.push({ ...going, stamped })
-  const query = { container: CONTAINER, follow: 'true', timestamps: 'true', tailLines: String(MAX_FORMER.lines) }
+  const query = {
+    container: going.container ?? CONTAINER,
+    follow: 'true',
+    timestamps: 'true',
+    tailLines: String(MAX_FORMER.lines),
+  }
   const signal = AbortSignal.timeout(RUN_LOGS_WITHIN_MS)
   let chars = 0
   await followLines(cluster, { path: logPath(going.pod), query, signal }, line => {
@@ -120,7 +126,7 @@ export async function podLogsOfRun(
 ): Promise<LogLine[]> {
   const signal = AbortSignal.any([AbortSignal.timeout(RUN_LOGS_WITHIN_MS), ...(stop ? [stop] : [])])
   const testnet = await chooseClusterTestnet(cluster, testnetOf(over), signal)
-  const pods = await listTestnetPods(cluster, testnet, signal)
+  const pods = await listNodePods(cluster, testnet, signal)
   const [parse, limit] = [parserOf(testnet), linesPerPod(pods)]
   const endAt = Date.parse(over.status?.endedAt ?? '') || Date.now()
   const startAt = record?.phases[0]?.at ?? endAt
@@ -129,10 +135,10 @@ export async function podLogsOfRun(
     .map(({ status }) => [status?.startedAt, status?.endedAt].map(time => Date.parse(time ?? '')))
     .filter(([, to]) => to! <= (Date.parse(over.status?.startedAt ?? '') || startAt) && to! < endAt)
   // A node may have no new pod yet.
-  const latest = new Map([...former, ...pods].map(({ node, pod }) => [node, pod]))
-  const logs = await pLimit(MAX_AT_ONCE).map([...latest], async ([node, pod]) => {
+  const latest = new Map([...former, ...pods].map(each => [each.node, each]))
+  const logs = await pLimit(MAX_AT_ONCE).map([...latest], async ([node, each]) => {
     // One log that is too long or too slow must not cost the others.
-    const { stamped, problem } = await fetchBoth(cluster, pod, limit, signal).catch(
+    const { stamped, problem } = await fetchBoth(cluster, each, limit, signal).catch(
       (error: Error): ServedLog => ({ stamped: [], problem: error.message }),
     )
     const saved = former
@@ -142,9 +148,9 @@ export async function podLogsOfRun(
     const lines = withoutRuns(upToEnd, earlier)
     const gaps = [
       problem && `the pod has no log: ${problem}`,
-      Date.parse(pod.metadata.creationTimestamp ?? '') > startAt &&
+      Date.parse(each.pod.metadata.creationTimestamp ?? '') > startAt &&
         `the pod was created after the run began; ${saved[0] ? 'the last lines of an earlier one come first' : 'the lines of an earlier one are gone'}`,
-      restartsOf(pod) > 1 && 'earlier lines are gone, because a kubelet keeps only those of the last two containers',
+      restartsOf(each) > 1 && 'earlier lines are gone, because a kubelet keeps only those of the last two containers',
       stamped.length >= limit && `only the last ${limit} lines of each container were read`,
     ].flatMap(text => (text ? noticeAt(lines[0] ?? { at: startAt, node }, text) : []))
     return { size: lines.length, read: () => [...gaps, ...lines] }
@@ -159,7 +165,7 @@ export async function chosenPods(
   node: string | undefined,
   signal: AbortSignal,
 ): Promise<TestnetPod[]> {
-  const pods = await listTestnetPods(cluster, testnet, signal)
+  const pods = await listNodePods(cluster, testnet, signal)
   if (node === undefined) return pods
   const chosen = pods.filter(each => each.node === node)
   if (chosen.length > 0) return chosen
@@ -180,8 +186,8 @@ const logPath = ({ metadata: { namespace, name } }: Pod): string =>
 /** Twice an equal share of the bound, because some logs are short. */
 const linesPerPod = (pods: readonly TestnetPod[]): number => Math.ceil(MAX_MERGED_LINES / Math.max(1, pods.length / 2))
 
-const restartsOf = ({ status }: Pod): number =>
-  status?.containerStatuses?.find(({ name }) => name === CONTAINER)?.restartCount ?? 0
+const restartsOf = ({ pod: { status }, container = CONTAINER }: TestnetPod): number =>
+  status?.containerStatuses?.find(({ name }) => name === container)?.restartCount ?? 0
 
 const stampOf = (line: string): string => line.slice(0, Math.max(0, line.indexOf(' ')))
 const withoutStamp = (line: string): string => line.slice(line.indexOf(' ') + 1)
@@ -189,19 +195,19 @@ const withoutStamp = (line: string): string => line.slice(line.indexOf(' ') + 1)
 /** Returns the function that reads served lines. The kubelet's time counts for those that have none of their own. */
 function parserOf(testnet: StoredTestnet) {
   const { valid } = checkStored(testnet)
-  const source = valid && runsClients(valid.spec) ? 'trellis' : 'client'
+  const source = valid && runsClients(valid.spec) && !selectsPods(valid.spec) ? 'trellis' : 'client'
   return (node: string, stamped: readonly string[]): LogLine[] =>
     stamped.flatMap(line => parseLog(withoutStamp(line), node, { source, endAt: Date.parse(stampOf(line)) }))
 }
 
 async function fetchLog(
   cluster: Cluster,
-  pod: Pod,
+  { pod, container = CONTAINER }: TestnetPod,
   lines: number,
   signal: AbortSignal,
   previous?: 'true',
 ): Promise<ServedLog> {
-  const query = { container: CONTAINER, timestamps: 'true', tailLines: String(lines), previous }
+  const query = { container, timestamps: 'true', tailLines: String(lines), previous }
   const { status, text } = await fetchText(cluster, { path: logPath(pod), query, signal })
   // 204: the log is empty.
   if (status === 200 || status === 204) return { stamped: text.split('\n').filter(line => STAMPED.test(line)) }
@@ -209,7 +215,7 @@ async function fetchLog(
 }
 
 /** Fetches the logs of the previous container and of the present one. While a restart is delayed, the kubelet serves the same for both. */
-async function fetchBoth(cluster: Cluster, pod: Pod, lines: number, signal: AbortSignal): Promise<ServedLog> {
+async function fetchBoth(cluster: Cluster, pod: TestnetPod, lines: number, signal: AbortSignal): Promise<ServedLog> {
   const present = await fetchLog(cluster, pod, lines, signal)
   if (restartsOf(pod) === 0) return present
   const { stamped } = await fetchLog(cluster, pod, lines, signal, 'true')
@@ -231,7 +237,7 @@ async function followAll(
   const failure = new AbortController()
   const stop = AbortSignal.any([signal, failure.signal])
   while (!stop.aborted) {
-    const pods = await listTestnetPods(cluster, testnet, stop).catch(ignoreDisconnect(stop))
+    const pods = await listNodePods(cluster, testnet, stop).catch(ignoreDisconnect(stop))
     for (const each of pods ?? []) {
       const { uid = '' } = each.pod.metadata
       if ((node !== undefined && each.node !== node) || followed.has(uid) || followed.size >= MAX_FOLLOWED_PODS)
@@ -250,14 +256,14 @@ async function followAll(
 /** Follows one pod through restarts of its container. The stamps of lines prevent repeats. */
 async function followOne(
   cluster: Cluster,
-  { node, pod }: TestnetPod,
+  { node, pod, container = CONTAINER }: TestnetPod,
   after: string,
   onLine: (node: string, line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   let last = after
   while (!signal.aborted) {
-    const query = { container: CONTAINER, follow: 'true', timestamps: 'true', sinceTime: last || undefined }
+    const query = { container, follow: 'true', timestamps: 'true', sinceTime: last || undefined }
     try {
       await followLines(cluster, { path: logPath(pod), query, signal }, line => {
         if (!STAMPED.test(line) || stampOf(line) <= last) return

@@ -1,6 +1,10 @@
 // The pods of a testnet, in the order of its groups.
+import { selectsPods } from '../../api/pod-members.ts'
+import { followPods, nodeContainerName } from '../../operator/attach/members.ts'
+import { sharedSelector } from '../../operator/attach/selection.ts'
 import { nodeOfPod, TESTNET_LABEL } from '../../operator/build/names.ts'
 import { type Pod, resources } from '../../operator/runtime/resource.ts'
+import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { Cluster } from './connect.ts'
 import { listAll } from './testnet-objects.ts'
@@ -9,8 +13,28 @@ export interface TestnetPod {
   /** The node's name in the testnet. */
   readonly node: string
   readonly pod: Pod
+  /** The node's container in a selected pod. */
+  readonly container?: string | undefined
 }
 
+/** Returns the pods in which the nodes run, whoever has made them. */
+export async function listNodePods(
+  cluster: Cluster,
+  testnet: StoredTestnet,
+  signal: AbortSignal,
+): Promise<TestnetPod[]> {
+  const { groups = [] } = checkStored(testnet).valid?.spec ?? {}
+  if (!selectsPods({ groups })) return await listTestnetPods(cluster, testnet, signal)
+  const selection = { namespace: cluster.namespace, labelSelector: sharedSelector(groups) }
+  const pods = await listAll(cluster, resources.pods, selection, signal)
+  return followPods(testnet.status?.members ?? [], groups, pods).flatMap(member => {
+    const pod = pods.find(({ metadata }) => metadata.uid === member.uid)
+    const group = groups.find(({ name }) => name === member.group)
+    return pod && group ? { node: member.name, pod, container: nodeContainerName(group.pods!, pod) } : []
+  })
+}
+
+/** Returns the pods that the operator has made for the testnet. */
 export async function listTestnetPods(
   cluster: Cluster,
   { metadata, spec }: StoredTestnet,

@@ -92,7 +92,7 @@ export class ClusterTestnet {
 
   /** Returns a new one whenever the spec has changed. */
   #followerOf(stored: StoredTestnet | undefined): ChainFollower | undefined {
-    const version = `${stored?.metadata.uid} ${stored?.metadata.generation}`
+    const version = `${stored?.metadata.uid} ${stored?.metadata.generation} ${stored?.status?.specDigest}`
     if (stored && version !== this.#followed?.version) {
       const { valid } = checkStored(stored)
       this.#followed = { version, follower: valid && ChainFollower.of(testnetDocument(valid)) }

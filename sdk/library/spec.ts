@@ -606,7 +606,7 @@ export interface TestnetDocument {
        */
       role: 'bootstrap' | 'validator' | 'miner' | 'full' | 'light' | 'load' | 'attacker' | 'twin'
       /**
-       * Number of nodes. All groups together may have 5000. Default: `1`. From 1 to 5000.
+       * Number of nodes. All groups together may have 5000. With `pods`: the least number of pods. Default: `1`. From 1 to 5000.
        */
       count?: number
       /**
@@ -636,6 +636,10 @@ export interface TestnetDocument {
          * The id by which its peers list it. Default: what its API says, or else its name. At most 128 characters.
          */
         peerId?: string
+        /**
+         * Set by Trellis: the selected container, service or pod. At most 253 characters.
+         */
+        source?: string
       }[]
       /**
        * The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.
@@ -665,6 +669,12 @@ export interface TestnetDocument {
          * The port at which each node serves its API inside its container. It need not be published. From 1 to 65535.
          */
         port: number
+        /**
+         * By the name of each node, the address or key by which blocks name its validator, if its API does not say.
+         */
+        validators?: {
+          [k: string]: string
+        }
       }
       /**
        * The nodes are pods that already run. Their namespace must have opted in.
@@ -684,6 +694,12 @@ export interface TestnetDocument {
          * The port at which each node serves its API inside its container. It need not be published. From 1 to 65535.
          */
         port: number
+        /**
+         * By the name of each node, the address or key by which blocks name its validator, if its API does not say.
+         */
+        validators?: {
+          [k: string]: string
+        }
       }
       /**
        * With `nodes`: your commands, through which faults act on one node. They run in the folder of this file, and may contain the node's `{name}`, `{index}`, `{url}`, `{host}` and `{port}`.
@@ -1387,6 +1403,12 @@ export interface TestnetDocument {
              * On Kubernetes: the container image with the client. Default: the group's `image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
              */
             image?: string
+            /**
+             * In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`. At most 8 items.
+             *
+             * @maxItems 8
+             */
+            dataPaths?: string[]
             /**
              * Further arguments, after those of the preset or of `exec.command`. They, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
              *

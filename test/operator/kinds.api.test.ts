@@ -64,8 +64,9 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     '%s holds what the server takes, or lacks the image of its client',
     async (file, document) => {
       const { status, body } = await create(document, document.kind)
+      if (file.startsWith('attach/pods/')) return expect(status, body.message).toBe(201)
       if (file.startsWith('attach/') && document.kind === 'Testnet')
-        return expect(body.message).toContain('cannot attach to nodes that already run')
+        return expect(body.message).toContain('do not work in a cluster')
       if (file === 'attach/fork.yaml') return expect(body.message).toContain('name the image')
       // A cluster replaces images, and these examples replace arguments.
       if (file.startsWith('cosmos/upgrade') && document.kind === 'ChaosExperiment')

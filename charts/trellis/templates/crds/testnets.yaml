@@ -1383,7 +1383,7 @@ spec:
                         description: "What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/how-it-works/built-in-node.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/guides/byzantine.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/guides/byzantine.md)."
                       count:
                         default: 1
-                        description: "Number of nodes. All groups together may have 5000. Default: `1`. From 1 to 5000."
+                        description: "Number of nodes. All groups together may have 5000. With `pods`: the least number of pods. Default: `1`. From 1 to 5000."
                         type: integer
                         minimum: 1
                         maximum: 5000
@@ -1420,6 +1420,11 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 128
+                            source:
+                              description: "Set by Trellis: the selected container, service or pod. At most 253 characters."
+                              type: string
+                              minLength: 1
+                              maxLength: 253
                           required:
                             - name
                             - url
@@ -1459,6 +1464,13 @@ spec:
                             minimum: 1
                             maximum: 65535
                             description: The port at which each node serves its API inside its container. It need not be published. From 1 to 65535.
+                          validators:
+                            description: By the name of each node, the address or key by which blocks name its validator, if its API does not say.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 128
                         required:
                           - port
                         description: The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.
@@ -1481,10 +1493,21 @@ spec:
                             minimum: 1
                             maximum: 65535
                             description: The port at which each node serves its API inside its container. It need not be published. From 1 to 65535.
+                          validators:
+                            description: By the name of each node, the address or key by which blocks name its validator, if its API does not say.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 128
                         required:
                           - labels
                           - port
                         description: The nodes are pods that already run. Their namespace must have opted in.
+                        x-kubernetes-validations:
+                          - rule: size(self.labels) > 0
+                            message: "would select every pod: name at least one label"
+                            fieldPath: .labels
                       commands:
                         type: object
                         properties:
@@ -2417,9 +2440,15 @@ spec:
                       - name
                       - role
                     x-kubernetes-validations:
-                      - rule: "!has(self.nodes) && !has(self.commands)"
-                        message: "the operator cannot attach to nodes that already run: use trellis up on a machine that reaches them"
+                      - rule: "!has(self.nodes)"
+                        message: "`nodes`, `commands`, `containers` and `compose` do not work in a cluster: select pods with `pods`, or run `trellis up` without a cluster"
                         fieldPath: .nodes
+                      - rule: "!has(self.commands)"
+                        message: "`nodes`, `commands`, `containers` and `compose` do not work in a cluster: select pods with `pods`, or run `trellis up` without a cluster"
+                        fieldPath: .commands
+                      - rule: "!has(self.containers)"
+                        message: "`nodes`, `commands`, `containers` and `compose` do not work in a cluster: select pods with `pods`, or run `trellis up` without a cluster"
+                        fieldPath: .containers
                       - rule: (self.role == 'miner' || self.role == 'validator') || self.role == 'attacker' || !has(self.weight)
                         message: applies to role miner or validator only, or to attackers
                         fieldPath: .weight
@@ -2994,6 +3023,18 @@ spec:
                 - groups
               description: The chain, the network and the nodes to run.
               x-kubernetes-validations:
+                - rule: "!has(self.compose)"
+                  message: "`nodes`, `commands`, `containers` and `compose` do not work in a cluster: select pods with `pods`, or run `trellis up` without a cluster"
+                  fieldPath: .compose
+                - rule: self.groups.all(g, has(g.pods) == has(self.groups[0].pods))
+                  message: either all groups have `pods`, or none
+                  fieldPath: .groups
+                - rule: has(self.groups[0].pods) == has(oldSelf.groups[0].pods)
+                  message: "`pods` cannot be added or removed: create a new testnet"
+                  fieldPath: .groups
+                - rule: "!has(self.groups[0].pods) || self.chain.?protocol.orValue('') == 'exec'"
+                  message: "must be exec with `pods`: write that, or apply what `trellis plan FILE --resolved` prints"
+                  fieldPath: .chain.protocol
                 - rule: self.groups.all(g, !has(g.region) || self.network.regions.exists(r, r.name == g.region))
                   message: spec.network.regions lacks the region of a group
                   fieldPath: .groups
@@ -3003,7 +3044,7 @@ spec:
                 - rule: self.groups.map(g, g.count).sum() <= 5000
                   message: more than 5000 nodes
                   fieldPath: .groups
-                - rule: self.groups.exists(g, (g.role == 'miner' || g.role == 'validator'))
+                - rule: has(self.groups[0].pods) || self.groups.exists(g, (g.role == 'miner' || g.role == 'validator'))
                   message: "no group produces blocks: add a group of role miner or validator"
                   fieldPath: .groups
                 - rule: self.groups.filter(g, (g.role == 'miner' || g.role == 'validator')).map(g, g.count).sum() <= 4096
@@ -3027,7 +3068,7 @@ spec:
                 - rule: self.network.topology.shape != 'random' || self.network.topology.?degree.orValue(0) < self.groups.filter(g, g.role != 'light').map(g, g.count).sum()
                   message: must be below the number of nodes
                   fieldPath: .network.topology.degree
-                - rule: self.network.topology.shape != 'ring' || self.groups.filter(g, g.role != 'light').map(g, g.count).sum() >= 3
+                - rule: self.network.topology.shape != 'ring' || has(self.groups[0].pods) || self.groups.filter(g, g.role != 'light').map(g, g.count).sum() >= 3
                   message: "a ring needs 3 nodes: add nodes or write full"
                   fieldPath: .network.topology.shape
                 - rule: "!(self.network.topology.shape in ['full', 'star']) || self.groups.filter(g, g.role != 'light').map(g, g.count).sum() <= 65"
@@ -3114,7 +3155,7 @@ spec:
                 - rule: (self.groups.filter(g, g.role == 'load').map(g, g.count).sum() * self.?load.?accounts.orValue(32) + 64) * self.chain.genesis.balance + self.chain.genesis.accounts.map(a, a.balance).sum() <= 9007199254740991
                   message: "the balances of all accounts add up to more than 9007199254740991: lower the balances"
                   fieldPath: .chain.genesis
-                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image))"
+                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image) || has(group.pods))"
                   message: "is missing: in a cluster, this protocol needs an image with the client"
                   fieldPath: .image
                 - rule: (has(self.seed)) == (has(oldSelf.seed)) && (!(has(self.seed)) || !(has(oldSelf.seed)) || self.seed == oldSelf.seed)
@@ -3252,6 +3293,64 @@ spec:
                       - name
                       - desired
                       - ready
+                  x-kubernetes-list-type: atomic
+                members:
+                  description: The pods that `groups[].pods` selects. No node joins or leaves this list during an experiment. At most 256 items.
+                  maxItems: 256
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 63
+                        description: Name of the node in faults and verdicts, which is that of its first pod. At most 63 characters.
+                      group:
+                        type: string
+                        maxLength: 63
+                        description: The group that selects it. At most 63 characters.
+                      pod:
+                        type: string
+                        maxLength: 253
+                        description: Name of its latest pod. At most 253 characters.
+                      uid:
+                        type: string
+                        maxLength: 64
+                        description: The uid of that pod. At most 64 characters.
+                      owner:
+                        description: The controller that would replace the pod under another name. At most 320 characters.
+                        type: string
+                        maxLength: 320
+                      goneSince:
+                        description: Since when it has had no pod. At most 64 characters.
+                        type: string
+                        maxLength: 64
+                        format: date-time
+                        pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
+                      identity:
+                        description: What the node has said of itself. Absent until it has answered.
+                        type: object
+                        properties:
+                          peerId:
+                            description: The id by which its peers list it, if its API says. At most 128 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 128
+                          validator:
+                            description: The address or key of its validator, if its API says. At most 128 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 128
+                          weight:
+                            description: The weight of that validator. At least 1.
+                            type: integer
+                            minimum: 1
+                            maximum: 9007199254740991
+                    required:
+                      - name
+                      - group
+                      - pod
+                      - uid
                   x-kubernetes-list-type: atomic
                 height:
                   description: Block heights of the nodes that answer. While nothing else changes, they are updated every 5s, and up to every 30s if the operator serves more than ten testnets.

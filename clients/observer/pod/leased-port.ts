@@ -1,0 +1,47 @@
+// The only way from an observer to its pod: a port on loopback that is open while the pod's address is leased (ADR 119).
+import { connect, createServer, type Socket } from 'node:net'
+
+const MAX_CONNECTIONS = 64
+/** The kernel would wait for minutes for a pod that is gone, or behind a policy that drops packets. */
+const CONNECT_WITHIN_MS = 5_000
+
+interface HostPort {
+  readonly host: string
+  readonly port: number
+}
+
+export class LeasedPort {
+  /** Why the last connection to the pod could not be opened. */
+  failure: 'refused' | 'unanswered' | undefined
+
+  /** Forwards connections until the signal aborts, which also ends the open ones. */
+  constructor(own: HostPort, pod: HostPort, onRefused: () => void, signal: AbortSignal) {
+    const open = new Set<Socket>()
+    const server = createServer({ noDelay: true }, outer => {
+      const inner = connect({ ...pod, noDelay: true, timeout: CONNECT_WITHIN_MS })
+      open.add(outer)
+      inner.on('connect', () => {
+        inner.setTimeout(0)
+        this.failure = undefined
+      })
+      inner.on('timeout', () => outer.resetAndDestroy())
+      inner.on('error', ({ code, syscall }: NodeJS.ErrnoException) => {
+        if (syscall === 'connect') this.failure = code === 'ECONNREFUSED' ? 'refused' : 'unanswered'
+        if (code === 'ECONNREFUSED') onRefused()
+        if (!outer.destroyed) outer.resetAndDestroy()
+      })
+      outer.on('error', () => {})
+      outer.on('close', () => {
+        if (inner.connecting) this.failure = 'unanswered'
+        open.delete(outer)
+        inner.destroy()
+      })
+      outer.pipe(inner).pipe(outer)
+    })
+    server.maxConnections = MAX_CONNECTIONS
+    server.listen({ ...own, signal })
+    signal.addEventListener('abort', () => {
+      for (const socket of open) socket.destroy()
+    })
+  }
+}

@@ -1,0 +1,151 @@
+// The observer of one selected pod. It starts blank: the operator sends it the Testnet, and the address of the pod (ADR 119).
+import { json, Router } from 'express'
+import pLimit from 'p-limit'
+import { z } from 'zod'
+import { testnetKind } from '../../../api/check/testnet.ts'
+import { checkPlain } from '../../../api/parse.ts'
+import {
+  AIM_EVERY_MS,
+  AIM_LEASE_MS,
+  type ObserverAim,
+  type ObserverReport,
+  observerAimSchema,
+  observerRoutes,
+} from '../../../api/pod-members.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { isLoopbackAddress, startAdminServer } from '../../../runtime/http/admin.ts'
+import { HttpError } from '../../../runtime/http/errors.ts'
+import { expand } from '../../../testnet/expand.ts'
+import { observerConfigs } from '../listed/configs.ts'
+import { identifyNode, type NotIdentified } from '../listed/identify.ts'
+import { serveAttached } from '../listed/serve.ts'
+import type { ObservedNode } from '../observed-node.ts'
+import { LeasedPort } from './leased-port.ts'
+
+const MAX_BODY_BYTES = 2 * 1_024 * 1_024
+/** A node that cannot be read for this long has a problem. */
+const ANSWER_WITHIN_MS = 10_000
+const CHECK_EVERY_MS = 1_000
+/** The operator decides again when a runner has missed two calls. */
+const RUNNER_DECIDES_MS = 2.5 * AIM_EVERY_MS
+const FIRST_UNPRIVILEGED_PORT = 1_024
+
+const settingsSchema = z.object({ revision: z.string().max(64), node: z.string(), testnet: z.looseObject({}) })
+
+const connectionProblems = {
+  refused: [
+    'refuses connections',
+    'make its API listen on 0.0.0.0 instead of loopback, or correct `pods.port`; its log shows whether it runs',
+  ],
+  unanswered: [
+    'cannot be reached',
+    'let your NetworkPolicies admit the pods with the label trellis.dev/testnet at that port',
+  ],
+} as const
+
+export interface PodObserverOptions {
+  readonly host: string
+  readonly http: number
+  readonly admin: number
+  readonly token: string
+}
+
+interface Observed extends Awaited<ReturnType<typeof serveAttached>> {
+  readonly config: ObservedNode
+  readonly revision: string
+  /** The port of the pod, and the place on loopback that leads to it. */
+  readonly port: number
+  readonly entry: { readonly host: string; readonly port: number }
+}
+
+export class PodObserver {
+  readonly #options: PodObserverOptions
+  #observed: Observed | undefined
+  #reading: ({ readonly key: string; readonly end: AbortController } & ObserverReport) | undefined
+  #lease: NodeJS.Timeout | undefined
+  #runnerAt = Number.NEGATIVE_INFINITY
+
+  constructor(options: PodObserverOptions) {
+    this.#options = options
+  }
+
+  /** Opens the administration port. */
+  async start(): Promise<void> {
+    const [routes, inTurn] = [Router(), pLimit(1)]
+    const put = (path: string, answer: (body: unknown) => unknown) =>
+      routes.put(
+        path,
+        json({ limit: MAX_BODY_BYTES }),
+        async ({ body }, response) => void response.json((await answer(body)) ?? null),
+      )
+    put(observerRoutes.node, body => inTurn(() => this.#configure(settingsSchema.parse(body))))
+    put(observerRoutes.aim, body => inTurn(() => this.#aim(observerAimSchema.parse(body))))
+    put(observerRoutes.silence, body => this.#observed?.attached.confirmSilence(Object(body).hasEnded === true))
+    routes.use((request, response, next) => (this.#observed ? this.#observed.routes(request, response, next) : next()))
+    await startAdminServer({ ...this.#options, port: this.#options.admin, routes, onDefect: console.error })
+  }
+
+  async #configure({ revision, node, testnet }: z.infer<typeof settingsSchema>): Promise<void> {
+    if (revision === this.#observed?.revision) return
+    // These rules refuse commands and files.
+    const checked = checkPlain(testnetKind, testnet)
+    if ('violations' in checked) throw new HttpError('bad-request', JSON.stringify(checked.violations[0]))
+    const { port } = checked.value.spec.groups.find(({ nodes }) => nodes?.some(({ name }) => name === node))!.pods!
+    const { host, http, admin } = this.#options
+    // Some clients compare the Host header with their own port.
+    const isFree = port >= FIRST_UNPRIVILEGED_PORT && port !== http && port !== admin
+    const entry = { host: isLoopbackAddress(host) ? host : '127.0.0.1', port: isFree ? port : admin + 1 }
+    const places = { dataDirOf: () => '/', commandOf: () => [], urlOf: () => `http://${entry.host}:${entry.port}` }
+    const config = observerConfigs(expand(checked.value), places).find(({ name }) => name === node)!
+    this.#endReading()
+    await this.#observed?.close()
+    this.#observed = { ...(await serveAttached(config, { host, http })), config, revision, port, entry }
+  }
+
+  #aim({ by, pod, node }: ObserverAim): ObserverReport {
+    const observed = this.#observed
+    const key = observed && pod && (node ?? observed.config.name) === observed.config.name ? `${pod.uid} ${pod.ip}` : ''
+    if (by === 'runner') this.#runnerAt = performance.now()
+    if (by === 'runner' || performance.now() - this.#runnerAt > RUNNER_DECIDES_MS) {
+      if (key !== this.#reading?.key) this.#endReading()
+      if (key && !this.#reading) void this.#read(observed!, key, pod!.ip)
+    }
+    if (key !== this.#reading?.key) return { revision: observed?.revision }
+    clearTimeout(this.#lease)
+    this.#lease = setTimeout(() => this.#endReading(), AIM_LEASE_MS)
+    return { revision: observed!.revision, identity: this.#reading.identity, problem: this.#reading.problem }
+  }
+
+  /** Opens the way to the pod. Asks the node who it is, at first and after each silence. */
+  async #read({ config, entry, port, attached }: Observed, key: string, host: string): Promise<void> {
+    this.#reading = { key, end: new AbortController() }
+    const [reading, { signal }, { view }] = [this.#reading, this.#reading.end, attached.observer]
+    // The reader takes a closed port for the end of its node, but sees only a reset here.
+    const onRefused = () => attached.observer.watch.startedWith && attached.beginAgain()
+    const way = new LeasedPort(entry, { host, port }, onRefused, signal)
+    for (; !signal.aborted; await pause(CHECK_EVERY_MS, signal)) {
+      if (reading.identity && !reading.problem && view.ready()) continue
+      try {
+        reading.identity = await identifyNode(config, ANSWER_WITHIN_MS, signal)
+        const what = view.problem()
+        reading.problem = what
+          ? { what: `${config.name}: ${what}`, fix: 'see its log, or correct `client.exec`' }
+          : undefined
+      } catch (error) {
+        const [state, fix = (error as NotIdentified).fix ?? 'correct `client.exec`'] = way.failure
+          ? connectionProblems[way.failure]
+          : []
+        reading.problem = { what: state ? `${config.name} ${state} at port ${port}` : (error as Error).message, fix }
+      }
+    }
+  }
+
+  #endReading(): void {
+    if (!this.#reading) return
+    clearTimeout(this.#lease)
+    this.#reading.end.abort()
+    this.#reading = undefined
+    // The next pod may have any chain.
+    this.#observed!.attached.beginAgain()
+  }
+}

@@ -1,0 +1,16 @@
+// The first process of an observer's pod.
+import { subscribe } from 'node:diagnostics_channel'
+import { readFileSync } from 'node:fs'
+import type { ClientRequest } from 'node:http'
+import { PodObserver } from './pod-observer.ts'
+
+export async function observePod([tokenFile, http, admin, host = '0.0.0.0']: readonly string[]): Promise<void> {
+  // An expression in a mapping can compute any URL, and not every cluster enforces NetworkPolicies.
+  subscribe('http.client.request.created', message => {
+    const { request } = message as { request: ClientRequest }
+    if (request.host !== (host === '0.0.0.0' ? '127.0.0.1' : host))
+      request.destroy(new Error(`an observer sends requests only to its pod, not to ${request.host}`))
+  })
+  const token = readFileSync(tokenFile!, 'utf8')
+  await new PodObserver({ host, http: Number(http), admin: Number(admin), token }).start()
+}

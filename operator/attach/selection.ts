@@ -1,0 +1,103 @@
+// Resolves the selections of a Testnet into its members, or says why it cannot. The operator and the command share it. Pure.
+
+import { formatPath } from '../../api/errors.ts'
+import { ATTACH_ALLOWED, ATTACH_LABEL, MAX_POD_MEMBERS, type PodMember } from '../../api/pod-members.ts'
+import type { TestnetGroup } from '../../api/testnet.ts'
+import { plural } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import { compareNaturally, nodeNameFor } from '../../testnet/selected.ts'
+import type { Pod } from '../runtime/resource.ts'
+import { resolveMembers } from '../testnet/stored-testnet.ts'
+import type { ValidTestnet } from '../testnet/world.ts'
+import { followPods, isLivePod, isSelected, livePodsOf, nodeContainerName, renamingOwner } from './members.ts'
+
+/** A node without a pod stays a member for this long, because its controller may be about to replace the pod. */
+export const MEMBER_GRACE_MS = 30_000
+
+type Group = Pick<TestnetGroup, 'name' | 'pods' | 'count'>
+
+export interface AttachProblem {
+  readonly reason: 'NotOptedIn' | 'PodsMissing' | 'WrongSelection' | 'Unreadable'
+  readonly what: string
+  readonly fix: string
+}
+
+export const notOptedIn = (namespace: string): AttachProblem => ({
+  reason: 'NotOptedIn',
+  what: `namespace ${namespace} does not allow Trellis to attach to its pods`,
+  fix: `have its owner run \`kubectl label namespace ${namespace} ${ATTACH_LABEL}=${ATTACH_ALLOWED}\``,
+})
+
+/** Returns the selector of the labels that all these groups demand. */
+export const sharedSelector = (groups: readonly Group[]): string =>
+  Object.entries(groups[0]!.pods!.labels)
+    .filter(([label, value]) => groups.every(({ pods }) => pods!.labels[label] === value))
+    .map(pair => pair.join('='))
+    .join(',')
+
+/** Returns the members after pods have been replaced, added and removed. `now`: milliseconds since the epoch. */
+export function nextMembers(
+  before: readonly PodMember[],
+  groups: readonly Group[],
+  pods: readonly Pod[],
+  now: number,
+): PodMember[] {
+  const kept = followPods(before, groups, pods).flatMap(({ goneSince = new Date(now).toISOString(), ...member }) => {
+    const group = groups.find(({ name }) => name === member.group)
+    const pod = pods.find(({ metadata }) => metadata.uid === member.uid)
+    if (!group || (pod && !isSelected(group.pods!, pod))) return []
+    // A StatefulSet replaces a pod only when it has ended, however long that takes.
+    if (pod && (isLivePod(pod) || pod.metadata.deletionTimestamp)) return member
+    return now - Date.parse(goneSince) < MEMBER_GRACE_MS ? { ...member, goneSince } : []
+  })
+  const names = new Set([...groups, ...kept].map(({ name }) => name))
+  return groups.flatMap(group => {
+    const own = kept.filter(member => member.group === group.name)
+    const added = livePodsOf(group, pods).filter(({ metadata }) => !own.some(({ pod }) => pod === metadata.name))
+    // In the order of `plan`, whichever pod came first.
+    return [...own, ...added.map(pod => newMember(group.name, pod, names))].sort((a, b) =>
+      compareNaturally(a.name, b.name),
+    )
+  })
+}
+
+/** Adds the name of the new node to `taken`. */
+function newMember(group: string, pod: Pod, taken: Set<string>): PodMember {
+  const [{ name, uid }, owner] = [pod.metadata, renamingOwner(pod)]
+  const node = nodeNameFor(name, taken)
+  taken.add(node)
+  return { name: node, group, pod: name, uid: uid!, ...(owner && { owner }) }
+}
+
+/** Returns the first reason why these members cannot be the nodes of the groups. */
+export function selectionProblem(
+  members: readonly PodMember[],
+  testnet: ValidTestnet,
+  pods: readonly Pod[],
+): AttachProblem | undefined {
+  const { groups } = testnet.spec
+  const wrong = (what: string, fix: string): AttachProblem => ({ reason: 'WrongSelection', what, fix })
+  if (members.length > MAX_POD_MEMBERS) return wrong(`more than ${MAX_POD_MEMBERS} pods are selected`, 'add labels')
+  for (const [index, group] of groups.entries())
+    for (const pod of livePodsOf(group, pods)) {
+      const selects = `spec.groups[${index}].pods selects ${pod.metadata.name}`
+      const other = groups.find(each => each !== group && isSelected(each.pods!, pod))
+      if (other) return wrong(`${selects}, and so does group ${other.name}`, 'add a label that tells the groups apart')
+      // Its observer could otherwise call any port of that machine.
+      if (pod.spec?.hostNetwork)
+        return wrong(`${selects}, which uses the network of its machine`, 'run it without `hostNetwork`')
+      const containers = listed(pod.spec!.containers.map(({ name }) => name))
+      if (!nodeContainerName(group.pods!, pod))
+        return wrong(`${selects}, whose containers are ${containers}`, "name the node's in `pods.container`")
+    }
+  for (const [index, group] of groups.entries()) {
+    const found = members.filter(member => member.group === group.name).length
+    if (found >= group.count) continue
+    const amount = found === 0 ? 'no pod' : `${plural(found, 'pod')}, but \`count\` is ${group.count}`
+    const fix = `start the pods in the Testnet's namespace, or compare ${sharedSelector([group])} with \`kubectl get pods --show-labels\``
+    return { reason: 'PodsMissing', what: `spec.groups[${index}].pods selects ${amount}`, fix }
+  }
+  const resolved = resolveMembers(testnet, members)
+  const [first] = 'violations' in resolved ? resolved.violations : []
+  return first && wrong(`${formatPath(first.path)} ${first.message}`, first.fix)
+}
