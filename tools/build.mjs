@@ -143,7 +143,7 @@ await bundleInParts('node')
 await bundle({
   entryPoints: {
     'node-webrtc': '@libp2p/webrtc',
-    ...entryPointsOf('keeper'),
+    ...entryPointsOf('keeper', 'dial-agent'),
     ...entryPointsOf('pod-main', 'throttle-child', 'signature-worker', 'execution', 'agent'),
   },
 })
@@ -153,6 +153,7 @@ await bundleInParts('operator', {
 })
 await bundleInParts('sidecar')
 await bundleInParts('network')
+await bundleInParts('engine-agent')
 // The simulator runs the same nodes, with other modules below them.
 const simulated = stubs('sim/stubs', {
   'classic-level': 'level',

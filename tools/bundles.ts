@@ -19,6 +19,8 @@ export const bundleSources = {
   runner: ['sdk/jobs/runner/main.ts'],
   results: ['operator/results/main.ts'],
   agent: ['operator/agent/main.ts'],
+  'engine-agent': ['local/containers/agent/main.ts', 'local/containers/agent/dialer.ts'],
+  'dial-agent': ['local/containers/agent/dialer.ts'],
   sim: ['sim/main.ts', 'sim/stubs'],
   trellis: ['cli/main.ts'],
   'trellis-runtime': ['cli/print-runtime.ts'],

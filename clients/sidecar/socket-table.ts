@@ -31,7 +31,7 @@ const parseSockets = (table: string): SocketEntry[] =>
   }))
 
 /** Returns the sockets in the network of a node. A table is missing without IPv6, and when the node has ended. */
-export const readSockets = ({ procFolder }: NodeProcess, protocol: 'tcp' | 'udp'): SocketEntry[] =>
+export const readSockets = ({ procFolder }: Pick<NodeProcess, 'procFolder'>, protocol: 'tcp' | 'udp'): SocketEntry[] =>
   [protocol, `${protocol}6`].flatMap(table => {
     try {
       return parseSockets(readFileSync(`${procFolder}/net/${table}`, 'utf8'))

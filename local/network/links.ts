@@ -1,11 +1,11 @@
-// Applies link rows in the network process: those of a run, and the permanent links between regions. A net agent for each node
+// Applies link rows in the network process or in an engine's agent: those of a run, and the permanent links between regions. A net agent for each node
 // writes the kernel's rules, and the delay line does what netem would.
 
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { agentExperiment, faultStatus } from '../../chaos/injector/agent-links.ts'
 import { LeaseHistory } from '../../chaos/injector/lease-history.ts'
-import { Agent } from '../../runtime/network/agent.ts'
+import { Agent, type AgentOptions } from '../../runtime/network/agent.ts'
 import { type DelayLine, overloadText } from '../../runtime/network/delay-line.ts'
 import { KernelRefused } from '../../runtime/network/kernel.ts'
 import { LineDelays } from '../../runtime/network/line-delays.ts'
@@ -22,7 +22,14 @@ const REGIONS = { id: 'regions', leaseMs: 3_600_000, renewMs: 600_000 }
 const GRACE_MS = 2_000
 const REPORT_DROPS_MS = 10_000
 
-type Testnet = Pick<TestnetRecord, 'nodes' | 'regionLinks'>
+export type LinkedTestnet = Pick<TestnetRecord, 'nodes' | 'regionLinks'>
+export type RowHolder = Pick<Agent, 'hold' | 'end'>
+
+/** The network namespaces of the nodes. */
+export interface NodeNetworks {
+  startLine(): Promise<DelayLine>
+  startAgent(node: string, options: AgentOptions, line: DelayLine | undefined): Promise<RowHolder>
+}
 
 /** A row of the present run. */
 interface Installed {
@@ -37,32 +44,39 @@ interface Installed {
 const claimOf = (experiment: string) => ({ experiment, notAfter: Number.MAX_SAFE_INTEGER })
 
 export class Links implements LinkCalls {
-  readonly #testnet: Testnet
+  readonly #testnet: LinkedTestnet
+  readonly #networks: NodeNetworks
   readonly #primitives: readonly Primitive[]
   readonly #line: DelayLine | undefined
-  readonly #agents = new Map<string, Promise<Agent>>()
+  readonly #agents = new Map<string, Promise<RowHolder>>()
   readonly #installed = new Map<string, Installed>()
   /** Agents refuse a row that has ended, so each run has names of its own. */
   #run = 0
 
-  private constructor(testnet: Testnet, primitives: readonly Primitive[], line?: DelayLine) {
+  private constructor(
+    testnet: LinkedTestnet,
+    networks: NodeNetworks,
+    primitives: readonly Primitive[],
+    line?: DelayLine,
+  ) {
     this.#testnet = testnet
+    this.#networks = networks
     this.#primitives = line ? withDelayLine(primitives) : primitives
     this.#line = line
   }
 
   /** Resolves when the links between regions are in force. @throws when the kernel cannot apply them */
-  static async start(testnet: Testnet): Promise<Links> {
+  static async start(testnet: LinkedTestnet, networks = ownNamespaces(testnet)): Promise<Links> {
     const primitives = await tryPrimitives()
     const lacksNetem = primitives.some(primitive => isNetem(primitive) && !primitive.present)
     const line = lacksNetem
-      ? await startHubLine(testnet.nodes.length).catch(error => {
+      ? await networks.startLine().catch(error => {
           if (!(error instanceof KernelRefused)) throw error
           console.error(`no delay line in the place of netem: ${error.message}`)
           return undefined
         })
       : undefined
-    const links = new Links(testnet, primitives, line)
+    const links = new Links(testnet, networks, primitives, line)
     if (!testnet.regionLinks) return links
     await links.#putRegions()
     setInterval(() => links.#putRegions().catch(error => console.error(String(error))), REGIONS.renewMs)
@@ -117,7 +131,7 @@ export class Links implements LinkCalls {
     const peersIn = (region: string, except: string) =>
       nodes
         .filter(node => node.region === region && node.name !== except)
-        .map(({ name, peerId, inside }) => ({ name, peerId, host: inside!.host }))
+        .map(({ name, peerId, inside }) => ({ name, peerId, host: inside?.host ?? name }))
     await Promise.all(
       nodes.map(({ name, region }) => {
         const own = regionLinks.filter(({ from }) => from === region)
@@ -127,22 +141,20 @@ export class Links implements LinkCalls {
     )
   }
 
-  #agentOf(node: string): Promise<Agent> {
-    const known = this.#agents.get(node)
-    if (known) return known
-    const options = { namespace: namespaceOf(node), primitives: () => this.#primitives, maxLeaseMs: REGIONS.leaseMs }
-    const { inside } = this.#testnet.nodes.find(({ name }) => name === node)!
-    const delays = this.#line && new LineDelays(this.#line, inside!.host)
-    const agent = Agent.start({
-      ...options,
-      delays,
-      graceMs: GRACE_MS,
-      log: (text, fields) => console.error(node, text, fields),
-    })
-    this.#agents.set(node, agent)
-    return agent
+  #agentOf(node: string): Promise<RowHolder> {
+    const log: AgentOptions['log'] = (text, fields) => console.error(node, text, fields)
+    const options = { primitives: () => this.#primitives, maxLeaseMs: REGIONS.leaseMs, graceMs: GRACE_MS, log }
+    return this.#agents.getOrInsertComputed(node, () => this.#networks.startAgent(node, options, this.#line))
   }
 }
+
+const ownNamespaces = ({ nodes }: LinkedTestnet): NodeNetworks => ({
+  startLine: () => startHubLine(nodes.length),
+  startAgent(node, options, line) {
+    const { inside } = nodes.find(({ name }) => name === node)!
+    return Agent.start({ ...options, namespace: namespaceOf(node), delays: line && new LineDelays(line, inside!.host) })
+  },
+})
 
 /** Links between regions have no verdict that would tell. The supervisor logs it. */
 function reportDrops(line: DelayLine): void {

@@ -3,7 +3,7 @@
 
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { HttpError } from '../../runtime/http/errors.ts'
-import { toolsIn } from '../../runtime/network/kernel.ts'
+import { addressesIn } from '../../runtime/network/kernel.ts'
 import type { Device } from '../../runtime/network/tc-commands.ts'
 
 /** The requests for all pods of a machine come together, and share one walk through /proc. */
@@ -77,7 +77,7 @@ export async function openPodNetwork(uid: string, address: string): Promise<PodN
       // The pid may have passed to another process since the walk.
       if (tried.has(ino) || !podUidsIn(textOf(pid, 'cgroup')).has(uid)) continue
       tried.add(ino)
-      device = await deviceWith(address, file)
+      device = (await addressesIn(file)).find(own => own.address === address)?.device
       if (device)
         return { file, address, device, isCurrent: () => namespaceOf(pid) === ino, close: () => closeSync(descriptor) }
     } finally {
@@ -86,12 +86,4 @@ export async function openPodNetwork(uid: string, address: string): Promise<PodN
   }
   const reason = 'the pod is starting or ending, or its runtime is a sandbox with a kernel of its own'
   throw new HttpError('unavailable', `no process of the pod has its address: ${reason}`)
-}
-
-async function deviceWith(address: string, namespace: string): Promise<Device | undefined> {
-  const text = await toolsIn(namespace)('ip', ['-j', 'address'])
-  const devices = JSON.parse(text) as { ifname: string; mtu: number; addr_info?: { local: string }[] }[]
-  const found = devices.find(({ addr_info = [] }) => addr_info.some(({ local }) => local === address))
-  // The name becomes part of scripts.
-  return found && /^[\w.-]+$/.test(found.ifname) ? { name: found.ifname, mtu: found.mtu } : undefined
 }

@@ -1,6 +1,6 @@
 // Delays, reorders and corrupts packets where the kernel lacks netem. A rule sends the packets of slow links into a VXLAN tunnel
 // that ends at UDP sockets of this process, which returns each packet when it is due. Other packets never leave the kernel.
-// local/network/hub-line.ts and operator/agent/pod-delays.ts make the rule, and line-delays.ts brings the rows.
+// local/network/hub-line.ts and pod-delays.ts make the rule, and line-delays.ts brings the rows.
 
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'

@@ -35,6 +35,21 @@ export const toolsIn =
 export const runIp = (namespace: string | undefined, commands: readonly string[]): Promise<string> =>
   run(namespace, 'ip', ['-batch', '-'], `${commands.join('\n')}\n`)
 
+/** Returns the addresses of a namespace outside loopback, each with its device. @throws KernelRefused */
+export async function addressesIn(namespace: string) {
+  const devices: { ifname: string; mtu: number; addr_info?: { local: string; scope: string }[] }[] = JSON.parse(
+    await run(namespace, 'ip', ['-j', 'address'], ''),
+  )
+  // The name of a device becomes part of scripts.
+  return devices
+    .filter(({ ifname }) => /^[\w.-]+$/.test(ifname))
+    .flatMap(({ ifname: name, mtu, addr_info = [] }) =>
+      addr_info.flatMap(({ local, scope }) =>
+        scope === 'host' ? [] : { address: local, isGlobal: scope !== 'link', device: { name, mtu } },
+      ),
+    )
+}
+
 async function run(namespace: string | undefined, tool: Tool, args: readonly string[], input: string): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const refuse = (reason: string, missing?: boolean): void => reject(new KernelRefused(tool, args, reason, missing))

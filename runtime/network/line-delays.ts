@@ -6,7 +6,7 @@ import { pair } from './frames.ts'
 import type { ActiveRow } from './parts.ts'
 
 /** Returns the links of a row that need the line. */
-export const slowLinks = ({ row }: ActiveRow): { readonly host: string; readonly link: Link }[] =>
+export const slowLinks = ({ row }: Pick<ActiveRow, 'row'>): { readonly host: string; readonly link: Link }[] =>
   row.classes.flatMap(({ direction, link, peers }) => {
     const { line } = splitForLine(link)
     return direction === 'in' || isOpen(line) ? [] : peers.map(({ host }) => ({ host, link: line }))

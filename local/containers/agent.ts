@@ -1,0 +1,292 @@
+// The supervisor's side of the agent: the container through which Trellis reaches, breaks and cleans up the others (ADR 114).
+import { once } from 'node:events'
+import { createServer, type Server } from 'node:net'
+import { createInterface } from 'node:readline'
+import type { Duplex } from 'node:stream'
+import type Dockerode from 'dockerode'
+import { pause } from '../../foundation/pause.ts'
+import { LocalError } from '../errors.ts'
+import type { LinkedTestnet } from '../network/links.ts'
+import type { LinkCalls } from '../network/protocol.ts'
+import { undoHold } from './agent/holds.ts'
+import {
+  type AgentLaunch,
+  awaitEarlierAgent,
+  HELPER_SETTINGS,
+  type LaunchedAgent,
+  launchAgent,
+} from './agent/launch.ts'
+import { HEARTBEAT_MS, type HoldKind, joinStreams } from './agent/protocol.ts'
+import { type Engine, engineMessage, unlessMissing } from './engine.ts'
+import { OWNER_LABEL, removeOwned } from './labels.ts'
+
+const MAX_CONNECTIONS = 1_024
+const NOTICE_END_MS = 2_000
+
+export interface EngineAgentOptions extends AgentLaunch {
+  /** Reports that the agent has ended before `close`. */
+  readonly onLost: (what: string) => void
+}
+
+interface Tracked {
+  readonly id: string
+  readonly gatePorts: readonly number[] | undefined
+  /** Resolves with the life of the container in whose network the agent is. */
+  readonly entered: Promise<string | undefined>
+}
+
+const lifeOf = (info?: Dockerode.ContainerInspectInfo): string | undefined =>
+  info && ['running', 'paused'].includes(info.State.Status) ? `${info.Id} ${info.State.StartedAt}` : undefined
+
+function refusalOf({
+  HostConfig: { NetworkMode = '' },
+  NetworkSettings,
+}: Dockerode.ContainerInspectInfo): string | undefined {
+  if (NetworkMode === 'host' || NetworkSettings.Networks?.host) return "uses the network of the engine's host"
+  return /^(container|ns):/.test(NetworkMode) ? 'uses the network of another container' : undefined
+}
+
+export class EngineAgent {
+  readonly #engine: Engine
+  readonly #options: EngineAgentOptions
+  readonly #agent: LaunchedAgent
+  readonly #tracked = new Map<string, Tracked>()
+  readonly #held = new Map<string, HoldKind>()
+  /** The nodes that have had rules. */
+  readonly #linked = new Set<string>()
+  readonly #ending = new AbortController()
+  /** How far the engine's clock is ahead of ours. */
+  #aheadMs = 0
+  #closed: Promise<void> | undefined
+
+  private constructor(engine: Engine, options: EngineAgentOptions, agent: LaunchedAgent) {
+    this.#engine = engine
+    this.#options = options
+    this.#agent = agent
+    const heartbeat = setInterval(() => agent.rpc.notify('now'), HEARTBEAT_MS)
+    void agent.rpc.closed.then(async ({ message }) => {
+      clearInterval(heartbeat)
+      if (this.#closed) return
+      options.onLost(`the agent of Trellis in ${engine.name} is gone (${agent.complaints.text.trim() || message})`)
+      await this.#undoHolds().catch(() => {})
+    })
+  }
+
+  /** Once this resolves, all that has the owner's label is removed even if this process is killed. @throws LocalError */
+  static async start(engine: Engine, options: EngineAgentOptions): Promise<EngineAgent> {
+    const agent = new EngineAgent(engine, options, await launchAgent(engine, options))
+    void agent.#followEvents().catch(error => agent.#closed ?? agent.#agent.rpc.close(error))
+    return agent
+  }
+
+  /** The name of the volume with /opt/trellis. It exists only with the option `hasTools`. */
+  get toolsVolume(): string {
+    return this.#agent.volume!
+  }
+
+  /** Follows the node's container, by its full id, through all its starts. If it runs, this resolves when the agent is in its network. */
+  async track(node: string, id: string, options: { readonly gatePorts?: readonly number[] } = {}): Promise<void> {
+    const known = this.#tracked.get(node)
+    const gatePorts = options.gatePorts ?? known?.gatePorts
+    const entry = Promise.resolve(known?.entered).then(before => this.#enter(node, id, gatePorts, before))
+    this.#tracked.set(node, { id, gatePorts, entered: entry.catch(() => undefined) })
+    await entry
+  }
+
+  /** Opens a TCP connection to a port at any address of the node. @throws Error with the code ECONNREFUSED */
+  async connect(node: string, port: number): Promise<Duplex> {
+    await this.#tracked.get(node)?.entered
+    const stream = this.#agent.session.request({ ':method': 'POST', ':path': `/${node}/${port}` }).on('error', () => {})
+    const isOpen = await new Promise(resolve =>
+      stream.once('response', headers => resolve(headers[':status'] === 200)).once('close', resolve),
+    )
+    if (isOpen) return stream
+    stream.destroy()
+    throw Object.assign(new Error(`${node} refuses connections to port ${port}`), { code: 'ECONNREFUSED' })
+  }
+
+  /** Serves a port of the node on this machine, until `close`. A connection that the node refuses is reset. */
+  async forward(node: string, port: number, at: { readonly host: string; readonly port: number }): Promise<Server> {
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, socket => {
+      socket.on('error', () => {})
+      this.connect(node, port).then(
+        stream => joinStreams(socket, stream),
+        () => socket.destroyed || socket.resetAndDestroy(),
+      )
+    })
+    server.maxConnections = MAX_CONNECTIONS
+    await once(server.listen({ ...at, signal: AbortSignal.any([this.#ending.signal]) }), 'listening')
+    return server
+  }
+
+  listeningPorts(node: string): Promise<number[]> {
+    return this.#agent.rpc.call.listeningPorts(node)
+  }
+
+  /** Puts the links between regions in force. Call it before the first run. */
+  async linkRegions({ nodes, regionLinks }: LinkedTestnet): Promise<void> {
+    if (regionLinks) await this.#agent.rpc.call.linkRegions({ nodes, regionLinks })
+  }
+
+  /** The agent finds the peers of a row by their names, and ignores their `host`. */
+  readonly links: LinkCalls = {
+    begin: async request => {
+      await Promise.all(this.#tracked.entries().map(([node, { id }]) => this.track(node, id)))
+      const support = await this.#agent.rpc.call.begin(request)
+      const [sentAt, now, answeredAt] = [Date.now(), await this.#agent.rpc.call.now(), Date.now()]
+      this.#aheadMs = now - Math.min(Math.max(now, sentAt), answeredAt)
+      return support
+    },
+    put: ({ node, row, startsAt }) => {
+      this.#linked.add(node)
+      // The kernel waits for a whole second, and the row must be in force by ours.
+      const start = startsAt && Math.floor((startsAt + this.#aheadMs) / 1_000) * 1_000
+      return this.#agent.rpc.call.put({ node, row: { ...row, endsAt: row.endsAt + this.#aheadMs }, startsAt: start })
+    },
+    end: async ({ node, id, liftedAt = Date.now() }) => {
+      await this.#tracked.get(node)?.entered
+      const status = await this.#agent.rpc.call.end({ node, id, liftedAt: liftedAt + this.#aheadMs })
+      return { ...status, endsAt: status.endsAt && status.endsAt - this.#aheadMs }
+    },
+  }
+
+  /** Returns why `hold` would refuse the container. */
+  async whyNoHold(id: string, how: HoldKind): Promise<string | undefined> {
+    const { docker, socket } = this.#engine
+    if (!this.#agent.hasEngine)
+      return `the fault would not end if Trellis were killed, because its agent cannot reach the engine at ${socket}; set TRELLIS_ENGINE_SOCKET to the path of the socket on the engine's host`
+    if (how === 'pause') return undefined
+    const [{ Id, Name, HostConfig }, running] = await Promise.all([
+      docker.getContainer(id).inspect(),
+      docker.listContainers(),
+    ])
+    const name = Name.slice(1)
+    if (HostConfig.AutoRemove)
+      return `the engine would delete the container ${name} when it ends; start it without --rm`
+    const modes = [Id, name].map(each => `container:${each}`)
+    const guest = running.find(each => modes.includes(each.HostConfig?.NetworkMode) && !each.Labels?.[OWNER_LABEL])
+    return guest && `the container ${guest.Names[0]!.slice(1)} uses the network of ${name}, and would lose it for good`
+  }
+
+  /** Keeps a running container paused or down until `release`, or else until that time. A second call renews the lease. */
+  async hold(id: string, how: HoldKind, until: number, stopTimeoutMs?: number): Promise<void> {
+    const before = this.#held.get(id)
+    const refusal = before !== how && (await this.whyNoHold(id, how))
+    if (refusal) throw new Error(refusal)
+    const { State } = await this.#engine.docker.getContainer(id).inspect()
+    if (State.Status === 'running' || before === 'pause') this.#held.set(id, how)
+    await this.#agent.rpc.call.hold(id, how, until - Date.now(), stopTimeoutMs)
+  }
+
+  /** Resolves when the container runs and can be reached again. Returns false if the lease had already ended. */
+  async release(id: string): Promise<boolean> {
+    const wasHeld = await this.#agent.rpc.call.release(id)
+    this.#held.delete(id)
+    await this.#retrack(id)
+    return wasHeld
+  }
+
+  /** Undoes all holds and rules, and removes all that has the owner's label. */
+  close(): Promise<void> {
+    this.#closed ??= this.#close()
+    return this.#closed
+  }
+
+  async #close(): Promise<void> {
+    const [engine, { owner, keepVolumes = false }, { rpc, session, container, volume }] = [
+      this.#engine,
+      this.#options,
+      this.#agent,
+    ]
+    this.#ending.abort()
+    try {
+      await Promise.all(this.#tracked.values().map(({ entered }) => entered))
+      await rpc.call.undoAll().catch(async () => {
+        session.destroy()
+        await this.#undoHolds()
+        await awaitEarlierAgent(engine, owner)
+        if (!volume && this.#linked.size > 0) await this.#removeRules()
+      })
+      // The agent goes last, so that it finishes the work if this process is killed.
+      await removeOwned(engine, owner, { keepVolumes, except: [container.id] })
+      await removeOwned(engine, owner, { keepVolumes })
+      if (volume) await unlessMissing(engine.docker.getVolume(volume).remove())
+    } finally {
+      session.destroy()
+    }
+  }
+
+  async #undoHolds(): Promise<void> {
+    await Promise.all(this.#held.entries().map(([id, how]) => undoHold(this.#engine.docker.getContainer(id), how)))
+  }
+
+  /** Has a second agent remove the rules that a killed one has left. */
+  async #removeRules(): Promise<void> {
+    const second = await EngineAgent.start(this.#engine, this.#options)
+    const nodes = [...this.#linked]
+    await Promise.allSettled(nodes.map(node => second.track(node, this.#tracked.get(node)!.id)))
+    await second.links.begin({ nodes }).finally(() => second.close())
+  }
+
+  async #followEvents(): Promise<never> {
+    const input = await this.#engine.docker.getEvents({
+      filters: { type: ['container'] },
+      abortSignal: this.#ending.signal,
+    })
+    for await (const line of createInterface({ input })) {
+      const { Action, Actor } = JSON.parse(line)
+      // A node that runs and cannot be reached would look dead, so the testnet ends instead.
+      if (/^((re)?start|died?)$/.test(Action))
+        this.#retrack(Actor.ID).catch(error => this.#closed ?? this.#agent.rpc.close(error))
+    }
+    throw new Error('the engine no longer reports its events')
+  }
+
+  async #retrack(id: string): Promise<void> {
+    await Promise.all([...this.#tracked].map(([node, each]) => each.id === id && this.track(node, id)))
+  }
+
+  /** Starts a process that is in the container's network and that the agent can see. The agent opens its namespace and ends it. */
+  async #enter(
+    node: string,
+    id: string,
+    gatePorts: Tracked['gatePorts'],
+    before?: string,
+  ): Promise<string | undefined> {
+    const [{ docker }, { rpc, image, labels, container }] = [this.#engine, this.#agent]
+    const inspect = () => unlessMissing(docker.getContainer(id).inspect())
+    const info = await inspect()
+    const life = lifeOf(info)
+    if (this.#closed || (life && life === before)) return before
+    await rpc.call.leave(node)
+    if (!info || !life) return undefined
+    const token = crypto.randomUUID()
+    let holder: Dockerode.Container | undefined
+    try {
+      holder = await docker.createContainer({
+        Image: image,
+        Cmd: ['/usr/sbin/ip', 'monitor', 'nsid'],
+        Env: [`TOKEN=${token}`],
+        Labels: labels,
+        HostConfig: { ...HELPER_SETTINGS, NetworkMode: `container:${id}`, PidMode: `container:${container.id}` },
+      })
+      await holder.start()
+      const bindings = Object.entries(info.NetworkSettings.Ports ?? {}).flatMap(
+        ([port, all]) => (port.endsWith('tcp') && all) || [],
+      )
+      const [published, startedAt] = [
+        bindings.map(({ HostPort }) => Number(HostPort)),
+        Date.parse(info.State.StartedAt),
+      ]
+      await rpc.call.enter(node, { token, startedAt, published, gatePorts, refusal: refusalOf(info) })
+      return life
+    } catch (error) {
+      await holder?.remove({ force: true }).catch(() => {})
+      // If the container has ended meanwhile, the engine needs a moment to notice. Its next start causes another attempt.
+      await pause(NOTICE_END_MS)
+      if (lifeOf(await inspect()) !== life) return undefined
+      const message = `the agent of Trellis cannot enter the network of ${node}: ${engineMessage(error)}`
+      throw new LocalError('no-engine', message, 'give the container a network of its own, and the default runtime')
+    }
+  }
+}

@@ -1,0 +1,130 @@
+// Starts the agent's container, and connects to it.
+import { spawn } from 'node:child_process'
+import { connect } from 'node:http2'
+import { join } from 'node:path'
+import { Duplex, PassThrough } from 'node:stream'
+import { OutputTail } from '../../../foundation/output-tail.ts'
+import { packageFolder } from '../../../foundation/package-folder.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { socketChannel } from '../../../foundation/rpc/channels.ts'
+import { connectRpc } from '../../../foundation/rpc/connection.ts'
+import { LocalError } from '../../errors.ts'
+import { type Engine, engineMessage } from '../engine.ts'
+import { DOCKER_SOCKET } from '../engine-address.ts'
+import { OWNER_LABEL, ownedLabels } from '../labels.ts'
+import { toolkitImage } from '../toolkit.ts'
+import { type EngineAgentCalls, type EngineAgentSettings, MOUNTED_SOCKET, TUNNEL_LIMITS } from './protocol.ts'
+
+const [TOOLS, PROGRAM, NAME_PREFIX] = ['/opt/trellis', 'engine-agent.js', 'trellis-agent-']
+const [MAX_POLLS, POLL_MS] = [120, 250]
+
+/** SELinux would deny the engine's socket and the namespaces of other containers. A log would store all that the tunnels carry. */
+export const HELPER_SETTINGS = {
+  AutoRemove: true,
+  CapDrop: ['ALL'],
+  SecurityOpt: ['label=disable'],
+  LogConfig: { Type: 'none', Config: {} },
+}
+
+export interface AgentLaunch extends Partial<Pick<EngineAgentSettings, 'keepVolumes' | 'hasTools'>> {
+  readonly owner: string
+  readonly testnet: string
+  readonly progress?: (line: string) => void
+}
+
+export type LaunchedAgent = Awaited<ReturnType<typeof runAgent>>
+
+async function runAgent(
+  { docker }: Engine,
+  image: string,
+  testnet: string,
+  settings: EngineAgentSettings,
+  socket?: string,
+) {
+  const labels = ownedLabels(settings.owner, testnet)
+  const container = await docker.createContainer({
+    name: settings.name,
+    Image: image,
+    Cmd: [`${TOOLS}/node`, `${TOOLS}/${PROGRAM}`, JSON.stringify(settings)],
+    Env: ['PATH=/usr/sbin'],
+    Labels: labels,
+    OpenStdin: true,
+    StdinOnce: true,
+    // The engine fills a volume without a name from the image, and removes it with the container.
+    Volumes: settings.hasTools ? { [TOOLS]: {} } : {},
+    HostConfig: {
+      ...HELPER_SETTINGS,
+      NetworkMode: 'none',
+      CapAdd: ['NET_ADMIN', 'SYS_ADMIN', 'DAC_OVERRIDE'],
+      Mounts: socket ? [{ Type: 'bind', Source: socket, Target: MOUNTED_SOCKET }] : [],
+    },
+  })
+  // The library's `attach` also sends its options as a body, which can end up in the container's input.
+  const options = { stream: true, stdin: true, stdout: true, stderr: true }
+  const request = { path: `/containers/${container.id}/attach?`, method: 'POST', options, file: Buffer.alloc(0) }
+  const wire = await new Promise<Duplex>((resolve, reject) =>
+    docker.modem.dial({ ...request, hijack: true, statusCodes: {} }, (error, stream) =>
+      error ? reject(error) : resolve(stream as Duplex),
+    ),
+  )
+  const [readable, complaints] = [new PassThrough(), new OutputTail(2_048)]
+  docker.modem.demuxStream(
+    wire,
+    readable,
+    new PassThrough().on('data', text => complaints.add(String(text))),
+  )
+  wire.on('error', () => {}).on('close', () => readable.destroy())
+  try {
+    await container.start()
+    const session = connect('http://agent', {
+      ...TUNNEL_LIMITS,
+      createConnection: () => Duplex.from({ readable, writable: wire }),
+    })
+    session.on('error', () => {}).on('close', () => wire.destroy())
+    const rpc = connectRpc<EngineAgentCalls>(socketChannel(session.request({ ':method': 'POST', ':path': '/' })))
+    const [hasEngine, { Mounts }] = await Promise.all([rpc.call.hasEngine(), container.inspect()])
+    const volume = Mounts.find(({ Destination }) => Destination === TOOLS)?.Name
+    return { container, image, labels, session, rpc, complaints, hasEngine, volume }
+  } catch (error) {
+    wire.destroy()
+    await container.remove({ force: true, v: true }).catch(() => {})
+    throw complaints.text ? new Error(complaints.text) : error
+  }
+}
+
+/** Waits until the owner's agent has cleaned up after a supervisor that was killed, and removes one that takes too long. */
+export async function awaitEarlierAgent({ docker }: Engine, owner: string): Promise<void> {
+  const filters = { label: [`${OWNER_LABEL}=${owner}`], name: [NAME_PREFIX] }
+  for (let poll = 0; ; poll++) {
+    const [earlier] = await docker.listContainers({ filters })
+    if (!earlier) return
+    await (poll < MAX_POLLS ? pause(POLL_MS) : docker.getContainer(earlier.Id).remove({ force: true, v: true }))
+  }
+}
+
+/** Starts the agent, with the engine's socket if that can be mounted. @throws LocalError */
+export async function launchAgent(engine: Engine, launch: AgentLaunch): Promise<LaunchedAgent> {
+  const { owner, testnet, keepVolumes = false, hasTools = false } = launch
+  // An earlier agent would remove the new containers.
+  const [image] = await Promise.all([toolkitImage(engine, launch.progress), awaitEarlierAgent(engine, owner)])
+  let problem: unknown
+  for (const socket of new Set([engine.socket, DOCKER_SOCKET, undefined])) {
+    const name = `${NAME_PREFIX}${testnet}-${crypto.randomUUID().slice(0, 8)}`
+    // The shell runs the removal if its input ends without a line, which means that this process was killed.
+    const removal = [process.execPath, join(packageFolder(), 'dist', PROGRAM), '--remove', name]
+    const guard = spawn('/bin/sh', ['-c', 'read line || exec "$@"', 'sh', ...removal], {
+      env: engine.env,
+      detached: true,
+      stdio: ['pipe', 'ignore', 'ignore'],
+    })
+    try {
+      return await runAgent(engine, image, testnet, { name, owner, keepVolumes, hasTools }, socket)
+    } catch (error) {
+      problem = error
+    } finally {
+      guard.stdin.on('error', () => {}).end('\n')
+    }
+  }
+  const fix = 'use an engine that lets a container have the capabilities NET_ADMIN and SYS_ADMIN'
+  throw new LocalError('no-engine', `${engine.name} cannot run the agent of Trellis: ${engineMessage(problem)}`, fix)
+}

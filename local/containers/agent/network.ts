@@ -1,0 +1,76 @@
+// The network namespace of a container, as the agent sees it.
+import { spawn } from 'node:child_process'
+import { closeSync, fstatSync, openSync, readdirSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import type { Socket } from 'node:net'
+import { join } from 'node:path'
+import { readSockets } from '../../../clients/sidecar/socket-table.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { ipcChannel } from '../../../foundation/rpc/channels.ts'
+import { connectRpc } from '../../../foundation/rpc/connection.ts'
+import { addressesIn } from '../../../runtime/network/kernel.ts'
+import type { ContainerLife } from './protocol.ts'
+
+const [MAX_LOOKUPS, LOOKUP_PAUSE_MS] = [500, 20]
+
+/** Opens the network namespace of the process with the token, and ends that process. */
+async function takeNamespace(token: string): Promise<number> {
+  for (let lookup = 0; lookup < MAX_LOOKUPS; lookup++) {
+    for (const pid of readdirSync('/proc').map(Number).filter(Boolean)) {
+      if (!(await readFile(`/proc/${pid}/environ`, 'utf8').catch(() => '')).includes(token)) continue
+      const descriptor = openSync(`/proc/${pid}/ns/net`, 'r')
+      process.kill(pid, 'SIGKILL')
+      return descriptor
+    }
+    await pause(LOOKUP_PAUSE_MS)
+  }
+  throw new Error("the engine does not let containers share the agent's process namespace")
+}
+
+export type EnteredNetwork = Awaited<ReturnType<typeof enterNetwork>>
+
+/** @throws KernelRefused if the agent has no permission for that namespace */
+export async function enterNetwork(life: ContainerLife) {
+  const descriptor = await takeNamespace(life.token)
+  const file = `/proc/${process.pid}/fd/${descriptor}`
+  const addresses = await addressesIn(file).catch(error => {
+    closeSync(descriptor)
+    throw error
+  })
+  const args = [`--net=${file}`, process.execPath, join(import.meta.dirname, 'dial-agent.js')]
+  const child = spawn('nsenter', args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
+  // Without its dialer a healthy node would look dead, so the testnet ends instead.
+  child.once('exit', () => child.killed || process.emit('SIGTERM'))
+  const taken = new Map<string, Socket>()
+  const dialer = connectRpc<{ dial(id: string, hosts: string[], port: number): void }>(ipcChannel(child), {
+    take: (id: string, socket: Socket) =>
+      void taken.set(
+        id,
+        Object.assign(socket, { allowHalfOpen: true }).on('error', () => {}),
+      ),
+  })
+  // Once it answers, it is in the namespace.
+  await dialer.call.dial('', [], 0)
+  return {
+    ...life,
+    file,
+    addresses,
+    inode: fstatSync(descriptor).ino,
+    enteredAt: Date.now(),
+    sockets: () => readSockets({ procFolder: `/proc/${child.pid}` }, 'tcp'),
+    /** Returns undefined if nothing listens at the port. */
+    async dial(port: number): Promise<Socket | undefined> {
+      const id = crypto.randomUUID()
+      const own = this.addresses.flatMap(({ address, isGlobal }) => (isGlobal ? address : []))
+      await dialer.call.dial(id, ['127.0.0.1', ...own, '::1'], port).catch(() => {})
+      const socket = taken.get(id)
+      taken.delete(id)
+      return socket
+    },
+    /** No tool may run afterwards, because the descriptor's number may then mean another container. */
+    close(): void {
+      child.kill('SIGKILL')
+      closeSync(descriptor)
+    },
+  }
+}

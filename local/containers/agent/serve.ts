@@ -1,0 +1,123 @@
+// Serves the supervisor's calls and tunnels, and cleans up when the supervisor is gone.
+import { performServerHandshake } from 'node:http2'
+import { Duplex } from 'node:stream'
+import Dockerode from 'dockerode'
+import { pause } from '../../../foundation/pause.ts'
+import { socketChannel } from '../../../foundation/rpc/channels.ts'
+import { connectRpc } from '../../../foundation/rpc/connection.ts'
+import { type MachineLine, startMachineLine } from '../../../runtime/network/pod-delays.ts'
+import type { LinkedTestnet, Links } from '../../network/links.ts'
+import { OWNER_LABEL, removeOwned } from '../labels.ts'
+import { ContainerHolds } from './holds.ts'
+import { enterNetwork } from './network.ts'
+import {
+  type EngineAgentCalls,
+  type EngineAgentSettings,
+  HEARTBEAT_MS,
+  joinStreams,
+  MOUNTED_SOCKET,
+  TUNNEL_LIMITS,
+} from './protocol.ts'
+import { ContainerRules } from './rules.ts'
+
+/** Heartbeats are counted, because a clock would jump when a laptop wakes. */
+const MAX_MISSED_HEARTBEATS = 60
+/** The engine may still be creating what the supervisor or Compose asked for, so the clean-up ends only after quiet sweeps. */
+const SWEEPS = { quiet: 4, max: 60, pauseMs: 1_000 }
+/** Docker's resolver listens there, at a random port. */
+const ENGINE_RESOLVER = '127.0.0.11'
+
+const { name, owner, keepVolumes, hasTools }: EngineAgentSettings = JSON.parse(process.argv[2]!)
+const docker = new Dockerode({ socketPath: MOUNTED_SOCKET })
+/** Another engine behind the socket does not know this name. */
+const self = docker
+  .getContainer(name)
+  .inspect()
+  .catch(() => undefined)
+const holds = new ContainerHolds(docker)
+const nodes = new Map<string, ContainerRules>()
+const rulesOf = (node: string) => nodes.getOrInsertComputed(node, () => new ContainerRules(node, nodes))
+let started: Promise<Links> | undefined
+let missedHeartbeats = 0
+
+function links(testnet: LinkedTestnet = { nodes: [] }): Promise<Links> {
+  let line: MachineLine | undefined
+  for (const node of testnet.nodes) rulesOf(node.name)
+  started ??= import('../../network/links.ts').then(({ Links }) =>
+    Links.start(testnet, {
+      async startLine() {
+        line = await startMachineLine()
+        return line.line
+      },
+      startAgent: async (node, options) => Object.assign(rulesOf(node), { setup: { options, line } }),
+    }),
+  )
+  return started
+}
+
+const calls: EngineAgentCalls = {
+  hasEngine: async () => (await self) !== undefined,
+  now() {
+    missedHeartbeats = 0
+    return Date.now()
+  },
+  async enter(node, life) {
+    await rulesOf(node).move(await enterNetwork(life))
+    if (started) await rulesOf(node).prepare(false)
+  },
+  leave: node => rulesOf(node).move(),
+  listeningPorts(node) {
+    const sockets = nodes.get(node)?.network?.sockets() ?? []
+    const own = sockets.filter(({ state, localHost }) => state === 'listening' && localHost !== ENGINE_RESOLVER)
+    return [...new Set(own.map(({ localPort }) => localPort))].sort((a, b) => a - b)
+  },
+  linkRegions: async testnet => void (await links(testnet)),
+  async begin(request) {
+    const support = await (await links()).begin(request)
+    await Promise.all(nodes.entries().map(([node, rules]) => rules.prepare(request.nodes.includes(node))))
+    return support
+  },
+  put: async request => (await links()).put(request),
+  end: async request => (await links()).end(request),
+  hold: (...args) => holds.hold(...args),
+  release: id => holds.release(id),
+  undoAll: async () => void (await Promise.all([holds.releaseAll(), ...nodes.values().map(rules => rules.move())])),
+}
+
+const session = performServerHandshake(
+  Duplex.from({ readable: process.stdin, writable: process.stdout }),
+  TUNNEL_LIMITS,
+)
+session.on('stream', async (stream, headers) => {
+  stream.on('error', () => {})
+  const [, node, port] = headers[':path']!.split('/')
+  const socket = node ? await nodes.get(node)?.network?.dial(Number(port)) : undefined
+  if (stream.destroyed || stream.closed) return socket?.destroy()
+  if (node && !socket) return stream.respond({ ':status': 502 }, { endStream: true })
+  stream.respond()
+  if (socket) joinStreams(socket, stream)
+  else connectRpc(socketChannel(stream), calls)
+})
+
+const reason = await new Promise(end => {
+  session.on('error', end).on('close', end)
+  process.stdin.on('end', end)
+  process.on('SIGTERM', end).on('uncaughtException', end)
+  setInterval(() => ++missedHeartbeats > MAX_MISSED_HEARTBEATS && end('the supervisor was silent'), HEARTBEAT_MS)
+})
+if (reason) console.error(reason)
+session.destroy()
+await calls.undoAll()
+const own = await self
+for (let sweep = 0, quiet = 0; own && sweep < SWEEPS.max && quiet < (hasTools ? SWEEPS.quiet : 2); sweep++) {
+  if (sweep > 0) await pause(SWEEPS.pauseMs)
+  try {
+    const found = await docker.listContainers({ all: true, filters: { label: [`${OWNER_LABEL}=${owner}`] } })
+    quiet = (await holds.releaseAll()) && found.length === 1 ? quiet + 1 : 0
+    // The engine removes the agent and its volume when this process ends.
+    await removeOwned({ docker }, owner, { keepVolumes, except: [own.Id, ...own.Mounts.map(({ Name = '' }) => Name)] })
+  } catch {
+    quiet = 0
+  }
+}
+process.exit()
