@@ -6,6 +6,10 @@ export const LAYOUT_VARIABLE = 'TRELLIS_POD_LAYOUT'
 /** This variable has, as JSON, what the image had in those that were changed for the supervisor; null stands for none. */
 export const IMAGE_ENV_VARIABLE = 'TRELLIS_IMAGE_ENV'
 export const SCRIPTS_FOLDER = '/opt/trellis-scripts'
+/** The data folder in a pod. */
+export const DATA_DIR = '/var/lib/trellis'
+/** TCP ports of every node; each pod has its own address, so they need not differ. They are in the range that clients may not use. */
+export const POD_PORTS = { p2p: 17_400, websocket: 17_401, http: 17_402, admin: 17_403 } as const
 
 export interface PodLayout {
   /** The folder that stands for that of the Testnet's file. It is `SCRIPTS_FOLDER` or lies below it. */

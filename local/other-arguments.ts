@@ -7,19 +7,22 @@ import { placesOf } from './places.ts'
 import type { TestnetRecord } from './record.ts'
 import { absoluteWord } from './relative-words.ts'
 
+export function withClientArguments(testnet: Testnet, args: readonly string[]): Testnet {
+  const groups = testnet.spec.groups.map(({ client = presetAlone, ...group }) => ({
+    ...group,
+    client: { ...client, args: [...args] },
+  }))
+  const services = testnet.spec.services?.map(each => ({ ...each, command: [each.command[0]!, ...args] }))
+  return { ...testnet, spec: { ...testnet.spec, groups, services } }
+}
+
 /** Returns all arguments of each client by node, with those of its preset and with placeholders filled in. */
 export function otherArguments(
   folder: string,
   record: TestnetRecord,
   args: readonly string[],
 ): Map<string, readonly string[]> {
-  const testnet = record.testnet as Testnet
-  const groups = testnet.spec.groups.map(({ client = presetAlone, ...group }) => ({
-    ...group,
-    client: { ...client, args: [...args] },
-  }))
-  const services = testnet.spec.services?.map(each => ({ ...each, command: [each.command[0]!, ...args] }))
-  const configs = processConfigs(expand({ ...testnet, spec: { ...testnet.spec, groups, services } }), {
+  const configs = processConfigs(expand(withClientArguments(record.testnet as Testnet, args)), {
     ...placesOf(folder, record),
     commandOf: (_, command) => command.map(word => absoluteWord(word, record.file)),
   })

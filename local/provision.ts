@@ -16,6 +16,7 @@ import { selectedPorts } from '../testnet/attached.ts'
 import { chainTermsOf } from '../testnet/chain-terms.ts'
 import { expand } from '../testnet/expand.ts'
 import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
+import { namesImages, usesEngine } from '../testnet/images.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
 import { SERVICE_PROGRAM } from '../testnet/program.ts'
 import { chainDifference, GENESIS_FILE_ANNOTATION } from '../testnet/same-chain.ts'
@@ -94,22 +95,27 @@ export async function provision(
       `remove that line to start it; on this machine \`trellis down ${name} --keep-data\` stops a testnet and \`up\` resumes it`,
     )
   }
-  checkResourceLimits(testnet)
+  const images = namesImages(testnet.spec) ? await import('./containers/images/prepare.ts') : undefined
+  if (!images) checkResourceLimits(testnet)
   if (timeLapse) checkTimeLapse(testnet)
   const expanded = expand(testnet)
-  for (const node of processesIn(expanded)) for (const program of programsOf(node)) clientCommand(node, [program])
+  images?.checkForContainers(testnet, expanded, from !== undefined)
+  for (const node of images ? [] : processesIn(expanded))
+    for (const program of programsOf(node)) clientCommand(node, [program])
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)
-  const isInEngine = testnet.spec.groups.some(({ containers }) => containers)
-  const engine = isInEngine ? await (await import('./containers/engine.ts')).connectEngine(env) : undefined
+  const engine = usesEngine(testnet.spec)
+    ? await (await import('./containers/engine.ts')).connectEngine(env)
+    : undefined
+  await images?.pullImages(engine!, testnet, progress, signal)
   makeRoot(root)
-  const before = usable(root, testnet)
+  const before = usable(root, testnet, engine?.host)
   if (before?.standing === 'dead') await endOrphans(before, progress)
   const folder = testnetFolder(root, name)
   const { resumed, kept, record } = await withAddressLock(root, async () => {
     const resumed = !claimFolder(root, name)
     if (resumed && from) throw hasData(name, from)
     // Checked again, because another `up` may have been first.
-    const kept = resumed ? usable(root, testnet)?.record : undefined
+    const kept = resumed ? usable(root, testnet, engine?.host)?.record : undefined
     if (resumed) keepFromNowOn(folder)
     const record = await orAsBefore(folder, kept, async () => {
       const names = processesIn(expanded).map(node => node.name)
@@ -140,7 +146,7 @@ export async function provision(
   return await orAsBefore(folder, kept, async () => {
     if (from) await (await import('./saved/restore.ts')).restoreData(from, folder, record)
     if (attaching) attaching.writeObserverConfigs(folder, expanded, record, clientCommand)
-    else await setUp(writeConfigs(folder, expanded, record, clientCommand), signal)
+    else if (!images) await setUp(writeConfigs(folder, expanded, record, clientCommand), signal)
     return { folder, record, resumed }
   })
 }
@@ -211,7 +217,7 @@ async function orAsBefore<T>(folder: string, kept: TestnetRecord | undefined, wo
  * The stopped testnet of this name, whose data `up` uses; undefined when there is none. Throws LocalError when it is
  * running or the spec does not fit its data.
  */
-function usable(root: string, testnet: Testnet): LocalTestnet | undefined {
+function usable(root: string, testnet: Testnet, engine: string | undefined): LocalTestnet | undefined {
   const { name } = testnet.metadata
   const found = findTestnet(root, name)
   const record = found?.record
@@ -227,6 +233,12 @@ function usable(root: string, testnet: Testnet): LocalTestnet | undefined {
   const kept = testnetSchema.safeParse(record.testnet).data
   // Such a folder keeps no chain.
   if (kept && isAttached(kept.spec) && isAttached(testnet.spec)) return found
+  if (record.engine?.host !== engine)
+    throw new LocalError(
+      'other-spec',
+      `testnet ${name} has data from a run ${record.engine ? `in the container engine at ${record.engine.host}` : 'as processes'}`,
+      `${downAdvice(name)}; --name NAME starts this one under another name`,
+    )
   const difference = kept ? chainDifference(testnet, kept) : 'the version of Trellis'
   if (difference) {
     throw new LocalError(

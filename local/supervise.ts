@@ -31,6 +31,8 @@ export interface SuperviseOptions {
   readonly stop: AbortSignal
   /** Aborted to kill the nodes instead of waiting for a clean end. */
   readonly force?: AbortSignal
+  /** Whether the testnet exists only for its owner, so that nobody would resume it. */
+  readonly isTemporary?: boolean
   /** Called at the end. True deletes the testnet with its data. */
   readonly isUnwanted?: () => boolean
   readonly onChange?: (record: TestnetRecord) => void
@@ -49,7 +51,13 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   if (record === undefined)
     throw new LocalError('not-found', `there is no testnet ${name} to run`, 'start it with `trellis up FILE`')
   const lost = new AbortController()
-  const site = await chooseSite({ folder, record, warn, onLost: what => lost.abort(processLost(record, what)) })
+  const site = await chooseSite({
+    folder,
+    record,
+    warn,
+    keepsData: !options.isTemporary,
+    onLost: what => lost.abort(processLost(record, what)),
+  })
   const supervisor = new Supervisor({
     folder,
     record,
@@ -118,7 +126,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
 /** The code for engines is loaded only for containers. */
 async function chooseSite(options: SiteOptions): Promise<NodeSite> {
   if (!options.record.engine) return processSite(options)
-  throw new Error('this testnet has no site')
+  return new (await import('./containers/images/site.ts')).ImageSite(options)
 }
 
 const processLost = (record: TestnetRecord, what: string): LocalError =>

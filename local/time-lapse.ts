@@ -1,9 +1,11 @@
 // A testnet in a time lapse. Its nodes and the runner count in the chain's time, and the supervisor and the kernel in true time.
+
 import { isAttached } from '../api/attached.ts'
 import { type Link, linkValue, linkWith } from '../api/link.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
 import type { ChaosTarget, Lifecycle } from '../chaos/target/target.ts'
 import { type TimeLapse, toChainTime, toTrueTime } from '../foundation/time-lapse.ts'
+import { usesEngine } from '../testnet/images.ts'
 import { LocalError } from './errors.ts'
 import { limitsOf } from './limits.ts'
 import { unsupportedHere } from './program.ts'
@@ -16,6 +18,7 @@ export function checkTimeLapse(testnet: Testnet): void {
   }
   if (!runsClients(spec)) refuse('that is for the clients of other projects', 'use --simulated')
   if (isAttached(spec)) refuse('Trellis did not start its nodes')
+  if (usesEngine(spec)) refuse('its nodes are containers')
   if (spec.chain.execution) refuse("its consensus is Trellis' own node")
   if (spec.services?.length) refuse('it has services')
   const limited = spec.groups.find(({ name }) => limitsOf(testnet, name)?.cpu)

@@ -1,4 +1,4 @@
-// Reads the files beside a Testnet's file that its commands need into `spec.scripts`, for a cluster.
+// Reads the files beside a Testnet's file that its commands need into `spec.scripts`, for pods and containers.
 import { isUtf8 } from 'node:buffer'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
@@ -16,7 +16,11 @@ const INTO_IMAGE = 'put it into the image, and write its name or its absolute pa
  * Returns the Testnet as written, with the files and folders that its commands and `spec.scripts` name, and the files that those load.
  * @throws UsageError for one that is missing, too large, or no text
  */
-export function withScripts({ testnet: { spec }, written }: TestnetFile, file: string): TestnetFile['written'] {
+export function withScripts(
+  { testnet: { spec }, written }: TestnetFile,
+  file: string,
+  place = 'a cluster',
+): TestnetFile['written'] {
   const home = dirname(resolve(file))
   const scripts: ShippedScript[] = (spec.scripts ?? []).filter(({ text }) => text !== undefined)
   const inline = [...scripts]
@@ -27,7 +31,7 @@ export function withScripts({ testnet: { spec }, written }: TestnetFile, file: s
   function add(path: string, named: string, isNeeded: boolean, entersFolders = true): void {
     if (seen.has(path)) return
     const refuse = (why: string, fix = INTO_IMAGE) =>
-      new UsageError(`${named} cannot be sent to a cluster: ${shownPath(path)} ${why}`, fix)
+      new UsageError(`${named} cannot be sent to ${place}: ${shownPath(path)} ${why}`, fix)
     const stats = statsOf(path)
     if (!stats && isNeeded) throw refuse('does not exist', `correct the path, which is relative to ${shownPath(file)}`)
     if (stats?.isDirectory() && entersFolders) {

@@ -148,8 +148,8 @@ export interface FaultOutlook extends TestnetOutlook {
 /** Each function throws when the program does not exist or does not suit the testnet. */
 export interface ProgramFinder {
   command<Fields extends { command: string[] }>(fields: Fields): Fields
-  /** Finds another build of the nodes. */
-  build(command: string): string
+  /** Finds the program of another build of the nodes. Containers take its image instead. */
+  build(build: Partial<Record<'command' | 'image', string | undefined>>): { command: string | undefined }
   /** Finds the programs and scripts that a command in a node names by their paths. */
   nodeCommand(words: readonly string[]): string[]
   buildArguments(words: readonly string[]): string[]

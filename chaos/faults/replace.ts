@@ -40,7 +40,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
     example: { fault: '{ name: roll, replace: { command: ./build/new, stagger: 10s } }' },
     notes: [
       'Without a `duration`, the nodes run the other build until the end of the run, so the verdict is about the upgraded network. If the other build exits, the run fails with its exit code and its last error.',
-      'Write `command` on one machine, and `image` in a cluster.',
+      'Write `command` for nodes that are processes, and `image` for containers and pods.',
       'For an upgrade at which the old release halts, use [`upgrade`](upgrade.md).',
     ],
   },
@@ -60,7 +60,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
       !namesBuild(build),
       'replace',
       'does not name the other build',
-      'write `command: ./build/node`, or `image: NAME` for a cluster',
+      'write `command: ./build/node`, or `image: NAME` for containers',
     ],
     [
       build.keep && duration,

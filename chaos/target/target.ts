@@ -104,7 +104,7 @@ export interface KillOptions {
   readonly loss?: DataLoss | undefined
 }
 
-/** Another build of a node: its program on one machine, its image in a cluster. */
+/** Another build of a node: the program of a process, or the image of a container. */
 export interface Build {
   readonly command?: string | undefined
   readonly image?: string | undefined

@@ -24,7 +24,7 @@ import { nodeConfigFile, nodeLogFile, readJson } from '../state-folder.ts'
 import { engineMessage, unlessMissing } from './engine.ts'
 import type { EngineSession } from './engine-session.ts'
 import { copyContainerLog } from './logs.ts'
-import { findImage } from './pull.ts'
+import { ensureImage, findImage } from './pull.ts'
 
 /** The last lines of a log arrive within this time, and somebody's `docker restart` gets it to start the container itself. */
 const SETTLES_MS = 500
@@ -34,6 +34,8 @@ export interface ContainerHooks {
   recreate(build: OtherBuild | undefined): Promise<string>
   /** Called after each start of the container. Returns the further containers that the node has. */
   prepare?(id: string): Promise<readonly string[]>
+  /** Called once, before a supervisor that waits starts its node. */
+  beforeStart?(id: string): Promise<void>
   /** The port of its supervisor, if it is not the usual one. */
   port?(): number
 }
@@ -111,7 +113,10 @@ export class SupervisedContainer implements SupervisedHandle {
     this.#phase = 'wanted'
     // It counts among the starting nodes immediately.
     this.#report(this.#status.state === 'stopped' ? { state: 'running' } : {})
-    this.#rpc?.notify('start', true)
+    Promise.resolve(this.#hooks.beforeStart?.(this.#id)).then(
+      () => this.#phase === 'wanted' && this.#rpc?.notify('start', true),
+      error => this.#report({ state: 'failed', reason: engineMessage(error) }),
+    )
   }
 
   markReady(): void {
@@ -205,7 +210,8 @@ export class SupervisedContainer implements SupervisedHandle {
       if (lost) lost.reasons = [{ at: lost.from, reason: state?.OOMKilled ? 'OOMKilled' : 'Ended', message }]
       if (lost && state?.ExitCode === 0 && !state.Running) {
         // Only the supervisor of a one-off task ends like this.
-        this.#reports.container({ interruptions: (this.#interruptions = this.#interruptions.slice(0, -1)) })
+        this.#interruptions.pop()
+        this.#reports.container({ interruptions: this.#interruptions })
         return this.#report({ state: 'stopped', reason: undefined })
       }
       const decision = decideRestart(this.#losses, Date.now(), null, Math.random, this.#isStarting)
@@ -224,6 +230,8 @@ export class SupervisedContainer implements SupervisedHandle {
   async #swap(build: OtherBuild | undefined, until: number | undefined): Promise<ProcessAct> {
     const { kept, other } = this.#builds
     if (!build && !other) return { pid: null }
+    // A script names its faults only while it runs. All other images were pulled before the run.
+    if (build?.image) await ensureImage(this.#session.engine, build.image)
     const [rpc, whole, began] = [this.#rpc, build && { ...kept, ...build }, Date.now()]
     // The supervisor shuts the node down, so that its end is recorded as in any restart.
     const halted = await rpc?.call.act('halt', { until: began + stopGraceMs([this.#node]) + CONTAINER_START_MS })

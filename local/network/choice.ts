@@ -3,6 +3,7 @@
 import { hasListedNodes } from '../../api/attached.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { getsMemberAddresses, udpPortsOf, whyDirect } from '../../testnet/direct.ts'
+import { namesImages } from '../../testnet/images.ts'
 import { seedNodesOf } from '../../testnet/seeds.ts'
 import { processesIn } from '../../testnet/services.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
@@ -27,6 +28,7 @@ export async function chooseNetwork(
 ): Promise<NetworkChoice> {
   if (!runsClients(spec) || hasListedNodes(spec)) return { direct: false, place: record => record }
   const isWanted = spec.chaos?.kernel !== false
+  if (isWanted && namesImages(spec)) return { direct: true, place: record => withRegionLinks(record, expanded) }
   const obstacle = isWanted
     ? await obstacleOf(expanded)
     : { reason: `the Testnet says ${OPT_OUT}`, fix: 'remove that line' }
@@ -63,5 +65,8 @@ function withNamespaces(record: TestnetRecord, expanded: ExpandedTestnet): Testn
     const udpPorts = [...new Set(names.map(name => node.address.client![name]!))]
     return { ...node, inside: { host: hostAt(index), udpPorts } }
   })
-  return { ...record, nodes, ...(expanded.links.length > 0 && { regionLinks: [...expanded.links] }) }
+  return withRegionLinks({ ...record, nodes }, expanded)
 }
+
+const withRegionLinks = (record: TestnetRecord, { links }: ExpandedTestnet): TestnetRecord =>
+  links.length > 0 ? { ...record, regionLinks: [...links] } : record

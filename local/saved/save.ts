@@ -88,6 +88,12 @@ export async function saveTestnet(
 async function checkSave({ name, record, standing }: LocalTestnet, path: string): Promise<void> {
   if (!record || standing !== 'running')
     throw new LocalError('not-running', `testnet ${name} does not run`, upAdvice({ file: 'FILE', ...record, name }))
+  if (record.engine)
+    throw new LocalError(
+      'refused',
+      `the data of ${name} are in containers, which cannot be saved`,
+      'run it as processes',
+    )
   if (record.timeLapse)
     throw new LocalError('refused', `the blocks of ${name} are from the future`, 'start it without a time lapse')
   if (chainPromises(record.testnet as Testnet).survivesCrash === 'nothing')

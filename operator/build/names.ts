@@ -12,8 +12,7 @@ export const ROLE_LABEL = 'trellis.dev/role'
 /** Annotation of a pod whose image a fault has replaced: the image with which it was made. */
 export const OWN_IMAGE_ANNOTATION = 'trellis.dev/own-image'
 
-/** TCP ports of every node; each pod has its own address, so they need not differ. They are in the range that clients may not use. */
-export const ports = { p2p: 17_400, websocket: 17_401, http: 17_402, admin: 17_403 } as const
+export { POD_PORTS as ports } from '../../api/pod-layout.ts'
 
 /** Annotations by which Prometheus finds pods without its operator: a convention of its example configurations and charts. */
 export const scrapeAnnotations = (port: number): Record<string, string> => ({

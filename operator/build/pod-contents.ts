@@ -1,15 +1,14 @@
 // What the pod of a node needs for an ordinary image (api/pod-contents.ts), and a container for each process with an image of its own.
 
-import { LAYOUT_VARIABLE, type PodLayout, processContainer } from '../../api/pod-layout.ts'
+import { processContainer } from '../../api/pod-layout.ts'
 import type { PodOptions } from '../../api/pod-options.ts'
-import { ADOPTED_VARIABLE } from '../../foundation/adopted.ts'
+import { layoutVariables } from '../../testnet/container-layout.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { NetworkPolicy, Pod } from '../runtime/resource.ts'
 import type { BuildInput, Group } from './input.ts'
 import { groupLabels, groupObject, groupSelector } from './names.ts'
 import { nodePodOptions } from './pod-options.ts'
-import { scriptsHome, scriptsOf } from './scripts.ts'
 import { keeperCommand } from './sidecar.ts'
 
 type PodSpec = NonNullable<Pod['spec']>
@@ -36,23 +35,6 @@ const volumeOf = (name: string): string => `extra-${name}`
 export function pullPolicyOf(image: string, pod: PodOptions, nodes: OperatorConfig['nodes']): string {
   const mayHaveMoved = image !== nodes.image && image.includes('/') && !image.includes('@') && nodes.image.includes('/')
   return pod.imagePullPolicy ?? (mayHaveMoved && nodes.imagePullPolicy !== 'Never' ? 'Always' : nodes.imagePullPolicy)
-}
-
-/** Returns the variables from which the sidecar learns where commands run, and where their scripts are. */
-function layoutVariables(spec: BuildInput['spec'], group: Group): { name: string; value: string }[] {
-  const scripts = scriptsOf(spec, group.name)
-  const { command, exec } = group.spec.client ?? {}
-  const main = command ?? clientOf({ spec }, group.spec)?.client.program
-  const containers = (exec?.processes ?? []).flatMap(({ name, image, command: [program] }) =>
-    image === undefined ? [] : [{ process: name, ...(program !== main && { program: program! }) }],
-  )
-  if (scripts.length + containers.length === 0) return []
-  const layout: PodLayout = { ...(scripts.length > 0 && { scripts: scriptsHome(scripts) }), containers }
-  return [
-    // The kubelet would replace `$(NAME)` and `$$`.
-    { name: LAYOUT_VARIABLE, value: JSON.stringify(layout).replaceAll('$', () => '$$') },
-    ...(containers.length > 0 ? [{ name: ADOPTED_VARIABLE, value: '/tmp/trellis-adopted' }] : []),
-  ]
 }
 
 /** Returns the pod with these additions. Its first container is the node's. */
@@ -92,6 +74,11 @@ export function withContents(base: PodSpec, { spec, settings }: BuildInput, grou
           },
         ],
   )
+  // The kubelet would replace `$(NAME)` and `$$`.
+  const layout = Object.entries(layoutVariables(spec, group.spec)).map(([name, value]) => ({
+    name,
+    value: value.replaceAll('$', () => '$$'),
+  }))
   const secrets = new Set([...(base.imagePullSecrets ?? []), ...(pod.imagePullSecrets ?? [])].map(({ name }) => name!))
   const ports = Object.values(clientOf({ spec }, group.spec)?.client.ports ?? {})
   return {
@@ -106,10 +93,7 @@ export function withContents(base: PodSpec, { spec, settings }: BuildInput, grou
       }),
     },
     ...(keepers.length > 0 && { initContainers: [...(base.initContainers ?? []), ...keepers] }),
-    containers: [
-      { ...node, ...withImage(node.image!), ...shared, env: [...shared.env, ...layoutVariables(spec, group)] },
-      ...others,
-    ],
+    containers: [{ ...node, ...withImage(node.image!), ...shared, env: [...shared.env, ...layout] }, ...others],
     volumes: [...(base.volumes ?? []), ...(pod.volumes ?? []).map(each => ({ ...each, name: volumeOf(each.name) }))],
   } as PodSpec
 }

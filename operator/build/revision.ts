@@ -2,10 +2,10 @@
 // genesis, roster and bootstrap peers change when a group is scaled, and scaling must not restart nodes.
 
 import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
+import { scriptsOf } from '../../testnet/container-layout.ts'
 import type { ProcessGroup } from '../../testnet/services.ts'
 import { digest } from '../runtime/drift.ts'
 import { groupObject } from './names.ts'
-import { scriptsOf } from './scripts.ts'
 
 /** Annotation of the pod template: another value makes a new revision of the group. */
 export const REVISION_ANNOTATION = 'trellis.dev/revision'

@@ -8,7 +8,7 @@ import {
   type Storage,
 } from '../../api/pod-settings.ts'
 import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
-import { clientOf } from '../../testnet/expand.ts'
+import { groupImage } from '../../testnet/images.ts'
 import type { OperatorConfig } from '../config.ts'
 
 export interface PodWorkload {
@@ -19,16 +19,10 @@ export interface PodWorkload {
 }
 
 export const podWorkloadOf = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): PodWorkload => ({
-  image: withTag(
-    group.client?.image ?? group.image ?? spec.image ?? clientOf({ spec }, group)?.client.image ?? nodes.image,
-    group.client?.version,
-  ),
+  image: groupImage(spec, group, nodes.image)!,
   resources: completeResources(mergeResources(spec.defaults, group), nodes.resources),
   storage: storageOf(spec, group),
 })
-
-const withTag = (image: string, tag: string | undefined): string =>
-  tag ? `${image.replace(/(:[^/:@]+)?(@.*)?$/, '')}:${tag}` : image
 
 export const storageOf = ({ defaults }: Testnet['spec'], group: TestnetGroup): Storage | undefined =>
   mergeStorage(defaults, group)

@@ -6,7 +6,7 @@ import { placeholdersOf } from '../../api/check/exec.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import { isReleased, presetAlone } from '../../api/protocols.ts'
 import { isService } from '../../api/roles.ts'
-import { SCRIPT_NAME } from '../../api/scripts.ts'
+import { isAmongScripts, SCRIPT_NAME } from '../../api/scripts.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { ProgramFinder } from '../../chaos/faults/fault-type.ts'
@@ -19,6 +19,7 @@ import { nodeProgram } from '../../local/program.ts'
 import type { ProvisionOptions } from '../../local/provision.ts'
 import { absoluteWord, isRelativeWord } from '../../local/relative-words.ts'
 import { clientOf } from '../../testnet/expand.ts'
+import { usesEngine } from '../../testnet/images.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, isExecutable } from '../shell-line.ts'
 
@@ -66,13 +67,33 @@ export function withPrograms(
     const words = [find(program, place, 'command', isExecutable), ...args.map(word => absoluteWord(word, file))]
     return { ...fields, command: words }
   }
+  const isInEngine = usesEngine(spec)
   const faults = experiment.spec.faults.map(fault => {
     const place = `fault ${fault.name}`
     const { kind, withPrograms: locate } = typesIn(fault)[0]!
+    const inContainer = (words: readonly string[]): string[] => {
+      const local = words.find(word => absoluteWord(word, file) !== word && !isAmongScripts(spec.scripts ?? [], word))
+      if (!local) return [...words]
+      throw new UsageError(
+        `${place}: the containers do not have ${local}`,
+        'put it into the image, and write its path there',
+      )
+    }
     const finder: ProgramFinder = {
       command: fields => located(fields, place),
-      build: command => find(command, place, `${kind}.command`, runsClients(spec) ? isExecutable : existsSync),
+      build: ({ command, image }) => {
+        if (isInEngine && command && !image)
+          throw new UsageError(`${place} names no image, and the nodes are containers`, `add \`${kind}.image\``)
+        if (!isInEngine && image && !command)
+          throw new UsageError(
+            `${place} names no program, and the nodes are processes`,
+            `add \`${kind}.command\`, or give the Testnet an \`image\``,
+          )
+        if (isInEngine || !command) return { command: undefined }
+        return { command: find(command, place, `${kind}.command`, runsClients(spec) ? isExecutable : existsSync) }
+      },
       nodeCommand: ([program = '', ...args]) => {
+        if (isInEngine) return inContainer([program, ...args])
         // The node looks for a name, also beside the program of its client.
         const isPath = isRelativeWord(program)
         const [found = '', ...words] = located(
@@ -83,7 +104,7 @@ export function withPrograms(
       },
       buildArguments: words => {
         checkArguments(words, spec, fault.name, `${kind}.args`)
-        return words.map(word => absoluteWord(word, file))
+        return isInEngine ? inContainer(words) : words.map(word => absoluteWord(word, file))
       },
     }
     return locate ? { ...fault, [kind]: locate(fault[kind], finder) } : fault

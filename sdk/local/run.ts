@@ -6,6 +6,7 @@ import type { ParsedDocument } from '../../api/parse.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
 import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.ts'
+import { buildImagesOf } from '../../chaos/faults/families/builds.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { type ScriptSource, withAnyCut } from '../../chaos/runner/script.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
@@ -126,6 +127,10 @@ export async function recordHere(
       read: async () => script.state,
       everyMs: READ_SCRIPT_MS,
       resolve,
+    }
+    if (record.engine) {
+      const { pullBuilds } = await import('../../local/containers/images/prepare.ts')
+      await pullBuilds(record, buildImagesOf(experiment.spec.faults), line => progress.line(line), signal)
     }
     const { target, note } = await chaosTarget(folder, record, script ? withAnyCut(values) : values)
     if (note !== undefined) progress.line(note)

@@ -1,9 +1,13 @@
 // Resolves the containers or services that a Testnet selects into its nodes. Only such a Testnet loads the code for engines.
+
 import type { Testnet } from '../../api/testnet.ts'
+import { namesImages, withoutImages } from '../../testnet/images.ts'
 import { readTestnetOrName, type TestnetFile } from '../documents.ts'
 
-/** Changes nothing in the engine. @throws LocalError */
+/** Also drops the images if the user wants processes. Changes nothing in the engine. @throws LocalError */
 export async function resolveSelections(testnet: Testnet, file: string, env: NodeJS.ProcessEnv): Promise<Testnet> {
+  if (env.TRELLIS_PROCESSES === '1' && namesImages(testnet.spec))
+    return { ...testnet, spec: withoutImages(testnet.spec) }
   if (!testnet.spec.groups[0]!.containers) return testnet
   return await (await import('../../local/containers/attached/find.ts')).resolveContainers(testnet, env)
 }
@@ -19,6 +23,8 @@ export async function resolveWritten<Given extends TestnetFile>(given: Given, fi
   const testnet = await resolveSelections(given.testnet, file, process.env)
   if (testnet === given.testnet) return given
   const [{ groups, compose }, written] = [testnet.spec, given.written.spec as Testnet['spec']]
+  if (namesImages(given.testnet.spec))
+    return { ...given, testnet, written: { ...given.written, spec: withoutImages(written) } }
   const resolved = groups.map(({ nodes, count }, index) => ({ ...written.groups[index], nodes, count }))
   return {
     ...given,

@@ -3,7 +3,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
-import { runsClients } from '../../api/testnet.ts'
+import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { plural } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
@@ -18,11 +18,13 @@ import { SupervisorProcess } from '../../local/supervisor-process.ts'
 import { takeDown } from '../../local/take-down.ts'
 import { findTestnet } from '../../local/testnets.ts'
 import { localConditions } from '../../testnet/convergence.ts'
+import { namesImages } from '../../testnet/images.ts'
 import { assertNoNamespace } from '../documents.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { troubleReporter } from '../model/node-troubles.ts'
 import { startLine } from '../model/start-line.ts'
 import { unusedFieldsText } from '../model/unused-fields.ts'
+import { withScripts } from '../scripts.ts'
 import { shownPath } from '../shown-path.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
 import { buildReleases, programsOf } from './programs.ts'
@@ -38,12 +40,14 @@ export async function upHere(
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<StartedTestnet & { readonly root: string }> {
-  const { testnet, file, from, timeLapse, lifetime } = request
+  const { testnet: given, file, from, timeLapse, lifetime } = request
+  const hasImages = namesImages(given.spec)
+  const testnet = hasImages ? (withScripts({ testnet: given, written: given }, file, 'a container') as Testnet) : given
   const { name } = testnet.metadata
   assertNoNamespace(testnet)
-  const unused = unusedFieldsText(testnet, 'processes')
+  const unused = unusedFieldsText(testnet, hasImages ? 'containers' : 'processes')
   if (unused) progress.line(`warning: ${unused}`)
-  await buildReleases(testnet, text => progress.line(text))
+  if (!hasImages) await buildReleases(testnet, text => progress.line(text))
   const options = { testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal, env }
   const root = lifetime === 'private' ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
   const removeRoot = (): void => void (lifetime === 'private' && rmSync(root, removalOptions))

@@ -11,10 +11,12 @@ const ofCluster = [...inLayers('pod.*', 'storage', 'resources.requests', 'expose
 /** Paths below `spec`, without indexes. A `*` stands for every field. */
 const unusedBy = {
   processes: [...ofCluster, 'groups.client.dataPaths'],
+  containers: [...ofCluster, ...inLayers('pod.securityContext.*', 'pod.env.valueFrom')],
   simulation: [...ofCluster, ...inLayers('resources.limits'), 'image', 'ttl'],
 }
+const USED_BY_CONTAINERS = /\.pod\.(imagePullPolicy|env|securityContext(\.(runAsUser|runAsGroup|fsGroup))?)$/
 const ofExperiment = ['testnetVersion', 'faults.run.image', 'checks.image', 'workload.image']
-const where = { processes: 'on one machine', simulation: 'in a simulation' }
+const where = { processes: 'on one machine', containers: 'on one machine', simulation: 'in a simulation' }
 
 /** Returns the places below `path` that have a value at this pattern. */
 function placesOf(value: unknown, pattern: readonly string[], path: string): string[] {
@@ -33,7 +35,9 @@ export function unusedFieldsText(
   world: keyof typeof unusedBy,
 ): string | undefined {
   const patterns = kind === 'Testnet' ? unusedBy[world] : ofExperiment
-  const places = patterns.flatMap(pattern => placesOf(spec, pattern.split('.'), 'spec'))
+  const places = patterns
+    .flatMap(pattern => placesOf(spec, pattern.split('.'), 'spec'))
+    .filter(place => world !== 'containers' || !USED_BY_CONTAINERS.test(place))
   if (places.length === 0) return undefined
   return `${listed(places, Infinity)} of the ${kind} ${places.length > 1 ? 'have' : 'has'} no effect ${where[world]}`
 }

@@ -17,8 +17,8 @@ export const buildFields = {
     .min(1)
     .max(4_096)
     .optional()
-    .describe('On one machine: the other binary, a name in PATH or a path relative to this file.'),
-  image: image.optional().describe('On Kubernetes: the other container image.'),
+    .describe('For nodes that are processes: the other binary, a name in PATH or a path relative to this file.'),
+  image: image.optional().describe('For nodes in containers or pods: the other image.'),
   args: z
     .array(z.string().min(1).max(4_096))
     .max(63)
@@ -46,25 +46,19 @@ export const buildServerRules = (field: string, needsImage: string): Rule[] => [
   },
 ]
 
-export const localBuildRules = (
-  { kind, command, image }: Build & { readonly kind: string },
-  isSimulated: boolean,
-): FaultRule[] => [
-  isSimulated
-    ? [true, kind, 'runs another build of the nodes, which cannot be simulated', 'leave out --simulated']
-    : [
-        image && !command,
-        kind,
-        'names no program, and nodes on this machine have no images',
-        'add `command: ./build/node`',
-      ],
+export const localBuildRules = ({ kind }: { readonly kind: string }, isSimulated: boolean): FaultRule[] => [
+  [isSimulated, kind, 'runs another build of the nodes, which cannot be simulated', 'leave out --simulated'],
 ]
 
 export const withBuildPrograms = <Fields extends Build>(fields: Fields, find: ProgramFinder): Fields => ({
   ...fields,
   ...(fields.args && { args: find.buildArguments(fields.args) }),
-  ...(fields.command && { command: find.build(fields.command) }),
+  ...find.build(fields),
 })
+
+/** Returns the images that these faults give to nodes. */
+export const buildImagesOf = (faults: readonly { replace?: Build | undefined; upgrade?: Build | undefined }[]) =>
+  new Set(faults.flatMap(({ replace, upgrade }) => (replace ?? upgrade)?.image ?? []))
 
 /** Says which targets had halted and where, and what they ran afterwards; undefined when none had, and none was expected to. */
 export function haltStory(history: RunHistory, { compiled, record, from }: Window<Build>): string | undefined {

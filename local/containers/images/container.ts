@@ -1,0 +1,96 @@
+// A node's containers as the engine gets them: the counterpart of its pod. Pure.
+import type { ContainerCreateOptions, ImageInspectInfo } from 'dockerode'
+import { DATA_DIR, keeperSocket, SCRIPTS_FOLDER } from '../../../api/pod-layout.ts'
+import { mergePodOptions } from '../../../api/pod-options.ts'
+import { mergeResources } from '../../../api/pod-settings.ts'
+import { SUPERVISOR_PORT } from '../../../api/pod-supervisor.ts'
+import { memoryBytes, milliCores } from '../../../api/quantity.ts'
+import { runsClients, type Testnet } from '../../../api/testnet.ts'
+import { supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
+import { layoutVariables, scriptPlace, scriptsOf } from '../../../testnet/container-layout.ts'
+import { containerStart } from '../../../testnet/container-start.ts'
+import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
+import type { ProcessGroup } from '../../../testnet/services.ts'
+import type { ContainerFile } from '../files.ts'
+
+const TOOLS = '/opt/trellis'
+export const CONTAINER_CONFIG = '/etc/trellis/node.json'
+
+type ImageConfig = ImageInspectInfo['Config']
+
+export interface NodePlacement {
+  readonly spec: Testnet['spec']
+  readonly group: ProcessGroup
+  /** The name of its container, with which those of its volumes begin. */
+  readonly name: string
+  readonly stopTimeoutMs: number
+  /** The user of the node's own image. Its other builds and its processes have it too, because it owns the data. */
+  readonly imageUser: string
+  readonly toolsVolume: string
+  readonly hasTracer: boolean
+}
+
+/** Returns the folders besides the node's own that hold its data. */
+export const dataPathsOf = ({ group }: NodePlacement, { Volumes }: ImageConfig): string[] =>
+  [
+    ...new Set(
+      [...Object.keys(Volumes ?? {}), ...(group.client?.dataPaths ?? [])].map(path => path.replace(/\/+$/, '')),
+    ),
+  ].filter(path => path !== DATA_DIR && path !== '/tmp')
+
+/** Returns the container of the node, or that of its `process`, with the files and the open folders that it needs. */
+export function planContainer(node: NodePlacement, image: ImageConfig, process?: string) {
+  const { spec, group, stopTimeoutMs, hasTracer } = node
+  const pod = mergePodOptions(spec.defaults.pod, group.pod)
+  const { runAsUser, runAsGroup, fsGroup } = pod.securityContext ?? {}
+  const [imageUser, imageGroup] = node.imageUser.split(':')
+  const user = [runAsUser ?? (imageUser || 0), runAsGroup ?? imageGroup ?? []].flat().join(':')
+  const env: Record<string, string> = Object.fromEntries([
+    ...(image.Env ?? []).map(each => each.split(/=(.*)/s)),
+    ...(pod.env ?? []).flatMap(({ name, value = '', valueFrom }) => (valueFrom ? [] : [[name, value]])),
+  ])
+  const config = ['--config', CONTAINER_CONFIG]
+  const supervisor = supervisorEnvironment({ port: SUPERVISOR_PORT, stopTimeoutMs, awaitsStart: true })
+  const ownEnv = nodeEnvironment(process ? {} : { ...supervisor, ...layoutVariables(spec, group) })
+  const args = process
+    ? [`${TOOLS}/keeper.js`, keeperSocket(process)]
+    : [...flagsOf(group.service ? SERVICE_PROGRAM : spec), `${TOOLS}/sidecar.js`, ...config]
+  // The image of the built-in node has its own supervisor.
+  const start =
+    group.service || runsClients(spec)
+      ? containerStart({ args, ownEnv, env, user, hasTracer: hasTracer && !process })
+      : { entrypoint: [image.Entrypoint ?? [], config].flat(), env: ownEnv, capAdd: [] }
+  const paths = [DATA_DIR, '/tmp', ...dataPathsOf(node, image)]
+  const volumes = paths.map(path => ({ path, name: node.name + path.replace(/[^\w-]/g, '.') }))
+  const { cpu, memory } = mergeResources(spec.defaults, group).limits
+  const options: ContainerCreateOptions = {
+    name: process ? `${node.name}.${process}` : node.name,
+    User: user,
+    Entrypoint: start.entrypoint.slice(0, 1),
+    Cmd: start.entrypoint.slice(1),
+    // As in a pod, the client gets its own folder as HOME, and this one is for the setup.
+    Env: Object.entries({ HOME: '/tmp', ...env, ...start.env }).map(pair => pair.join('=')),
+    StopSignal: 'SIGTERM',
+    Healthcheck: { Test: ['NONE'] },
+    HostConfig: {
+      Binds: [`${node.toolsVolume}:${TOOLS}:ro`, ...volumes.map(({ name, path }) => `${name}:${path}`)],
+      CapAdd: start.capAdd,
+      // The engine's default driver may be one that cannot be read.
+      LogConfig: { Type: 'json-file', Config: {} },
+      ...(fsGroup !== undefined && { GroupAdd: [`${fsGroup}`] }),
+      ...(cpu && { CpuPeriod: 100_000, CpuQuota: Math.max(1_000, 100 * milliCores(cpu)) }),
+      ...(memory && { Memory: memoryBytes(memory), MemorySwap: memoryBytes(memory) }),
+    },
+  }
+  const scripts = scriptsOf(spec, group.name)
+  const files: ContainerFile[] = [
+    // Like an empty volume of a pod, these are open to any user. A volume of the image has the owner that the image gave it.
+    ...paths.flatMap(path => (runAsUser === undefined && image.Volumes?.[path] ? [] : { path, mode: 0o777 })),
+    ...scripts.map(({ path, text = '', executable }) => ({
+      path: `${SCRIPTS_FOLDER}/${scriptPlace(scripts, path)}`,
+      content: text,
+      mode: executable ? 0o555 : 0o444,
+    })),
+  ]
+  return { options, volumes, files }
+}

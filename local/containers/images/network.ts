@@ -1,0 +1,34 @@
+// The network of a testnet with images. Clients store the addresses of their peers, so a node keeps its own through every restart.
+import { randomInt } from 'node:crypto'
+import { join } from 'node:path'
+import { HOSTS_PER_RANGE } from '../../addresses.ts'
+import { readJson, writeFileWhole } from '../../state-folder.ts'
+import type { EngineSession } from '../engine-session.ts'
+
+const MAX_ATTEMPTS = 16
+
+/** Creates the network, and returns the address of each node. @throws the engine's error */
+export async function createNodeNetwork(
+  { engine, folder, labels }: EngineSession,
+  options: { readonly Name: string; readonly Internal: boolean },
+  nodes: readonly string[],
+): Promise<Record<string, string>> {
+  const file = join(folder, 'hosts.json')
+  const kept = (readJson(file) ?? {}) as Record<string, string>
+  for (let attempt = 1; ; attempt++) {
+    // Only a network that names its subnet may have fixed addresses. The engine refuses a subnet that is in use.
+    const range = Object.values(kept)[0]?.replace(/\.\d+$/, '') ?? `10.${randomInt(160, 240)}.${randomInt(256)}`
+    const IPAM = { Driver: 'default', Config: [{ Subnet: `${range}.0/24`, Gateway: `${range}.254` }] }
+    try {
+      await engine.docker.createNetwork({ ...options, Labels: labels, IPAM })
+    } catch (error) {
+      if (attempt < MAX_ATTEMPTS) continue
+      throw error
+    }
+    const all = Array.from({ length: HOSTS_PER_RANGE }, (_, index) => `${range}.${index + 1}`)
+    const free = all.filter(host => !nodes.some(node => kept[node] === host))
+    const hosts = Object.fromEntries(nodes.map(node => [node, kept[node] ?? free.shift()!]))
+    writeFileWhole(file, JSON.stringify(hosts))
+    return hosts
+  }
+}

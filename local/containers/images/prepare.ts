@@ -1,0 +1,40 @@
+// What happens before a testnet with images starts, and before a run that gives its nodes other images.
+import { mergePodOptions } from '../../../api/pod-options.ts'
+import type { Testnet } from '../../../api/testnet.ts'
+import { groupImage, processImages, whyNoContainers } from '../../../testnet/images.ts'
+import { processesIn, processGroupsOf } from '../../../testnet/services.ts'
+import type { ExpandedTestnet } from '../../../testnet/spec.ts'
+import { HOSTS_PER_RANGE } from '../../addresses.ts'
+import { LocalError } from '../../errors.ts'
+import type { TestnetRecord } from '../../record.ts'
+import type { Engine } from '../engine.ts'
+import { ensureImage } from '../pull.ts'
+import { connectEngineOf } from '../testnet-engine.ts'
+
+type Progress = (line: string) => void
+
+/** @throws LocalError when the testnet cannot run in containers */
+export function checkForContainers({ spec }: Testnet, expanded: ExpandedTestnet, isRestored: boolean): void {
+  const refuse = (why: string, fix: string): never => {
+    throw new LocalError('refused', `${expanded.name} names an image, but ${why}`, fix)
+  }
+  const why = whyNoContainers(spec)
+  if (why) refuse(...why)
+  if (isRestored) refuse('saved data cannot be copied into containers', 'leave out --from')
+  if (processesIn(expanded).length > HOSTS_PER_RANGE) refuse(`has more than ${HOSTS_PER_RANGE} nodes`, 'use a cluster')
+}
+
+/** @throws LocalError */
+export async function pullImages(engine: Engine, { spec }: Testnet, progress: Progress, signal?: AbortSignal) {
+  for (const group of processGroupsOf(spec)) {
+    const { imagePullPolicy } = mergePodOptions(spec.defaults.pod, group.pod)
+    for (const image of [groupImage(spec, group)!, ...processImages(group).map(each => each.image)])
+      await ensureImage(engine, image, imagePullPolicy, progress, signal)
+  }
+}
+
+/** @throws LocalError */
+export async function pullBuilds(record: TestnetRecord, images: Set<string>, progress: Progress, signal: AbortSignal) {
+  const policy = (record.testnet as Testnet).spec.defaults.pod?.imagePullPolicy
+  for (const image of images) await ensureImage(await connectEngineOf(record), image, policy, progress, signal)
+}

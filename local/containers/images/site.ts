@@ -1,0 +1,249 @@
+// The site of a testnet that names images. Each node gets what it would have in a pod (ADR 115).
+import { randomBytes } from 'node:crypto'
+import { mkdirSync } from 'node:fs'
+import { dirname } from 'node:path'
+import type { ContainerCreateOptions } from 'dockerode'
+import pLimit from 'p-limit'
+import { POD_PORTS } from '../../../api/pod-layout.ts'
+import type { SidecarConfig } from '../../../api/sidecar-config.ts'
+import type { Testnet } from '../../../api/testnet.ts'
+import { readSetupArchive, writeSetupArchive } from '../../../clients/setup/archive.ts'
+import {
+  compressSetup,
+  decompressSetup,
+  MAX_STORED_SETUP_CHARS,
+  SETUP_ROUTE,
+  storedSetup,
+} from '../../../clients/setup/stored.ts'
+import { requestText } from '../../../foundation/http-request.ts'
+import { pause } from '../../../foundation/pause.ts'
+import type { OtherBuild } from '../../../runtime/supervisor/command-line.ts'
+import { launchedLayer } from '../../../testnet/client-launch.ts'
+import { peerPortsOf } from '../../../testnet/direct.ts'
+import { expand } from '../../../testnet/expand.ts'
+import { groupImage, processImages } from '../../../testnet/images.ts'
+import { containerConfigs } from '../../../testnet/pod-configs.ts'
+import { processGroupsOf } from '../../../testnet/services.ts'
+import type { NodeReports, SupervisedHandle } from '../../node-handle.ts'
+import { withClientArguments } from '../../other-arguments.ts'
+import { nativeTracer } from '../../program.ts'
+import type { NodeRecord } from '../../record.ts'
+import type { NodeSite, SiteOptions } from '../../site.ts'
+import { nodeConfigFile, nodeDataFolder, writeFileWhole } from '../../state-folder.ts'
+import { unlessMissing } from '../engine.ts'
+import { EngineSession } from '../engine-session.ts'
+import { type ContainerFile, putFiles } from '../files.ts'
+import { ensureImage } from '../pull.ts'
+import { SupervisedContainer } from '../supervised.ts'
+import { engineFailure, removeFromEngine } from '../testnet-engine.ts'
+import { CONTAINER_CONFIG, dataPathsOf, type NodePlacement, planContainer } from './container.ts'
+import { createNodeNetwork } from './network.ts'
+
+const MAX_CREATING = 8
+const SETUP_POLL_MS = 100
+/** These are ours, or the engine's. */
+const NOT_WRITTEN = /^\/(opt\/trellis[^/]*|etc\/(trellis|hosts|hostname|resolv\.conf|mtab)|dev|proc|sys|run)(\/|$)/
+
+type Config = Partial<SidecarConfig>
+
+export class ImageSite implements NodeSite {
+  readonly links: NodeSite['links']
+  readonly #options: SiteOptions
+  readonly #testnet: Testnet
+  readonly #session: EngineSession
+  /** The name of the network, with which all other names in the engine begin. */
+  readonly #network: string
+  readonly #adminToken = randomBytes(32).toString('hex')
+  readonly #handles = new Map<string, SupervisedContainer>()
+  #hosts: Record<string, string> = {}
+  #configs = new Map<string, Config>()
+  /** The compressed files of the setup, once it has run. */
+  #setup: Buffer | undefined
+
+  constructor(options: SiteOptions) {
+    const { record } = options
+    this.#options = options
+    this.#testnet = record.testnet as Testnet
+    this.#network = `trellis-${record.name}-${record.engine!.owner}`
+    const gated = record.engine!.appliesLinks ? expand(this.#testnet).nodes : []
+    const ports = [...new Set(gated.flatMap(({ client }) => peerPortsOf(client!)))]
+    const gatePorts = (node: string) => (gated.some(({ name }) => name === node) ? ports : undefined)
+    this.#session = new EngineSession(options, { hasTools: true, keepVolumes: options.keepsData, gatePorts })
+    this.links = this.#session.links
+  }
+
+  async open(signal: AbortSignal): Promise<void> {
+    await this.#build(signal).catch(engineFailure(`start ${this.#options.record.name}`))
+  }
+
+  handle(node: NodeRecord, reports: NodeReports): SupervisedHandle {
+    const handle = new SupervisedContainer(this.#session, node, reports, {
+      recreate: build => this.#createNode(node, build),
+      prepare: id => this.#startProcesses(node, id),
+      beforeStart: id => this.#bringSetup(node, id),
+    })
+    this.#handles.set(node.name, handle)
+    return handle
+  }
+
+  markReady(): void {
+    for (const handle of this.#handles.values()) handle.markReady()
+  }
+
+  close(): Promise<void> {
+    return this.#session.close()
+  }
+
+  async #build(signal: AbortSignal): Promise<void> {
+    const { folder, record } = this.#options
+    const names = record.nodes.map(({ name }) => name)
+    // An earlier supervisor may have died together with its agent.
+    await removeFromEngine(record, true)
+    await this.#session.open()
+    // Like processes in namespaces, clients that connect directly cannot reach the internet.
+    const network = { Name: this.#network, Internal: record.engine!.appliesLinks }
+    this.#hosts = await createNodeNetwork(this.#session, network, names)
+    this.#configs = this.#configsOf(this.#testnet)
+    const kept = names
+      .values()
+      .map(name => readSetupArchive(nodeDataFolder(folder, name)))
+      .find(Boolean)
+    this.#setup = kept && compressSetup(kept)
+    let failure: unknown
+    await pLimit(MAX_CREATING).map(record.nodes, async node => {
+      if (failure || signal.aborted) return
+      try {
+        mkdirSync(nodeDataFolder(folder, node.name), { recursive: true, mode: 0o700 })
+        await this.#session.forward(node, { ...POD_PORTS, client: this.#configs.get(node.name)!.client?.ports })
+        await this.#handles
+          .get(node.name)!
+          .open(await this.#createNode(node))
+          .catch(engineFailure(`start ${node.name}`))
+      } catch (error) {
+        // The others finish first, so that nothing is created after the removal.
+        failure ??= error
+      }
+    })
+    if (failure) throw failure
+    if (record.regionLinks) await this.#session.agent.linkRegions(record)
+  }
+
+  #configsOf(testnet: Testnet): Map<string, Config> {
+    const direct = this.#options.record.engine!.appliesLinks
+    const input = { expanded: expand(testnet), adminToken: this.#adminToken, direct }
+    return new Map(
+      containerConfigs(input, node => this.#hosts[node]!).map(each => [each.name, launchedLayer({ ...each })]),
+    )
+  }
+
+  async #place({ name, group: groupName, stopTimeoutMs = 0 }: NodeRecord): Promise<NodePlacement> {
+    const [{ spec }, { engine, agent }] = [this.#testnet, this.#session]
+    const group = processGroupsOf(spec).find(each => each.name === groupName)!
+    const imageUser = (await ensureImage(engine, groupImage(spec, group)!)).Config.User ?? ''
+    const tools = { toolsVolume: agent.toolsVolume, hasTracer: 'program' in nativeTracer() }
+    return { spec, group, name: `${this.#network}-${name}`, stopTimeoutMs, imageUser, ...tools }
+  }
+
+  async #createNode(node: NodeRecord, build?: OtherBuild): Promise<string> {
+    const place = await this.#place(node)
+    // Podman removes no container while others use its namespaces.
+    for (const { name } of processImages(place.group))
+      await unlessMissing(this.#session.engine.docker.getContainer(`${place.name}.${name}`).remove({ force: true }))
+    const Image = build?.image ?? groupImage(place.spec, place.group)!
+    const image = (await ensureImage(this.#session.engine, Image)).Config
+    const configs = build?.args ? this.#configsOf(withClientArguments(this.#testnet, build.args)) : this.#configs
+    const config = configs.get(node.name)!
+    // Only this user reaches the client's API, so no method is closed.
+    const own = config.client && {
+      client: { ...config.client, filter: undefined },
+      dataPaths: dataPathsOf(place, image),
+    }
+    const content = JSON.stringify({ ...config, ...own })
+    writeFileWhole(nodeConfigFile(this.#options.folder, node.name), content)
+    const plan = planContainer(place, image)
+    plan.files.push({ path: CONTAINER_CONFIG, content }, ...this.#setupFiles())
+    return await this.#create(plan, {
+      Image,
+      Hostname: node.name,
+      HostConfig: { NetworkMode: this.#network, Sysctls: { 'net.ipv4.ip_unprivileged_port_start': '0' } },
+      NetworkingConfig: {
+        EndpointsConfig: { [this.#network]: { IPAMConfig: { IPv4Address: this.#hosts[node.name]! } } },
+      },
+    })
+  }
+
+  /** Starts the containers of the processes that have their own image. They end with that of the node, and it ends with them. */
+  async #startProcesses(node: NodeRecord, id: string): Promise<string[]> {
+    const [place, { engine, signal }] = [await this.#place(node), this.#session]
+    const started = processImages(place.group).map(async ({ name, image: Image }) => {
+      const plan = planContainer(place, (await ensureImage(engine, Image)).Config, name)
+      const HostConfig = { NetworkMode: `container:${id}`, PidMode: `container:${id}` }
+      const container = engine.docker.getContainer(await this.#create(plan, { Image, HostConfig }))
+      await container.start()
+      void Promise.allSettled([
+        container.wait({ abortSignal: signal }).then(() => engine.docker.getContainer(id).kill()),
+      ])
+      return container.id
+    })
+    return await Promise.all(started)
+  }
+
+  /** Creates a container in the place of the one with its name, and with the files that that one has added outside its volumes. */
+  async #create({ options, volumes, files }: ReturnType<typeof planContainer>, more: ContainerCreateOptions) {
+    const { engine, labels: Labels } = this.#session
+    const { docker } = engine
+    await Promise.all(volumes.map(({ name: Name }) => docker.createVolume({ Name, Labels })))
+    const before = await unlessMissing(docker.getContainer(options.name!).inspect())
+    const old = before && docker.getContainer(before.Id)
+    await old?.rename({ name: `${options.name}.${old.id.slice(0, 8)}` })
+    const HostConfig = { ...options.HostConfig, ...more.HostConfig }
+    const created = await docker.createContainer({ ...options, ...more, HostConfig, Labels })
+    await putFiles(engine, created.id, '/', files)
+    const mounts = before?.Mounts.map(({ Destination }) => Destination) ?? []
+    for (const path of addedPaths((await old?.changes()) ?? [], mounts)) {
+      const archive = await old!.getArchive({ path })
+      await unlessMissing(created.putArchive(archive, { path: dirname(path), copyUIDGID: false }))
+    }
+    await old?.remove({ force: true })
+    return created.id
+  }
+
+  #setupFiles(): ContainerFile[] {
+    return this.#setup ? [{ path: `${storedSetup.folder}/${storedSetup.key}`, content: this.#setup }] : []
+  }
+
+  /** Does what the operator does in a cluster: one node runs the setup in its image, and the others start with the result. */
+  async #bringSetup(node: NodeRecord, id: string): Promise<void> {
+    const { engine, signal } = this.#session
+    const { setup } = this.#configs.get(node.name)!.client ?? {}
+    if (!setup) return
+    if (setup.steps && !this.#setup)
+      return void this.#fetchSetup(node).catch(error => this.#options.onLost(`the setup is lost (${error.message})`))
+    while (!this.#setup && !signal.aborted) await pause(SETUP_POLL_MS)
+    await putFiles(engine, id, '/', this.#setupFiles())
+  }
+
+  async #fetchSetup({ address }: NodeRecord): Promise<void> {
+    const { folder, record } = this.#options
+    const url = `http://${address.host}:${address.admin}${SETUP_ROUTE}`
+    const headers = { authorization: `Bearer ${this.#adminToken}`, 'content-type': 'text/plain' }
+    const terms = { headers, withinMs: 30_000, maxBytes: MAX_STORED_SETUP_CHARS }
+    for (; !this.#setup && !this.#session.signal.aborted; await pause(SETUP_POLL_MS)) {
+      const offer = await requestText(url, terms).catch(() => undefined)
+      if (offer?.status !== 200) continue
+      this.#setup = Buffer.from(offer.text, 'base64')
+      const archive = decompressSetup(this.#setup)
+      for (const { name } of record.nodes) writeSetupArchive(nodeDataFolder(folder, name), archive)
+      await requestText(url, { ...terms, method: 'PUT', body: offer.text })
+    }
+  }
+}
+
+/** Returns the topmost files and folders that the programs of a container have added to its image. */
+export function addedPaths(changes: readonly { Path: string; Kind: number }[], mounts: readonly string[]): string[] {
+  const leadsToMount = (path: string) => [...mounts, CONTAINER_CONFIG].some(mount => `${mount}/`.startsWith(`${path}/`))
+  const added = new Set(
+    changes.flatMap(({ Path, Kind }) => (Kind === 1 && !NOT_WRITTEN.test(Path) && !leadsToMount(Path) ? Path : [])),
+  )
+  return [...added].filter(path => !added.has(dirname(path)))
+}

@@ -1,0 +1,58 @@
+// The images of a testnet, and whether they make it run in containers on one machine (ADR 115). Pure.
+import { hasListedNodes } from '../api/attached.ts'
+import type { Testnet, TestnetGroup } from '../api/testnet.ts'
+import { findGenesisFile } from '../clients/families/specs.ts'
+import { clientOf } from './expand.ts'
+import { processGroupsOf } from './services.ts'
+
+type Spec = Testnet['spec']
+
+const AS_PROCESSES = 'set TRELLIS_PROCESSES=1 to run the programs of this machine instead of the images'
+
+const namedImage = (spec: Spec, group: TestnetGroup) => group.client?.image ?? group.image ?? spec.image
+
+/** Returns the image that the Testnet names for the group, or else the one that the client's makers publish, or else `usual`. */
+export function groupImage(spec: Spec, group: TestnetGroup, usual?: string): string | undefined {
+  const [image, tag] = [
+    namedImage(spec, group) ?? clientOf({ spec }, group)?.client.image ?? usual,
+    group.client?.version,
+  ]
+  return image && tag ? `${image.replace(/(:[^/:@]+)?(@.*)?$/, '')}:${tag}` : image
+}
+
+/** Returns the processes of the group that have a container of their own. */
+export const processImages = ({ client }: TestnetGroup) =>
+  (client?.exec?.processes ?? []).flatMap(({ name, image }) => (image ? { name, image } : []))
+
+/** Whether the Testnet itself names an image for something that Trellis starts. */
+export const namesImages = (spec: Spec): boolean =>
+  !hasListedNodes(spec) &&
+  processGroupsOf(spec).some(group => namedImage(spec, group) || processImages(group).length > 0)
+
+/** Whether its nodes are containers on one machine. */
+export const usesEngine = (spec: Spec): boolean => namesImages(spec) || spec.groups.some(group => group.containers)
+
+/** Returns why a testnet that names images cannot run in containers on one machine. */
+export function whyNoContainers(spec: Spec): [reason: string, fix: string] | undefined {
+  const hasNodeImage = spec.groups.some(group => namedImage(spec, group))
+  const bare = processGroupsOf(spec).find(
+    group => !(group.service ? group.image : hasNodeImage && groupImage(spec, group)),
+  )
+  if (bare)
+    return [
+      `${bare.service ? 'service' : 'group'} ${bare.name} has no image, and one testnet cannot mix containers and processes`,
+      `give it an \`image\`, or ${AS_PROCESSES}`,
+    ]
+  if (spec.chain.execution) return ['`chain.execution` runs from an image only in a cluster', AS_PROCESSES]
+  if (findGenesisFile(spec.chain)?.startsWith('/') === false)
+    return ['its `genesisFile` is read in a container', `write an absolute path in the image, or ${AS_PROCESSES}`]
+  return undefined
+}
+
+/** Returns a copy of the spec that names no image. */
+export function withoutImages(given: Spec): Spec {
+  const spec = structuredClone(given)
+  const ofGroups = spec.groups.flatMap(group => [group, group.client, ...(group.client?.exec?.processes ?? [])])
+  for (const holder of [spec, ...ofGroups, ...(spec.services ?? [])]) delete holder?.image
+  return spec
+}
