@@ -73,7 +73,7 @@ const sideProcess = z.strictObject({
   image: image
     .optional()
     .describe(
-      "On Kubernetes: the image of this process, which then has a container of its own. Other commands of the same program run there too (docs/guides/kubernetes/own-image.md). On one machine, Trellis looks for the program in PATH instead. Default: the node's image.",
+      "The image of this process, which then has a container of its own. Other commands of the same program run there too (docs/guides/kubernetes/own-image.md). Default: the node's image.",
     ),
   env: environment.optional().describe('Environment variables besides those of `client.env`.'),
   peer: clientText

@@ -89,7 +89,7 @@ export const podContents = {
   securityContext: securityContext
     .optional()
     .describe(
-      "The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the nodes have Trellis' user.",
+      "The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the default is the image's user, and processes have yours.",
     ),
   imagePullSecrets: list(
     z.strictObject({ name: subdomainName('registry').describe('A Secret in the namespace of the testnet.') }),
@@ -100,12 +100,12 @@ export const podContents = {
     .enum(pullPolicies)
     .optional()
     .describe(
-      "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. Ignored outside a cluster.",
+      "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. On one machine the default is `IfNotPresent`.",
     ),
   env: list(
     variable,
     64,
-    'Variables from Secrets and ConfigMaps, for all commands of a node. On one machine the commands have the variables of `trellis up` instead.',
+    'Variables from Secrets and ConfigMaps, for all commands of a node. On one machine, containers get those with a `value`, and processes have the variables of `trellis up` instead.',
   ),
   envFrom: list(variables, 16, 'Whole Secrets and ConfigMaps as variables. Ignored outside a cluster.'),
   volumes: list(volume, 16, `Further volumes, each with one of ${volumeKinds.join(', ')}. Ignored outside a cluster.`),

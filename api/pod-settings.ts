@@ -1,4 +1,4 @@
-// Settings of the pods of a group: image, CPU, memory and storage. Of these, only the limits apply to nodes on
+// Settings of the pods of a group: image, CPU, memory and storage. Of these, only the image and the limits apply to nodes on
 // one machine (local/limits.ts).
 import { z } from 'zod'
 import { canonicalCpu, canonicalMemory, cpu, memory, memoryBytes, milliCores } from './quantity.ts'

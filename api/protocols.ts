@@ -88,9 +88,9 @@ const clientSettings = z.strictObject({
     .regex(RELEASE_PATTERN, 'expected a version such as v1.2.3')
     .optional()
     .describe(
-      'Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. On one machine Trellis builds it once, with Go. On Kubernetes it replaces the tag of the image. Not with `command`.',
+      'Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. For processes Trellis builds it once, with Go. For containers and pods it replaces the tag of the image. Not with `command`.',
     ),
-  image: image.optional().describe("On Kubernetes: the container image with the client. Default: the group's `image`."),
+  image: image.optional().describe("The container image with the client. Default: the group's `image`."),
   dataPaths: z
     .array(
       z

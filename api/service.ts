@@ -60,7 +60,9 @@ export const serviceSchema = z.strictObject({
         'The node that it uses, such as `rpc-0`, or a list of nodes. TRELLIS_RPC_URL leads to the first. The service starts when they are ready.',
       [ANY_VALUE]: true,
     }),
-  image: image.optional().describe('On Kubernetes, where it is required: the container image in which it runs.'),
+  image: image
+    .optional()
+    .describe('The container image in which it runs. It is required if the nodes are containers or pods.'),
   env: environment.optional().describe('Further environment variables.'),
   files: z
     .record(clientPath, z.string().max(MAX_FILE_CHARS))

@@ -291,7 +291,7 @@ const group = z.strictObject({
     .describe(
       'The groups whose nodes these nodes dial, such as the sentries of validators. Their only other peers are the nodes of groups that list this group. Needs a `network.topology.shape` other than `discovered`, which connects the groups without this field. Default: the peers of the topology.',
     ),
-  image: image.optional().describe('On Kubernetes: the container image of this group. Default: `spec.image`.'),
+  image: image.optional().describe('The container image of this group. Default: `spec.image`.'),
   client: client.optional(),
   ...nodeSettings,
   ...podSettings,
@@ -357,7 +357,7 @@ export const testnetSpecSchema = z.strictObject({
   image: image
     .optional()
     .describe(
-      "On Kubernetes: the container image of all nodes. Default: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default.",
+      "The container image of all nodes. On one machine, a Testnet that names an image runs in Docker or Podman (docs/guides/containers.md). Default on Kubernetes: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default.",
     ),
   compose: composeSchema.optional(),
   chain: chain
@@ -387,7 +387,7 @@ export const testnetSpecSchema = z.strictObject({
   scripts: scriptsSchema
     .optional()
     .describe(
-      'On Kubernetes: files from your machine that are copied into the pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). Outside a cluster nothing is copied.',
+      'Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md).',
     ),
   load: load
     .optional()

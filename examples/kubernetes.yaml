@@ -1,6 +1,6 @@
 # Settings for a cluster: image, CPU and memory, volumes, time to live.
 #   kubectl apply -f examples/kubernetes.yaml
-# `trellis up` also runs it on one machine, where the limits apply and image, requests and storage do not.
+# On one machine `trellis up` runs the image in Docker or Podman, with its limits. With TRELLIS_PROCESSES=1 it needs no image.
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:

@@ -93,7 +93,6 @@ test.each([
   ['{name: a, duration: 1s, kill: {stagger: 2h}}', 'must be at most 1h'],
   ['{name: a, duration: 23h, kill: {stagger: 50m}}', 'with 4 targets the fault ends 91800s after the start'],
   ['{name: a, duration: 1s, replace: {command: x, keep: true}}', 'replace.keep: cannot be combined with a duration'],
-  ['{name: a, replace: {image: x, args: [y]}}', 'nodes on this machine have no images'],
   ['{name: a, upgrade: {command: x}}', 'does not say where the nodes halt'],
   ['{name: a, duration: 9s, upgrade: {height: 9}}', 'does not apply to an upgrade'],
   ['{name: a, upgrade: {height: 9, vote: reject}}', 'applies only to a `plan`'],

@@ -26,6 +26,8 @@ const NOTICE_END_MS = 2_000
 export interface EngineAgentOptions extends AgentLaunch {
   /** Reports that the agent has ended before `close`. */
   readonly onLost: (what: string) => void
+  /** Gets what happens to any container of the engine. */
+  readonly onEvent?: (id: string, action: string) => void
 }
 
 interface Tracked {
@@ -187,17 +189,13 @@ export class EngineAgent {
   }
 
   /** Undoes all holds and rules, and removes all that has the owner's label. */
-  close(): Promise<void> {
-    this.#closed ??= this.#close()
+  close(keepVolumes = this.#options.keepVolumes ?? false): Promise<void> {
+    this.#closed ??= this.#close(keepVolumes)
     return this.#closed
   }
 
-  async #close(): Promise<void> {
-    const [engine, { owner, keepVolumes = false }, { rpc, session, container, volume }] = [
-      this.#engine,
-      this.#options,
-      this.#agent,
-    ]
+  async #close(keepVolumes: boolean): Promise<void> {
+    const [engine, { owner }, { rpc, session, container, volume }] = [this.#engine, this.#options, this.#agent]
     this.#ending.abort()
     try {
       await Promise.all(this.#tracked.values().map(({ entered }) => entered))
@@ -235,6 +233,7 @@ export class EngineAgent {
     })
     for await (const line of createInterface({ input })) {
       const { Action, Actor } = JSON.parse(line)
+      this.#options.onEvent?.(Actor.ID, Action)
       // A node that runs and cannot be reached would look dead, so the testnet ends instead.
       if (/^((re)?start|died?)$/.test(Action))
         this.#retrack(Actor.ID).catch(error => this.#closed ?? this.#agent.rpc.close(error))

@@ -1,7 +1,5 @@
 // What all sites of containers share: the engine with its events, the testnet's agent, and the nodes' ports on this machine.
 import { EventEmitter, setMaxListeners } from 'node:events'
-import { createInterface } from 'node:readline'
-import { tryParseJson } from '../../foundation/json.ts'
 import type { NodeRecord } from '../record.ts'
 import type { NodeSite, SiteOptions } from '../site.ts'
 import { EngineAgent } from './agent.ts'
@@ -49,13 +47,9 @@ export class EngineSession {
     }
     this.engine = await connectEngineOf(record)
     const terms = { ...this.#terms, owner: record.engine!.owner, testnet: record.name, progress: warn, onLost }
-    this.agent = await EngineAgent.start(this.engine, terms)
-    const input = await this.engine.docker.getEvents({ filters: { type: ['container'] }, abortSignal: this.signal })
-    const onEnd = (): void => onLost(`the connection to ${this.engine.name} is lost`)
-    const lines = createInterface({ input }).on('error', onEnd).on('close', onEnd)
-    lines.on('line', line => {
-      const { Actor, Action = '' } = (tryParseJson(line) ?? {}) as { Actor?: { ID: string }; Action?: string }
-      if (Actor) this.events.emit('container', Actor.ID, Action)
+    this.agent = await EngineAgent.start(this.engine, {
+      ...terms,
+      onEvent: (id, action) => this.events.emit('container', id, action),
     })
   }
 
@@ -78,8 +72,8 @@ export class EngineSession {
   readonly links: NodeSite['links'] = (call, request) => this.agent.links[call](request as never)
 
   /** Ends all faults, and removes what has the labels. Never rejects. */
-  async close(): Promise<void> {
+  async close(keepVolumes?: boolean): Promise<void> {
     this.#closed.abort()
-    await this.agent?.close().catch(error => this.#options.warn(`containers may be left: ${error.message}`))
+    await this.agent?.close(keepVolumes).catch(error => this.#options.warn(`containers may be left: ${error.message}`))
   }
 }

@@ -1,6 +1,8 @@
 // The engine of a testnet that has a record. A later command may have another DOCKER_HOST or context than its `up` had.
+
 import { LocalError } from '../errors.ts'
 import type { TestnetRecord } from '../record.ts'
+import { awaitEarlierAgent } from './agent/launch.ts'
 import { connectEngine, type Engine, engineMessage } from './engine.ts'
 import { engineAddresses } from './engine-address.ts'
 import { removeOwned } from './labels.ts'
@@ -22,5 +24,6 @@ export const engineFailure =
 /** Removes by labels, so it also works after the testnet's supervisor has died. @throws LocalError */
 export async function removeFromEngine(record: TestnetRecord, keepVolumes: boolean): Promise<void> {
   const engine = await connectEngineOf(record)
+  await awaitEarlierAgent(engine, record.engine!.owner)
   await removeOwned(engine, record.engine!.owner, { keepVolumes }).catch(engineFailure(`remove ${record.name}`))
 }

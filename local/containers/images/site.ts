@@ -91,7 +91,8 @@ export class ImageSite implements NodeSite {
   }
 
   close(): Promise<void> {
-    return this.#session.close()
+    // The volumes go with the testnet's folder.
+    return this.#session.close(true)
   }
 
   async #build(signal: AbortSignal): Promise<void> {
