@@ -1,4 +1,4 @@
-// The status of Testnets and ChaosExperiments. Aggregates only: a Testnet's status is below 32 KiB at 5,000 nodes.
+// The status of Testnets and ChaosExperiments. Aggregates only, except for selected pods: a Testnet's status is below 32 KiB at 5,000 nodes.
 
 import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'

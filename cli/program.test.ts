@@ -74,6 +74,7 @@ test.each([
   [['reprot'], 'Did you mean `trellis chaos report`?'],
   [['chaos', 'replay'], 'was removed; `trellis chaos report` has the timeline'],
   [['plan', 'examples/quickstart.yaml', '-n', 'lab'], 'kubectl diff'],
+  [['plan', 'examples/attach/pods/testnet.yaml'], 'needs a cluster'],
   [['dump', '-o', 'net.tar.gz'], 'write `-o FOLDER`'],
   [['chaos', 'explore'], 'Did you mean `trellis explore`?'],
   [['explore', 'net.yaml', '--vary', 'a=1'], '`variations: { network.stack: [gossipsub, casper] }`'],

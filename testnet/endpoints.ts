@@ -41,7 +41,7 @@ export function nodeEndpoints(
   { host, http, client = {}, podUrl }: NodePorts,
 ): Endpoints {
   const trellis = `http://${host}:${http}`
-  if (selectsPods(testnet.spec)) return { ...(podUrl && { rpc: podUrl }), trellis }
+  if (selectsPods(testnet.spec)) return { ...(podUrl && { rpc: selectedUrl(testnet, node.name!, podUrl) }), trellis }
   const listed = testnet.spec.groups.flatMap(({ nodes = [] }) => nodes).find(({ name }) => name === node.name)
   if (listed)
     return {
@@ -64,7 +64,7 @@ export function nodeEndpoints(
 
 /** Returns the URL of a selected node's API, whose port is at the origin, with the scheme, credentials and path of `api.url`. */
 function selectedUrl({ spec }: Testnet, name: string, origin: string): string {
-  const { client, nodes } = spec.groups.find(({ nodes }) => nodes!.some(node => node.name === name))!
+  const { client, nodes } = spec.groups.find(({ nodes }) => nodes?.some(node => node.name === name))!
   const index = nodes!.findIndex(node => node.name === name)
   return fill(apiSettingsOf(client?.exec?.api).url ?? origin, listedNodeValues({ name, url: origin }, index))
 }

@@ -71,7 +71,10 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       const result = await previewHere(testnet, terminal.env)
       const format = options.output ?? 'table'
       if (format === 'json' || format === 'yaml') terminal.out(encode(result, format))
-      else terminal.out(planText(result, { wide: format === 'wide', columns: terminal.columns }))
+      else
+        terminal.out(
+          planText(result, { wide: format === 'wide', columns: terminal.columns, inPods: selectsPods(testnet.spec) }),
+        )
     })
 }
 

@@ -9,7 +9,10 @@ const TOUCHES = `Trellis reads the port, the log and the events of these contain
 Only a fault acts on them: it adds packet rules to their network, or kills, stops or pauses them, and then undoes that.
 Trellis adds containers of its own that do this, and removes them when it detaches.`
 
-export function planText(plan: TestnetPreview, options: { wide: boolean; columns: number }): string {
+const TOUCHES_PODS = `Trellis reads the port and the log of these pods, and of later ones with the same labels. It adds an observer pod for each.
+Only a fault acts on them: it adds packet rules to their network, pauses or ends the node's container, or deletes the pod.`
+
+export function planText(plan: TestnetPreview, options: { wide: boolean; columns: number; inPods?: boolean }): string {
   const { chain, promises } = plan
   const services = plan.nodes.filter(isService).length
   const isAttached = plan.nodes.some(({ attached, selected }) => attached ?? selected)
@@ -35,7 +38,13 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
           { title: 'NAME', cell: node => node.name },
           { title: 'ROLE', cell: node => node.role },
           {
-            title: selected ? (selected.isSupervised ? 'SERVICE' : 'CONTAINER') : 'ALREADY RUNS AT',
+            title: selected
+              ? selected.isSupervised
+                ? 'SERVICE'
+                : options.inPods
+                  ? 'POD'
+                  : 'CONTAINER'
+              : 'ALREADY RUNS AT',
             cell: node => node.selected?.source ?? node.attached?.origin ?? node.name,
           },
           {
@@ -61,7 +70,7 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
     '',
     nodes,
     ...(links ? ['', links] : []),
-    ...(selected?.isSupervised === false ? ['', TOUCHES] : []),
+    ...(selected?.isSupervised === false ? ['', options.inPods ? TOUCHES_PODS : TOUCHES] : []),
   ].join('\n')
 }
 

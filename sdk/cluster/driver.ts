@@ -26,7 +26,7 @@ import { chosenPods, podLogs } from './pod-logs.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
 import { recordInCluster } from './run.ts'
 import { findSearch, stopSearch } from './searches.ts'
-import { withSelectedPods } from './selected-pods.ts'
+import { withoutSelectedPods, withSelectedPods } from './selected-pods.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
 import {
   chooseClusterTestnet,
@@ -57,14 +57,17 @@ export function clusterDriver(
     place: `${cluster.context}/${cluster.namespace}`,
     runsFolder: rootOfRunFolders(env),
     up: async ({ file, lifetime, timeoutMs, forceConflicts: force = false, ...document }, progress, stop) => {
-      const written = withScripts({ testnet: document.testnet, written: document.written ?? document.testnet }, file)
+      const written = withScripts(
+        { testnet: document.testnet, written: document.written ?? withoutSelectedPods(document.testnet) },
+        file,
+      )
       const { name } = written.metadata
       if (lifetime === 'private' && (await findClusterTestnet(cluster, name, stop)))
         throw new UsageError(
           `testnet ${name} already exists ${cluster.place}`,
           `use it with \`--on ${name}\`, or choose another namespace with -n`,
         )
-      await withSelectedPods(cluster, document.testnet, stop, { mayGrow: true })
+      if (!document.testnet.spec.suspend) await withSelectedPods(cluster, document.testnet, stop, { mayGrow: true })
       // An abort must not leave a temporary testnet behind that nobody knows of.
       const { testnet, applied } = await applyTestnet(
         cluster,

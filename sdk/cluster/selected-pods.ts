@@ -1,6 +1,8 @@
 // Resolves `groups[].pods` as the operator would, without writing anything.
+
 import { selectsPods } from '../../api/pod-members.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { listed } from '../../foundation/listed.ts'
 import { isOptedIn } from '../../operator/attach/members.ts'
 import { nextMembers, notOptedIn, selectionProblem, sharedSelector } from '../../operator/attach/selection.ts'
 import { isRefusal } from '../../operator/runtime/api-error.ts'
@@ -30,10 +32,16 @@ export async function withSelectedPods(
   const pods = await listAll(cluster, resources.pods, { namespace, labelSelector: sharedSelector(groups) }, signal)
   const members = nextMembers([], groups, pods, Date.now())
   const stored = { metadata: { name: testnet.metadata.name }, spec: { ...testnet.spec, groups } }
-  const problem = selectionProblem(members, stored, pods) ?? (isAllowed ? undefined : notOptedIn(namespace))
+  const problem = selectionProblem(members, stored, pods)
   if (problem) throw new UsageError(`${problem.what} (${cluster.context}/${namespace})`, problem.fix)
   return {
     ...testnet,
     spec: withMembers(stored, members).spec,
   }
+}
+
+/** Returns a planned testnet as a cluster takes it. Its `count` remains, so the operator waits for as many pods. */
+export function withoutSelectedPods(testnet: Testnet): Testnet {
+  if (!selectsPods(testnet.spec)) return testnet
+  return { ...testnet, spec: { ...testnet.spec, groups: testnet.spec.groups.map(({ nodes: _, ...group }) => group) } }
 }

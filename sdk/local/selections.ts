@@ -1,11 +1,18 @@
 // Resolves the containers or services that a Testnet selects into its nodes. Only such a Testnet loads the code for engines.
 
+import { selectsPods } from '../../api/pod-members.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { namesImages, withoutImages } from '../../testnet/images.ts'
 import { readTestnetOrName, type TestnetFile } from '../documents.ts'
+import { UsageError } from '../errors.ts'
 
 /** Also drops the images if the user wants processes. Changes nothing in the engine. @throws LocalError */
 export async function resolveSelections(testnet: Testnet, file: string, env: NodeJS.ProcessEnv): Promise<Testnet> {
+  if (selectsPods(testnet.spec))
+    throw new UsageError(
+      `${testnet.metadata.name} selects pods, which needs a cluster`,
+      'name their namespace with -n, or select `containers`',
+    )
   if (env.TRELLIS_PROCESSES === '1' && namesImages(testnet.spec))
     return { ...testnet, spec: withoutImages(testnet.spec) }
   if (!testnet.spec.groups[0]!.containers) return testnet
