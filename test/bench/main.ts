@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts`, `worlds` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size`, `workload` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts`, `worlds`, `pods` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size`, `workload` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed, and so is everything with `--dry-run`, and a speed that was measured on a busy machine.
 
 import { parseArgs } from 'node:util'
@@ -19,6 +19,7 @@ import { commit, machine } from './machine.ts'
 import { mutants } from './mutants.ts'
 import { whyNotQuiet, withOtherWork } from './other-work.ts'
 import { pageBench } from './page.ts'
+import { podsBench } from './pods.ts'
 import { record, table } from './report.ts'
 import { reportPageBench } from './report-page.ts'
 import type { Bench } from './row.ts'
@@ -28,7 +29,7 @@ import { verdicts } from './verdicts/index.ts'
 import { versus } from './versus/index.ts'
 import { workloadBench } from './workload/index.ts'
 import { worldFigures } from './world-figures.ts'
-import { worlds } from './worlds.ts'
+import { worlds } from './worlds/index.ts'
 
 const benches: Readonly<Record<string, Bench>> = {
   versus,
@@ -41,6 +42,7 @@ const benches: Readonly<Record<string, Bench>> = {
   validators: crowdBench,
   simulation,
   worlds,
+  pods: podsBench,
   'world-figures': worldFigures,
   following,
   page: pageBench,
@@ -55,7 +57,7 @@ const benches: Readonly<Record<string, Bench>> = {
   workload: workloadBench,
 }
 /** These run in virtual time or only count verdicts, so other work cannot flatter or spoil a speed in their tables. */
-const withoutSpeeds: ReadonlySet<Bench> = new Set([attacks, mutants, worlds])
+const withoutSpeeds: ReadonlySet<Bench> = new Set([attacks, mutants, podsBench])
 
 const { values, positionals: names } = parseArgs({
   allowPositionals: true,

@@ -28,7 +28,7 @@ export interface ImageRecipe {
   readonly changes?: readonly string[]
 }
 
-function required<T extends object>(found: T | { missing: string }): T {
+export function requireFound<T extends object>(found: T | { missing: string }): T {
   if ('missing' in found) throw new Error(found.missing)
   return found
 }
@@ -36,7 +36,7 @@ function required<T extends object>(found: T | { missing: string }): T {
 /** Makes an image in the engine, and returns its name. */
 export async function makeImage({ docker }: Engine, name: string, recipe: ImageRecipe): Promise<string> {
   const { base, programs, files = {}, scripts = {}, folders, changes = [] } = recipe
-  const { debian } = required(await enginePrograms())
+  const { debian } = requireFound(await enginePrograms())
   using work = mkdtempDisposableSync(join(tmpdir(), 'trellis-image-'))
   const root = join(work.path, 'root')
   const place = (path: string) => {
@@ -72,7 +72,7 @@ export async function makeImage({ docker }: Engine, name: string, recipe: ImageR
 }
 
 const cometbft = async () => ({
-  cometbft: required(await goProgram('cometbft', clients.cometbft.module, console.error)).program,
+  cometbft: requireFound(await goProgram('cometbft', clients.cometbft.module, console.error)).program,
 })
 
 const recipes = {
@@ -101,7 +101,7 @@ const recipes = {
   // Its entrypoint starts as root and changes the user, as those with gosu do.
   'etcd-debian': async () => ({
     base: 'debian',
-    programs: { etcd: required(await debianClient('etcd', console.error)).client.command },
+    programs: { etcd: requireFound(await debianClient('etcd', console.error)).client.command },
     scripts: {
       'entrypoint.sh':
         '#!/bin/bash\nchown chain /var/lib/etcd\nexec setpriv --reuid 1000 --regid 1000 --clear-groups "$@"\n',

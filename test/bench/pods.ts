@@ -112,7 +112,7 @@ function subjects(): Subject[] {
   ]
 }
 
-export const worlds: Bench = async options => {
+export const podsBench: Bench = async options => {
   const chosen = subjects()
     .map(each => ({
       ...each,
