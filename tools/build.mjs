@@ -65,13 +65,15 @@ const packedPrefixes = {
       return { contents: `export default new Uint32Array(new Uint8Array(Buffer.from('${packed}', 'base64')).buffer)` }
     }),
 }
-/** Trellis connects through the user's `ssh` and needs no BuildKit. These parts of dockerode would bring native addons and gRPC. */
+/** Trellis connects through the user's `ssh`, reads certificates itself and needs no BuildKit. So dockerode needs no addons and no gRPC. */
 const onlyEngineApi = {
   name: 'only-engine-api',
-  setup: ({ onLoad }) =>
-    onLoad({ filter: /(docker-modem\/lib\/ssh|dockerode\/lib\/(session|buildkit))\.js$/ }, () => ({
-      contents: 'module.exports = {}',
-    })),
+  setup: ({ onResolve, onLoad }) => {
+    onResolve({ filter: /^(\.\/(ssh|session|buildkit)|split-ca)$/ }, ({ path, importer }) =>
+      /node_modules\/docker(ode|-modem)\//.test(importer) ? { path, namespace: 'unused' } : undefined,
+    )
+    onLoad({ filter: /./, namespace: 'unused' }, () => ({ contents: 'module.exports = () => {}' }))
+  },
 }
 /** Leaves a module out: it is a bundle of its own at `path`, which is read only when it is imported. */
 const loadedFrom = (filter, path, how = 'dynamic-import') => ({

@@ -6,7 +6,6 @@
 //   agent/      the net agent's bundle, and the programs of the base that it runs, if BASE has them
 // The last three each get the licence notices and the bill of materials of their image, whose version is the variable VERSION.
 // Of the repository, only the files that the Dockerfile copies are present.
-import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
   copyFileSync,
@@ -15,10 +14,12 @@ import {
   mkdirSync,
   readdirSync,
   realpathSync,
+  statSync,
   writeFileSync,
 } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
+import { kernelToolFiles } from '../foundation/program-files.ts'
 import { describeDebianFiles, describeNode } from './notices/system.ts'
 import { BOM_FILE, formatBom, formatNotices, listComponents, NOTICES_FILE, readInventory } from './notices/text.ts'
 
@@ -75,22 +76,13 @@ function bundle(names: readonly string[], folder: string): void {
 
 /** The programs of the net agent with their libraries, and the tables of delay distributions. Returns programs and libraries. */
 function kernelTools(folder: string): string[] {
-  const copied: string[] = []
-  for (const name of ['nft', 'tc', 'ip', 'nsenter', 'unshare']) {
-    const program = ['/usr/sbin', '/sbin', '/usr/bin', '/bin'].map(path => join(path, name)).find(existsSync)
-    // Only the agent's image needs them; the Dockerfile checks for them when it builds that image.
-    if (program === undefined) return copied
-    // With this variable the loader lists the libraries instead of running the program: `libmnl.so.0 => /lib/... (0x...)`.
-    const env = { LD_TRACE_LOADED_OBJECTS: '1' }
-    const libraries = execFileSync(program, { env, encoding: 'utf8' }).match(/(?<==> )\/\S+/g) ?? []
-    for (const library of libraries) copy(library, join(folder, library))
-    copy(program, join(folder, 'usr/sbin', name))
-    copied.push(program, ...libraries)
-  }
-  const machine = process.arch === 'arm64' ? 'aarch64' : 'x86_64'
-  for (const tables of [`/usr/lib/${machine}-linux-gnu/tc`, '/usr/lib/tc'])
-    if (existsSync(tables)) cpSync(tables, join(folder, tables), { recursive: true, dereference: true })
-  return copied
+  // Only the agent's image needs them; the Dockerfile checks for them when it builds that image.
+  return [...(kernelToolFiles() ?? [])].flatMap(([path, from]) => {
+    const isTables = statSync(from).isDirectory()
+    if (isTables) cpSync(from, join(folder, path), { recursive: true, dereference: true })
+    else copy(from, join(folder, path))
+    return isTables ? [] : [from]
+  })
 }
 
 const loadedFiles = (): string[] => Object.keys(require.cache).filter(file => file.startsWith(modules))

@@ -126,6 +126,7 @@ function key(name: ImageName, options: readonly string[]): string {
     'Dockerfile',
     '.dockerignore',
     'tools/image-files.ts',
+    'foundation/program-files.ts',
     'package-lock.json',
     ...notices,
     ...bundles,

@@ -94,7 +94,8 @@ async function look(options: PlaceOptions, terminal: Terminal): Promise<CheckRow
   if (!cluster) {
     const { env } = terminal
     const machine = machineRows(await machineFacts(env))
-    return [...machine, ...(await kernelRows()), ...tracerRows(whyNoTracing(env)), ...presetRows(env)]
+    const engine = await (await import('../../sdk/check/engine.ts')).engineRow(env)
+    return [...machine, ...(await kernelRows()), ...tracerRows(whyNoTracing(env)), engine, ...presetRows(env)]
   }
   const { clusterRows } = await import('../../sdk/check/cluster.ts')
   return await interruptible(terminal, (_, stop) => clusterRows(cluster, terminal.env, stop)).finally(() =>

@@ -4,9 +4,7 @@
 import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { NATIVE_PROGRAM } from '../../foundation/native-program.ts'
-
-/** The C library's program that loads others; the kernel would look for it in the client's image. */
-const isLoader = (library: string): boolean => basename(library).startsWith('ld-')
+import { isLoader } from '../../foundation/program-files.ts'
 
 /** `files`: beside this bundle. Replaces what an earlier run left. @throws the system's error when the folder cannot be written */
 export function installBundle(folder: string, files: readonly string[]): void {

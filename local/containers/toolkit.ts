@@ -1,19 +1,24 @@
 // The one image that Trellis brings into an engine (ADR 114). It has /opt/trellis as a pod has it, the agent, and the agent's programs.
 import { createHash } from 'node:crypto'
-import { readdirSync, readFileSync, statSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { globSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { findPackageJSON } from 'node:module'
+import { basename, dirname, join } from 'node:path'
+import { parse } from 'yaml'
 import { NATIVE_PROGRAM } from '../../foundation/native-program.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { isLoader, kernelToolFiles, linkedLibraries } from '../../foundation/program-files.ts'
+import { LocalError } from '../errors.ts'
 import { nativeTracer } from '../program.ts'
-import type { Engine } from './engine.ts'
+import { type Engine, engineMessage } from './engine.ts'
 import { type ContainerFile, tarOf } from './files.ts'
-import { findImage, followImageJob } from './pull.ts'
+import { ensureImage, findImage, followImageJob } from './pull.ts'
 
 /** No registry is asked for a name below localhost. */
 const REPOSITORY = 'localhost/trellis-toolkit'
 const TOOLS = '/opt/trellis'
-const BUNDLES = /^(sidecar|[a-z]+-agent|pod-main|throttle-child|keeper)(-part-.*)?\.js$/
+const BUNDLES = /^(sidecar|execution|signature-worker|[a-z]+-agent|pod-main|throttle-child|keeper)(-part-.*)?\.js$/
+/** The node that runs beside an execution client needs these. */
+const NATIVE_PACKAGES = ['classic-level', 'sodium-native']
 
 /** The modes do not depend on the umask of the installation, because any user runs these files. */
 const copyOf = (from: string, path = from): ContainerFile => ({ from, path, mode: 0o755 })
@@ -23,13 +28,16 @@ function tagOf(parts: readonly (string | Uint8Array)[]): string {
   return hash.digest('hex').slice(0, 16)
 }
 
-/** Returns Node.js and the agent's programs with their libraries. */
-function runtimeFiles(): ContainerFile[] {
-  const libraries = linkedLibraries(process.execPath)
-  const system = new Map([...libraries.map(path => [path, path] as const), ...kernelToolFiles()!])
+/** Returns Node.js and the agent's programs with their libraries, or why this machine has none for the engine. */
+function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
+  const isSame = process.platform === 'linux' && architecture === process.arch.replace('x64', 'amd64')
+  const libraries = isSame ? linkedLibraries(process.execPath) : []
+  if (!libraries.some(isLoader)) return `this machine is not Linux on ${architecture} with glibc`
+  const tools = kernelToolFiles()
+  if (!tools) return 'this machine lacks one of the packages nftables, iproute2 and util-linux'
+  const system = new Map([...libraries.map(path => [path, path] as const), ...tools])
   return [
-    ...['/run', '/opt', TOOLS, `${TOOLS}/lib`].map(path => ({ path })),
-    { path: '/tmp', mode: 0o1777 },
+    ...['/opt', TOOLS, `${TOOLS}/lib`].map(path => ({ path })),
     ...system.entries().map(([path, from]) => copyOf(from, path)),
     ...libraries.map(from => copyOf(from, `${TOOLS}/lib/${basename(from)}`)),
     copyOf(libraries.find(isLoader)!, `${TOOLS}/loader`),
@@ -37,28 +45,75 @@ function runtimeFiles(): ContainerFile[] {
   ]
 }
 
+const readManifest = (folder: string) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+
+function packageFiles(name: string, parent: string): ContainerFile[] {
+  const folder = dirname(findPackageJSON(name, join(parent, 'package.json'))!)
+  const patterns = ['{.,lib/**}/*.{js,json}', `{prebuilds/linux-${process.arch},build/Release}/*.node`]
+  const copy = (file: string) => copyOf(join(folder, file), join(TOOLS, 'node_modules', name, file))
+  const needed = Object.keys(readManifest(folder).dependencies ?? {}).flatMap(each => packageFiles(each, folder))
+  return [...globSync(patterns, { cwd: folder }).map(copy), ...needed]
+}
+
+/** Imports the files as an image that outlasts a rebuild of the bundles, and returns the start of a Dockerfile. */
+async function fromMachine(engine: Engine, runtime: readonly ContainerFile[], repo: string): Promise<string> {
+  if (await findImage(engine, repo)) return `FROM ${repo}`
+  const files = [...runtime, ...NATIVE_PACKAGES.flatMap(name => packageFiles(name, packageFolder()))]
+  const distinct = new Map(files.map(file => [file.path, file]))
+  await followImageJob(await engine.docker.importImage(tarOf([...distinct.values()]), { repo }))
+  return `FROM ${repo}`
+}
+
+/** Pulls the released images that have the same files, and returns the start of a Dockerfile. */
+async function fromRelease(engine: Engine, why: string, progress: (line: string) => void): Promise<string> {
+  const values = parse(readFileSync(join(packageFolder(), 'charts/trellis/values.yaml'), 'utf8'))
+  const registry = engine.env.TRELLIS_REGISTRY || dirname(values.agent.image.repository)
+  const { version } = readManifest(packageFolder())
+  const [node, agent] = ['node', 'agent'].map(name => join(registry, `trellis-${name}:${version}`))
+  // A clone names no registry, and the same names at Docker Hub are not ours.
+  for (const image of [node!, agent!])
+    await ensureImage(engine, image, registry === '.' ? 'Never' : 'IfNotPresent', progress).catch(({ message }) => {
+      const problem = `Trellis needs its images ${node} and ${agent}, because ${why}`
+      const fix = 'load those of the release with `docker load`, or set TRELLIS_REGISTRY to a registry that has them'
+      throw new LocalError('no-image', problem, fix, registry === '.' ? [] : [message])
+    })
+  const install = JSON.stringify(['/usr/local/bin/node', '/app/execution.js', '--install', TOOLS])
+  return `FROM ${node}\nUSER 0\nRUN ${install}\nFROM ${agent}\nENTRYPOINT []\nCOPY --from=0 ${TOOLS} ${TOOLS}`
+}
+
+/** Returns the last layer, below the folder `root`. The bundles always come from this installation. */
 function bundleFiles(): ContainerFile[] {
-  const [dist, tracer] = [join(packageFolder(), 'dist'), nativeTracer()]
+  const [dist, tracer, tools] = [join(packageFolder(), 'dist'), nativeTracer(), `root${TOOLS}`]
   return [
-    ...readdirSync(dist).flatMap(name => (BUNDLES.test(name) ? [copyOf(join(dist, name), `tools/${name}`)] : [])),
-    ...('program' in tracer ? [copyOf(tracer.program, `tools/${NATIVE_PROGRAM}`)] : []),
-    { path: 'tools/package.json', content: '{ "type": "module" }\n' },
+    ...['root', 'root/run', 'root/opt', tools].map(path => ({ path })),
+    { path: 'root/tmp', mode: 0o1777 },
+    ...readdirSync(dist).flatMap(name => (BUNDLES.test(name) ? [copyOf(join(dist, name), `${tools}/${name}`)] : [])),
+    ...('program' in tracer ? [copyOf(tracer.program, `${tools}/${NATIVE_PROGRAM}`)] : []),
+    { path: `${tools}/package.json`, content: '{ "type": "module" }\n' },
   ]
 }
 
 /** Returns the name of the image, which it makes if the engine does not have it yet. @throws LocalError */
 export async function toolkitImage(engine: Engine, progress: (line: string) => void = () => {}): Promise<string> {
-  const runtime = runtimeFiles()
+  const runtime = engine.env.TRELLIS_REGISTRY ? 'TRELLIS_REGISTRY is set' : runtimeFiles(engine)
+  const isReleased = typeof runtime === 'string'
   // Hashing Node.js itself would slow down every start.
-  const stamps = runtime.map(({ path, from }) => `${path} ${from && [statSync(from).size, statSync(from).mtimeMs]}`)
-  const tag = `base-${tagOf([process.version, ...stamps])}`
-  const content = `FROM ${REPOSITORY}:${tag}\nCOPY tools ${TOOLS}\n`
-  const context: ContainerFile[] = [{ path: 'Dockerfile', content }, { path: 'tools' }, ...bundleFiles()]
-  const name = `${REPOSITORY}:${tagOf(context.flatMap(({ path, from, content = '' }) => [path, from ? readFileSync(from) : content]))}`
+  const stamp = ({ path, from }: ContainerFile) => `${path} ${from && [statSync(from).size, statSync(from).mtimeMs]}`
+  const base = tagOf([readManifest(packageFolder()).version, ...(isReleased ? [] : runtime.map(stamp))])
+  const bundles = bundleFiles()
+  const name = `${REPOSITORY}:${tagOf([base, ...bundles.flatMap(({ path, from }) => [path, from ? readFileSync(from) : ''])])}`
   if (await findImage(engine, name)) return name
   progress(`copying the tools of Trellis into ${engine.name}, once for this version`)
-  if (!(await findImage(engine, `${REPOSITORY}:${tag}`)))
-    await followImageJob(await engine.docker.importImage(tarOf(runtime), { repo: `${REPOSITORY}:${tag}` }))
-  await followImageJob(await engine.docker.buildImage(tarOf(context), { t: name, forcerm: true }))
-  return name
+  try {
+    const start = isReleased
+      ? await fromRelease(engine, runtime, progress)
+      : await fromMachine(engine, runtime, `${REPOSITORY}:base-${base}`)
+    const context = tarOf([{ path: 'Dockerfile', content: `${start}\nCOPY root /\n` }, ...bundles])
+    await followImageJob(await engine.docker.buildImage(context, { t: name, forcerm: true, networkmode: 'none' }))
+    return name
+  } catch (error) {
+    if (error instanceof LocalError) throw error
+    const message = `${engine.name} cannot build the image with the tools of Trellis: ${engineMessage(error)}`
+    throw new LocalError('no-image', message, 'check that the engine has 500 MB of free space and allows builds')
+  }
 }
