@@ -68,7 +68,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
       const { command, ...rest } = fill(process, parts.placeholders.of(place, ownPeer, member))
       return { ...rest, command: absolute(command) }
     }),
-    env,
+    env: { ...launch.env, ...env },
     files: renderFiles({ ...launch.files, ...(namesChainFile && { [CHAIN_FILE]: parts.chainDocument() }) }, changes),
     initial: renderFiles(launch.initial),
     keep: [...(launch.keep ?? []), ...(exec.keep ?? [])],

@@ -64,6 +64,7 @@ export interface KeyPair {
 
 /** What to write and to run. Paths are relative to `home`. */
 export interface Launch {
+  readonly env?: Readonly<Record<string, string>>
   readonly args: readonly string[]
   /** Written at every start. */
   readonly files: Readonly<Record<string, Fields>>

@@ -26,6 +26,8 @@ const NOTICE_END_MS = 2_000
 export interface EngineAgentOptions extends AgentLaunch {
   /** Reports that the agent has ended before `close`. */
   readonly onLost: (what: string) => void
+  /** With true, no node runs in a started container before `track` has resolved, so its rules never lapse. */
+  readonly nodesAwaitRules?: boolean
   /** Gets what happens to any container of the engine. */
   readonly onEvent?: (id: string, action: string) => void
 }
@@ -275,7 +277,7 @@ export class EngineAgent {
       )
       const [published, startedAt] = [
         bindings.map(({ HostPort }) => Number(HostPort)),
-        Date.parse(info.State.StartedAt),
+        this.#options.nodesAwaitRules ? Number.MAX_SAFE_INTEGER : Date.parse(info.State.StartedAt),
       ]
       await rpc.call.enter(node, { token, startedAt, published, gatePorts, refusal: refusalOf(info) })
       return life

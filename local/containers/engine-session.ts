@@ -2,15 +2,12 @@
 import { EventEmitter, setMaxListeners } from 'node:events'
 import type { NodeRecord } from '../record.ts'
 import type { NodeSite, SiteOptions } from '../site.ts'
-import { EngineAgent } from './agent.ts'
+import { EngineAgent, type EngineAgentOptions } from './agent.ts'
 import type { Engine } from './engine.ts'
 import { ownedLabels } from './labels.ts'
 import { connectEngineOf } from './testnet-engine.ts'
 
-interface SessionTerms {
-  /** Whether the containers get our supervisor, and with it the volume of the tools. */
-  readonly hasTools?: boolean
-  readonly keepVolumes?: boolean
+interface SessionTerms extends Pick<EngineAgentOptions, 'hasTools' | 'keepVolumes' | 'nodesAwaitRules'> {
   /** Returns the ports at which the gate holds the peers of a starting client; undefined for a node without a gate. */
   readonly gatePorts?: (node: string) => number[] | undefined
 }

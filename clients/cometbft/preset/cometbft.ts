@@ -133,6 +133,8 @@ export const cometbft: GoPreset<'metrics'> = {
   },
   launch: node => ({
     args: [isOlder(node.version, 'v0.34.1') ? 'node' : 'start', '--home', node.home],
+    // Images set these, and they win over the flag (findings/cometbft-ignores-its-home-flag.sh).
+    env: { CMTHOME: '', TMHOME: '' },
     files: {
       'config/config.toml': config(node),
       'config/genesis.json': genesis(node),

@@ -68,7 +68,12 @@ export class ImageSite implements NodeSite {
     const gated = record.engine!.appliesLinks ? expand(this.#testnet).nodes : []
     const ports = [...new Set(gated.flatMap(({ client }) => peerPortsOf(client!)))]
     const gatePorts = (node: string) => (gated.some(({ name }) => name === node) ? ports : undefined)
-    this.#session = new EngineSession(options, { hasTools: true, keepVolumes: options.keepsData, gatePorts })
+    this.#session = new EngineSession(options, {
+      hasTools: true,
+      nodesAwaitRules: true,
+      keepVolumes: options.keepsData,
+      gatePorts,
+    })
     this.links = this.#session.links
   }
 
