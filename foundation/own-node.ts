@@ -6,6 +6,6 @@ import { basename, dirname } from 'node:path'
  * (clients/sidecar/install.ts): the process is then the library's loader.
  */
 export const ownNode = (): [string, ...string[]] =>
-  basename(process.execPath).startsWith('ld-')
-    ? [process.execPath, '--library-path', dirname(process.execPath), process.argv0]
+  /^(ld-|loader$)/.test(basename(process.execPath))
+    ? [process.execPath, '--library-path', `${dirname(process.argv0)}/lib`, process.argv0]
     : [process.execPath]

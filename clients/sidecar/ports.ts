@@ -1,11 +1,13 @@
 // The ports of a client. Some clients run on without a word when they cannot listen, so the sidecar checks that the ports are free
 // before the start, and that those of the endpoints are open after it.
+
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect, createServer, type Server } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import type { ChainParameters } from '../../api/access.ts'
+import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -70,7 +72,7 @@ export function listenersOf(
 ): SocketEntry[] {
   const isOfClient = ({ localHost, localPort }: Listener): boolean =>
     client.direct
-      ? localPort !== listen.http && localPort !== listen.admin
+      ? ![listen.http, listen.admin, SUPERVISOR_PORT].includes(localPort)
       : Object.values(client.ports).includes(localPort) && [client.host, '127.0.0.1', '0.0.0.0'].includes(localHost)
   return readSockets(node, 'tcp').filter(socket => socket.state === 'listening' && isOfClient(socket))
 }

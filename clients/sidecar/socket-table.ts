@@ -15,6 +15,8 @@ export interface SocketEntry {
 const states: Readonly<Record<string, SocketEntry['state']>> = { '01': 'established', '0A': 'listening' }
 /** Addresses are in the byte order of the processor, which is little-endian wherever Trellis runs. */
 const ENTRY = /^\s*\d+: (\w+):(\w{4}) (\w+):(\w{4}) (\w\w)(?: +\S+){5} +(\d+)/gm
+/** Docker's DNS server has sockets in the network of each container. */
+const DOCKER_RESOLVER = '127.0.0.11'
 const IPV6_LOOPBACK = '01000000'.padStart(32, '0')
 
 const hostOf = (hex: string): string =>
@@ -34,7 +36,9 @@ const parseSockets = (table: string): SocketEntry[] =>
 export const readSockets = ({ procFolder }: Pick<NodeProcess, 'procFolder'>, protocol: 'tcp' | 'udp'): SocketEntry[] =>
   [protocol, `${protocol}6`].flatMap(table => {
     try {
-      return parseSockets(readFileSync(`${procFolder}/net/${table}`, 'utf8'))
+      return parseSockets(readFileSync(`${procFolder}/net/${table}`, 'utf8')).filter(
+        ({ localHost }) => localHost !== DOCKER_RESOLVER,
+      )
     } catch {
       return []
     }
