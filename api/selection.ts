@@ -34,10 +34,26 @@ export const podSelectionSchema = z
   })
   .describe('The nodes are pods that already run. Their namespace must have opted in.')
 
+export const MAX_COMPOSE_SERVICES = 64
+
+const otherService = z.strictObject({
+  name: z.string().max(63).describe('Its name in faults and verdicts.'),
+  neededBy: z.array(z.string().max(63)).max(256).describe('The nodes that depend on it or name its address.'),
+  mayFinish: z.boolean().describe('Whether its restart policy lets it end with exit code 0.'),
+  sharesNetwork: z.boolean().describe('Whether another container has the same network namespace.'),
+})
+export type OtherService = z.infer<typeof otherService>
+
 export const composeSchema = z
   .strictObject({
     files: paths.describe('The Compose files, relative to this file. Later ones override earlier ones.'),
     profiles: names.optional().describe('The profiles to enable.'),
     envFiles: paths.optional().describe('Files with the variables that the Compose files use. Default: `.env`.'),
+    others: z
+      .array(otherService)
+      .max(MAX_COMPOSE_SERVICES)
+      .optional()
+      .describe('Trellis fills this in: the services that are no nodes.'),
+    subnets: names.optional().describe('Trellis fills this in: the fixed subnets, which allow one run at a time.'),
   })
   .describe('The Compose project that starts the nodes. Trellis changes none of its files and volumes.')

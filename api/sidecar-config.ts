@@ -70,7 +70,7 @@ const clientSchema = z.strictObject({
    * Present when the command is the container's own. It keeps its folder and its variables, and its port for peers is unknown.
    * With `restarts` it may exit again and again while its testnet starts.
    */
-  entrypoint: z.strictObject({ restarts: z.boolean() }).optional(),
+  entrypoint: z.strictObject({ restarts: z.boolean(), mayFinish: z.boolean().optional() }).optional(),
   pathPrefix: z.string().optional(),
   isReadOnly: z.boolean().optional(),
   isSelected: z.literal(true).optional(),

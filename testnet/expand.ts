@@ -36,7 +36,7 @@ import { derive } from './identity.ts'
 import { loadFactsOf } from './load.ts'
 import { namedProcesses } from './node-processes.ts'
 import { blockIntervalSource, chainPromises } from './promises.ts'
-import { type ProcessGroup, serviceClient, serviceSpec, servicesUsing } from './services.ts'
+import { type ProcessGroup, serviceClient, serviceSettingsOf, serviceSpec, servicesUsing } from './services.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
 import { followings, peerings, twinPeerings, withListedPeers } from './topology.ts'
@@ -130,6 +130,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     return genesisOf(testnet, validators, [...sent, ...runAccounts.map(({ address }) => address)])
   }
   const genesis = given ?? ownGenesis()
+  const services = serviceSettingsOf(spec).map(each => serviceSpec(each, testnetSettings(testnet)))
   return {
     name: metadata.name,
     seed,
@@ -145,7 +146,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     regions,
     links: linksBetween(regions, spec.network),
     nodes,
-    ...(spec.services?.length && { services: spec.services.map(each => serviceSpec(each, testnetSettings(testnet))) }),
+    ...(services.length > 0 && { services }),
     joinedAfterGenesis: nodes
       .filter(
         ({ role, weight, load }) => (isProducer({ role }) && weight === 0) || (role === 'load' && load === undefined),
@@ -207,7 +208,7 @@ export function placements(testnet: Testnet): (SelectableNode & { role: Role })[
   const settings = testnetSettings(testnet)
   const members = testnet.spec.groups.flatMap(group => membersOf(group, settings, regionsOf(testnet)))
   const twins = twinsOf(members)
-  const services = (testnet.spec.services ?? []).map(each => ({ name: each.name, uses: usedNodesOf(each) }))
+  const services = serviceSettingsOf(testnet.spec).map(each => ({ name: each.name, uses: usedNodesOf(each), ...(each.sharesNetwork && { sharesNetwork: true }) }))
   const processes = new Map(
     testnet.spec.groups.map(group => {
       const client = clientOf(testnet, group)

@@ -63,6 +63,7 @@ export function testnetFacts(
     uses: usedNodesOf(settings),
     hasProgress: settings.progress !== undefined,
     hasCompare: settings.compare !== undefined,
+    ...(settings.neededBy && { neededBy: settings.neededBy, mayFinish: settings.mayFinish }),
   }))
   return {
     name,

@@ -7,6 +7,7 @@ import type { Genesis, NodeConfig } from '../api/node-config.ts'
 import type { ChainPromises } from '../api/promises.ts'
 import type { ClientSettings, Protocol } from '../api/protocols.ts'
 import type { Role, SERVICE_ROLE } from '../api/roles.ts'
+import type { OtherService } from '../api/selection.ts'
 import type { ServiceSettings } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
@@ -74,7 +75,7 @@ export interface NodeSpec {
 export interface ServiceSpec extends Pick<NodeSpec, 'name' | 'group' | 'region' | 'peerId' | 'logLevel'> {
   readonly role: typeof SERVICE_ROLE
   readonly client: Omit<NonNullable<NodeSpec['client']>, 'publicKey'>
-  readonly settings: ServiceSettings
+  readonly settings: ServiceSettings & Partial<OtherService>
   readonly joins?: undefined
   readonly attached?: undefined
 }

@@ -177,7 +177,14 @@ function serviceFaultRules({ fault, traits, targets }: CompiledFault, nodes: rea
   const amongNodes = select.names ? undefined : cut?.(action, [], nodes, seededRng('')).grudge
   const isMixed = names.some(name => !services.includes(name)) || amongNodes?.values().some(({ size }) => size > 0)
   const { uses } = servicesOf(nodes).find(({ name }) => name === first)!
+  const sharing = servicesOf(nodes).find(({ name, sharesNetwork }) => sharesNetwork && services.includes(name))
   return [
+    [
+      traits.link && sharing,
+      action.kind,
+      `cannot act on the links of ${sharing?.name} alone, because it shares the network of another container`,
+      'select a node, or use `pause`',
+    ],
     [!suitsServices, action.kind, `cannot hit the service ${first}`, `select a node, such as ${uses[0]}`],
     [
       traits.commands === 'in-nodes' || traits.oneProcess,

@@ -28,3 +28,9 @@ export function whyBehind(
   if (height !== undefined && height < goal) return `is at height ${height}, and ${node} had ${goal}`
   return pending ? `has ${plural(pending, 'job')} pending` : undefined
 }
+
+/** Returns the nodes that are known to need one of these services; undefined when no node can need any. */
+export function nodesNeeding({ nodes }: TestnetFacts, services: readonly string[]): string[] | undefined {
+  const hit = servicesOf(nodes).filter(({ name, neededBy }) => neededBy && services.includes(name))
+  return hit.length > 0 ? [...new Set(hit.flatMap(({ neededBy }) => neededBy!))] : undefined
+}

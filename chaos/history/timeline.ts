@@ -10,6 +10,7 @@ import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from './constants.ts'
 import type { RunHistory } from './history.ts'
 import { takenSpans } from './interruptions.ts'
 import { oncePerHistory } from './once.ts'
+import { nodesNeeding } from './services.ts'
 import { isWithin, partsOutside } from './spans.ts'
 import type { ProcessStop } from './stops.ts'
 
@@ -49,7 +50,7 @@ export interface NodeTimeline {
   readonly stops: readonly ProcessStop[]
   /** When a fault paused it, or slowed its CPU or its disk. */
   readonly slowed: readonly TimeSpan[]
-  /** When it may end or give up by itself: while its disk fails, after damage to its files, and while it has halted for an upgrade. */
+  /** When it may end or give up by itself: while its disk fails, after damage to its files, without a service that it needs, and while it has halted for an upgrade. */
   readonly mayEnd: readonly TimeSpan[]
   /** When a fault kept one of its processes from the others, which may then give up and be started again. */
   readonly incomplete: readonly TimeSpan[]
@@ -94,8 +95,14 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     const wipedAt = hits(losing('chain')).find(at => at > from)
     return { from, to: wipedAt ?? answers.find(({ status }) => status.startedAt > from)?.at ?? Infinity }
   })
+  // The service may need time to start, and only the node's next answer shows that it has.
+  const unserved = record.windows.flatMap(({ targets, plannedStart: from, endedAt }) =>
+    nodesNeeding(record.testnet, targets)?.includes(name)
+      ? { from, to: answers.find(({ at }) => at > (endedAt ?? Infinity) + ENDING_MS)?.at ?? Infinity }
+      : [],
+  )
   // A span does not include its end, and the old release may end in the very moment of its swap.
-  const mayEnd = [...spans(losing('failed-writes'), ENDING_MS), ...damages, ...own(halts)].map(it => ({
+  const mayEnd = [...spans(losing('failed-writes'), ENDING_MS), ...damages, ...unserved, ...own(halts)].map(it => ({
     ...it,
     to: it.to + 1,
   }))
@@ -122,7 +129,7 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     stops,
     slowed: [...stops.filter(({ how }) => how === 'pause'), ...spans(({ impairs }) => impairs === 'work')],
     mayEnd,
-    incomplete: [...spans(({ oneProcess }) => oneProcess, ENDING_MS), ...consequences],
+    incomplete: [...spans(({ oneProcess }) => oneProcess, ENDING_MS), ...unserved, ...consequences],
     partlyEnded: [...spans(endsOneProcess, ENDING_MS), ...consequences],
     crashes,
     damagedAt: Math.min(...hits(losing('integrity'))),

@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { joinTimeSchema } from '../../api/join-time.ts'
 import { promiseFields } from '../../api/promises.ts'
-import { MAX_SERVICES, MAX_USED_NODES } from '../../api/service.ts'
+import { MAX_COMPOSE_SERVICES } from '../../api/selection.ts'
 import { loadFactsSchema } from './load.ts'
 import { millis, recordedName as node, text } from './record-fields.ts'
 
@@ -14,7 +14,11 @@ const runServiceSchema = z.object({
   name: node,
   peerId: text,
   host: text,
-  uses: z.array(node).min(1).max(MAX_USED_NODES),
+  uses: z.array(node).min(1).max(MAX_RUN_NODES),
+  /** Present when the Testnet does not describe it, so that any node may need it: those of which that is known. */
+  neededBy: z.array(node).max(MAX_RUN_NODES).optional(),
+  /** It may be a one-off task, which only its end shows. */
+  mayFinish: z.boolean().optional(),
   hasProgress: z.boolean(),
   hasCompare: z.boolean(),
 })
@@ -48,7 +52,7 @@ const runNodeSchema = z.object({
     .object({ name: node, peerId: text, host: text, peers: z.array(node).max(MAX_RUN_NODES).optional() })
     .optional(),
   /** The services that use it. They are not among `nodes` either. */
-  services: z.array(runServiceSchema).max(MAX_SERVICES).optional(),
+  services: z.array(runServiceSchema).max(MAX_COMPOSE_SERVICES).optional(),
 })
 
 export const testnetFactsSchema = z.object({

@@ -3,6 +3,7 @@
 
 import type { FaultActuator, HoldOptions } from '../faults/fault-run.ts'
 import { faultTypeOf } from '../faults/table.ts'
+import { nodesNeeding } from '../history/services.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../model/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../model/run-length.ts'
 import { reasonOf } from '../target/reason.ts'
@@ -57,6 +58,9 @@ async function hold(
   if (isLasting(compiled)) return await untilTheEnd(act, durationMs, stagger, context, signal)
   if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, context, signal)
   else await around(() => allAtOnce(act, durationMs, { ...context, lease }, signal))
+  // A node may have ended at each start without its service, until its supervisor gave up.
+  const unserved = (compiled.isOnServices && nodesNeeding(context.session.testnet, compiled.targets)) || []
+  for (const node of unserved) await context.processes.reviveCrashed(node)
   if (window.injectedAt !== null) report({ endedAt: now() })
 }
 

@@ -10,6 +10,8 @@ import { whyOnlyKernel } from '../faults/compile.ts'
 import { allFaultTypes } from '../faults/table.ts'
 import { blockTimeLagMs } from '../history/block-interval.ts'
 import { isOverdue } from '../history/newcomers.ts'
+import { hasFinishedTask } from '../../api/node-exit.ts'
+import { servicesOf } from '../model/select.ts'
 import { withServicesAsNodes } from '../history/services.ts'
 import { type CompiledFault, rowId } from '../model/link-rules.ts'
 import { actsOnProcesses } from '../model/traits.ts'
@@ -171,6 +173,11 @@ async function inspect(session: Session): Promise<Inspection> {
   await Promise.all(
     [...testnet.nodes, ...withServicesAsNodes(testnet).nodes].map(async ({ name, peerId, joins }) => {
       const client = clients.get(name)
+      const mayFinish = servicesOf(testnet.nodes).some(each => each.name === name && each.mayFinish)
+      if (mayFinish && hasFinishedTask(target.exits?.().filter(({ node }) => node === name) ?? [])) {
+        const isHit = compiled.some(({ targets }) => targets.includes(name))
+        return isHit && problems.push(`${name} has finished, so no fault can hit it; select a service that runs`)
+      }
       if (!client) return problems.push(`${name}: its address is unknown; start it or remove it from the testnet`)
       try {
         const status = await client.status({ signal })

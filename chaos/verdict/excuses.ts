@@ -4,7 +4,11 @@
 import { isLasting } from '../model/link-rules.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Doubt } from '../../api/verdict.ts'
-import { NOTICED_WITHIN_MS, POLL_MS, SPELL_MS } from '../history/constants.ts'
+import { ENDING_MS, NOTICED_WITHIN_MS, POLL_MS, SPELL_MS } from '../history/constants.ts'
+import { listed } from '../../foundation/listed.ts'
+import { traitsOf } from '../faults/table.ts'
+import { nodesNeeding } from '../history/services.ts'
+import { losesData, stopsNodes } from '../model/traits.ts'
 import { followsWithinMs } from '../history/heal.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { beganInRecord, interruptionText, isDisturbance } from '../history/interruptions.ts'
@@ -46,6 +50,7 @@ const listExcuses = oncePerHistory((history): Excuse[] => [
   ...recordedExcuses(history),
   ...unknownCommands(history),
   ...endedWrappers(history),
+  ...missingServices(history),
 ])
 
 const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: RunHistory): Excuse[] => [
@@ -122,6 +127,33 @@ function endedWrappers({ record, stops }: RunHistory): Excuse[] {
     return how === 'kill' && outside.has(node)
       ? { node, from, to: Infinity, harm: 'unknown', doubt: 'no-effect', text }
       : []
+  })
+}
+
+/**
+ * Returns what faults on services may have done to nodes. A node owes no work without its signer or its database, and must
+ * recover only if that comes back with its data.
+ */
+function missingServices(history: RunHistory): Excuse[] {
+  const { record, compiled, names } = history
+  return record.windows.flatMap(({ fault, targets, plannedStart: from, endedAt }) => {
+    const needing = nodesNeeding(record.testnet, targets)
+    if (!needing) return []
+    const written = compiled.get(fault)!.fault
+    const traits = traitsOf(written.action)
+    const to = endedAt ?? (stopsNodes(traits) || written.durationMs !== null ? Infinity : from)
+    return names.map((node): Excuse => {
+      const { crashes, answers } = timelineOf(history, node)
+      const isDuring = ({ at }: { readonly at: number }): boolean => at >= from && at <= to + ENDING_MS
+      // Its supervisor may have given up before the service was ready.
+      const staysDown =
+        record.exits?.some(it => it.node === node && !it.askedBy && isDuring(it)) && !answers.some(({ at }) => at > to)
+      const isKnown = needing.includes(node)
+      const isUnclear = losesData(traits) || to === Infinity || staysDown || crashes.some(isDuring)
+      const harm = losesData(traits) && isKnown ? 'lost-data' : isUnclear ? 'unknown' : 'wait'
+      const text = `the fault ${fault} hit ${listed(targets)}, which ${node} ${isKnown ? 'needs' : 'may need; if so, write that in `depends_on`'}`
+      return { node, from, to, harm, doubt: 'missing-data', text }
+    })
   })
 }
 

@@ -33,6 +33,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
   } = [...nodes, ...services].find(it => it.name === name) ?? {}
   const { exec, dataPaths = [] } = nodes.find(it => it.name === name)?.client?.settings ?? {}
   const { stored, alarms, cleanExitCodes, keep = [] } = exec ?? {}
+  const { mayFinish = !observed } = services.find(it => it.name === name)?.settings ?? {}
   const index = nodes.find(it => it.name === name)?.index
   const filled = (text: string): string => text.replaceAll('{name}', name).replaceAll('{index}', `${index}`)
   const url = observed && new URL(observed.speaks!.url!)
@@ -45,7 +46,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
     client: {
       ...{ name: 'exec', ...timeoutsOf(exec), ...observed },
       ...{ command, stopSignal, stopTimeoutMs, alarms, cleanExitCodes, stored: stored?.map(filled) },
-      ...{ entrypoint: { restarts }, env: {}, files: {}, initial: {}, processes: [], dials: [], direct: true },
+      ...{ entrypoint: { restarts, mayFinish }, env: {}, files: {}, initial: {}, processes: [], dials: [], direct: true },
       ...{ host: '127.0.0.1', p2p: listen.p2p, api: api ?? listen.p2p },
       ...(api ? { ports: { api }, endpointPorts: ['api'] } : { ports: {} }),
       keep: [...keep, ...(describeApi(observed?.speaks?.standard).keep ?? [])],

@@ -5,7 +5,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { z } from 'zod'
 import { fileLossSchema } from '../../api/host-faults.ts'
-import type { ProcessExit } from '../../api/node-exit.ts'
+import { hasFinishedTask, type ProcessExit } from '../../api/node-exit.ts'
 import {
   MAX_POD_EXITS,
   POD_CALLS,
@@ -51,10 +51,9 @@ const settingsSchema = z.object({
   dataPaths: z.array(z.string()).optional(),
   sharedPaths: z.array(z.string()).optional(),
   client: z
-    .object({ entrypoint: z.object({ restarts: z.boolean() }), startTimeoutMs: z.number() })
+    .object({ entrypoint: z.object({ restarts: z.boolean(), mayFinish: z.boolean().optional() }), startTimeoutMs: z.number() })
     .partial()
     .optional(),
-  service: z.object({}).optional(),
   adminToken: z.string(),
   listen: z.object({ host: z.string(), http: z.int() }),
 })
@@ -96,7 +95,7 @@ async function supervise(
     adminToken,
     listen: { host, http },
     client,
-    service,
+   
     dataPaths,
     sharedPaths,
   }: z.infer<typeof settingsSchema>,
@@ -146,14 +145,7 @@ async function supervise(
       for (const exit of ended) follower?.rpc.notify('exit', exit)
       log.info(`${name} ${ended[0]!.reason}`, askedBy && { askedBy })
       // Only its end shows that a service is a one-off task.
-      if (
-        service &&
-        client?.entrypoint &&
-        !askedBy &&
-        exits.every(({ code, sent }) => code !== null && !sent) &&
-        ended[0]!.code === 0
-      )
-        process.exit(0)
+      if (client?.entrypoint?.mayFinish && hasFinishedTask(exits)) process.exit(0)
     },
   })
 

@@ -1,5 +1,6 @@
 // Findings: one for each service. It did not crash, it caught up after the heal, and its data agrees with that of its node.
 
+import { hasFinishedTask } from '../../../api/node-exit.ts'
 import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
@@ -33,14 +34,20 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
     gaps: [...untestedByReorgs(history, service), ...unseenWrites(own, name).slice(0, 1)],
     remarks: remark ? [`the data of ${name} was not checked: ${remark}`] : [],
   })
+  const exits = own.record.exits?.filter(({ node }) => node === name) ?? []
+  // A run begins without an answer of such a service only if it has finished.
+  if (service.mayFinish && (exits.length > 0 ? hasFinishedTask(exits) : result([]).checked!.count === 0)) {
+    const when = exits.length > 0 ? moment(own, exits.at(-1)!.at) : 'before the run'
+    return { answers: faults ? [passes(`${name} finished with exit code 0 ${when}`)] : [] }
+  }
   if (!faults) return result([])
   const down = own.stopped.has(name) ? [name] : uses.every(node => stopped.has(node)) ? uses : []
   if (down.length > 0) return result([], `a fault keeps ${listed(down)} down`)
-  const remark = hasCompare ? undefined : 'it has no `compare`'
+  const remark = hasCompare || service.neededBy ? undefined : 'it has no `compare`'
   const isSilent = !own.rounds.at(-1)?.digests.has(name)
   const awaited = uses.filter(node => stopped.has(node))
   // Trellis itself keeps it from starting, so its silence is no failure.
-  if (isSilent && awaited.length > 0) {
+  if (isSilent && awaited.length > 0 && !service.neededBy) {
     const text = `${name} starts only when all its nodes are ready, and a fault keeps ${listed(awaited)} down`
     return result([doubts('missing-data', text, true)], remark)
   }

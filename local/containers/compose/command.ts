@@ -1,0 +1,68 @@
+// Runs the user's Compose, which alone interprets their files.
+import { execFile } from 'node:child_process'
+import { dirname } from 'node:path'
+import { promisify } from 'node:util'
+import { LocalError } from '../../errors.ts'
+import { type ComposeModel, parseComposeModel, printComposeModel } from './model.ts'
+
+const PROGRAMS = [['docker', 'compose'], ['docker-compose']]
+const MAX_OUTPUT_BYTES = 64 << 20
+const SHOWN_LINES = 12
+
+/** `spec.compose` with absolute paths. */
+export interface ComposeFiles {
+  readonly files: readonly string[]
+  readonly profiles?: readonly string[] | undefined
+  readonly envFiles?: readonly string[] | undefined
+}
+
+export interface ComposeProject {
+  readonly model: ComposeModel
+  /** Runs a command on this project, or on a derived one, against the engine that `env` names. @throws LocalError */
+  run(args: readonly string[], options: RunTerms & { readonly derived?: ComposeModel }): Promise<unknown>
+}
+
+interface RunTerms {
+  readonly env?: NodeJS.ProcessEnv
+  readonly signal?: AbortSignal | undefined
+}
+
+/** Reads a project, for which no engine is needed. @throws LocalError */
+export async function readComposeProject(
+  { files, profiles = [], envFiles = [] }: ComposeFiles,
+  env: NodeJS.ProcessEnv,
+): Promise<ComposeProject> {
+  const each = (flag: string, values: readonly string[]) => values.flatMap(value => [flag, value])
+  const common = ['--ansi', 'never', '--project-directory', dirname(files[0]!), ...each('--env-file', envFiles)]
+  const original = [...each('--file', files), ...each('--profile', profiles)]
+  let found = 'Compose is not installed'
+  for (const program of PROGRAMS) {
+    const run = (args: readonly string[], { derived, ...terms }: Parameters<ComposeProject['run']>[1] = {}) => {
+      const source = derived ? ['--file', '-', '--project-name', derived.name] : original
+      // Files write `${PWD}` for their own folder, in which people run Compose.
+      const all = { ...terms, env: { ...env, PWD: dirname(files[0]!), ...terms.env } }
+      return output([...program, ...common, ...source, ...args], all, derived).catch(error => {
+        terms.signal?.throwIfAborted()
+        const lines = `${error.stderr || error.message}`.trim().split('\n').slice(-SHOWN_LINES)
+        const message = `\`${program.join(' ')} ${args[0]}\` failed for ${files[0]}: ${lines.pop()!.trim()}`
+        throw new LocalError('refused', message, 'correct the project, so that Compose alone can start it', lines)
+      })
+    }
+    try {
+      return { model: parseComposeModel(await run(['config', '--format', 'json'])), run }
+    } catch (error) {
+      const version = (await output([...program, 'version', '--short'], { env }).catch(() => '')).trim()
+      if (/^v?1\./.test(version)) found = `${program.join(' ')} has the version ${version}`
+      else if (version) throw error
+    }
+  }
+  const fix = 'install it, so that `docker compose` or `docker-compose` runs; it also works with Podman'
+  throw new LocalError('refused', `${files[0]} needs Docker Compose 2 or later, but ${found}`, fix)
+}
+
+/** If this process is killed, Compose ends by SIGPIPE when it reports its next step. */
+async function output([program, ...args]: readonly string[], terms: RunTerms, input?: ComposeModel): Promise<string> {
+  const ran = promisify(execFile)(program!, args, { ...terms, maxBuffer: MAX_OUTPUT_BYTES, killSignal: 'SIGKILL' })
+  ran.child.stdin?.on('error', () => {}).end(input && printComposeModel(input))
+  return (await ran).stdout
+}

@@ -1,0 +1,149 @@
+// A Compose project as `compose config` prints it, and the containers that it starts. Fields that are not declared here
+// are passed on unchanged. Pure.
+import { compareNaturally, nodeNameFor } from '../../../testnet/selected.ts'
+import { LocalError } from '../../errors.ts'
+
+export interface ComposeMount {
+  readonly type: string
+  readonly source?: string
+  readonly target: string
+  readonly read_only?: boolean | undefined
+  readonly bind?: object
+  readonly volume?: { readonly subpath?: string; readonly nocopy?: boolean }
+}
+
+export interface ComposeService {
+  readonly [field: string]: unknown
+  readonly image?: string
+  readonly entrypoint?: readonly string[] | null
+  readonly command?: readonly string[] | null
+  readonly environment?: Readonly<Record<string, string | null>>
+  readonly user?: string
+  readonly container_name?: string
+  readonly hostname?: string
+  readonly network_mode?: string
+  readonly networks?: Readonly<Record<string, { readonly aliases?: string[]; readonly ipv4_address?: string } | null>>
+  readonly ports?: readonly { readonly target: number; readonly published?: string }[]
+  readonly volumes?: readonly ComposeMount[]
+  readonly volumes_from?: readonly string[]
+  readonly tmpfs?: readonly string[]
+  readonly depends_on?: Readonly<Record<string, { readonly condition: string }>>
+  readonly labels?: object
+  readonly cap_add?: readonly string[]
+  readonly scale?: number
+  readonly deploy?: { readonly replicas?: number; readonly restart_policy?: { readonly condition?: string } }
+  readonly restart?: string
+  readonly stop_signal?: string
+  readonly stop_grace_period?: string
+}
+
+interface Resource {
+  readonly name?: string
+  readonly external?: boolean
+  readonly driver?: string
+  readonly driver_opts?: Readonly<Record<string, string>>
+  readonly ipam?: { readonly config?: readonly { readonly subnet?: string }[] }
+}
+
+export interface ComposeModel {
+  readonly name: string
+  readonly services: Readonly<Record<string, ComposeService>>
+  readonly networks?: Readonly<Record<string, Resource>>
+  readonly volumes?: Readonly<Record<string, Resource>>
+}
+
+/** One container of the project. */
+export interface ComposeMember {
+  /** Its name in faults and verdicts. */
+  readonly name: string
+  readonly service: string
+  /** Its service in the derived project, in which each replica has its own. */
+  readonly key: string
+  readonly image: string
+  /** The names by which other containers may reach it. */
+  readonly hostNames: readonly string[]
+  /** The key of the member whose network namespace it uses. */
+  readonly namespace: string
+  /** Whether another service waits for its end. */
+  readonly isSetup: boolean
+  readonly written: ComposeService
+}
+
+/** Compose writes each `$` of a value twice, so that it can read its output again. */
+export const parseComposeModel = (json: string): ComposeModel =>
+  JSON.parse(json, (_, value) => (typeof value === 'string' ? value.split('$$').join('$') : value))
+export const printComposeModel = (model: ComposeModel): string =>
+  JSON.stringify(model, (_, value) => (typeof value === 'string' ? value.split('$').join('$$') : value))
+
+export const fixedSubnets = ({ networks = {} }: ComposeModel): string[] =>
+  Object.values(networks).flatMap(({ ipam }) => ipam?.config?.flatMap(({ subnet }) => subnet ?? []) ?? [])
+
+export function restartPolicyOf({ restart = 'no', deploy }: ComposeService): 'no' | 'on-failure' | 'always' {
+  const policy = deploy?.restart_policy ? (deploy.restart_policy.condition ?? 'any') : restart
+  return policy.startsWith('no') ? 'no' : policy.startsWith('on-failure') ? 'on-failure' : 'always'
+}
+
+/** No member gets the name of a group. @throws LocalError when a service cannot run apart from the user's own containers */
+export function composeMembers(model: ComposeModel, groups: readonly { readonly name: string }[] = []): ComposeMember[] {
+  const { name: project, services } = model
+  const ownerOf = (key: string): string => {
+    const other = /^service:(.+)/.exec(services[key]?.network_mode ?? '')?.[1]
+    return other ? ownerOf(other) : key
+  }
+  const taken = new Set(['supervisor', ...groups.map(({ name }) => name)])
+  const sorted = Object.entries(services).sort(([a], [b]) => compareNaturally(a, b))
+  return sorted.flatMap(([service, written]) => {
+    const { scale = written.deploy?.replicas ?? 1, image = `${project}-${service}`, container_name, hostname } = written
+    const isSetup = Object.values(services).some(
+      ({ depends_on }) => depends_on?.[service]?.condition === 'service_completed_successfully',
+    )
+    const why = scale > 0 && whyNotApart(written, model)
+    if (why) throw unfitService(service, why)
+    return Array.from({ length: scale }, (_, index) => {
+      const numbered = `${service}-${index + 1}`
+      const key = index === 0 ? service : `${service}.replica${index + 1}`
+      const hostNames = [...new Set([service, container_name ?? `${project}-${numbered}`, hostname ?? service])]
+      const name = nodeNameFor(scale > 1 ? numbered : service, taken.union(new Set(Object.keys(services).filter(other => other !== service))))
+      taken.add(name)
+      const namespace = ownerOf(service) === service ? key : ownerOf(service)
+      return { name, service, key, image, hostNames, namespace, isSetup, written }
+    })
+  })
+}
+
+export const unfitService = (service: string, why: string): LocalError =>
+  new LocalError(
+    'refused',
+    `the Compose service ${service} ${why}`,
+    'add a file to `spec.compose.files` that changes this, or that turns the service off with `scale: 0`',
+  )
+
+function whyNotApart(service: ComposeService, { services, networks = {} }: ComposeModel): string | undefined {
+  const { network_mode: mode = '', pid, volumes_from = [], provider } = service
+  if (mode === 'host') return 'has `network_mode: host`, so its ports and faults would be those of the whole machine'
+  if (pid) return `has \`pid: ${pid}\`, so its faults could hit the processes of others`
+  if (provider) return 'has a `provider`, which acts outside of the engine'
+  const foreign = [mode, ...volumes_from].find(each => each.startsWith('container:'))
+  if (foreign) return `uses \`${foreign}\`, which is no part of the project`
+  for (const [name, joined] of Object.entries(service.networks ?? {})) {
+    const { external, driver = 'bridge' } = networks[name] ?? {}
+    if (driver !== 'bridge') return `is in the ${driver} network ${name}, of which Trellis cannot make a private copy`
+    if (external && joined?.ipv4_address) return `has a fixed address in the external network ${name}`
+  }
+  const published = Object.values(services).flatMap(({ ports = [] }) => ports.map(port => port.published))
+  const viaHost = wordsOf(service)
+    .matchAll(/host\.(?:docker|containers)\.internal:(\d+)/g)
+    .find(([, port]) => published.includes(port))
+  return viaHost && `reaches the project at ${viaHost[0]}, but Trellis publishes no ports`
+}
+
+const wordsOf = ({ entrypoint, command, environment = {} }: ComposeService): string =>
+  [entrypoint, command, Object.values(environment)].flat().join(' ')
+
+/** Whether the file shows that one member needs the other: by `depends_on`, or by its address in a command or a variable. */
+export function needsMember({ written }: ComposeMember, other: ComposeMember): boolean {
+  const joined = Object.values(other.written.networks ?? {})
+  const hosts = [...other.hostNames, ...joined.flatMap(it => [it?.aliases ?? [], it?.ipv4_address ?? []].flat())]
+  const named = wordsOf(written).matchAll(/(?<=:\/\/|@)[\w.-]+|[\w.-]+(?=:\d)/g)
+  return other.service in (written.depends_on ?? {}) || named.some(([host]) => hosts.includes(host))
+}

@@ -1,0 +1,98 @@
+// Gives a run fresh data: decides which volume of ours takes the place of each mount that a service could write. Pure.
+import { posix } from 'node:path'
+import type { ComposeMember, ComposeModel, ComposeMount } from './model.ts'
+
+/** These belong to the engine's machine, and hold no data of the project. */
+const SYSTEM_PATH = /^\/($|(dev(?!\/shm\/)|proc|sys|run(?!\/media\/)|var\/run|var\/lib\/docker|lib\/modules)(\/|$))/
+
+/** What is at the source of a bind mount. `path` has no symbolic links. */
+export interface BindSource {
+  readonly path: string
+  readonly kind: 'folder' | 'file' | 'missing' | 'special'
+}
+
+export interface FreshVolume {
+  readonly key: string
+  /** The path or the external volume of which it starts as a copy. */
+  readonly from?: BindSource | { readonly path: string; readonly kind: 'volume' } | undefined
+}
+
+export interface PlannedMount extends ComposeMount {
+  /** The key of our volume, followed by the path in it. Absent for a mount that stays as it is. */
+  readonly place?: string
+}
+
+const contains = (outer: string, inner: string): boolean => `${inner}/`.startsWith(`${outer}/`)
+const overlap = (a: string, b: string): boolean => contains(a, b) || contains(b, a)
+
+/** `imageVolumes` returns the paths that the member's image declares as volumes. */
+export function planMounts(
+  model: ComposeModel,
+  members: readonly ComposeMember[],
+  sourceAt: (path: string) => BindSource,
+  imageVolumes: (member: ComposeMember) => readonly string[] = () => [],
+) {
+  function mountsOf(member: ComposeMember): ComposeMount[] {
+    const { volumes = [], volumes_from = [], tmpfs = [] } = member.written
+    const declared = imageVolumes(member).filter(path => !tmpfs.some(each => each.split(':')[0] === path))
+    const inherited = volumes_from.flatMap(entry => {
+      const [service, mode] = entry.split(':')
+      const theirs = members.filter(({ key }) => key === service).flatMap(mountsOf)
+      return theirs.map(mount => (mode === 'ro' ? { ...mount, read_only: true } : mount))
+    })
+    const all: ComposeMount[] = [...declared.map(target => ({ type: 'volume', target })), ...inherited, ...volumes]
+    return [...new Map(all.map(mount => [posix.resolve('/', mount.target), mount]))].map(([target, mount]) => {
+      const { type, source = `${member.key}:${target}`, read_only, volume } = mount
+      if (type !== 'volume') return { ...mount, target }
+      const { device, o = '' } = model.volumes?.[source]?.driver_opts ?? {}
+      return device && /\br?bind\b/.test(o)
+        ? { type: 'bind', source: posix.join(device, volume?.subpath ?? ''), target, read_only }
+        : { ...mount, source, target }
+    })
+  }
+
+  function dataAt({ type, source = '' }: ComposeMount): BindSource[] {
+    const found = type === 'bind' && !SYSTEM_PATH.test(source) ? [sourceAt(source)] : []
+    return found.filter(({ kind }) => kind !== 'special')
+  }
+
+  const all = members.flatMap(mountsOf)
+  // The engine would create a missing folder, and relabel one with `z`, even for a read-only mount.
+  const changed = all.flatMap(mount =>
+    dataAt(mount).filter(({ kind }) => !mount.read_only || kind === 'missing' || 'selinux' in (mount.bind ?? {})),
+  )
+  const copied = all
+    .flatMap(dataAt)
+    .filter(({ path }) => changed.some(other => overlap(path, other.path)))
+    .sort((a, b) => a.path.length - b.path.length)
+  const volumes = new Map<string, FreshVolume>()
+  const keyOf = (source: string, from: FreshVolume['from']): string =>
+    volumes.getOrInsert(source, { key: `data${volumes.size}`, from }).key
+
+  function plan(mount: ComposeMount): PlannedMount {
+    if (mount.type === 'volume') {
+      const { external, name = mount.source! } = model.volumes?.[mount.source!] ?? {}
+      const key = keyOf(name, external ? { kind: 'volume', path: name } : undefined)
+      return { ...mount, place: posix.join(key, mount.volume?.subpath ?? '') }
+    }
+    const [own] = dataAt(mount)
+    const root = own && copied.find(({ path }) => contains(path, own.path))
+    if (!root) return mount
+    const below = root.kind === 'file' ? posix.basename(root.path) : posix.relative(root.path, own.path)
+    return { ...mount, place: posix.join(keyOf(root.path, root), below) }
+  }
+
+  const mounts = new Map(members.map(member => [member, mountsOf(member).map(plan)]))
+  return { mounts, volumes: [...volumes.values()] }
+}
+export type MountPlan = ReturnType<typeof planMounts>
+
+/** Returns the paths that the member can write: those that hold only its own files, and those in which others write too. */
+export function writablePaths({ mounts }: MountPlan, member: ComposeMember) {
+  const writable = (each: ComposeMember) => mounts.get(each)!.filter(({ place, read_only }) => place && !read_only)
+  const others = [...mounts.keys()].filter(each => each !== member && !each.isSetup).flatMap(writable)
+  const { own = [], shared = [] } = Object.groupBy(writable(member), ({ place }) =>
+    others.some(other => contains(place!, other.place!)) ? 'shared' : 'own',
+  )
+  return { dataPaths: own.map(({ target }) => target), sharedPaths: shared.map(({ target }) => target) }
+}
