@@ -1,0 +1,68 @@
+// Derives from the user's project the one that a run starts: with names, networks and data of its own (ADR 117). Pure.
+import { posix } from 'node:path'
+import type { ComposeMember, ComposeModel, ComposeMount, ComposeService } from './model.ts'
+import type { MountPlan, PlannedMount } from './mounts.ts'
+
+/** Names and ports would collide with another copy, and another driver could hide the log. */
+const DROPPED = [
+  ...['container_name', 'ports', 'external_links', 'logging'],
+  // These have been applied already.
+  ...['profiles', 'scale', 'volumes_from', 'build', 'develop', 'extends', 'env_file'],
+]
+
+export interface RunPlace {
+  readonly project: string
+  readonly labels: Readonly<Record<string, string>>
+  /** Our volumes by their keys, as the engine describes them. */
+  readonly volumes: Readonly<Record<string, { readonly Name: string; readonly Mountpoint?: string }>>
+}
+
+const mapValues = <A, B>(all: Readonly<Record<string, A>>, map: (value: A) => B): Record<string, B> =>
+  Object.fromEntries(Object.entries(all).map(([key, value]) => [key, map(value)]))
+
+/** `change` returns the service of a member as it shall start. */
+export function deriveProject(
+  model: ComposeModel,
+  plan: MountPlan,
+  { project, labels, volumes }: RunPlace,
+  change: (member: ComposeMember, service: ComposeService) => ComposeService = (_, service) => service,
+): ComposeModel {
+  const members = [...plan.mounts.keys()]
+
+  function mountOf({ place, ...mount }: PlannedMount): ComposeMount {
+    if (place === undefined) return mount
+    const [{ target, read_only }, [key = '', ...below]] = [mount, place.split('/')]
+    const nocopy = mount.type === 'bind' || mount.volume?.nocopy === true
+    if (below.length === 0) return { type: 'volume', source: key, target, read_only, volume: { nocopy } }
+    // Before Docker 26, this is the only way to mount a part of a volume.
+    const source = posix.join(volumes[key]!.Mountpoint!, ...below)
+    return { type: 'bind', source, target, read_only, bind: { create_host_path: true } }
+  }
+
+  function serviceOf(member: ComposeMember): ComposeService {
+    const { written, hostNames, image } = member
+    const { networks, depends_on = {}, deploy } = written
+    const needed = members.filter(({ service }) => Object.hasOwn(depends_on, service))
+    return {
+      ...Object.fromEntries(Object.entries(written).filter(([field]) => !DROPPED.includes(field))),
+      ...{ image, pull_policy: 'never', labels: { ...written.labels, ...labels } },
+      ...(deploy && { deploy: { ...deploy, replicas: 1 } }),
+      ...(networks && {
+        networks: mapValues(networks, it => ({ ...it, aliases: [...new Set([...(it?.aliases ?? []), ...hostNames])] })),
+      }),
+      depends_on: Object.fromEntries(needed.map(({ key, service }) => [key, depends_on[service]!])),
+      volumes: plan.mounts.get(member)!.map(mountOf),
+    }
+  }
+
+  return {
+    ...model,
+    name: project,
+    services: Object.fromEntries(members.map(member => [member.key, change(member, serviceOf(member))])),
+    networks: mapValues(model.networks ?? {}, ({ name: _, external: _external, ...network }) => {
+      const { 'com.docker.network.bridge.name': _bridge, ...driver_opts } = network.driver_opts ?? {}
+      return { ...network, driver_opts, labels }
+    }),
+    volumes: mapValues(volumes, ({ Name }) => ({ name: Name, external: true })),
+  }
+}
