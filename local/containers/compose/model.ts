@@ -31,7 +31,7 @@ export interface ComposeService {
   readonly labels?: object
   readonly cap_add?: readonly string[]
   readonly scale?: number
-  readonly deploy?: { readonly replicas?: number; readonly restart_policy?: { readonly condition?: string } }
+  readonly deploy?: { readonly resources?: { readonly limits?: { readonly memory?: unknown } }; readonly replicas?: number; readonly restart_policy?: { readonly condition?: string } }
   readonly restart?: string
   readonly stop_signal?: string
   readonly stop_grace_period?: string

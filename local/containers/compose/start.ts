@@ -1,0 +1,96 @@
+// Starts a private copy of a Compose project, with fresh data.
+import { randomBytes } from 'node:crypto'
+import { stripVTControlCharacters } from 'node:util'
+import { LocalError } from '../../errors.ts'
+import { EngineAgent } from '../agent.ts'
+import { connectEngine, type Engine } from '../engine.ts'
+import { OWNER_LABEL, ownedLabels } from '../labels.ts'
+import { ensureImage, findImage } from '../pull.ts'
+import { engineFailure } from '../testnet-engine.ts'
+import { toolkitImage } from '../toolkit.ts'
+import { type ComposeFiles, type ComposeProject, readComposeProject } from './command.ts'
+import { bindSourceAt, createFreshData } from './data.ts'
+import { deriveProject } from './derive.ts'
+import { type ComposeMember, type ComposeModel, composeMembers, fixedSubnets } from './model.ts'
+import { planMounts } from './mounts.ts'
+
+const SERVICE_LABEL = 'com.docker.compose.service'
+const LOG_LINES = 12
+
+interface StartTerms {
+  readonly signal: AbortSignal
+  readonly progress: (line: string) => void
+}
+
+/** Builds and pulls what `compose up` would, and creates the data. The agent must run, because it removes what has the labels. */
+export async function prepareProject(
+  engine: Engine,
+  { model, run }: ComposeProject,
+  members: readonly ComposeMember[],
+  { labels, signal, progress }: StartTerms & { readonly labels: Record<string, string> },
+) {
+  const { docker, env } = engine
+  const byImage = Map.groupBy(members, ({ image }) => image)
+  const unbuilt: string[] = []
+  for (const { service, image, written } of byImage.values().flatMap(all => all.filter(it => it.written.build).slice(0, 1)))
+    if (written.pull_policy === 'build' || !(await findImage(engine, image))) unbuilt.push(service)
+  if (unbuilt.length > 0) {
+    progress(`building ${unbuilt.join(', ')}`)
+    await run(['build', ...unbuilt], { env, signal })
+  }
+  const pulled = byImage.entries().map(async ([image, [first]]) => {
+    const policy = ({ always: 'Always', never: 'Never' } as const)[`${first!.written.pull_policy}`]
+    return [image, await ensureImage(engine, image, policy, progress, signal)] as const
+  })
+  const images = new Map(await Promise.all(pulled))
+  const plan = planMounts(model, members, bindSourceAt, ({ image }) => Object.keys(images.get(image)!.Config.Volumes ?? {}))
+  const project = `trellis-${labels[OWNER_LABEL]}`
+  const { volumes, putState } = await createFreshData(engine, await toolkitImage(engine), plan.volumes, { project, labels })
+  const list = () => docker.listContainers({ all: true, filters: { label: [`com.docker.compose.project=${project}`] } })
+
+  async function explain(error: unknown): Promise<never> {
+    if (!(error instanceof LocalError)) throw error
+    if (/overlaps|subnet .* already used/.test(error.message)) {
+      const message = `another network has the fixed addresses of the project (${fixedSubnets(model).join(', ')})`
+      throw new LocalError('no-network', message, 'end the other run, or your own copy with `docker compose down`')
+    }
+    const failed = (await list()).find(
+      ({ Names, Labels }) => error.message.includes(Names[0]!.slice(1)) || error.message.includes(`"${Labels[SERVICE_LABEL]}"`),
+    )
+    const log = failed && (await docker.getContainer(failed.Id).logs({ stdout: true, stderr: true, tail: LOG_LINES }))
+    // The engine begins each line with a header of eight bytes.
+    const text = stripVTControlCharacters(`${log ?? ''}`.replace(/.\0\0\0..../gs, ''))
+    throw new LocalError('node-failed', error.message, error.fix, text.split('\n').filter(Boolean))
+  }
+
+  /** Runs `compose up`, and returns the ids of all containers by the keys of their members. @throws LocalError */
+  async function up(derived: ComposeModel, args: readonly string[]): Promise<Map<string, string>> {
+    await run(['up', ...args], { derived, env, signal }).catch(explain)
+    return new Map((await list()).map(({ Id, Labels }) => [Labels[SERVICE_LABEL]!, Id]))
+  }
+  return { images, plan, place: { project, labels, volumes }, putState, up }
+}
+
+/** Starts a project without supervisors, and tracks the containers for whose end no other waits. @throws LocalError */
+export async function tryProject(files: ComposeFiles, terms: StartTerms & { readonly env?: NodeJS.ProcessEnv }) {
+  const { env = process.env, progress } = terms
+  const project = await readComposeProject(files, env)
+  const [members, engine] = [composeMembers(project.model), await connectEngine(env)]
+  const [owner, testnet] = [randomBytes(6).toString('hex'), project.model.name]
+  const agent = await EngineAgent.start(engine, { owner, testnet, progress, onLost: progress })
+  try {
+    const { plan, place, up } = await prepareProject(engine, project, members, { ...terms, labels: ownedLabels(owner, testnet) })
+    const ids = await up(deriveProject(project.model, plan, place), ['--detach'])
+    const containers = members
+      .filter(({ isSetup }) => !isSetup)
+      .map(({ name, service, key, image, namespace, written: { ports = [] } }) => ({
+        ...{ name, service, image, id: ids.get(key)!, hasOwnNetwork: namespace === key },
+        ports: ports.map(({ target }) => target),
+      }))
+    await Promise.all(containers.map(({ name, id }) => agent.track(name, id)))
+    return { engine, agent, containers, close: () => agent.close() }
+  } catch (error) {
+    await agent.close()
+    return engineFailure(`start ${testnet}`)(error)
+  }
+}

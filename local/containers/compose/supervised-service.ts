@@ -1,0 +1,58 @@
+// Puts the supervisor around the entrypoint of a service. Pure.
+import { constants } from 'node:os'
+import type { ImageInspectInfo } from 'dockerode'
+import { stopSignals } from '../../../api/node-exit.ts'
+import { type SupervisorTerms, supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
+import { containerStart } from '../../../testnet/container-start.ts'
+import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
+import type { ComposeService } from './model.ts'
+
+export const STATE_FOLDER = '/opt/trellis-state'
+/** A limit of the memory is raised by this for the supervisor. */
+const SUPERVISOR_BYTES = 128 << 20
+const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
+
+type ImageConfig = Partial<ImageInspectInfo['Config']> & { readonly StopSignal?: string }
+
+/** Returns what the engine would run, and how it would stop that. An entrypoint in the file drops the image's command. */
+export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, StopSignal }: ImageConfig) {
+  const { entrypoint, command, stop_signal: signal = StopSignal, stop_grace_period: grace } = service
+  const program = [entrypoint ?? Entrypoint ?? []].flat().filter((word, index) => word || index > 0)
+  const args = command?.length ? command : entrypoint?.length ? [] : (Cmd ?? [])
+  return {
+    command: [...program, ...args],
+    stopSignal: stopSignals.find(it => [it, it.slice(3), `${constants.signals[it]}`].includes(`${signal}`.toUpperCase())),
+    graceMs: grace?.matchAll(/([\d.]+)(ms|[hms])/g).reduce((sum, [, n, unit]) => sum + Number(n) * UNIT_MS[unit!]!, 0),
+  }
+}
+
+/** The project needs the volumes `tools` and `state`. The latter has the file NAME.json. */
+export function withSupervisor(
+  service: ComposeService,
+  image: ImageConfig,
+  terms: { name: string; supervisor: SupervisorTerms; hasTracer: boolean; ownEnv?: NodeJS.ProcessEnv },
+): ComposeService {
+  const { name, supervisor, hasTracer, ownEnv } = terms
+  const { environment, user = image.User, cap_add = [], volumes = [], deploy } = service
+  const ofImage = Object.fromEntries((image.Env ?? []).map(pair => pair.split(/=(.*)/s)))
+  const { entrypoint, env, capAdd } = containerStart({
+    args: [...flagsOf(SERVICE_PROGRAM), '/opt/trellis/sidecar.js', '--config', `${STATE_FOLDER}/${name}.json`],
+    ownEnv: nodeEnvironment({ ...ownEnv, ...supervisorEnvironment(supervisor) }),
+    ...{ env: { ...ofImage, ...environment }, user, hasTracer },
+  })
+  const raised = (limit: unknown) => (Number(limit) > 0 ? `${Number(limit) + SUPERVISOR_BYTES}` : limit)
+  const limits = { ...deploy?.resources?.limits, memory: raised(deploy?.resources?.limits?.memory) }
+  return {
+    ...service,
+    ...{ entrypoint, command: [], environment: { ...environment, ...env }, cap_add: [...new Set([...cap_add, ...capAdd])] },
+    // The supervisor restarts the program, so that a fault lasts and a crash is on the record.
+    ...{ restart: 'no', stop_signal: 'SIGTERM', tty: false, ...(hasTracer && { init: false }) },
+    ...{ mem_limit: raised(service.mem_limit), memswap_limit: raised(service.memswap_limit) },
+    ...(deploy && { deploy: { resources: { ...deploy.resources, limits } } }),
+    volumes: [
+      ...volumes,
+      { type: 'volume', source: 'tools', target: '/opt/trellis', read_only: true },
+      { type: 'volume', source: 'state', target: STATE_FOLDER },
+    ],
+  }
+}
