@@ -3,7 +3,7 @@
 import { hash, randomBytes } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { hasListedNodes, isAttached, notStartedByTrellis } from '../api/attached.ts'
+import { hasListedNodes, notStartedByTrellis } from '../api/attached.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { milliCores } from '../api/quantity.ts'
@@ -100,7 +100,7 @@ export async function provision(
   if (timeLapse) checkTimeLapse(testnet)
   const expanded = expand(testnet)
   images?.checkForContainers(testnet, expanded, from !== undefined)
-  for (const node of images ? [] : processesIn(expanded))
+  for (const node of images || attaching ? [] : processesIn(expanded))
     for (const program of programsOf(node)) clientCommand(node, [program])
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)
   const engine = usesEngine(testnet.spec)
@@ -147,7 +147,7 @@ export async function provision(
     if (from) await (await import('./saved/restore.ts')).restoreData(from, folder, record)
     if (attaching) attaching.writeObserverConfigs(folder, expanded, record, clientCommand)
     else if (!images) await setUp(writeConfigs(folder, expanded, record, clientCommand), signal)
-    return { folder, record, resumed }
+    return { folder, record, resumed: resumed && !attaching }
   })
 }
 
@@ -232,7 +232,7 @@ function usable(root: string, testnet: Testnet, engine: string | undefined): Loc
   if (!record) return found
   const kept = testnetSchema.safeParse(record.testnet).data
   // Such a folder keeps no chain.
-  if (kept && isAttached(kept.spec) && isAttached(testnet.spec)) return found
+  if (kept && hasListedNodes(kept.spec) && hasListedNodes(testnet.spec)) return found
   if (record.engine?.host !== engine)
     throw new LocalError(
       'other-spec',
@@ -316,8 +316,8 @@ function writeConfigs(
 }
 
 /** What a node needs to be installed. */
-const programsOf = ({ client, attached }: ProcessSpec): string[] =>
-  client && !attached ? [client.settings.command ?? client.client.program, ...(client.client.otherPrograms ?? [])] : []
+const programsOf = ({ client }: ProcessSpec): string[] =>
+  client ? [client.settings.command ?? client.client.program, ...(client.client.otherPrograms ?? [])] : []
 
 /** Hosts of other testnets that may be running. */
 export function usedHosts(root: string, except: string): Set<string> {

@@ -30,7 +30,7 @@ export type ProcessRef = z.infer<typeof process>
 /**
  * not-joined: its group joins later. unable: runs, but cannot work until it is restarted, for example because its disk was
  * full. waiting: between a crash and its restart. killed: ended on request and left down. failed: not restarted any more.
- * silent: an attached node does not answer.
+ * silent: an attached node does not answer. finished: a one-off service has succeeded.
  */
 const nodeStates = [
   'not-joined',
@@ -43,6 +43,7 @@ const nodeStates = [
   'paused',
   'killed',
   'failed',
+  'finished',
 ] as const
 export type NodeState = (typeof nodeStates)[number]
 /** Whether the node does not work and will not recover by itself. */

@@ -11,7 +11,7 @@ import { clearEngine, deleteTestnet } from './delete-testnet.ts'
 import { LocalError } from './errors.ts'
 import { awaitJoins } from './joining.ts'
 import type { LocalMetrics } from './metrics.ts'
-import { hasAttachedNodes, readRecord, type TestnetRecord } from './record.ts'
+import { readRecord, type TestnetRecord } from './record.ts'
 import { type NodeSite, processSite, type SiteOptions } from './site.ts'
 import { discardUnused, isUnused, testnetFolder } from './state-folder.ts'
 import { leaveStopped } from './stop-testnet.ts'
@@ -75,9 +75,10 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   let failure: unknown
   // Restored data that were never checked must not be resumed. Their file still has them.
   let isUnproven = record.restored !== undefined
+  const isListed = hasListedNodes((record.testnet as Partial<Testnet>).spec ?? { groups: [] })
   try {
     await site.open(ended)
-    if (hasListedNodes((record.testnet as Partial<Testnet>).spec ?? { groups: [] })) {
+    if (isListed) {
       const { identifyNodes } = await import('./attached/configs.ts')
       const { testnet, expanded } = await identifyNodes(folder, record.testnet as Testnet, ended)
       supervisor.setIdentities(testnet, expanded.nodes)
@@ -113,7 +114,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   await metrics?.close()
   await site.close()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
-  const keepsNothing = isUnproven || hasAttachedNodes(record)
+  const keepsNothing = isUnproven || isListed
   const isDeleted =
     (by === 'ttl' && failure === undefined) || (keepsNothing && by !== 'request') || isInVain || options.isUnwanted?.()
   if (isDeleted || (by !== 'request' && isUnused(folder))) await clearEngine(record).catch(error => warn(error.message))
@@ -126,6 +127,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
 /** The code for engines is loaded only for containers. */
 async function chooseSite(options: SiteOptions): Promise<NodeSite> {
   if (!options.record.engine) return processSite(options)
+  if ((options.record.testnet as Testnet).spec.compose) return (await import('./containers/compose/site.ts')).composeSite(options)
   return new (await import('./containers/images/site.ts')).ImageSite(options)
 }
 

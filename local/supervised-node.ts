@@ -2,6 +2,8 @@
 
 import { joinText } from '../api/join-time.ts'
 import { readJsonLogLine } from '../api/json-log.ts'
+import { hasFinishedTask } from '../api/node-exit.ts'
+import { isService } from '../api/roles.ts'
 import type { ProcessAct } from '../chaos/target/target.ts'
 import { pause } from '../foundation/pause.ts'
 import { type Readiness, readyPollMs } from '../runtime/readiness.ts'
@@ -26,6 +28,10 @@ export interface SupervisedNodeOptions {
   readonly connect: (reports: NodeReports) => SupervisedHandle
   readonly onChange: () => void
 }
+
+/** Returns the last lines of a node's log after this position, without those of Trellis. */
+export const programOutput = (folder: string, name: string, from = 0): string[] =>
+  tailLog(nodeLogFile(folder, name), OUTPUT_LINES, from).filter(line => readJsonLogLine(line)?.fields.node !== name)
 
 export class SupervisedNode {
   readonly #options: SupervisedNodeOptions
@@ -59,16 +65,15 @@ export class SupervisedNode {
 
   /** Whether it is ready, and no recent crash puts that in doubt. */
   get hasStarted(): boolean {
+    if (this.#record.state === 'finished') return true
     return (
       this.#record.state === 'ready' && (!this.#status?.hasCrashed || Date.now() - this.#readyAt >= RECOVERED_AFTER_MS)
     )
   }
 
-  /** Returns what its program has printed since its last start, without the log lines of Trellis. */
+  /** Returns what its program has printed since its last start. */
   output(): string[] {
-    const { name } = this.#record
-    const lines = tailLog(nodeLogFile(this.#options.folder, name), OUTPUT_LINES, this.#logStart)
-    return lines.filter(line => readJsonLogLine(line)?.fields.node !== name)
+    return programOutput(this.#options.folder, this.#record.name, this.#logStart)
   }
 
   /** Starts the process unless it is running. Never throws: errors are in the record. */
@@ -131,7 +136,13 @@ export class SupervisedNode {
     const identity = pid && identityOf(pid)
     const process = pid && identity ? { pid, identity } : null
     const restarts = this.#options.record.restarts + status.restarts
-    this.#update({ state: state === 'running' ? 'starting' : state, reason, restarts, process })
+    const isFinished = state === 'stopped' && isService(this.#record) && hasFinishedTask(this.#record.exits ?? [])
+    this.#update({
+      state: state === 'running' ? 'starting' : isFinished ? 'finished' : state,
+      reason,
+      restarts,
+      process,
+    })
     if (state === 'running') void this.#watchReady(status)
   }
 

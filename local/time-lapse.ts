@@ -17,6 +17,7 @@ export function checkTimeLapse(testnet: Testnet): void {
     throw new LocalError('refused', `${metadata.name} cannot run in a time lapse: ${why}`, fix)
   }
   if (!runsClients(spec)) refuse('that is for the clients of other projects', 'use --simulated')
+  if (spec.compose) refuse('it runs a Compose project')
   if (isAttached(spec)) refuse('Trellis did not start its nodes')
   if (usesEngine(spec)) refuse('its nodes are containers')
   if (spec.chain.execution) refuse("its consensus is Trellis' own node")

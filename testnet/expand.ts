@@ -208,7 +208,11 @@ export function placements(testnet: Testnet): (SelectableNode & { role: Role })[
   const settings = testnetSettings(testnet)
   const members = testnet.spec.groups.flatMap(group => membersOf(group, settings, regionsOf(testnet)))
   const twins = twinsOf(members)
-  const services = serviceSettingsOf(testnet.spec).map(each => ({ name: each.name, uses: usedNodesOf(each), ...(each.sharesNetwork && { sharesNetwork: true }) }))
+  const services = serviceSettingsOf(testnet.spec).map(each => ({
+    name: each.name,
+    uses: usedNodesOf(each),
+    ...(each.sharesNetwork && { sharesNetwork: true }),
+  }))
   const processes = new Map(
     testnet.spec.groups.map(group => {
       const client = clientOf(testnet, group)

@@ -48,6 +48,7 @@ const honouredWith = {
 }
 const withCompose = [
   'compose',
+  'scripts',
   'chaos.watchWrites',
   'groups.client.dataPaths',
   ...ofExec('stopSignal', 'keep', 'stored'),

@@ -21,7 +21,9 @@ export interface SelectableNode {
   readonly weight?: number
   readonly twin?: { readonly name: string } | undefined
   /** The services that use it. Only `select.names` and the sides of a partition can name them. */
-  readonly services?: readonly { readonly name: string; readonly uses: readonly string[]; readonly sharesNetwork?: boolean }[] | undefined
+  readonly services?:
+    | readonly { readonly name: string; readonly uses: readonly string[]; readonly sharesNetwork?: boolean }[]
+    | undefined
   /** Absent for a node without a client. */
   readonly processes?: readonly NamedProcess[] | undefined
 }

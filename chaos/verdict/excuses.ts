@@ -1,24 +1,24 @@
 // Decides which failures are not the client's, because Trellis, Kubernetes or a person may have caused them. Each
 // excuse reaches only some nodes, some time and some kinds of failure (ADR 99).
 
-import { isLasting } from '../model/link-rules.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Doubt } from '../../api/verdict.ts'
-import { ENDING_MS, NOTICED_WITHIN_MS, POLL_MS, SPELL_MS } from '../history/constants.ts'
 import { listed } from '../../foundation/listed.ts'
 import { traitsOf } from '../faults/table.ts'
-import { nodesNeeding } from '../history/services.ts'
-import { losesData, stopsNodes } from '../model/traits.ts'
+import { ENDING_MS, NOTICED_WITHIN_MS, POLL_MS, SPELL_MS } from '../history/constants.ts'
 import { followsWithinMs } from '../history/heal.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { beganInRecord, interruptionText, isDisturbance } from '../history/interruptions.ts'
 import { oncePerHistory } from '../history/once.ts'
+import { nodesNeeding } from '../history/services.ts'
 import { isWithin, partsInside, totalMs } from '../history/spans.ts'
 import { timelineOf } from '../history/timeline.ts'
 import { nodesOutOfReach } from '../history/usage-figures.ts'
 import { Reachability, type TimeSpan } from '../model/connectivity.ts'
+import { isLasting } from '../model/link-rules.ts'
 import { isSafeWith } from '../model/quorum.ts'
 import { actsByCommands } from '../model/testnet-facts.ts'
+import { losesData, stopsNodes } from '../model/traits.ts'
 import { effectsOf } from './effects.ts'
 import { followsAgainAt, holdsQuorum } from './health.ts'
 
@@ -113,10 +113,14 @@ function unknownCommands(history: RunHistory): Excuse[] {
 function unprovenHeal({ blocks, lastRoundAt, stopped }: RunHistory, { compiled, from, to }: Window): Excuse[] {
   if (!compiled.traits.splitsNetwork || isLasting(compiled) || to >= lastRoundAt) return []
   const sides = (compiled.sides ?? []).filter(side => side.some(node => !stopped.has(node)))
-  const fresh = [...blocks.known.values()].filter(({ seenAt, notBefore }) => Number.isFinite(notBefore) && seenAt > from + SPELL_MS)
+  const fresh = [...blocks.known.values()].filter(
+    ({ seenAt, notBefore }) => Number.isFinite(notBefore) && seenAt > from + SPELL_MS,
+  )
   if (fresh.some(({ arrivals }) => sides.every(side => side.some(node => arrivals.has(node))))) return []
   const text = `no block has crossed the cut of ${compiled.fault.name} since, so the command \`heal\` may not have worked`
-  return sides.flat().map(node => ({ node, from: to, to: Infinity, harm: 'disturbance', doubt: 'failed-command', text }))
+  return sides
+    .flat()
+    .map(node => ({ node, from: to, to: Infinity, harm: 'disturbance', doubt: 'failed-command', text }))
 }
 
 /** Returns the ends of wrappers whose client may have run on, so that the next one finds its ports and data taken. */

@@ -18,7 +18,7 @@ import { UsageError } from '../../sdk/errors.ts'
 import { planRuns } from '../../sdk/experiment-plan.ts'
 import { previewHere } from '../../sdk/local/driver.ts'
 import { localTestnetUnderTest } from '../../sdk/local/run.ts'
-import { readResolved, resolveSelections } from '../../sdk/local/selections.ts'
+import { previewCompose, readResolved, resolveSelections } from '../../sdk/local/selections.ts'
 import { withScripts } from '../../sdk/scripts.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
@@ -68,7 +68,7 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
         options,
         terminal,
       )
-      const result = await previewHere(testnet, terminal.env)
+      const result = { ...(await previewHere(testnet, terminal.env)), ...(await previewCompose(testnet, file, terminal.env)) }
       const format = options.output ?? 'table'
       if (format === 'json' || format === 'yaml') terminal.out(encode(result, format))
       else

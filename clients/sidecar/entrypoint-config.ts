@@ -46,7 +46,15 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
     client: {
       ...{ name: 'exec', ...timeoutsOf(exec), ...observed },
       ...{ command, stopSignal, stopTimeoutMs, alarms, cleanExitCodes, stored: stored?.map(filled) },
-      ...{ entrypoint: { restarts, mayFinish }, env: {}, files: {}, initial: {}, processes: [], dials: [], direct: true },
+      ...{
+        entrypoint: { restarts, mayFinish },
+        env: {},
+        files: {},
+        initial: {},
+        processes: [],
+        dials: [],
+        direct: true,
+      },
       ...{ host: '127.0.0.1', p2p: listen.p2p, api: api ?? listen.p2p },
       ...(api ? { ports: { api }, endpointPorts: ['api'] } : { ports: {} }),
       keep: [...keep, ...(describeApi(observed?.speaks?.standard).keep ?? [])],

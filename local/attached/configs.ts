@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { timeoutsOf } from '../../api/exec.ts'
+import { isPathWord } from '../../api/scripts.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { type ObserverPlaces, observerConfigs } from '../../clients/observer/listed/configs.ts'
 import { identifyNode, NotIdentified, refuseSameNode } from '../../clients/observer/listed/identify.ts'
@@ -31,7 +32,9 @@ export function writeObserverConfigs(
     const { host, client } = record.nodes.find(node => node.name === name)!.address
     return client && `http://${host}:${client.api}`
   }
-  const configs = observerConfigs(expanded, { commandOf, urlOf, dataDirOf: name => nodeDataFolder(folder, name) })
+  const configs = observerConfigs(expanded, {
+// The programs of a supervised node are in its image.
+commandOf: (node, words) => node.attached!.isSupervised && !words.some(isPathWord) ? [...words] : commandOf(node, words), urlOf, dataDirOf: name => nodeDataFolder(folder, name) })
   for (const { dataDir } of configs) mkdirSync(dataDir, { recursive: true, mode: 0o700 })
   writeFileSync(unidentifiedFile(folder), JSON.stringify(configs), { mode: 0o600 })
 }
@@ -46,6 +49,9 @@ export async function identifyNodes(folder: string, given: Testnet, signal: Abor
   const done = new AbortController()
   const ask = async (config: ObservedNode) => {
     const { client } = given.spec.groups.find(({ name }) => name === config.group)!
+    const query = client?.exec?.status ?? client?.exec?.watch
+    // A program of the image cannot run here.
+    if (given.spec.compose && query?.some(isPathWord) === false) return [config.name, {}] as const
     const { startTimeoutMs, commandTimeoutMs = ANSWER_WITHIN_MS } = timeoutsOf(client?.exec)
     const withinMs = given.spec.compose ? startTimeoutMs : commandTimeoutMs
     return [config.name, await identifyNode(config, withinMs, AbortSignal.any([signal, done.signal]))] as const

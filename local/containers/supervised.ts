@@ -208,12 +208,6 @@ export class SupervisedContainer implements SupervisedHandle {
       const state = (await unlessMissing(container.inspect()))?.State
       const message = state ? containerEndText(state) : 'somebody removed the container'
       if (lost) lost.reasons = [{ at: lost.from, reason: state?.OOMKilled ? 'OOMKilled' : 'Ended', message }]
-      if (lost && state?.ExitCode === 0 && !state.Running) {
-        // Only the supervisor of a one-off task ends like this.
-        this.#interruptions.pop()
-        this.#reports.container({ interruptions: this.#interruptions })
-        return this.#report({ state: 'stopped', reason: undefined })
-      }
       const decision = decideRestart(this.#losses, Date.now(), null, Math.random, this.#isStarting)
       this.#losses = [...this.#losses, Date.now()].slice(-MAX_CRASHES)
       if (decision.kind === 'give-up') throw new Error(`${decision.reason} (${message})`)

@@ -51,7 +51,10 @@ const settingsSchema = z.object({
   dataPaths: z.array(z.string()).optional(),
   sharedPaths: z.array(z.string()).optional(),
   client: z
-    .object({ entrypoint: z.object({ restarts: z.boolean(), mayFinish: z.boolean().optional() }), startTimeoutMs: z.number() })
+    .object({
+      entrypoint: z.object({ restarts: z.boolean(), mayFinish: z.boolean().optional() }),
+      startTimeoutMs: z.number(),
+    })
     .partial()
     .optional(),
   adminToken: z.string(),
@@ -95,7 +98,7 @@ async function supervise(
     adminToken,
     listen: { host, http },
     client,
-   
+
     dataPaths,
     sharedPaths,
   }: z.infer<typeof settingsSchema>,
@@ -114,6 +117,7 @@ async function supervise(
   let failure: { readonly at: number; readonly reason: string | undefined } | undefined
   let requestedAt = 0
   let follower: { readonly rpc: RpcConnection<FollowerReports>; readonly isStarting: boolean } | undefined
+  const isFinished = () => client?.entrypoint?.mayFinish && hasFinishedTask(exits)
 
   const node = new SupervisedProcess({
     dataDir,
@@ -145,13 +149,14 @@ async function supervise(
       for (const exit of ended) follower?.rpc.notify('exit', exit)
       log.info(`${name} ${ended[0]!.reason}`, askedBy && { askedBy })
       // Only its end shows that a service is a one-off task.
-      if (client?.entrypoint?.mayFinish && hasFinishedTask(exits)) process.exit(0)
+      if (isFinished()) queueMicrotask((): void => void node.stop())
     },
   })
 
   const calls: Omit<FollowerCalls, 'follow'> = {
     async start(isAfresh) {
       if (node.status.state !== 'stopped') return
+      if (isFinished()) return void follower?.rpc.notify('status', node.status)
       const until = isAfresh ? 0 : (killed.read() ?? 0)
       if (until > Date.now()) await node.act('kill', { until })
       else node.start()

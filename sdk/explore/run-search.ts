@@ -90,7 +90,10 @@ async function searchInFolder(
   const trials = settings.simulated ? simulatedTrials() : realTrials(settings, origins)
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
-  const fixedJobs = settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism())
+  // An engine gives a fixed subnet to only one network.
+  const fixedJobs = request.testnet.spec.compose?.subnets
+    ? 1
+    : (settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism()))
   let factor = firstFactor(settings.timeLapse, request.testnet)
   const concurrency = new Concurrency(placements(request.testnet).filter(node => !isTwin(node)).length, factor)
   const jobs = (): number => fixedJobs || concurrency.jobs

@@ -84,6 +84,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     },
     down: async ({ name, keepData }, onProgress) => {
       const testnet = chooseTestnet(root, name)
+      if (keepData) assertKeepsData(testnet)
       const isDetached = hasAttachedNodes(testnet.record)
       const orphans = await takeDown(testnet, keepData && !isDetached, onProgress)
       if (isDetached) return { name: testnet.name, orphans, isDetached }
@@ -99,6 +100,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     },
     save: async ({ name, path }, onProgress, signal) => {
       assertStarted(chooseTestnet(root, name), 'save their data')
+      assertKeepsData(chooseTestnet(root, name))
       const { saveTestnet } = await import('../../local/saved/save.ts')
       const { height } = await saveTestnet(chooseTestnet(root, name), path, onProgress, signal)
       return { height }
@@ -113,6 +115,11 @@ export async function previewHere(testnet: Testnet, env: NodeJS.ProcessEnv): Pro
   const { name } = testnet.metadata
   const names = processesIn(expanded).map(node => node.name)
   return previewTestnet(expanded, await planAddresses(names, testnetFolder(root, name), usedHosts(root, name)))
+}
+
+function assertKeepsData({ name, record }: LocalTestnet): void {
+  if ((record?.testnet as Partial<Testnet> | undefined)?.spec?.compose)
+    throw new UsageError(`${name} runs a Compose project, whose data is fresh at each start`, downAdvice(name))
 }
 
 function assertStarted({ name, record }: LocalTestnet, what: string): void {

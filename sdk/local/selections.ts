@@ -16,6 +16,10 @@ export async function resolveSelections(testnet: Testnet, file: string, env: Nod
   if (env.TRELLIS_PROCESSES === '1' && namesImages(testnet.spec))
     return { ...testnet, spec: withoutImages(testnet.spec) }
   if (!testnet.spec.groups[0]!.containers) return testnet
+  if (testnet.spec.compose) {
+    const { composeProjectOf, withComposeMembers } = await import('../../local/containers/compose/resolve.ts')
+    return withComposeMembers(testnet, (await composeProjectOf(testnet, file, env)).model)
+  }
   return await (await import('../../local/containers/attached/find.ts')).resolveContainers(testnet, env)
 }
 
@@ -38,4 +42,11 @@ export async function resolveWritten<Given extends TestnetFile>(given: Given, fi
     testnet,
     written: { ...given.written, spec: { ...written, groups: resolved, ...(compose && { compose }) } },
   }
+}
+
+/** Returns the field of a preview that says what a run would do with the testnet's Compose project. */
+export async function previewCompose(testnet: Testnet, file: string, env: NodeJS.ProcessEnv) {
+  if (!testnet.spec.compose) return {}
+  const { composeProjectOf, previewProject } = await import('../../local/containers/compose/resolve.ts')
+  return { compose: previewProject((await composeProjectOf(testnet, file, env)).model) }
 }

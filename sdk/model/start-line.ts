@@ -16,7 +16,7 @@ export function startLine(record: TestnetRecord): string {
   const nodes = record.nodes.filter(({ joins }) => !joins)
   const ready = nodes.filter(node => node.state === 'ready').length
   const unable = nodes.filter(cannotRun).map(node => node.name)
-  const waiting = nodes.filter(node => node.state !== 'ready' && !cannotRun(node))
+  const waiting = nodes.filter(node => node.state !== 'ready' && node.state !== 'finished' && !cannotRun(node))
   const line = `${ready}/${nodes.length} nodes ready${unable.length > 0 ? `, cannot run: ${listed(unable)}` : ''}`
   if (waiting.length === 0) return line
   const { state } = waiting.find(node => node.state === 'waiting') ?? waiting[0]!

@@ -38,6 +38,8 @@ export interface TestnetPreview {
   readonly nodes: readonly PlannedNode[]
   /** Every ordered pair of regions that have nodes. */
   readonly links: readonly RegionLink[]
+  /** What each run of a Compose project starts, copies, mounts and occupies. */
+  readonly compose?: Readonly<Record<string, readonly string[]>> | undefined
 }
 
 export function previewTestnet(

@@ -56,7 +56,7 @@ export interface TestnetReport extends TestnetSummary {
 export const serviceConditions = (rows: readonly NodeRow[]): ConditionRow[] =>
   rows.filter(isService).map(({ name, state, reason, restarts }) => ({
     name: `Service ${name}`,
-    holds: state === 'ready',
+    holds: state === 'ready' || state === 'finished',
     code: state,
     reason: `${state}${restarts > 0 ? `, after ${plural(restarts, 'restart')}` : ''}${reason && `: ${reason}`}`,
   }))

@@ -92,6 +92,7 @@ export function assertSimulated({ metadata, spec }: Testnet): void {
   const fail = (what: string): never => {
     throw new UsageError(`${metadata.name} ${what}, which cannot be simulated`, 'leave out --simulated')
   }
+  if (spec.compose) fail('runs a Compose project')
   if (isAttached(spec)) fail('lists nodes that already run')
   if (spec.groups.some(({ image }) => image)) fail('gives a group an image of its own')
   if (spec.services?.length) fail('has services')

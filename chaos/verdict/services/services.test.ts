@@ -7,6 +7,7 @@ import {
   lastWindow,
   type RecordChange,
   runWith,
+  silent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthySample, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
@@ -228,4 +229,37 @@ test('faults on a service have their effect, and change no finding of the nodes'
   expect(judgeWith(indexer(), cut, lastWindow({ counters: [{ node: 'indexer', links: [] }] })).cause?.kind).toBe(
     'no-effect',
   )
+})
+
+const unlisted = (neededBy: string[], mayFinish = false) =>
+  indexer(undefined, { hasProgress: false, hasCompare: false, neededBy, mayFinish })
+const finishes: RecordChange = run => {
+  run.services!.exits = [{ node: 'indexer', at: 30_000, code: 0, reason: 'ended with exit code 0' }]
+}
+
+testFinding('service-indexer', [
+  ['a task that finishes', 'passed', 'finished with exit code 0', unlisted([], true), finishes, downFrom(30_000)],
+  ['a task that finished earlier', 'passed', 'before the run', unlisted([], true), downFrom(0)],
+  ['a task that fails', 'proof', 'exit code 1', unlisted([], true), crashes],
+  ['exit code 0 under `restart: always`', 'proof', 'exit code 0', unlisted([]), finishes],
+])
+
+const outage = anotherFault({ kind: 'kill' }, ['indexer'], 22_000, 26_000)
+const nodeEndsAt =
+  (at: number): RecordChange =>
+  run => {
+    run.exits = [{ node: 'b', at, code: 1, reason: 'ended with exit code 1' }]
+  }
+
+testFinding('crash', [
+  ['a node ends without a service that it needs', 'passed', '', unlisted(['b']), outage, nodeEndsAt(23_000)],
+  ['it ends when that service is long back', 'proof', 'b crashed', unlisted(['b']), outage, nodeEndsAt(50_000)],
+  ['it may need the service', 'missing-data', '`depends_on`', unlisted(['a']), outage, nodeEndsAt(23_000)],
+  ['the Testnet says that the service only uses it', 'proof', 'b crashed', indexer(), outage, nodeEndsAt(23_000)],
+])
+
+test('a node must recover only if its service does', () => {
+  const resultWith = (fault: RecordChange) => judgeWith(unlisted(['b']), fault, silent(23_000, Infinity, ['b'])).result
+  expect(resultWith(outage)).toBe('failed')
+  expect(resultWith(anotherFault({ kind: 'kill' }, ['indexer'], 22_000))).toBe('inconclusive')
 })

@@ -31,7 +31,11 @@ export interface ComposeService {
   readonly labels?: object
   readonly cap_add?: readonly string[]
   readonly scale?: number
-  readonly deploy?: { readonly resources?: { readonly limits?: { readonly memory?: unknown } }; readonly replicas?: number; readonly restart_policy?: { readonly condition?: string } }
+  readonly deploy?: {
+    readonly resources?: { readonly limits?: { readonly memory?: unknown } }
+    readonly replicas?: number
+    readonly restart_policy?: { readonly condition?: string }
+  }
   readonly restart?: string
   readonly stop_signal?: string
   readonly stop_grace_period?: string
@@ -84,7 +88,10 @@ export function restartPolicyOf({ restart = 'no', deploy }: ComposeService): 'no
 }
 
 /** No member gets the name of a group. @throws LocalError when a service cannot run apart from the user's own containers */
-export function composeMembers(model: ComposeModel, groups: readonly { readonly name: string }[] = []): ComposeMember[] {
+export function composeMembers(
+  model: ComposeModel,
+  groups: readonly { readonly name: string }[] = [],
+): ComposeMember[] {
   const { name: project, services } = model
   const ownerOf = (key: string): string => {
     const other = /^service:(.+)/.exec(services[key]?.network_mode ?? '')?.[1]
@@ -103,7 +110,10 @@ export function composeMembers(model: ComposeModel, groups: readonly { readonly 
       const numbered = `${service}-${index + 1}`
       const key = index === 0 ? service : `${service}.replica${index + 1}`
       const hostNames = [...new Set([service, container_name ?? `${project}-${numbered}`, hostname ?? service])]
-      const name = nodeNameFor(scale > 1 ? numbered : service, taken.union(new Set(Object.keys(services).filter(other => other !== service))))
+      const name = nodeNameFor(
+        scale > 1 ? numbered : service,
+        taken.union(new Set(Object.keys(services).filter(other => other !== service))),
+      )
       taken.add(name)
       const namespace = ownerOf(service) === service ? key : ownerOf(service)
       return { name, service, key, image, hostNames, namespace, isSetup, written }

@@ -33,7 +33,8 @@ export function withComposeMembers(testnet: Testnet, model: ComposeModel): Testn
   )
   const nodes = found.flat()
   for (const [first, second] of Map.groupBy(new Set(nodes), ({ namespace }) => namespace).values())
-    if (second) throw unfitService(second.service, `shares its network with ${first!.service}, so no fault could part them`)
+    if (second)
+      throw unfitService(second.service, `shares its network with ${first!.service}, so no fault could part them`)
   const others = members
     .filter(member => !nodes.includes(member))
     .map(member => {

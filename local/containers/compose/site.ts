@@ -2,6 +2,9 @@
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { timeoutsOf } from '../../../api/exec.ts'
+import { POD_PORTS } from '../../../api/pod-layout.ts'
+import { isAmongScripts } from '../../../api/scripts.ts'
+import { scriptPlace } from '../../../testnet/container-layout.ts'
 import { SUPERVISOR_PORT } from '../../../api/pod-supervisor.ts'
 import type { Testnet } from '../../../api/testnet.ts'
 import { observerConfigs } from '../../../clients/observer/listed/configs.ts'
@@ -46,13 +49,16 @@ export function composeSite(options: SiteOptions): NodeSite {
   let members: ComposeMember[]
   let project: Awaited<ReturnType<typeof prepareProject>>
 
+  const { scripts = [] } = testnet.spec
+  const scriptPath = (path: string): string => `.scripts/${scriptPlace(scripts, path)}`
   const nodeOf = (name: string) => expanded.nodes.find(node => node.name === name)
   const memberOf = (name: string) => members.find(member => member.name === name)!
   const session = new EngineSession(options, { hasTools: true, gatePorts: name => nodeOf(name) && [] })
 
   function portsOf(member: ComposeMember) {
     const shift = PORT_STEP * members.filter(({ namespace }) => namespace === member.namespace).indexOf(member)
-    return { p2p: 17400 + shift, http: 17402 + shift, admin: 17403 + shift, supervisor: SUPERVISOR_PORT + shift }
+    const { p2p, http, admin } = POD_PORTS
+    return { p2p: p2p + shift, http: http + shift, admin: admin + shift, supervisor: SUPERVISOR_PORT + shift }
   }
 
   function processOf({ name, written, image: own }: ComposeMember) {
@@ -70,7 +76,11 @@ export function composeSite(options: SiteOptions): NodeSite {
       if (member.isSetup) return service
       const [{ name }, { image, Config, start }] = [member, processOf(member)]
       // At first Compose decides when a service starts. Later its link rules must be in place before.
-      const supervisor = { port: portsOf(member).supervisor, stopTimeoutMs: start.stopTimeoutMs, awaitsStart: builds.has(name) }
+      const supervisor = {
+        port: portsOf(member).supervisor,
+        stopTimeoutMs: start.stopTimeoutMs,
+        awaitsStart: builds.has(name),
+      }
       return withSupervisor({ ...service, image }, Config, { name, supervisor, hasTracer: 'program' in nativeTracer() })
     })
   }
@@ -80,7 +90,7 @@ export function composeSite(options: SiteOptions): NodeSite {
     const dataDirOf = (name: string): string => `${STATE_FOLDER}/${name}`
     const observers = observerConfigs(expanded, {
       dataDirOf,
-      commandOf: (_, command) => [...command],
+      commandOf: (_, command) => command.map(word => (isAmongScripts(scripts, word) ? `${STATE_FOLDER}/${scriptPath(word)}` : word)),
       urlOf: node => `http://127.0.0.1:${selectedPorts(node)!.api}`,
     })
     return nodes.map(({ name }) => {
@@ -115,7 +125,8 @@ export function composeSite(options: SiteOptions): NodeSite {
       for (; !signal.aborted && !(await passes(node)); await pause(readyPollMs(Date.now() - began))) {
         const failed = record.nodes.find(({ name }) => handles.get(name)!.status.state === 'failed')
         const { reason } = handles.get((failed ?? node).name)!.status
-        if (failed) throw cannotRunError(record.name, { ...failed, state: 'failed', reason }, programOutput(folder, failed.name))
+        if (failed)
+          throw cannotRunError(record.name, { ...failed, state: 'failed', reason }, programOutput(folder, failed.name))
         if (Date.now() > began + longestStartMs(expanded)) return node
       }
     return undefined
@@ -123,20 +134,34 @@ export function composeSite(options: SiteOptions): NodeSite {
 
   async function open(signal: AbortSignal): Promise<void> {
     const opened = session.open()
-    const [read] = await Promise.all([composeProjectOf(testnet, record.file, process.env).finally(() => opened), opened])
+    const [read] = await Promise.all([
+      composeProjectOf(testnet, record.file, process.env).finally(() => opened),
+      opened,
+    ])
     model = read.model
     members = composeMembers(model, testnet.spec.groups)
     const names = new Set(members.flatMap(({ name, isSetup }) => (isSetup ? [] : name)))
     if (names.symmetricDifference(handles).size > 0)
-      throw new LocalError('refused', 'the services of the Compose project have changed since it was read', 'run it again')
+      throw new LocalError(
+        'refused',
+        'the services of the Compose project have changed since it was read',
+        'run it again',
+      )
     project = await prepareProject(session.engine, read, members, { labels: session.labels, signal, progress: warn })
-    await project.putState([...record.nodes.map(({ name }) => ({ path: name, mode: 0o777 })), ...configFiles(record.nodes)])
+    await project.putState([
+      ...record.nodes.map(({ name }) => ({ path: name, mode: 0o777 })),
+      ...scripts.map(({ path, text = '', executable }) => ({ path: scriptPath(path), content: text, mode: executable ? 0o555 : 0o444 })),
+      ...configFiles(record.nodes),
+    ])
     const ids = await project.up(derived(), ['--detach'])
     const connected = record.nodes.map(async node => {
       const member = memberOf(node.name)
       const { http, admin } = portsOf(member)
       await session.forward(node, { http, admin, client: selectedPorts(nodeOf(node.name)) })
-      await handles.get(node.name)!.open(ids.get(member.key)!).catch(engineFailure(`start ${member.service}`))
+      await handles
+        .get(node.name)!
+        .open(ids.get(member.key)!)
+        .catch(engineFailure(`start ${member.service}`))
     })
     await Promise.all(connected)
     // The identification explains why a node stays silent.
@@ -150,19 +175,31 @@ export function composeSite(options: SiteOptions): NodeSite {
       await project.putState(configFiles(expanded.nodes))
       const late = await findLate(async ({ name, address: { host, http } }) => {
         const answer = fetch(`http://${host}:${http}/status`, { signal: AbortSignal.timeout(longestStartMs(expanded)) })
-        return (await answer.then(it => it.text()).catch(() => '')).includes(`"peerId":${JSON.stringify(nodeOf(name)!.peerId)}`)
+        return (await answer.then(it => it.text()).catch(() => '')).includes(
+          `"peerId":${JSON.stringify(nodeOf(name)!.peerId)}`,
+        )
       }, session.signal)
-      if (late) throw new LocalError('not-ready', `${late.name} has stopped answering`, 'see whether Compose alone keeps it running')
+      if (late)
+        throw new LocalError(
+          'not-ready',
+          `${late.name} has stopped answering`,
+          'see whether Compose alone keeps it running',
+        )
     },
     handle(node, reports) {
       const container: typeof reports.container = change => {
         if (change.container?.host) hosts[node.name] = change.container.host
         reports.container(change)
       }
-      const handle = new SupervisedContainer(session, node, { ...reports, container }, {
-        recreate: build => recreate(memberOf(node.name), build),
-        port: () => portsOf(memberOf(node.name)).supervisor,
-      })
+      const handle = new SupervisedContainer(
+        session,
+        node,
+        { ...reports, container },
+        {
+          recreate: build => recreate(memberOf(node.name), build),
+          port: () => portsOf(memberOf(node.name)).supervisor,
+        },
+      )
       return handles.getOrInsert(node.name, handle)
     },
     links: session.links,

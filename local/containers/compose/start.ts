@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from 'node:util'
 import { LocalError } from '../../errors.ts'
 import { EngineAgent } from '../agent.ts'
 import { connectEngine, type Engine } from '../engine.ts'
-import { OWNER_LABEL, ownedLabels } from '../labels.ts'
+import { ownedLabels } from '../labels.ts'
 import { ensureImage, findImage } from '../pull.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { toolkitImage } from '../toolkit.ts'
@@ -32,7 +32,9 @@ export async function prepareProject(
   const { docker, env } = engine
   const byImage = Map.groupBy(members, ({ image }) => image)
   const unbuilt: string[] = []
-  for (const { service, image, written } of byImage.values().flatMap(all => all.filter(it => it.written.build).slice(0, 1)))
+  for (const { service, image, written } of byImage
+    .values()
+    .flatMap(all => all.filter(it => it.written.build).slice(0, 1)))
     if (written.pull_policy === 'build' || !(await findImage(engine, image))) unbuilt.push(service)
   if (unbuilt.length > 0) {
     progress(`building ${unbuilt.join(', ')}`)
@@ -43,9 +45,14 @@ export async function prepareProject(
     return [image, await ensureImage(engine, image, policy, progress, signal)] as const
   })
   const images = new Map(await Promise.all(pulled))
-  const plan = planMounts(model, members, bindSourceAt, ({ image }) => Object.keys(images.get(image)!.Config.Volumes ?? {}))
-  const project = `trellis-${labels[OWNER_LABEL]}`
-  const { volumes, putState } = await createFreshData(engine, await toolkitImage(engine), plan.volumes, { project, labels })
+  const plan = planMounts(model, members, bindSourceAt, ({ image }) =>
+    Object.keys(images.get(image)!.Config.Volumes ?? {}),
+  )
+  const project = `trellis-${randomBytes(4).toString('hex')}`
+  const { volumes, putState } = await createFreshData(engine, await toolkitImage(engine), plan.volumes, {
+    project,
+    labels,
+  })
   const list = () => docker.listContainers({ all: true, filters: { label: [`com.docker.compose.project=${project}`] } })
 
   async function explain(error: unknown): Promise<never> {
@@ -55,7 +62,8 @@ export async function prepareProject(
       throw new LocalError('no-network', message, 'end the other run, or your own copy with `docker compose down`')
     }
     const failed = (await list()).find(
-      ({ Names, Labels }) => error.message.includes(Names[0]!.slice(1)) || error.message.includes(`"${Labels[SERVICE_LABEL]}"`),
+      ({ Names, Labels }) =>
+        error.message.includes(Names[0]!.slice(1)) || error.message.includes(`"${Labels[SERVICE_LABEL]}"`),
     )
     const log = failed && (await docker.getContainer(failed.Id).logs({ stdout: true, stderr: true, tail: LOG_LINES }))
     // The engine begins each line with a header of eight bytes.
@@ -79,7 +87,10 @@ export async function tryProject(files: ComposeFiles, terms: StartTerms & { read
   const [owner, testnet] = [randomBytes(6).toString('hex'), project.model.name]
   const agent = await EngineAgent.start(engine, { owner, testnet, progress, onLost: progress })
   try {
-    const { plan, place, up } = await prepareProject(engine, project, members, { ...terms, labels: ownedLabels(owner, testnet) })
+    const { plan, place, up } = await prepareProject(engine, project, members, {
+      ...terms,
+      labels: ownedLabels(owner, testnet),
+    })
     const ids = await up(deriveProject(project.model, plan, place), ['--detach'])
     const containers = members
       .filter(({ isSetup }) => !isSetup)

@@ -21,7 +21,9 @@ export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, Sto
   const args = command?.length ? command : entrypoint?.length ? [] : (Cmd ?? [])
   return {
     command: [...program, ...args],
-    stopSignal: stopSignals.find(it => [it, it.slice(3), `${constants.signals[it]}`].includes(`${signal}`.toUpperCase())),
+    stopSignal: stopSignals.find(it =>
+      [it, it.slice(3), `${constants.signals[it]}`].includes(`${signal}`.toUpperCase()),
+    ),
     graceMs: grace?.matchAll(/([\d.]+)(ms|[hms])/g).reduce((sum, [, n, unit]) => sum + Number(n) * UNIT_MS[unit!]!, 0),
   }
 }
@@ -30,21 +32,26 @@ export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, Sto
 export function withSupervisor(
   service: ComposeService,
   image: ImageConfig,
-  terms: { name: string; supervisor: SupervisorTerms; hasTracer: boolean; ownEnv?: NodeJS.ProcessEnv },
+  terms: { name: string; supervisor: SupervisorTerms; hasTracer: boolean },
 ): ComposeService {
-  const { name, supervisor, hasTracer, ownEnv } = terms
+  const { name, supervisor, hasTracer } = terms
   const { environment, user = image.User, cap_add = [], volumes = [], deploy } = service
   const ofImage = Object.fromEntries((image.Env ?? []).map(pair => pair.split(/=(.*)/s)))
   const { entrypoint, env, capAdd } = containerStart({
     args: [...flagsOf(SERVICE_PROGRAM), '/opt/trellis/sidecar.js', '--config', `${STATE_FOLDER}/${name}.json`],
-    ownEnv: nodeEnvironment({ ...ownEnv, ...supervisorEnvironment(supervisor) }),
+    ownEnv: nodeEnvironment(supervisorEnvironment(supervisor)),
     ...{ env: { ...ofImage, ...environment }, user, hasTracer },
   })
   const raised = (limit: unknown) => (Number(limit) > 0 ? `${Number(limit) + SUPERVISOR_BYTES}` : limit)
   const limits = { ...deploy?.resources?.limits, memory: raised(deploy?.resources?.limits?.memory) }
   return {
     ...service,
-    ...{ entrypoint, command: [], environment: { ...environment, ...env }, cap_add: [...new Set([...cap_add, ...capAdd])] },
+    ...{
+      entrypoint,
+      command: [],
+      environment: { ...environment, ...env },
+      cap_add: [...new Set([...cap_add, ...capAdd])],
+    },
     // The supervisor restarts the program, so that a fault lasts and a crash is on the record.
     ...{ restart: 'no', stop_signal: 'SIGTERM', tty: false, ...(hasTracer && { init: false }) },
     ...{ mem_limit: raised(service.mem_limit), memswap_limit: raised(service.memswap_limit) },
