@@ -1,0 +1,124 @@
+import { expect, test } from 'vitest'
+import { API_VERSION } from '../../../api/metadata.ts'
+import { testnetSchema } from '../../../api/testnet.ts'
+import { deriveProject } from './derive.ts'
+import { type ComposeModel, composeMembers, parseComposeModel, printComposeModel } from './model.ts'
+import { type BindSource, planMounts, writablePaths } from './mounts.ts'
+import { withComposeMembers } from './resolve.ts'
+import { effectiveProcess } from './supervised-service.ts'
+
+type Services = ComposeModel['services']
+const kinds: Record<string, BindSource['kind']> = { json: 'file', sock: 'special', none: 'missing' }
+const sourceAt = (path: string): BindSource => ({ path, kind: kinds[path.split('.')[1]!] ?? 'folder' })
+const mounting = (mount: string) => {
+  const [source = '', mode] = mount.split(':')
+  return { volumes: [{ type: source[0] === '/' ? 'bind' : 'volume', source, target: '/m', read_only: mode === 'ro' }] }
+}
+const volumes = {
+  theirs: { name: 'prod', external: true },
+  bound: { driver_opts: { type: 'none', o: 'bind', device: '/p' } },
+}
+
+function planOf(services: Services) {
+  const model = { name: 'p', services, volumes, networks: { net: { name: 'theirs', external: true } } }
+  const members = composeMembers(model)
+  return { model, members, plan: planMounts(model, members, sourceAt) }
+}
+
+test.each([
+  // The mounts of two services, what takes their place, what is copied, and which of them share their files.
+  ['/p /p', 'data0 data0', '/p', 'a b'],
+  ['/p/n /p/n2', 'data0 data1', '/p/n /p/n2', ''],
+  ['/p/n /p', 'data0/n data0', '/p', 'b'],
+  ['/p/a.json:ro /p', 'data0/a.json data0', '/p', ''],
+  ['/p:ro /p/n', 'data0 data0/n', '/p', ''],
+  ['/p/a.json /q:ro', 'data0/a.json /q', '/p/a.json', ''],
+  ['/p.none:ro /:ro', 'data0 /', '/p.none', ''],
+  ['/p/a.sock /sys', '/p/a.sock /sys', '', ''],
+  ['named named:ro', 'data0 data0', '', ''],
+  ['theirs named', 'data0 data1', 'prod', ''],
+  ['bound /p/n', 'data0 data0/n', '/p', 'a'],
+])('the mounts %s become %s', (given, places, copies, sharing) => {
+  const [a, b] = given.split(' ').map(mounting)
+  const { members, plan } = planOf({ a: a!, b: b! })
+  expect(
+    [
+      [...plan.mounts.values()].flat().map(({ place, source }) => place ?? source),
+      plan.volumes.flatMap(({ from }) => from?.path ?? []),
+      members.filter(member => writablePaths(plan, member).sharedPaths.length > 0).map(({ name }) => name),
+    ].map(words => words.join(' ')),
+  ).toEqual([places, copies, sharing])
+})
+
+test('the derived project has nothing that another copy could have too, and keeps all host names', () => {
+  const { model, plan } = planOf({
+    a: { container_name: 'first', ports: [{ target: 1 }], networks: { net: null }, ...mounting('theirs') },
+    b: { scale: 2, volumes_from: ['a:ro'], networks: { net: { aliases: ['pool'] } } },
+    c: { depends_on: { b: { condition: 'service_healthy' } } },
+  })
+  const derived = deriveProject(model, plan, { project: 'run', labels: { o: '1' }, volumes: { data0: { Name: 'v' } } })
+  expect(JSON.stringify(derived)).not.toMatch(/theirs|prod|container_name|ports|scale/)
+  expect(derived.services).toMatchObject({
+    a: { image: 'p-a', labels: { o: '1' }, networks: { net: { aliases: ['a', 'first'] } } },
+    'b.replica2': {
+      volumes: [{ source: 'data0', read_only: true }],
+      networks: { net: { aliases: ['pool', 'b', 'p-b-2'] } },
+    },
+    c: { depends_on: { b: {}, 'b.replica2': { condition: 'service_healthy' } } },
+  })
+})
+
+test('a dollar sign is single in the model and double for Compose', () => {
+  const json = '{"name":"$$A $$$$"}'
+  expect([parseComposeModel(json).name, printComposeModel(parseComposeModel(json))]).toEqual(['$A $$', json])
+})
+
+test.each([
+  [{}, { command: ['entry', 'cmd'], stopSignal: 'SIGINT' }],
+  [{ command: ['c'] }, { command: ['entry', 'c'] }],
+  [{ entrypoint: ['e'] }, { command: ['e'] }],
+  [{ entrypoint: [], command: ['c'] }, { command: ['c'] }],
+  [{ entrypoint: [''], command: ['c', ''] }, { command: ['c', ''] }],
+  [
+    { stop_signal: 'quit', stop_grace_period: '1m1.5s' },
+    { stopSignal: 'SIGQUIT', graceMs: 61_500 },
+  ],
+])('the process of %j', (service, expected) => {
+  expect(effectiveProcess(service, { Entrypoint: ['entry'], Cmd: ['cmd'], StopSignal: '2' })).toMatchObject(expected)
+})
+
+function resolved(services: Services, nodes = ['a']) {
+  const group = {
+    name: 'all',
+    role: 'validator',
+    containers: { services: nodes, port: 1 },
+    client: { exec: { api: 'cometbft' } },
+  }
+  const spec = { compose: { files: ['c'] }, chain: { protocol: 'exec', finality: 'instant' }, groups: [group] }
+  const testnet = testnetSchema.parse({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 't' }, spec })
+  return withComposeMembers(testnet, { name: 'p', services }).spec
+}
+
+test('finds the nodes, and which other services they need', () => {
+  const depends_on = { setup: { condition: 'service_completed_successfully' }, db: { condition: 'service_started' } }
+  const node = { scale: 2, depends_on, command: ['all', '--engine=http://el:8551'] }
+  const others = { setup: {}, db: { restart: 'always' }, geth: { hostname: 'el' }, all: {} }
+  const { groups, compose } = resolved({ 'My_Node.a': node, ...others }, ['My_Node.a'])
+  const names = ['my-node-a-1', 'my-node-a-2']
+  expect(groups[0]!.nodes!.map(({ name }) => name)).toEqual(names)
+  expect(compose!.others).toMatchObject([
+    { name: 'all-2', neededBy: [], mayFinish: true },
+    { name: 'db', neededBy: names, mayFinish: false },
+    { name: 'geth', neededBy: names },
+  ])
+})
+
+test.each<[Services, string, string[]?]>([
+  [{ b: {} }, 'keeps no service a running'],
+  [{ a: { network_mode: 'host' } }, 'those of the whole machine'],
+  [{ a: { volumes_from: ['container:x'] } }, 'no part of the project'],
+  [{ a: {}, b: { network_mode: 'service:a' } }, 'no fault could part them', ['a', 'b']],
+  [{ a: { command: ['host.docker.internal:9'], ports: [{ target: 1, published: '9' }] } }, 'publishes no ports'],
+])('refuses %j', (services, why, nodes) => {
+  expect(() => resolved(services, nodes)).toThrow(why)
+})
