@@ -127,7 +127,8 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
 /** The code for engines is loaded only for containers. */
 async function chooseSite(options: SiteOptions): Promise<NodeSite> {
   if (!options.record.engine) return processSite(options)
-  if ((options.record.testnet as Testnet).spec.compose) return (await import('./containers/compose/site.ts')).composeSite(options)
+  if ((options.record.testnet as Testnet).spec.compose)
+    return (await import('./containers/compose/site.ts')).composeSite(options)
   return new (await import('./containers/images/site.ts')).ImageSite(options)
 }
 

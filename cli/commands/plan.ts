@@ -68,7 +68,10 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
         options,
         terminal,
       )
-      const result = { ...(await previewHere(testnet, terminal.env)), ...(await previewCompose(testnet, file, terminal.env)) }
+      const result = {
+        ...(await previewHere(testnet, terminal.env)),
+        ...(await previewCompose(testnet, file, terminal.env)),
+      }
       const format = options.output ?? 'table'
       if (format === 'json' || format === 'yaml') terminal.out(encode(result, format))
       else

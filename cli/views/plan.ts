@@ -70,7 +70,9 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
     '',
     nodes,
     ...(links ? ['', links] : []),
-    ...Object.entries(plan.compose ?? {}).flatMap(([verb, items]) => items.length > 0 ? [`\nEach run ${verb}:`, ...items].join('\n  ') : []),
+    ...Object.entries(plan.compose ?? {}).flatMap(([verb, items]) =>
+      items.length > 0 ? [`\nEach run ${verb}:`, ...items].join('\n  ') : [],
+    ),
     ...(selected?.isSupervised === false ? ['', options.inPods ? TOUCHES_PODS : TOUCHES] : []),
   ].join('\n')
 }

@@ -33,8 +33,12 @@ export function writeObserverConfigs(
     return client && `http://${host}:${client.api}`
   }
   const configs = observerConfigs(expanded, {
-// The programs of a supervised node are in its image.
-commandOf: (node, words) => node.attached!.isSupervised && !words.some(isPathWord) ? [...words] : commandOf(node, words), urlOf, dataDirOf: name => nodeDataFolder(folder, name) })
+    // The programs of a supervised node are in its image.
+    commandOf: (node, words) =>
+      node.attached!.isSupervised && !words.some(isPathWord) ? [...words] : commandOf(node, words),
+    urlOf,
+    dataDirOf: name => nodeDataFolder(folder, name),
+  })
   for (const { dataDir } of configs) mkdirSync(dataDir, { recursive: true, mode: 0o700 })
   writeFileSync(unidentifiedFile(folder), JSON.stringify(configs), { mode: 0o600 })
 }

@@ -42,7 +42,10 @@ export async function upHere(
 ): Promise<StartedTestnet & { readonly root: string }> {
   const { testnet: given, file, from, timeLapse, lifetime } = request
   const hasImages = namesImages(given.spec)
-  const testnet = hasImages || given.spec.compose ? (withScripts({ testnet: given, written: given }, file, 'a container') as Testnet) : given
+  const testnet =
+    hasImages || given.spec.compose
+      ? (withScripts({ testnet: given, written: given }, file, 'a container') as Testnet)
+      : given
   const { name } = testnet.metadata
   assertNoNamespace(testnet)
   const unused = unusedFieldsText(testnet, hasImages ? 'containers' : 'processes')

@@ -94,7 +94,11 @@ function resolved(services: Services, nodes = ['a']) {
     containers: { services: nodes, port: 1 },
     client: { exec: { api: 'cometbft' } },
   }
-  const spec = { compose: { files: ['c'] }, chain: { protocol: 'exec', finality: 'instant' }, groups: [group] }
+  const spec = {
+    compose: { files: ['c'] },
+    chain: { protocol: 'exec', finality: { kind: 'instant' } },
+    groups: [group],
+  }
   const testnet = testnetSchema.parse({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 't' }, spec })
   return withComposeMembers(testnet, { name: 'p', services }).spec
 }

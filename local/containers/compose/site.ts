@@ -3,9 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { timeoutsOf } from '../../../api/exec.ts'
 import { POD_PORTS } from '../../../api/pod-layout.ts'
-import { isAmongScripts } from '../../../api/scripts.ts'
-import { scriptPlace } from '../../../testnet/container-layout.ts'
 import { SUPERVISOR_PORT } from '../../../api/pod-supervisor.ts'
+import { isAmongScripts } from '../../../api/scripts.ts'
 import type { Testnet } from '../../../api/testnet.ts'
 import { observerConfigs } from '../../../clients/observer/listed/configs.ts'
 import { entrypointConfig } from '../../../clients/sidecar/entrypoint-config.ts'
@@ -13,6 +12,7 @@ import { pause } from '../../../foundation/pause.ts'
 import { readyPollMs } from '../../../runtime/readiness.ts'
 import type { OtherBuild } from '../../../runtime/supervisor/command-line.ts'
 import { selectedPorts } from '../../../testnet/attached.ts'
+import { scriptPlace } from '../../../testnet/container-layout.ts'
 import { expand } from '../../../testnet/expand.ts'
 import { longestStartMs } from '../../../testnet/start-timeout.ts'
 import { LocalError } from '../../errors.ts'
@@ -90,7 +90,8 @@ export function composeSite(options: SiteOptions): NodeSite {
     const dataDirOf = (name: string): string => `${STATE_FOLDER}/${name}`
     const observers = observerConfigs(expanded, {
       dataDirOf,
-      commandOf: (_, command) => command.map(word => (isAmongScripts(scripts, word) ? `${STATE_FOLDER}/${scriptPath(word)}` : word)),
+      commandOf: (_, command) =>
+        command.map(word => (isAmongScripts(scripts, word) ? `${STATE_FOLDER}/${scriptPath(word)}` : word)),
       urlOf: node => `http://127.0.0.1:${selectedPorts(node)!.api}`,
     })
     return nodes.map(({ name }) => {
@@ -150,7 +151,11 @@ export function composeSite(options: SiteOptions): NodeSite {
     project = await prepareProject(session.engine, read, members, { labels: session.labels, signal, progress: warn })
     await project.putState([
       ...record.nodes.map(({ name }) => ({ path: name, mode: 0o777 })),
-      ...scripts.map(({ path, text = '', executable }) => ({ path: scriptPath(path), content: text, mode: executable ? 0o555 : 0o444 })),
+      ...scripts.map(({ path, text = '', executable }) => ({
+        path: scriptPath(path),
+        content: text,
+        mode: executable ? 0o555 : 0o444,
+      })),
       ...configFiles(record.nodes),
     ])
     const ids = await project.up(derived(), ['--detach'])
