@@ -61,6 +61,7 @@ export class EngineAgent {
   readonly #ending = new AbortController()
   /** How far the engine's clock is ahead of ours. */
   #aheadMs = 0
+  #undone: Promise<unknown> | undefined
   #closed: Promise<void> | undefined
 
   private constructor(engine: Engine, options: EngineAgentOptions, agent: LaunchedAgent) {
@@ -72,7 +73,7 @@ export class EngineAgent {
       clearInterval(heartbeat)
       if (this.#closed) return
       options.onLost(`the agent of Trellis in ${engine.name} is gone (${agent.complaints.text.trim() || message})`)
-      await this.#undoHolds().catch(() => {})
+      await this.#undoHolds()
     })
   }
 
@@ -208,7 +209,7 @@ export class EngineAgent {
         if (!volume && this.#linked.size > 0) await this.#removeRules()
       })
       // The agent goes last, so that it finishes the work if this process is killed.
-      await removeOwned(engine, owner, { keepVolumes, except: [container.id] })
+      await removeOwned(engine, owner, { keepVolumes, except: [container.id, volume ?? ''] })
       await removeOwned(engine, owner, { keepVolumes })
       if (volume) await unlessMissing(engine.docker.getVolume(volume).remove())
     } finally {
@@ -216,8 +217,12 @@ export class EngineAgent {
     }
   }
 
-  async #undoHolds(): Promise<void> {
-    await Promise.all(this.#held.entries().map(([id, how]) => undoHold(this.#engine.docker.getContainer(id), how)))
+  #undoHolds(): Promise<unknown> {
+    const { docker } = this.#engine
+    this.#undone ??= Promise.all(
+      this.#held.entries().map(([id, how]) => undoHold(docker.getContainer(id), how).catch(console.error)),
+    )
+    return this.#undone
   }
 
   /** Has a second agent remove the rules that a killed one has left. */
@@ -286,7 +291,7 @@ export class EngineAgent {
       // If the container has ended meanwhile, the engine needs a moment to notice. Its next start causes another attempt.
       await pause(NOTICE_END_MS)
       if (lifeOf(await inspect()) !== life) return undefined
-      const message = `the agent of Trellis cannot enter the network of ${node}: ${engineMessage(error)}`
+      const message = `the agent of Trellis cannot enter the network of ${node}, which ${refusalOf(info) ?? 'runs'}: ${engineMessage(error)}`
       throw new LocalError('no-engine', message, 'give the container a network of its own, and the default runtime')
     }
   }

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { connect } from 'node:http2'
 import { join } from 'node:path'
 import { Duplex, PassThrough } from 'node:stream'
+import type Dockerode from 'dockerode'
 import { OutputTail } from '../../../foundation/output-tail.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { pause } from '../../../foundation/pause.ts'
@@ -42,6 +43,11 @@ async function runAgent(
   socket?: string,
 ) {
   const labels = ownedLabels(settings.owner, testnet)
+  const mounts = [
+    socket && { Type: 'bind', Source: socket, Target: MOUNTED_SOCKET },
+    // The engine fills a volume without a name from the image, and removes it with the container.
+    settings.hasTools && { Type: 'volume', Target: TOOLS, VolumeOptions: { Labels: labels } },
+  ]
   const container = await docker.createContainer({
     name: settings.name,
     Image: image,
@@ -50,13 +56,11 @@ async function runAgent(
     Labels: labels,
     OpenStdin: true,
     StdinOnce: true,
-    // The engine fills a volume without a name from the image, and removes it with the container.
-    Volumes: settings.hasTools ? { [TOOLS]: {} } : {},
     HostConfig: {
       ...HELPER_SETTINGS,
       NetworkMode: 'none',
       CapAdd: ['NET_ADMIN', 'SYS_ADMIN', 'DAC_OVERRIDE'],
-      Mounts: socket ? [{ Type: 'bind', Source: socket, Target: MOUNTED_SOCKET }] : [],
+      Mounts: mounts.filter(Boolean) as Dockerode.MountConfig,
     },
   })
   // The library's `attach` also sends its options as a body, which can end up in the container's input.

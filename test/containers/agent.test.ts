@@ -1,0 +1,217 @@
+// @module-tag full
+// The agent with real packets, in Docker and in rootless Podman. The rows of SECURITY.md about containers are tests of this file.
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { type AddressInfo, connect } from 'node:net'
+import { text } from 'node:stream/consumers'
+import type Dockerode from 'dockerode'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import type { Link } from '../../api/link.ts'
+import { EngineAgent } from '../../local/containers/agent.ts'
+import type { Engine } from '../../local/containers/engine.ts'
+import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
+import { makeImage } from './images.ts'
+
+const programs = await enginePrograms()
+if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
+const timeout = 300_000
+const Image = 'localhost/shell:1'
+const later = () => Date.now() + timeout
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 60_000, interval: 500 })
+
+describe.skipIf('missing' in programs).each(['docker', 'podman'] as const)('%s', { timeout }, kind => {
+  let own: TestEngine
+  let docker: Dockerode
+  let agent: EngineAgent
+  let a: Dockerode.Container
+  let b: Dockerode.Container
+
+  const startAgent = (owner: string, engine: Engine = own.engine, onLost = console.error) =>
+    EngineAgent.start(engine, { owner, testnet: owner, onLost })
+  const addresses = (net: number, host: number) => ({
+    IPAMConfig: { IPv4Address: `10.7.${net}.${host}`, ...(net === 6 && { IPv6Address: `fd07::${host}` }) },
+  })
+  const join = ({ id }: Dockerode.Container, net: number, host: number) =>
+    docker.getNetwork(`net${net}`).connect({ Container: id, EndpointConfig: addresses(net, host) })
+  async function startNode(name: string, settings: Dockerode.HostConfig, host?: number) {
+    const container = await docker.createContainer({
+      Image,
+      ExposedPorts: settings.PortBindings && { '23/tcp': {} },
+      HostConfig: { NetworkMode: 'net1', CapAdd: ['NET_ADMIN', 'NET_RAW'], ...settings },
+      ...(host && { NetworkingConfig: { EndpointsConfig: { net1: addresses(1, host) } } }),
+    })
+    if (host) await join(container, 2, host)
+    await container.start()
+    await agent.track(name, container.id)
+    return container
+  }
+  /** Runs a script in the node, through a tunnel. */
+  const sh = async (node: string, script: string) =>
+    text((await vi.waitFor(() => agent.connect(node, 23), 30_000)).end(`${script}\n`))
+  const pingMs = async (host: string) => Number(/time=([\d.]+)/.exec(await sh('a', `ping -c1 -W1 ${host}`))?.[1])
+  const leftIn = async (node: string) => (await sh(node, 'nft list tables; ip link')).match(/trellis\S*|htb/g) ?? []
+  const statusOf = async (container: Dockerode.Container) => (await container.inspect()).State.Status
+  const inventory = async () =>
+    [
+      ...(await docker.listContainers({ all: true })).flatMap(({ Id, State, Command }) =>
+        Command.includes('monitor') ? [] : `${Id} ${State}`,
+      ),
+      ...[...(await docker.listNetworks()), ...((await docker.listVolumes()).Volumes ?? [])].map(({ Name }) => Name),
+    ].sort()
+  function put(node: string, peer: string, link: Link, { through = agent, endsAt = later() } = {}) {
+    const directions = link.drop ? (['in', 'out'] as const) : (['out'] as const)
+    const classes = directions.map(direction => ({ direction, link, peers: [{ name: peer, host: '', peerId: peer }] }))
+    return through.links.put({ node, row: { id: 'f', endsAt, classes } })
+  }
+  const end = (node: string) => agent.links.end({ node, id: 'f' })
+  const begin = (...nodes: string[]) => agent.links.begin({ nodes })
+
+  beforeAll(async () => {
+    own = await startEngine(kind)
+    docker = own.engine.docker
+    const scripts = { serve: '#!/bin/sh\ntrap exit TERM\nnc -ll -p 23 -e sh &\nsleep 9999 &\nwait\n' }
+    await makeImage(own.engine, Image, {
+      base: 'debian',
+      programs: { nft: '/usr/sbin/nft' },
+      scripts,
+      changes: ['CMD ["/serve"]'],
+    })
+    for (const net of [1, 2, 6]) {
+      const Config = [{ Subnet: `10.7.${net}.0/24` }, ...(net === 6 ? [{ Subnet: 'fd07::/64' }] : [])]
+      await docker.createNetwork({
+        Name: `net${net}`,
+        Internal: net > 1,
+        EnableIPv6: net === 6,
+        IPAM: { Driver: 'default', Config },
+      })
+    }
+    agent = await startAgent('main')
+    a = await startNode('a', {}, 11)
+    b = await startNode(
+      'b',
+      { RestartPolicy: { Name: 'always' }, PortBindings: { '23/tcp': [{ HostPort: '2323' }] } },
+      12,
+    )
+  }, timeout)
+  afterAll(() => Promise.resolve(agent?.close()).finally(() => own?.stop()), timeout)
+
+  test("reaches ports on loopback and on the container's address, and resets what is refused", async () => {
+    await sh('a', 'echo hello >/tmp/index.html; httpd -h /tmp -p 127.0.0.1:80; httpd -h /tmp -p 10.7.2.11:81')
+    expect(await agent.listeningPorts('a')).toEqual([23, 80, 81])
+    const forwarded = async (port: number) =>
+      ((await agent.forward('a', port, { host: '127.0.0.1', port: 0 })).address() as AddressInfo).port
+    for (const port of [80, 81])
+      expect(await (await fetch(`http://127.0.0.1:${await forwarded(port)}`)).text()).toBe('hello\n')
+    await expect(text(connect(await forwarded(82), '127.0.0.1'))).rejects.toThrow('ECONNRESET')
+    const long = 'x'.repeat(3_000_000)
+    expect(await text(connect(await forwarded(23), '127.0.0.1').end(`echo -n ${long}\n`))).toHaveLength(long.length)
+  })
+
+  test("a fault covers all networks of a container, and leaves nothing in it, also if the engine's clock differs", async () => {
+    const now = Date.now
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() - 7_200_000)
+    onTestFinished(() => clock.mockRestore())
+    await begin('a')
+    await put('a', 'b', { delayMs: 200, rate: 1_000_000 })
+    for (const host of ['10.7.1.12', '10.7.2.12']) expect(await pingMs(host)).toBeGreaterThanOrEqual(200)
+    expect(await leftIn('a')).toEqual(expect.arrayContaining(['trellis', 'htb']))
+    expect(await end('a')).not.toHaveProperty('failure')
+    await Promise.all([join(a, 6, 11), join(b, 6, 12)])
+    await eventually(() => pingMs('fd07::12')).not.toBeNaN()
+    await begin('a')
+    await put('a', 'b', { drop: true })
+    expect(await Promise.all(['10.7.1.12', '10.7.2.12', 'fd07::12'].map(pingMs))).toEqual([NaN, NaN, NaN])
+    expect(await pingMs('10.7.1.1')).not.toBeNaN()
+    expect((await end('a')).links).toMatchObject([{ peer: 'b', heldBytes: 84 + 84 + 104 }])
+    await eventually(() => leftIn('a')).toEqual([])
+    for (const { id } of [a, b]) await docker.getNetwork('net6').disconnect({ Container: id })
+  })
+
+  test('a container that starts again gets its rules again, and a cut that was open meanwhile fails', async () => {
+    await begin('a', 'b')
+    await Promise.all([put('a', 'b', { drop: true }), put('b', 'a', { drop: true })])
+    await pingMs('10.7.1.12')
+    await a.restart()
+    await eventually(() => leftIn('a')).toContain('trellis')
+    const covered = await end('a')
+    expect([covered.failure, covered.links[0]?.heldBytes]).toEqual([undefined, 84])
+    await a.kill().then(() => a.remove({ force: true }))
+    a = await startNode('a', {}, 13)
+    expect(await pingMs('10.7.1.12')).toBeNaN()
+    expect((await end('b')).failure).toMatch(/container of a started again/)
+  })
+
+  test('a cut fails if the peers talk through a published port', async () => {
+    await sh('a', '(sleep 999 | nc 10.7.1.1 2323) </dev/null >/dev/null 2>&1 &')
+    await eventually(() => sh('a', 'netstat -tn')).toContain(':2323')
+    await begin('b')
+    await put('b', 'a', { drop: true })
+    expect((await end('b')).failure).toMatch(/a reaches b through the published port 2323/)
+  })
+
+  test("refuses rules in the host's network and in a shared one, and the kill of a container with --rm", async () => {
+    const guest = await startNode('guest', { NetworkMode: `container:${a.id}`, AutoRemove: true })
+    await expect(begin('a')).rejects.toThrow('shares its network with guest')
+    await expect(put('b', 'guest', { drop: true })).rejects.toThrow('uses the network of another container')
+    await expect(agent.hold(guest.id, 'kill', later())).rejects.toThrow('without --rm')
+    await expect(agent.hold(a.id, 'kill', later())).rejects.toThrow('would lose it')
+    await guest.kill()
+    await expect(startNode('guest', { NetworkMode: 'host' }).then(() => begin('guest'))).rejects.toThrow(
+      "uses the network of the engine's host",
+    )
+  })
+
+  test('a hold outlasts the restart policy, ends with its lease, and changes no setting', async () => {
+    const { HostConfig } = await b.inspect()
+    await agent.hold(b.id, 'kill', later())
+    await agent.hold(a.id, 'pause', later())
+    expect(await statusOf(a)).toBe('paused')
+    await agent.hold(a.id, 'pause', Date.now() + 2_000)
+    await eventually(() => statusOf(a)).toBe('running')
+    await expect(agent.connect('b', 23)).rejects.toThrow('refuses')
+    expect((await b.inspect()).State).toMatchObject({ Running: false, ExitCode: 137 })
+    expect([await agent.release(a.id), await agent.release(b.id)]).toEqual([false, true])
+    expect(await sh('b', 'echo back')).toBe('back\n')
+    expect((await b.inspect()).HostConfig).toEqual(HostConfig)
+  })
+
+  test('a container that the user has stopped stays stopped', async () => {
+    await b.stop()
+    await expect(agent.hold(b.id, 'stop', later())).rejects.toThrow(/is (exited|stopped)/)
+    await agent.release(b.id)
+    expect(await statusOf(b)).not.toBe('running')
+    await b.start()
+  })
+
+  test("refuses holds without the engine's socket", async () => {
+    const blind = await startAgent('blind', { ...own.engine, socket: kind === 'docker' ? '/dev/null' : '/missing' })
+    onTestFinished(() => blind.close())
+    await expect(blind.hold(a.id, 'pause', later())).rejects.toThrow('TRELLIS_ENGINE_SOCKET')
+  })
+
+  test.each(['during faults', 'before its agent starts'])('nothing stays when Trellis is killed %s', async when => {
+    const before = await inventory()
+    const args = ['test/fixtures/engine-supervisor.ts', ...(when === 'during faults' ? [Image, a.id, b.id] : [])]
+    expect(await once(spawn(process.execPath, args, { env: own.engine.env, stdio: 'inherit' }), 'exit')).toEqual([
+      null,
+      'SIGKILL',
+    ])
+    await eventually(inventory).toEqual(before)
+    expect(await leftIn('a')).toEqual([])
+  })
+
+  test('nothing stays when the agent is killed', async () => {
+    const [before, lost] = [await inventory(), Promise.withResolvers<string>()]
+    const doomed = await startAgent('doomed', own.engine, lost.resolve)
+    await Promise.all([doomed.track('a', a.id), doomed.track('b', b.id)])
+    await doomed.links.begin({ nodes: ['a'] })
+    await put('a', 'b', { delayMs: 100, loss: 1 }, { through: doomed })
+    await doomed.hold(b.id, 'stop', later())
+    const [found] = await docker.listContainers({ filters: { name: ['trellis-agent-doomed'] } })
+    await docker.getContainer(found!.Id).kill()
+    expect(await lost.promise).toMatch(/agent of Trellis .* is gone/)
+    await doomed.close()
+    await eventually(inventory).toEqual(before)
+    expect(await leftIn('a')).toEqual([])
+  })
+})
