@@ -169,8 +169,11 @@ export class EngineAgent {
     if (HostConfig.AutoRemove)
       return `the engine would delete the container ${name} when it ends; start it without --rm`
     const modes = [Id, name].map(each => `container:${each}`)
-    const guest = running.find(each => modes.includes(each.HostConfig?.NetworkMode) && !each.Labels?.[OWNER_LABEL])
-    return guest && `the container ${guest.Names[0]!.slice(1)} uses the network of ${name}, and would lose it for good`
+    // Podman's list does not have the mode.
+    const foreign = running.filter(({ Labels }) => !Labels?.[OWNER_LABEL])
+    const others = await Promise.all(foreign.map(each => unlessMissing(docker.getContainer(each.Id).inspect())))
+    const guest = others.find(each => modes.includes(each?.HostConfig.NetworkMode ?? ''))
+    return guest && `the container ${guest.Name.slice(1)} uses the network of ${name}, and would lose it for good`
   }
 
   /** Keeps a running container paused or down until `release`, or else until that time. A second call renews the lease. */
@@ -202,12 +205,12 @@ export class EngineAgent {
     this.#ending.abort()
     try {
       await Promise.all(this.#tracked.values().map(({ entered }) => entered))
-      await rpc.call.undoAll().catch(async () => {
+      if (!(await rpc.call.undoAll().catch(() => false))) {
         session.destroy()
         await this.#undoHolds()
         await awaitEarlierAgent(engine, owner)
         if (!volume && this.#linked.size > 0) await this.#removeRules()
-      })
+      }
       // The agent goes last, so that it finishes the work if this process is killed.
       await removeOwned(engine, owner, { keepVolumes, except: [container.id, volume ?? ''] })
       await removeOwned(engine, owner, { keepVolumes })
@@ -228,7 +231,7 @@ export class EngineAgent {
   /** Has a second agent remove the rules that a killed one has left. */
   async #removeRules(): Promise<void> {
     const second = await EngineAgent.start(this.#engine, this.#options)
-    const nodes = [...this.#linked]
+    const nodes = [...this.#linked.intersection(this.#tracked)]
     await Promise.allSettled(nodes.map(node => second.track(node, this.#tracked.get(node)!.id)))
     await second.links.begin({ nodes }).finally(() => second.close())
   }

@@ -8,6 +8,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readlinkSync } from 'node:fs'
+import { isIPv4 } from 'node:net'
 import { pause } from '../../foundation/pause.ts'
 import { DelayLine, LINE, lineDevice } from './delay-line.ts'
 import { runIp, toolPath, toolsIn } from './kernel.ts'
@@ -122,7 +123,8 @@ export class PodDelays extends LineDelays {
     const { file, device } = this.#network
     const slow = new Map<string, number>()
     for (const row of rows)
-      for (const { host } of slowLinks(row)) slow.set(host, Math.max(row.end - clock(), slow.get(host) ?? 0))
+      for (const { host } of slowLinks(row))
+        if (isIPv4(host)) slow.set(host, Math.max(row.end - clock(), slow.get(host) ?? 0))
     await toolsIn(file)('nft', ['-f', '-'], steeringScript(this.#table, device.name, this.#device, slow))
   }
 

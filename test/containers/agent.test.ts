@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import type { Link } from '../../api/link.ts'
 import { EngineAgent } from '../../local/containers/agent.ts'
 import type { Engine } from '../../local/containers/engine.ts'
+import type { NodeRecord } from '../../local/record.ts'
 import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
 import { makeImage } from './images.ts'
 
@@ -183,10 +184,16 @@ describe.skipIf('missing' in programs).each(['docker', 'podman'] as const)('%s',
     await b.start()
   })
 
-  test("refuses holds without the engine's socket", async () => {
+  test("refuses holds without the engine's socket, and still links regions", async () => {
     const blind = await startAgent('blind', { ...own.engine, socket: kind === 'docker' ? '/dev/null' : '/missing' })
     onTestFinished(() => blind.close())
     await expect(blind.hold(a.id, 'pause', later())).rejects.toThrow('TRELLIS_ENGINE_SOCKET')
+    await Promise.all([blind.track('a', a.id), blind.track('b', b.id)])
+    const nodes = ['a', 'b'].map(name => ({ name, region: name, peerId: name }) as NodeRecord)
+    await blind.linkRegions({ nodes, regionLinks: [{ from: 'a', to: 'b', link: { delayMs: 200 } }] })
+    expect(await pingMs('10.7.1.12')).toBeGreaterThanOrEqual(200)
+    await blind.close()
+    expect(await leftIn('a')).toEqual([])
   })
 
   test.each(['during faults', 'before its agent starts'])('nothing stays when Trellis is killed %s', async when => {

@@ -52,8 +52,8 @@ export interface EngineAgentCalls extends LinkCalls {
   linkRegions(testnet: LinkedTestnet): Promise<void>
   hold(id: string, how: HoldKind, forMs: number, stopTimeoutMs?: number): Promise<void>
   release(id: string): Promise<boolean>
-  /** Undoes all holds and rules. The caller then removes the agent. */
-  undoAll(): Promise<void>
+  /** Undoes all holds and rules, and returns whether all containers run again. */
+  undoAll(): Promise<boolean>
 }
 
 /** Carries bytes both ways, also after one way has ended. A failure of either side resets the other. */

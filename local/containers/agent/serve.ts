@@ -81,7 +81,7 @@ const calls: EngineAgentCalls = {
   end: async request => (await links()).end(request),
   hold: (...args) => holds.hold(...args),
   release: id => holds.release(id),
-  undoAll: async () => void (await Promise.all([holds.releaseAll(), ...nodes.values().map(rules => rules.move())])),
+  undoAll: async () => (await Promise.all([holds.releaseAll(), ...nodes.values().map(rules => rules.move())]))[0],
 }
 
 const session = performServerHandshake(
