@@ -33,9 +33,11 @@ export interface Engine {
 export const engineMessage = (error: unknown): string =>
   (error as Error).message.replace(/^\(HTTP code \d+\) .*? - /, '').trim()
 
-/** Returns the answer, or undefined if the engine has no such object. */
+/** Returns the answer, or undefined if the engine has no such object. Podman answers 500 for a container that it is just removing. */
 export const unlessMissing = <T>(request: Promise<T>): Promise<T | undefined> =>
-  request.catch(error => (error.statusCode === 404 ? undefined : Promise.reject(error)))
+  request.catch(error =>
+    error.statusCode === 404 || /no such container/.test(error.message) ? undefined : Promise.reject(error),
+  )
 
 /** Connects through the user's `ssh`, which knows their configuration and checks the key of the host. */
 function sshAgent({ host, username, pathname }: URL, env: NodeJS.ProcessEnv): Agent {

@@ -10,7 +10,7 @@ import { pause } from '../../../foundation/pause.ts'
 import { socketChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { LocalError } from '../../errors.ts'
-import { type Engine, engineMessage } from '../engine.ts'
+import { type Engine, engineMessage, unlessMissing } from '../engine.ts'
 import { DOCKER_SOCKET } from '../engine-address.ts'
 import { OWNER_LABEL, ownedLabels } from '../labels.ts'
 import { toolkitImage } from '../toolkit.ts'
@@ -100,9 +100,10 @@ async function runAgent(
 export async function awaitEarlierAgent({ docker }: Engine, owner: string): Promise<void> {
   const filters = { label: [`${OWNER_LABEL}=${owner}`], name: [NAME_PREFIX] }
   for (let poll = 0; ; poll++) {
-    const [earlier] = await docker.listContainers({ filters })
-    if (!earlier) return
-    await (poll < MAX_POLLS ? pause(POLL_MS) : docker.getContainer(earlier.Id).remove({ force: true, v: true }))
+    const found = await unlessMissing(docker.listContainers({ filters }))
+    if (found?.length === 0) return
+    if (found && poll >= MAX_POLLS) return await docker.getContainer(found[0]!.Id).remove({ force: true, v: true })
+    await pause(POLL_MS)
   }
 }
 
