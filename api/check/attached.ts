@@ -43,7 +43,7 @@ const honouredWith = {
     'defaults.pod',
     'defaults.resources',
     'chaos.runnerPod',
-    ...ofExec('cleanExitCodes', 'stopTimeout'),
+    ...ofExec('cleanExitCodes', 'stopTimeout', 'stopSignal'),
   ],
 }
 const withCompose = [

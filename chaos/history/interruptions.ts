@@ -74,6 +74,7 @@ export const beganInRecord = ({ phases }: RunRecord, { from }: Interruption): bo
 /** Returns interruptions as stops, so that every check knows when nodes were down and what they may have lost. */
 export const interruptionStops = (record: RunRecord, interruptions: readonly Interruption[]): ProcessStop[] =>
   interruptions
+    .filter(({ isRunning }) => !isRunning)
     .filter(({ change, takes }) => takes || !change || change === 'paused')
     .map(({ node, from, to, takes, isRequested, data = 'kept' }) => ({
       node,
@@ -100,6 +101,9 @@ export function interruptionText(interruption: Interruption): string {
   if (change) return changesText([interruption])
   if (reasons[0]?.reason === DEFECT) return `${DEFECT} interrupted ${node} (it ${reasons[0].message})`
   const why = reasons.map(platformReasonText).at(isRequested ? -1 : 0) ?? 'no reason is given'
+  if (interruption.isRunning) return `Kubernetes kept ${node} out of reach (${why})`
+  if (data === 'lost' && interruption.takes === 'process')
+    return `${by} replaced the container of ${node} (${why}) and took its data, which only a volume keeps`
   const loss = data === 'lost' ? ' and took its data, which only `storage` keeps' : ''
   if (!isRequested) return `${by} interrupted ${node} (${why})${loss}`
   return loss && to !== null

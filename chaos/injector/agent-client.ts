@@ -4,7 +4,13 @@ import { isWorthPacking, withoutPeerIds } from '../../api/compact.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { packText, textDigest } from '../../foundation/packed-text.ts'
 import type { ClassesReference } from '../../runtime/network/packed-classes.ts'
-import type { PodReference, Preflight, Report } from '../../runtime/network/protocol.ts'
+import type {
+  ContainerOrder,
+  ContainerReport,
+  PodReference,
+  Preflight,
+  Report,
+} from '../../runtime/network/protocol.ts'
 import { callNode, type NodeCallOptions, NodeRefused } from '../target/node-client.ts'
 
 const MAX_ANSWER_BYTES = 8 * 1024 * 1024
@@ -80,6 +86,20 @@ export class AgentClient {
   /** Lets the node's sidecar hold the traffic at these ports while its client starts. */
   async gate(ports: readonly number[], options: NodeCallOptions): Promise<void> {
     await this.#call('gate', 'PUT', options, { ports })
+  }
+
+  async signal(order: ContainerOrder, options: NodeCallOptions): Promise<ContainerReport> {
+    return (await this.#call('signal', 'POST', options, order)) as ContainerReport
+  }
+
+  /** Extends the lease of a SIGSTOP. Returns false if it had ended. */
+  async keepFrozen(leaseMs: number, options: NodeCallOptions): Promise<boolean> {
+    return (await this.#call('frozen', 'PUT', options, { leaseMs })) === true
+  }
+
+  /** Ends a SIGSTOP. Returns false if it had ended. */
+  async thaw(options: NodeCallOptions): Promise<boolean> {
+    return (await this.#call('frozen', 'DELETE', options)) === true
   }
 
   async #call(route: string, method: string, options: NodeCallOptions, body?: object): Promise<unknown> {

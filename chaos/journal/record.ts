@@ -211,6 +211,8 @@ export const interruptionSchema = z.object({
   isRequested: z.literal(true).optional(),
   /** The platform, if it is not Kubernetes. */
   by: z.enum(['Docker', 'Podman']).optional(),
+  /** The node ran on, but was hidden from its peers or its observer. */
+  isRunning: z.literal(true).optional(),
   /** What the platform reported, in order. */
   reasons: z.array(z.object({ at: millis, reason: text, message: message.optional() })).max(MAX_INTERRUPTION_REASONS),
 })

@@ -129,7 +129,7 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
     const { fault, traits, targets } = own[0]!
     const reasons = [
       // The seed gives each repetition other targets.
-      own.map(each => whyImpossible(each, target.testnet)).find(Boolean),
+      own.map(each => whyImpossible(each, target.testnet) ?? target.whyNoFault?.(each)).find(Boolean),
       traits.commands === 'beside-nodes' &&
         (target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'),
       traits.commands === 'in-nodes' &&

@@ -20,6 +20,7 @@ import type { CheckTry, UserRequest } from '../../api/user-checks.ts'
 import type { Wallet } from '../../api/wallet.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
 import type { Interruption, NodeExit } from '../journal/record.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { NodeCallOptions, NodeClient, NodeEndpoint } from './node-client.ts'
 
@@ -34,6 +35,8 @@ export interface ChaosTarget {
   readonly links: FaultStore<LinkRow>
   /** Faults of clocks, CPUs and disks. Each node says itself which it cannot make (`NodeClient.machine`). */
   readonly machines: FaultStore<HostFault, HostFaultStatus>
+  /** Returns why only this target cannot make the fault, with the fix. */
+  readonly whyNoFault?: ((compiled: CompiledFault) => string | undefined) | undefined
   /** Absent when the target has no access to the processes. */
   readonly lifecycle?: Lifecycle | undefined
   /** Absent when the target cannot run the user's steps and checks. */

@@ -2,10 +2,15 @@
 // set them. It follows the owners instead:
 //
 //   token -> its pod -> Job -> ChaosExperiment -(spec.testnet)-> Testnet <- StatefulSet <- the pod of the request
+//
+// A Testnet may instead select the pod by its labels, but only in a Namespace that has opted in (ADR 120).
 
+import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/pod-members.ts'
 import { endPhases } from '../../api/status.ts'
+import type { TestnetGroup } from '../../api/testnet.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { PodReference } from '../../runtime/network/protocol.ts'
+import { isOptedIn, isSelected, nodeContainerName } from '../attach/members.ts'
 import { AGENT_AUDIENCE } from '../chaos/names.ts'
 import { experiments } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
@@ -25,7 +30,13 @@ export interface AgentCaller {
   /** The absolute end of its faults, milliseconds since the epoch. */
   readonly notAfter: number
   readonly testnet: { readonly name: string; readonly uid: string }
+  /** The groups of its Testnet that select pods. */
+  readonly selecting: readonly TestnetGroup[]
 }
+
+/** Returns the caller's group that selects the pod. */
+export const selectingGroup = ({ selecting }: AgentCaller, pod: Pod): TestnetGroup | undefined =>
+  selecting.find(({ pods }) => isSelected(pods!, pod))
 
 const forbidden = (message: string): HttpError => new HttpError('forbidden', message)
 
@@ -56,19 +67,36 @@ export class AgentAdmission {
     const testnet = await this.#get(testnets, { namespace, name })
     if (!testnet) throw forbidden(`there is no Testnet ${namespace}/${name}`)
     const run = metadata.uid!
-    return { namespace, experiment: metadata.name, run, notAfter, testnet: { name, uid: testnet.metadata.uid! } }
+    const selecting = (testnet.spec as { groups: TestnetGroup[] }).groups.filter(({ pods }) => pods)
+    return {
+      namespace,
+      experiment: metadata.name,
+      run,
+      notAfter,
+      selecting,
+      testnet: { name, uid: testnet.metadata.uid! },
+    }
   }
 
-  /** Returns the pod, if the caller may act on it. Only the caller's namespace is searched. */
-  async targetOf({ namespace, testnet }: AgentCaller, reference: PodReference): Promise<Pod> {
+  /** Returns the pod, if the caller may act on it and on that container. Only the caller's namespace is searched. */
+  async targetOf(caller: AgentCaller, reference: PodReference, containerId?: string): Promise<Pod> {
+    const { namespace, testnet } = caller
     const name = `pod ${namespace}/${reference.name}`
     const pod = await this.#get(resources.pods, { namespace, ...reference })
     if (!pod) throw forbidden(`there is no ${name} with this uid`)
-    const set = await this.#ownerOf(pod, resources.statefulSets)
+    const group = selectingGroup(caller, pod)
+    const set = caller.selecting.length > 0 ? undefined : await this.#ownerOf(pod, resources.statefulSets)
     // A runner may change the owners of a pod, but nobody can change its name.
     const isOfSet = set !== undefined && /^(.*)-\d+$/.exec(reference.name)?.[1] === set.metadata.name
-    if (!isOfSet || controllerOf(set, testnets)?.uid !== testnet.uid)
+    if (!group && (!isOfSet || controllerOf(set, testnets)?.uid !== testnet.uid))
       throw forbidden(`${name} does not belong to Testnet ${testnet.name}`)
+    const place = group && (await this.#get(resources.namespaces, { name: namespace }))
+    if (group && !(place && isOptedIn(place)))
+      throw forbidden(`namespace ${namespace} does not have the label ${ATTACH_LABEL}=${ATTACH_ALLOWED}`)
+    const own = group && pod.status?.containerStatuses?.find(it => it.name === nodeContainerName(group.pods!, pod))
+    if (containerId !== undefined && ![own?.containerID, own?.lastState?.terminated?.containerID].includes(containerId))
+      throw forbidden(`${containerId} is not the container of the node in ${name}`)
+    if (pod.spec?.hostPID) throw forbidden(`${name} shares the processes of its machine`)
     if (pod.spec?.hostNetwork) throw forbidden(`${name} uses the network of its machine`)
     if (pod.spec?.nodeName !== this.#machine) throw forbidden(`${name} is not on machine ${this.#machine}`)
     return pod

@@ -44,6 +44,7 @@ async function main(): Promise<void> {
       )
     : undefined
   const pods = new PodAgents({ admission, stateFolder: state, primitives, line, log })
+  await pods.recover()
   const server = await startServer({
     port,
     admit: request => pods.admit(request),
@@ -58,8 +59,7 @@ async function main(): Promise<void> {
     hasDelayLine: line !== undefined,
     lacks: primitives.flatMap(({ name, present }) => (present ? [] : name)),
   })
-  // Rows stay in force until their leases end, and the next agent continues them.
-  const stop = (): void => void server.close().then(() => process.exit(0), fail)
+  const stop = (): void => void Promise.all([pods.close(), server.close()]).then(() => process.exit(0), fail)
   process.on('SIGTERM', stop)
   process.on('SIGINT', stop)
 }

@@ -1,19 +1,21 @@
 // Keeps one `Agent` for each pod of this machine that a runner has named, and remembers what the API server has confirmed.
 
-import { readdir, rm, stat } from 'node:fs/promises'
+import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { Agent } from '../../runtime/network/agent.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
 import { type MachineLine, PodDelays } from '../../runtime/network/pod-delays.ts'
 import { type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
-import type { PodReference } from '../../runtime/network/protocol.ts'
+import type { ContainerOrder, PodReference } from '../../runtime/network/protocol.ts'
 import type { AgentAdmitted, AgentRequest } from '../../runtime/network/server.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { GROUP_LABEL, nodeOfPod } from '../build/names.ts'
-import type { AgentAdmission, AgentCaller } from './admission.ts'
+import { type AgentAdmission, type AgentCaller, selectingGroup } from './admission.ts'
+import { ContainerSignals } from './container-signals.ts'
 import { openPodNetwork, type PodNetwork } from './pod-network.ts'
 
 /** A caller that changes rules is checked again after this time. */
@@ -23,9 +25,17 @@ const MAX_CALLERS = 1_024
 const MAX_CHECKS = 32
 /** A kubelet runs 110 pods by default. */
 const MAX_PODS = 1_024
-const SWEEP_EVERY_MS = 10_000
+const SWEEP_EVERY_MS = 5_000
+const CONFIRM_WITHIN_MS = 500
+/** Ends the name of the file by which the next agent finds a selected pod. */
+const PLACE = '.place'
 /** A state file without an agent is of no use when all its leases have ended. */
 const STATE_LASTS_MS = 2 * DEFAULT_MAX_LEASE_MS
+
+interface PodPlace extends PodReference, Pick<ServedPod, 'testnet' | 'until'> {
+  readonly address: string
+  readonly labels: Readonly<Record<'namespace' | 'testnet' | 'group' | 'node', string>>
+}
 
 interface ServedPod {
   readonly agent: Agent
@@ -35,6 +45,9 @@ interface ServedPod {
   readonly testnet: string
   /** The latest end of the runs that have named it. */
   until: number
+  /** For a selected pod: the run that may change it, and the time of the last request. */
+  confirmedRun?: string | undefined
+  usedAt?: number
 }
 
 export interface PodAgentsParts {
@@ -55,12 +68,14 @@ export class PodAgents {
   /** By uid. */
   readonly #served = new Map<string, ServedPod>()
   readonly #opening = new Map<string, Promise<ServedPod>>()
+  readonly #signals: ContainerSignals
   #primitives: readonly Primitive[]
   #trial: Promise<void> | undefined
 
   constructor(parts: PodAgentsParts) {
     this.#parts = parts
     this.#primitives = parts.primitives
+    this.#signals = new ContainerSignals(join(parts.stateFolder, 'frozen'))
     const sweep = () => this.#sweep().catch(error => parts.log.warn('could not clean up', { error: String(error) }))
     setInterval(sweep, SWEEP_EVERY_MS).unref()
   }
@@ -69,12 +84,39 @@ export class PodAgents {
     return [...this.#served.values()].map(({ agent }) => agent)
   }
 
+  /** Takes over the selected pods of an earlier agent. They outlast their testnet, so their rules must go even if no runner calls. */
+  async recover(): Promise<void> {
+    const { stateFolder, log } = this.#parts
+    for (const name of (await readdir(stateFolder)).filter(each => each.endsWith(PLACE)))
+      await readFile(join(stateFolder, name), 'utf8')
+        .then(text => this.#open(JSON.parse(text), true))
+        .catch(error => log.warn('could not take over a pod', { file: name, error: String(error) }))
+  }
+
+  /** Continues frozen containers immediately. Rows stay in force until their leases end, and the next agent continues them. */
+  async close(): Promise<void> {
+    this.#signals.close()
+    for (const [uid, { agent, usedAt }] of this.#served) if (usedAt && agent.isIdle) await this.#release(uid)
+  }
+
   /** Returns the agent of the pod, if the caller may use it. @throws HttpError, KernelRefused */
   async admit({ token, pod, changes }: AgentRequest): Promise<AgentAdmitted> {
     const caller = await this.#callerOf(token, changes)
-    const served = this.#current(pod.uid, caller) ?? (await this.#open(caller, pod))
+    const served = this.#current(pod.uid, caller.testnet.uid) ?? (await this.#open(await this.#placeOf(caller, pod)))
     served.until = Math.max(served.until, caller.notAfter)
-    return { agent: served.agent, run: caller.run, notAfter: caller.notAfter }
+    const admitted = { agent: served.agent, run: caller.run, notAfter: caller.notAfter }
+    if (caller.selecting.length === 0 && !served.usedAt) return admitted
+    served.usedAt = Date.now()
+    if (changes) await this.#confirm(served, caller, pod)
+    const container = {
+      send: async (order: ContainerOrder) => {
+        await this.#parts.admission.targetOf(caller, pod, order.id)
+        return await this.#signals.send(pod.uid, caller.run, order)
+      },
+      renew: (leaseMs: number) => this.#signals.renew(pod.uid, caller.run, leaseMs),
+      thaw: () => this.#signals.thaw(pod.uid, caller.run),
+    }
+    return { ...admitted, container }
   }
 
   /** Tries the kernel again, because an administrator may have loaded a module. */
@@ -116,25 +158,50 @@ export class PodAgents {
   }
 
   /** The machine and the testnet of a pod never change, so one check is enough for all runs on that testnet. */
-  #current(uid: string, { testnet }: AgentCaller): ServedPod | undefined {
+  #current(uid: string, testnet: string): ServedPod | undefined {
     const served = this.#served.get(uid)
-    return served?.testnet === testnet.uid && served.network.isCurrent() ? served : undefined
+    return served?.testnet === testnet && served.network.isCurrent() ? served : undefined
   }
 
-  async #open(caller: AgentCaller, reference: PodReference): Promise<ServedPod> {
-    const { admission, stateFolder, line, log } = this.#parts
-    const { metadata, status } = await admission.targetOf(caller, reference)
-    const uid = metadata.uid!
+  /** Labels and the consent of a namespace can change. A slow API server must not let a lease expire, so its refusal may come late. */
+  async #confirm(served: ServedPod, caller: AgentCaller, pod: PodReference): Promise<void> {
+    const wasConfirmed = served.confirmedRun === caller.run
+    const check = this.#parts.admission.targetOf(caller, pod).then(
+      () => {
+        served.confirmedRun = caller.run
+      },
+      error => {
+        if (wasConfirmed && error instanceof HttpError && error.code === 'unavailable') return
+        served.confirmedRun = undefined
+        throw error
+      },
+    )
+    await (wasConfirmed ? Promise.race([check, pause(CONFIRM_WITHIN_MS)]) : check)
+  }
+
+  async #placeOf(caller: AgentCaller, reference: PodReference): Promise<PodPlace> {
+    const pod = await this.#parts.admission.targetOf(caller, reference)
+    const [{ metadata, status }, { namespace, testnet }, selected] = [pod, caller, selectingGroup(caller, pod)]
+    const [group = '', node] = selected
+      ? [selected.name, metadata.name]
+      : [metadata.labels?.[GROUP_LABEL], nodeOfPod(testnet.name, metadata)]
+    const labels = { namespace, testnet: testnet.name, group, node }
+    const place = { ...reference, address: status?.podIP ?? '', testnet: testnet.uid, until: caller.notAfter, labels }
+    if (selected) await writeFile(join(this.#parts.stateFolder, `${reference.uid}${PLACE}`), JSON.stringify(place))
+    return place
+  }
+
+  async #open({ name, uid, address, testnet, until, labels }: PodPlace, isLeftOver = false): Promise<ServedPod> {
+    const { stateFolder, line, log } = this.#parts
     const open = async (): Promise<ServedPod> => {
-      const known = this.#current(uid, caller)
+      const known = this.#current(uid, testnet)
       if (known) return known
       await this.#release(uid)
       if (this.#served.size >= MAX_PODS) throw new HttpError('unavailable', `${MAX_PODS} pods are already served`)
-      const network = await openPodNetwork(uid, status?.podIP ?? '')
+      const network = await openPodNetwork(uid, address)
       const delays = line && isIPv4(network.address) ? new PodDelays(line, network) : undefined
-      const { namespace, experiment, testnet } = caller
-      const own = log.child({ namespace, pod: metadata.name })
-      const [group = '', node] = [metadata.labels?.[GROUP_LABEL], nodeOfPod(testnet.name, metadata)]
+      if (isLeftOver) await delays?.close(true)
+      const own = log.child({ namespace: labels.namespace, pod: name })
       try {
         const agent = await Agent.start({
           namespace: network.file,
@@ -142,12 +209,12 @@ export class PodAgents {
           maxLeaseMs: DEFAULT_MAX_LEASE_MS,
           primitives: () => (delays ? withDelayLine(this.#primitives) : this.#primitives),
           delays,
-          labels: { namespace, testnet: testnet.name, group, node },
+          labels,
           log: (message, fields) => own.warn(message, fields),
         })
-        const served = { agent, network, delays, testnet: testnet.uid, until: caller.notAfter }
+        const served = { agent, network, delays, testnet, until, ...(isLeftOver && { usedAt: Date.now() }) }
         this.#served.set(uid, served)
-        own.info('serving a pod', { experiment })
+        own.info('serving a pod', { testnet: labels.testnet })
         return served
       } catch (error) {
         await delays?.close()
@@ -169,12 +236,15 @@ export class PodAgents {
   }
 
   async #sweep(): Promise<void> {
-    for (const [uid, { network, until }] of this.#served)
-      if (!network.isCurrent() || Date.now() > until + SWEEP_EVERY_MS) await this.#release(uid)
+    for (const [uid, { agent, network, delays, until, usedAt = Infinity }] of this.#served) {
+      // The device of the delay line leaves a selected pod as soon as its last packets have arrived.
+      const lastUse = delays?.hasDevice ? Math.min(until, usedAt) : until
+      if (!network.isCurrent() || (agent.isIdle && Date.now() > lastUse + SWEEP_EVERY_MS)) await this.#release(uid)
+    }
     for (const name of await readdir(this.#parts.stateFolder)) {
       const file = join(this.#parts.stateFolder, name)
       const changedAt = (await stat(file).catch(() => undefined))?.mtimeMs ?? Date.now()
-      const isUsed = this.#served.has(name) || this.#opening.has(name)
+      const isUsed = [this.#served, this.#opening].some(pods => pods.has(name.replace(PLACE, '')))
       if (!isUsed && Date.now() - changedAt > STATE_LASTS_MS) await rm(file, { force: true })
     }
   }

@@ -32,7 +32,7 @@ export const podUidsIn = (cgroups: string): Set<string> =>
   )
 
 /** Returns undefined when the process has ended, or may not be inspected. */
-function attempt<T>(read: () => T): T | undefined {
+export function readIfPossible<T>(read: () => T): T | undefined {
   try {
     return read()
   } catch {
@@ -40,8 +40,9 @@ function attempt<T>(read: () => T): T | undefined {
   }
 }
 
-const textOf = (pid: string, file: string): string => attempt(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? ''
-const namespaceOf = (pid: string): number | undefined => attempt(() => statSync(`/proc/${pid}/ns/net`).ino)
+const textOf = (pid: string, file: string): string =>
+  readIfPossible(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? ''
+const namespaceOf = (pid: string): number | undefined => readIfPossible(() => statSync(`/proc/${pid}/ns/net`).ino)
 const startOf = (pid: string): number => Number(textOf(pid, 'stat').split(') ').at(-1)!.split(' ')[START_TIME_FIELD])
 
 let walked: { readonly at: number; readonly pids: ReadonlyMap<string, readonly string[]> } | undefined
@@ -57,8 +58,17 @@ function processesOf(uid: string): string[] {
   const started = (walked.pids.get(uid) ?? []).map(pid => ({ pid, at: startOf(pid) }))
   return started
     .flatMap(each => (Number.isNaN(each.at) ? [] : each))
-    .sort((a, b) => a.at - b.at)
+    .sort((a, b) => a.at - b.at || Number(a.pid) - Number(b.pid))
     .map(({ pid }) => pid)
+}
+
+/** Returns the present processes of a container, the oldest first. Runtimes name its cgroup after its id; CRI-O's monitor has one beside it. */
+export function containerProcesses(uid: string, containerId: string): number[] {
+  const id = /[0-9a-f]{64}$/.exec(containerId)?.[0]
+  if (!id) return []
+  walked = undefined
+  const cgroup = new RegExp(`(?<!conmon-)${id}`)
+  return processesOf(uid).flatMap(pid => (cgroup.test(textOf(pid, 'cgroup')) ? Number(pid) : []))
 }
 
 /**
@@ -68,7 +78,7 @@ function processesOf(uid: string): string[] {
 export async function openPodNetwork(uid: string, address: string): Promise<PodNetwork> {
   const tried = new Set([namespaceOf('1'), namespaceOf('self')])
   for (const pid of processesOf(uid)) {
-    const descriptor = attempt(() => openSync(`/proc/${pid}/ns/net`, 'r'))
+    const descriptor = readIfPossible(() => openSync(`/proc/${pid}/ns/net`, 'r'))
     if (descriptor === undefined) continue
     const { ino } = fstatSync(descriptor)
     const file = `/proc/${process.pid}/fd/${descriptor}`

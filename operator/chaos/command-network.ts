@@ -1,4 +1,5 @@
 // The network policy of the pods of steps and checks. Pure.
+import type { TestnetGroup } from '../../api/testnet.ts'
 import { testnetSelector } from '../build/names.ts'
 import { dnsEgress } from '../build/network.ts'
 import type { NetworkPolicy } from '../runtime/resource.ts'
@@ -6,10 +7,22 @@ import { commandLabels } from './names.ts'
 
 /**
  * Lets commands reach the pods of their testnet and DNS, also where the namespace denies all egress. The policies of those pods
- * decide which ports are open. Nothing connects to a command.
+ * decide which ports are open. Of selected pods they reach only the API. Nothing connects to a command.
  */
-export const commandNetwork = (experiment: string, testnet: string): NonNullable<NetworkPolicy['spec']> => ({
+export const commandNetwork = (
+  experiment: string,
+  testnet: string,
+  groups: readonly TestnetGroup[] = [],
+): NonNullable<NetworkPolicy['spec']> => ({
   podSelector: { matchLabels: commandLabels(experiment) },
   policyTypes: ['Ingress', 'Egress'],
-  egress: [{ to: [{ podSelector: { matchLabels: testnetSelector(testnet) } }] }, dnsEgress],
+  egress: [
+    { to: [{ podSelector: { matchLabels: testnetSelector(testnet) } }] },
+    ...groups.flatMap(({ pods }) =>
+      pods
+        ? { to: [{ podSelector: { matchLabels: pods.labels } }], ports: [{ protocol: 'TCP', port: pods.port }] }
+        : [],
+    ),
+    dnsEgress,
+  ],
 })

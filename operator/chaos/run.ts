@@ -151,6 +151,7 @@ const specOf = ({ storedTestnet }: ChaosWorld) => storedTestnet && checkStored(s
 const allowedOf = (spec: ReturnType<typeof specOf>, runner: RunnerConfig, limits: ChartLimits) => ({
   pod: runnerPodOptions(spec && checkChartLimits(spec, limits).length === 0 ? spec : undefined, runner.pod),
   images: limits.experimentImages,
+  groups: spec?.groups,
 })
 
 function waitForTestnet(

@@ -2,6 +2,7 @@
 
 import type { PodOptions } from '../../api/pod-options.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
+import type { TestnetGroup } from '../../api/testnet.ts'
 import { usesEndpoints } from '../../chaos/experiment/schema.ts'
 import { scrapeAnnotations, testnetObject } from '../build/names.ts'
 import { onArchitecture, placement } from '../build/pod-options.ts'
@@ -40,6 +41,7 @@ export interface RunnerInput {
   readonly runner: RunnerConfig
   /** The options of the chart and the testnet together. */
   readonly pod: PodOptions
+  readonly groups?: readonly TestnetGroup[] | undefined
   /** The patterns of the images that a script may give nodes. */
   readonly images?: readonly string[]
   /** Milliseconds since the epoch. Needed because a Job's deadline is relative to its start. */
@@ -57,7 +59,7 @@ export function runnerObjects(input: RunnerInput): WantedObject[] {
       ? [
           typed(resources.networkPolicies, {
             metadata: { ...metadata(input), name: commandsObject(experiment.metadata.name) },
-            spec: commandNetwork(experiment.metadata.name, experiment.spec.testnet),
+            spec: commandNetwork(experiment.metadata.name, experiment.spec.testnet, input.groups),
           }),
           typed(resources.roleBindings, roleBinding(input, commandsObject, { kind: 'ClusterRole', name: forCommands })),
         ]

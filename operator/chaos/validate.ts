@@ -44,7 +44,10 @@ export function whyNot(
       reason: 'Unsupported',
       message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: remove its spec.chaos.kernel, or write \`injector: auto\``,
     }
-  if (usesEndpoints(experiment) && !testnet.spec.groups.some(({ expose, count }) => expose && count > 0))
+  if (
+    usesEndpoints(experiment) &&
+    !testnet.spec.groups.some(({ expose, pods, count }) => pods || (expose && count > 0))
+  )
     return {
       reason: 'Unsupported',
       message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,

@@ -5,14 +5,14 @@ import { pause } from '../../foundation/pause.ts'
 import { peerPortsOf } from '../../testnet/direct.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { AGENT_TOKEN } from '../chaos/names.ts'
-import { inUrl, type PodAddresses } from './pod-addresses.ts'
+import { inUrl, type NodePods } from './pod-addresses.ts'
 
 /** The kubelet replaces the token twelve minutes before it expires. */
 const READ_TOKEN_EVERY_MS = 60_000
 const GATE = { withinMs: 5_000, tries: 3, againMs: 200 }
 
 /** Returns the client for the pod that a node has at the time of each request. */
-export function agentClients(pods: PodAddresses, port: number, notAfter: number): (node: string) => AgentClient {
+export function agentClients(pods: NodePods, port: number, notAfter: number): (node: string) => AgentClient {
   let last: { readonly token: Promise<string>; readonly at: number } | undefined
   const token = (): Promise<string> => {
     if (!last || performance.now() - last.at > READ_TOKEN_EVERY_MS)
@@ -33,7 +33,7 @@ export function agentClients(pods: PodAddresses, port: number, notAfter: number)
  */
 export async function installGates(
   { nodes }: Pick<ExpandedTestnet, 'nodes'>,
-  pods: PodAddresses,
+  pods: NodePods,
   clientOf: (node: string) => AgentClient,
   signal: AbortSignal,
 ): Promise<void> {

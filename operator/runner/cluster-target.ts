@@ -2,6 +2,7 @@
 
 import type { LinkRow } from '../../api/link.ts'
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
+import { commandsOf } from '../../chaos/experiment/resolve.ts'
 import type { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentLinks } from '../../chaos/injector/agent-links.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
@@ -15,7 +16,7 @@ import {
 } from '../../chaos/injector/injector.ts'
 import { reportingLapses } from '../../chaos/injector/lease-history.ts'
 import { MAX_NODE_ERRORS } from '../../chaos/journal/record.ts'
-import { rowId } from '../../chaos/model/link-rules.ts'
+import { actsOnLinks, type CompiledFault, rowId } from '../../chaos/model/link-rules.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { CompactReaders, withCompactRows } from '../../chaos/runner/compact-nodes.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
@@ -36,8 +37,12 @@ import { testnets } from '../testnet/stored-testnet.ts'
 import { doneUntil, heldUntil } from './absolute-end.ts'
 import { agentClients, installGates } from './agent-access.ts'
 import { CoveringLinks } from './covering-links.ts'
-import { nodeLifecycle } from './node-lifecycle.ts'
-import { inUrl, type PodAddress, type PodAddresses } from './pod-addresses.ts'
+import { type NodeLifecycleOptions, nodeLifecycle } from './node-lifecycle.ts'
+import { inUrl, type NodePods, type PodAddress } from './pod-addresses.ts'
+import { selectedLifecycle } from './selected/lifecycle.ts'
+import { deletesPods, whyPermanent } from './selected/pod-facts.ts'
+import { SelectedPods } from './selected/pods.ts'
+import { throughServices } from './selected/service-links.ts'
 import type { RunInput, Secrets } from './stored.ts'
 import { Supervisors } from './supervisors.ts'
 import { changesSince, followChanges } from './testnet-changes.ts'
@@ -55,7 +60,7 @@ export interface ClusterTargetOptions {
   readonly namespace: string
   readonly given: RunInput
   readonly secrets: Secrets
-  readonly pods: PodAddresses
+  readonly pods: NodePods
   /** The port of the net agent on every machine; undefined in a cluster without agents. */
   readonly agentPort?: number | undefined
   /** The injector of a lost runner, whose rows are to be ended. */
@@ -76,8 +81,9 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
   const { api, namespace, given, secrets, pods, signal } = options
   const { experiment, expanded, stored, endsBy } = given
   const hostOf = (node: string): string => pods.of(node)?.ip ?? ''
+  const selected = pods instanceof SelectedPods ? pods : undefined
   const url = (node: string, port: number): string => {
-    const pod = pods.of(node)
+    const pod = (selected?.observers ?? pods).of(node)
     return pod ? `http://${inUrl(pod.ip)}:${port}` : `http://${NOWHERE}:${NOWHERE_PORT}`
   }
   const facts = testnetFacts(expanded, hostOf, given.startedAt)
@@ -121,7 +127,11 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       ),
     )
     // As on one machine, the fidelity of direct connections is `kernel`, also in a run without faults on links.
-    return chooseInjector(direct && experiment.injector === 'auto' ? 'kernel' : experiment.injector, there, found)
+    return chooseInjector(
+      (direct || selected) && experiment.injector === 'auto' ? 'kernel' : experiment.injector,
+      there,
+      found,
+    )
   }
   const asked = performance.now()
   const choice = options.before ? { fidelity: options.before, reasons: [] } : await choose()
@@ -135,7 +145,11 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
         needed,
       )
     : withCompactRows(holders.links, nodes)
-  const covering = new CoveringLinks(inner, { hostOf, onChange: listener => pods.onChange(listener) }, signal)
+  const covering = new CoveringLinks(
+    selected ? throughServices(inner, selected.routes) : inner,
+    { hostOf, onChange: listener => pods.onChange(listener) },
+    signal,
+  )
   const { history } = pods
   const supervisors = new Supervisors({
     podOf: node => pods.of(node) && { uid: pods.of(node)!.uid, url: url(node, SUPERVISOR_PORT) },
@@ -143,13 +157,14 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     stopsWithinMs: longestStopMs(expanded),
     history,
   })
-  const lifecycle = nodeLifecycle({
+  const acts: NodeLifecycleOptions = {
     supervisors,
     history,
     stop: options.stop,
     deletePod: async (node, signal) => {
       const pod = pods.of(node)
       if (!pod) throw new Error('the node has no pod')
+      await selected?.checkConsent(signal)
       await deletePod(api, { namespace, ...pod }, signal)
       const reason = `lost its pod, whose processes got SIGTERM and ${POD_GRACE_SECONDS} s to end`
       history.addExits(node, [{ at: Date.now(), askedBy: 'experiment', code: null, reason }])
@@ -160,7 +175,22 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       const hasIt = (image ?? pod.ownImage ?? pod.image) === pod.image
       return hasIt ? undefined : signal => changeImage(api, namespace, pod, image, signal)
     },
-  })
+  }
+  const lifecycle = selected ? selectedLifecycle({ ...acts, pods: selected, clientOf, signal }) : nodeLifecycle(acts)
+  const agents = await Promise.all(
+    (selected && !noAgents ? nodes : []).map(({ name }) => findAgent(name, [], { pods, clientOf, signal })),
+  )
+  function whyNotOnSelected(compiled: CompiledFault, node: string): string | undefined {
+    const [{ traits }, pod] = [compiled, selected!.podOf(node)]
+    if (deletesPods(traits) && commandsOf(experiment).length > 0)
+      return 'commands have the addresses of pods, which it would change: remove `how: pod`, or write checks as `request`'
+    const needsAgent = actsOnLinks(compiled) || (traits.process && !deletesPods(traits))
+    const lack = needsAgent && (noAgents || agents.find(each => each.node === node)?.reason)
+    if (lack) return `only a net agent can make and end it in ${node}: ${lack}`
+    if (actsOnLinks(compiled) && !byKernel)
+      return `only the kernel can make it in these pods: ${choice.reasons.join('; ') || 'remove `injector: userspace`'}`
+    return pod && whyPermanent(traits, pod)
+  }
   const begun = { names: expanded.nodes.map(({ name }) => name), generation: given.testnetGeneration }
   const readTestnet = () => api.get(testnets, { namespace, name: facts.name }, signal)
   const changes = followChanges(async () => changesSince(begun, await readTestnet()), signal)
@@ -169,7 +199,8 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     nodes,
     fidelity: choice.fidelity,
     links: heldUntil(byKernel ? start.awaitedBy(covering) : covering, endsBy),
-    reportsUsage: true,
+    reportsUsage: !selected,
+    whyNoFault: compiled => selected && compiled.targets.map(node => whyNotOnSelected(compiled, node)).find(Boolean),
     machines: heldUntil(holders.machines, endsBy),
     maintenance: holders.maintenance,
     lifecycle: doneUntil(lifecycle, endsBy, Date.now),
@@ -177,8 +208,9 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     startsWithinMs: longestStartMs(expanded),
     stopsWithinMs: longestStopMs(expanded),
     exits: () => history.exits,
-    pollExits: names => supervisors.poll(names),
-    interruptions: () => [...history.interruptions, ...changes].slice(0, MAX_NODE_ERRORS),
+    pollExits: names => selected?.settle() ?? supervisors.poll(names),
+    interruptions: () =>
+      [...history.interruptions, ...(selected?.interruptions ?? []), ...changes].slice(0, MAX_NODE_ERRORS),
     images: () => pods.images.all,
     gone: () => whyGone(api, namespace, facts, given.testnetUid, signal),
   }

@@ -22,15 +22,17 @@ export interface CommandPodInput {
   readonly testnet: Testnet
   /** The node behind TRELLIS_RPC_URL. Its group is exposed. */
   readonly node: { readonly name: string; readonly group: string }
+  /** The environment for selected pods, which have no Secret. */
+  readonly variables?: Readonly<Record<string, string>> | undefined
   /** The pod of the runner. The new one runs in the same pool of machines, and is deleted with it. */
   readonly runner: Pod
 }
 
-export function commandPod({ name, command, testnet, node, runner }: CommandPodInput): Intent<Pod> {
+export function commandPod({ name, command, testnet, node, variables, runner }: CommandPodInput): Intent<Pod> {
   const { metadata, spec } = testnet
   const { nodeSelector, tolerations, affinity, priorityClassName, imagePullSecrets, containers } = runner.spec!
   const own = spec.groups.find(group => group.name === node.group)!
-  const groups = [...spec.groups.filter(group => group.expose && group !== own), own]
+  const groups = variables ? [] : [...spec.groups.filter(group => group.expose && group !== own), own]
   // The kubelet copies these from the Secret's variables of the node, so that no password is in the pod.
   const urls = knownEndpoints(spec, own).map(endpoint => {
     const [ofNode] = Object.keys(toVariables(`${node.name} `, { [endpoint]: '' }, ' url'))
@@ -39,7 +41,7 @@ export function commandPod({ name, command, testnet, node, runner }: CommandPodI
   const env = {
     HOME: '/tmp',
     ...toVariables('', { node: node.name }),
-    ...toVariables('', Object.fromEntries(urls), ' url'),
+    ...(variables ?? toVariables('', Object.fromEntries(urls), ' url')),
   }
   return {
     apiVersion: 'v1',

@@ -10,7 +10,7 @@ import type { Supervisors } from './supervisors.ts'
 
 const AGAIN_MS = 100
 /** The longest wait for a container: the longest back-off of a kubelet, or the pull of a large image. */
-const STARTS_WITHIN_MS = 330_000
+export const CONTAINER_STARTS_WITHIN_MS = 330_000
 /** A supervisor answers within this time after its container has started. An image may have none. */
 const ANSWERS_WITHIN_MS = 10_000
 /** A wiped node stays down for so long, until its pod is deleted. */
@@ -32,7 +32,7 @@ export interface NodeLifecycleOptions {
 export function nodeLifecycle({ supervisors, history, deletePod, imageChange, stop }: NodeLifecycleOptions): Lifecycle {
   /** Waits for a container that the experiment has requested, and for its supervisor. */
   async function untilStarted(node: string): Promise<void> {
-    for (const deadline = Date.now() + STARTS_WITHIN_MS; Date.now() < deadline; await pause(AGAIN_MS, stop)) {
+    for (const deadline = Date.now() + CONTAINER_STARTS_WITHIN_MS; Date.now() < deadline; await pause(AGAIN_MS, stop)) {
       const last = history.lastOf(node)
       if (stop.aborted || !last?.isRequested || Date.now() > (last.to ?? Infinity) + ANSWERS_WITHIN_MS) return
       if (last.to !== null && (await supervisors.read(node).catch(() => undefined))) return
@@ -72,7 +72,7 @@ export function nodeLifecycle({ supervisors, history, deletePod, imageChange, st
     // The supervisor shuts the node down, so that its end is recorded as in any restart.
     const halts = old !== undefined && old.state !== 'killed'
     const { pid } = halts
-      ? await supervisors.act(node, 'halt', signal, { until: Date.now() + STARTS_WITHIN_MS })
+      ? await supervisors.act(node, 'halt', signal, { until: Date.now() + CONTAINER_STARTS_WITHIN_MS })
       : { pid: null }
     if (halts) await supervisors.read(node, signal)
     const since = Date.now()
@@ -91,8 +91,8 @@ export function nodeLifecycle({ supervisors, history, deletePod, imageChange, st
       const why = `${reason ?? 'no reason is given'}${message ? `: ${message}` : ''}`
       // A pod that gets its own image back may still report the problem of the other.
       if (image !== null && HOPELESS.includes(reason ?? '')) throw new Error(`Kubernetes cannot start ${image}: ${why}`)
-      if (Date.now() > since + STARTS_WITHIN_MS)
-        throw new Error(`Kubernetes has not started its container within ${span(STARTS_WITHIN_MS)}: ${why}`)
+      if (Date.now() > since + CONTAINER_STARTS_WITHIN_MS)
+        throw new Error(`Kubernetes has not started its container within ${span(CONTAINER_STARTS_WITHIN_MS)}: ${why}`)
     }
     return { pid, at: since }
   }

@@ -3,7 +3,7 @@
 import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import { processesIn } from '../../testnet/services.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
-import { OWN_IMAGE_ANNOTATION, podName, testnetSelector } from '../build/names.ts'
+import { OWN_IMAGE_ANNOTATION, podOfNode, testnetSelector } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Api } from '../runtime/api.ts'
 import { Informer } from '../runtime/informer.ts'
@@ -24,6 +24,12 @@ export interface PodAddress {
   readonly ownImage?: string | undefined
 }
 
+/** `container`: that of the node in a selected pod. */
+export type OnPodLeaving = (node: string, pod: Pod, container?: string) => void
+
+/** The pods in which the nodes run, whoever has made them. */
+export type NodePods = Pick<PodAddresses, 'of' | 'onChange' | 'history' | 'images'>
+
 export class PodAddresses {
   /** Fed by the same watch. */
   readonly images = new PodImages()
@@ -39,7 +45,7 @@ export class PodAddresses {
     api: Api,
     namespace: string,
     testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>,
-    onLeaving?: (node: string, pod: Pod) => void,
+    onLeaving?: OnPodLeaving,
   ) {
     const [name, nodes] = [testnet.name, processesIn(testnet)]
     this.#events = new Informer<Event>(api, resources.events, {
@@ -51,8 +57,8 @@ export class PodAddresses {
           this.history.explain(node, 'Killing', note, Date.now())
       },
     })
-    this.#keys = new Map(nodes.map(node => [node.name, keyOf({ namespace, name: podName(name, node.name) })]))
-    this.#names = new Map(nodes.map(node => [podName(name, node.name), node.name]))
+    this.#keys = new Map(nodes.map(node => [node.name, keyOf({ namespace, name: podOfNode(name, node) })]))
+    this.#names = new Map(nodes.map(node => [podOfNode(name, node), node.name]))
     const [[label, value]] = Object.entries(testnetSelector(name)) as [[string, string]]
     this.#informer = new Informer<Pod>(api, resources.pods, {
       selection: { namespace, labelSelector: `${label}=${value}` },
@@ -61,8 +67,8 @@ export class PodAddresses {
         if (node !== undefined) this.images.note(node, change.object)
         if (node !== undefined)
           this.history.see(node, change.kind === 'deleted' ? undefined : change.object, Date.now())
-        const before = change.kind === 'updated' ? addressOf(change.before) : undefined
-        const after = change.kind === 'deleted' ? undefined : addressOf(change.object)
+        const before = change.kind === 'updated' ? podAddressOf(change.before) : undefined
+        const after = change.kind === 'deleted' ? undefined : podAddressOf(change.object)
         if (node !== undefined && before && !after) onLeaving?.(node, change.object)
         const same = before?.ip === after?.ip && before?.uid === after?.uid
         if (node !== undefined && !same) for (const listener of this.#listeners) listener(node)
@@ -80,7 +86,7 @@ export class PodAddresses {
   /** Undefined while the node has no pod with an address. */
   of(node: string): PodAddress | undefined {
     const pod = this.#informer.store.get(this.#keys.get(node) ?? '')
-    return pod && addressOf(pod)
+    return pod && podAddressOf(pod)
   }
 
   /** The listener is called with the node's name when its pod's address has changed or is gone. */
@@ -89,7 +95,7 @@ export class PodAddresses {
   }
 }
 
-function addressOf(pod: Pod): PodAddress | undefined {
+export function podAddressOf(pod: Pod): PodAddress | undefined {
   const { metadata, spec, status } = pod
   if (isTerminating(pod) || !status?.podIP || ['Succeeded', 'Failed'].includes(status.phase ?? '')) return undefined
   return {

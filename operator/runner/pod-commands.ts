@@ -1,5 +1,6 @@
 // The steps and checks of an experiment as pods.
 
+import { accessVariables, nodeVariables } from '../../api/access.ts'
 import { apiSettingsOf } from '../../api/client-api.ts'
 import type { UserCommand } from '../../api/commands.ts'
 import { seedOf, type Testnet } from '../../api/testnet.ts'
@@ -40,6 +41,8 @@ export interface PodCommandsOptions {
   readonly runner: ObjectName
   /** Begins the names of the pods. It is the same for all runners of one run, and for no other run. */
   readonly prefix: string
+  /** Returns the present URL of a node's API, in a testnet that selects pods. */
+  readonly selectedUrl?: (node: string) => string
   /** Gets each state of a command's pod. */
   readonly onPod?: (id: string, pod: Pod) => void
   /** The absolute end of the run, milliseconds since the epoch. */
@@ -63,10 +66,10 @@ export async function deleteCommandPods(
 }
 
 export async function podCommands(options: PodCommandsOptions): Promise<Commands> {
-  const { api, writer, testnet, runner, prefix, signal } = options
+  const { api, writer, testnet, runner, prefix, selectedUrl, signal } = options
   const byGroup = Map.groupBy(placements(testnet), ({ group }) => group)
   const nodes = testnet.spec.groups.flatMap(({ name, expose }) =>
-    expose ? (byGroup.get(name) ?? []).slice(0, MAX_LISTED_NODES) : [],
+    expose || selectedUrl ? (byGroup.get(name) ?? []).slice(0, MAX_LISTED_NODES) : [],
   )
   const reaches = (node: string): boolean => nodes.some(({ name }) => name === node)
   const retried = <T>(request: () => Promise<T>): Promise<T> => persistently(REQUEST_WITHIN_MS, signal, request)
@@ -79,11 +82,17 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
       command,
       testnet,
       node: nodes.find(({ name }) => name === node)!,
+      variables: selectedUrl && {
+        ...accessVariables(await chainAccess(testnet, {}), { rpc: selectedUrl(node) }),
+        ...nodeVariables(nodes.map(({ name }) => ({ name, endpoints: { rpc: selectedUrl(name) } }))),
+      },
       runner: await retried(() => api.get(resources.pods, runner, signal)),
     })
 
   function placeOf(node: string) {
     const spec = testnet.spec.groups.find(({ name }) => name === nodes.find(each => each.name === node)?.group)
+    const rpc = spec && selectedUrl?.(node)
+    if (rpc) return { spec, host: new URL(rpc).hostname, endpoints: { rpc } }
     const host = nodeHost(testnet.metadata.name, node, runner.namespace!)
     return { spec, host, endpoints: spec && urlsAt(host, testnet, { spec }, apiPassword(seedOf(testnet))) }
   }
@@ -201,11 +210,15 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     },
     repeat,
     sender: (request, node) => {
-      const { spec, host, endpoints } = placeOf(node)
+      const { spec } = placeOf(node)
       const { tls, cookieFile } = apiSettingsOf(spec?.client?.exec?.api)
       if (request.url === undefined && (tls?.cert ?? cookieFile))
         throw new Error(`only the pod of ${node} has the credentials of its API: write a \`command\` with its own`)
-      return requestSender(request, requestUrl(request, node, endpoints), request.url ? {} : { host })
+      const senderAt = ({ host, endpoints } = placeOf(node)) =>
+        requestSender(request, requestUrl(request, node, endpoints), request.url ? {} : { host })
+      const first = senderAt()
+      // A selected pod may be replaced by one with another address.
+      return selectedUrl ? timeoutMs => senderAt()(timeoutMs) : first
     },
   }
   return commands

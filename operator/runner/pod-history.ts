@@ -26,7 +26,7 @@ const MAX_MESSAGE_CHARS = 200
 const DNS = 'DNS'
 
 type Reason = Interruption['reasons'][number]
-type ContainerEnd = ReturnType<typeof endsIn>[number]
+export type ContainerEnd = ReturnType<typeof endsIn>[number]
 
 export class PodHistory {
   readonly #exits = new Map<string, readonly NodeExit[]>()
@@ -40,6 +40,12 @@ export class PodHistory {
   readonly #unreachable = new Set<string>()
   /** By node, the last event about the end of a container. */
   readonly #explanations = new Map<string, Reason>()
+  readonly #dataOfSelected: ((node: string, pod: Pod) => 'kept' | 'lost') | undefined
+
+  /** For pods without a supervisor, the caller says whether their data outlasts them, and explains the ends of their containers. */
+  constructor(dataOfSelected?: (node: string, pod: Pod) => 'kept' | 'lost') {
+    this.#dataOfSelected = dataOfSelected
+  }
 
   get exits(): NodeExit[] {
     return [...this.#exits.values()].flat()
@@ -76,7 +82,26 @@ export class PodHistory {
   /** Notes that the runner is about to delete the node's pod. Returns the function that takes this back. */
   expectDeletion(node: string, now: number): () => void {
     this.#leaving.set(node, this.#pods.get(node)?.metadata.uid)
-    const begun = this.#begin(node, { ...lossOf(this.#pods.get(node)), isRequested: true }, reasonAt(now, 'Deleted'))
+    const begun = this.#begin(
+      node,
+      { ...this.#lossOf(node, this.#pods.get(node)), isRequested: true },
+      reasonAt(now, 'Deleted'),
+    )
+    return this.#takingBack(node, begun)
+  }
+
+  /** Notes that the runner is about to end the node's container. */
+  expectEnd(node: string, now: number) {
+    this.#leaving.set(node, nodeContainer(this.#pods.get(node)!)?.containerID)
+    const interruption = this.#begin(node, { takes: 'process', isRequested: true }, reasonAt(now, 'Signalled'))
+    return { interruption, takeBack: this.#takingBack(node, interruption) }
+  }
+
+  #lossOf(node: string, pod: Pod | undefined): Pick<Interruption, 'takes' | 'data'> {
+    return pod && this.#dataOfSelected ? { takes: 'pod', data: this.#dataOfSelected(node, pod) } : lossOf(pod)
+  }
+
+  #takingBack(node: string, begun: Interruption): () => void {
     return () => {
       this.#leaving.delete(node)
       this.#open.delete(node)
@@ -92,7 +117,7 @@ export class PodHistory {
       this.#pods.delete(node)
       this.#unreachable.delete(node)
       const isExpected = this.#leaving.get(node) === before.metadata.uid
-      if (!isExpected) this.#begin(node, lossOf(before), whyGone(isSame ? pod! : before, now))
+      if (!isExpected) this.#begin(node, this.#lossOf(node, before), whyGone(isSame ? pod! : before, now))
     }
     if (!pod || isGone(pod)) return
     this.#pods.set(node, pod)
@@ -125,8 +150,7 @@ export class PodHistory {
   }
 
   #compare(node: string, before: Pod, pod: Pod, now: number): void {
-    const known = endsOf(before).map(idOf)
-    for (const end of endsOf(pod).toReversed()) if (!known.includes(idOf(end))) this.#ended(node, end, now)
+    for (const end of newEndsOf(before, pod)) this.#ended(node, end, now)
     // A process with an image of its own has a container that no fault ends.
     const otherEnds = (of: Pod) => containersOf(of).filter(isOfProcess).flatMap(endsIn)
     const knownOthers = otherEnds(before).map(idOf)
@@ -140,6 +164,10 @@ export class PodHistory {
 
   #ended(node: string, end: ContainerEnd, now: number): void {
     if (end.containerID !== undefined && end.containerID === this.#leaving.get(node)) return
+    if (this.#dataOfSelected) {
+      this.#close(node, now)
+      return
+    }
     const lines = end.message?.trim().split('\n') ?? []
     const last = readJsonLogLine(lines.at(-1) ?? '')
     const stoppedAt = last?.message === SUPERVISOR_STOPPING ? last.at : undefined
@@ -210,7 +238,7 @@ export class PodHistory {
   }
 }
 
-const reasonAt = (at: number, reason: string, message?: string): Reason => ({
+export const reasonAt = (at: number, reason: string, message?: string): Reason => ({
   at,
   reason: truncated(reason, MAX_MESSAGE_CHARS),
   ...(message && { message: truncated(message, MAX_MESSAGE_CHARS) }),
@@ -256,5 +284,13 @@ const endsIn = (container: ContainerStatus | undefined) =>
   [container?.state?.terminated, container?.lastState?.terminated].filter(end => end !== undefined)
 
 const endsOf = (pod: Pod): ContainerEnd[] => endsIn(nodeContainer(pod))
+
+/** Returns the ends of the node's container that only the later state of its pod has, the oldest first. */
+export function newEndsOf(before: Pod, pod: Pod): ContainerEnd[] {
+  const known = endsOf(before).map(idOf)
+  return endsOf(pod)
+    .toReversed()
+    .filter(end => !known.includes(idOf(end)))
+}
 
 const idOf = ({ containerID, finishedAt }: ContainerEnd): string => `${containerID ?? finishedAt}`

@@ -1,6 +1,7 @@
 // One run in a cluster, from reading the stored experiment to writing its final status. If an earlier runner has begun the run,
 // this one only lifts what that has left, and judges its journal.
 
+import { selectsPods } from '../../api/pod-members.ts'
 import { endPhases } from '../../api/status.ts'
 import { commandsOf } from '../../chaos/experiment/resolve.ts'
 import { parseJournal } from '../../chaos/journal/lines.ts'
@@ -18,7 +19,7 @@ import type { Log } from '../../runtime/observe/log.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
-import type { ObjectName, Pod } from '../runtime/resource.ts'
+import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
 import { SupersededError } from './claim.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
@@ -27,8 +28,9 @@ import { type EarlierJournal, HELD_MS, JournalStorage } from './journal-storage.
 import type { RunnerMeters } from './metrics.ts'
 import { type RunnerStatus, statusAfter, statusRefused, statusWhile } from './outcome.ts'
 import { persistently } from './persistently.ts'
-import { PodAddresses } from './pod-addresses.ts'
+import { type OnPodLeaving, PodAddresses } from './pod-addresses.ts'
 import { deleteCommandPods, podCommands } from './pod-commands.ts'
+import { SelectedPods } from './selected/pods.ts'
 import { StatusWriter } from './status-writer.ts'
 import { InvalidInputError, type RunInput, readRunInput, readSecrets, type Secrets } from './stored.ts'
 import { storedScript } from './stored-script.ts'
@@ -60,7 +62,7 @@ export interface StoredRunOptions {
   readonly meters: RunnerMeters
   readonly evidence: JobEvidence
   /** Called when the pod of a node begins to go during the run. */
-  readonly onPodLeaving?: (node: string, pod: Pod) => void
+  readonly onPodLeaving?: OnPodLeaving
   /** Aborted when this process has to end. It then lifts its faults and judges the run so far. */
   readonly stop: AbortSignal
 }
@@ -251,7 +253,9 @@ function statusOfRefusal(error: unknown, stop: AbortSignal): RunnerStatus {
 async function openTarget(given: RunInput, secrets: Secrets, parts: RunParts, before?: 'kernel' | 'userspace') {
   const { api, agentPort, signal, stop } = parts
   const { namespace = '' } = parts.name
-  const pods = new PodAddresses(api, namespace, given.expanded, parts.onPodLeaving)
+  const pods = selectsPods(given.testnet.spec)
+    ? new SelectedPods({ api, namespace, given, ...secrets, onLeaving: parts.onPodLeaving })
+    : new PodAddresses(api, namespace, given.expanded, parts.onPodLeaving)
   await pods.start(signal)
   return { pods, ...(await clusterTarget({ api, namespace, given, secrets, pods, agentPort, signal, stop, before })) }
 }
@@ -309,6 +313,7 @@ async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts:
           testnet: given.testnet,
           runner: { namespace: name.namespace, name: holder },
           prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}`,
+          ...(pods instanceof SelectedPods && { selectedUrl: node => pods.urlOf(node) }),
           onPod: (id, pod) => pods.images.note(id, pod),
           endsBy,
           signal,

@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { selectsPods } from '../../api/pod-members.ts'
+import { type PodMember, selectsPods } from '../../api/pod-members.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type Testnet, testnetDocument } from '../../api/testnet.ts'
 import type { FaultSpec } from '../../chaos/experiment/schema.ts'
@@ -37,6 +37,8 @@ export interface RunInput {
   readonly testnet: Testnet
   /** Whether its clients connect without relays. */
   readonly direct: boolean
+  /** The nodes of a testnet that selects pods. */
+  readonly members: readonly PodMember[]
   readonly testnetUid: string
   /** Generation of the Testnet when this runner started. */
   readonly testnetGeneration: number | undefined
@@ -64,7 +66,9 @@ async function readTestnet(
   name: ObjectName,
   planned: NonNullable<ExperimentStatus['plan']>['testnet'],
   signal: AbortSignal,
-): Promise<Pick<RunInput, 'testnet' | 'expanded' | 'direct' | 'testnetUid' | 'testnetGeneration' | 'startedAt'>> {
+): Promise<
+  Pick<RunInput, 'testnet' | 'expanded' | 'direct' | 'members' | 'testnetUid' | 'testnetGeneration' | 'startedAt'>
+> {
   const found = await api.get(testnets, name, signal)
   const isPlanned = planned?.spec !== undefined && planned.uid === found.metadata.uid
   const checked = checkStored(isPlanned ? { ...found, spec: tryParseJson(planned.spec) } : found)
@@ -79,6 +83,7 @@ async function readTestnet(
     testnet: document,
     expanded: expand(document, genesis),
     direct: connectsDirectly(shared),
+    members: found.status?.members ?? [],
     testnetUid: metadata.uid ?? '',
     testnetGeneration: metadata.generation,
     startedAt: madeAt(checked.valid),

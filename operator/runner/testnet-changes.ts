@@ -28,7 +28,7 @@ export function changesSince(
   { metadata, spec, status }: StoredTestnet,
 ): Change[] {
   if (metadata.generation === generation || isUnchanged(metadata.generation, status)) return []
-  const { valid } = checkStored({ metadata, spec })
+  const { valid } = checkStored({ metadata, spec, ...(status && { status }) })
   const whole: Change = { node: metadata.name, change: valid?.spec.suspend ? 'suspended' : 'reconfigured' }
   if (!valid || valid.spec.suspend) return [whole]
   const now = placements(testnetDocument(valid)).map(({ name }) => name)

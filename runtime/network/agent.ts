@@ -111,6 +111,11 @@ export class Agent {
     return this.#options.primitives()
   }
 
+  /** Whether it has no rows and no work. */
+  get isIdle(): boolean {
+    return this.#reported.length === 0 && this.#waiting === 0
+  }
+
   /** Stops the agent, and resolves when it runs no more tools. Rows stay in force until their leases end. */
   async stop(): Promise<void> {
     this.#stopped = true

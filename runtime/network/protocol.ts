@@ -6,13 +6,18 @@
 //   GET    /experiments/:experiment         its rows, ended ones too, with their counters    -> Report
 //   DELETE /experiments/:experiment         ends it for good: later rows are refused         -> Report
 //   PUT    /gate                            lets the sidecar hold its client's peers (gate.ts)
+//   POST   /signal                          signals the node's container in a selected pod   -> ContainerReport
+//   PUT    /frozen                          extends the lease of a SIGSTOP                   -> whether there was one
+//   DELETE /frozen                          continues the container                          -> the same
 //   GET    /preflight                       results of the last preflight                    -> Preflight
 //   POST   /preflight                       runs the preflight again                         -> Preflight
 //
 // /healthz and /metrics need no token.
+
 import { z } from 'zod'
 import type { Link } from '../../api/link.ts'
 import { linkRowSchema } from '../../api/node-config.ts'
+import { stopSignals } from '../../api/node-exit.ts'
 import { parseAddress } from './address.ts'
 import type { LinkCount } from './kernel-rules.ts'
 import { MAX_AGENT_ROWS } from './limits.ts'
@@ -66,6 +71,25 @@ export const rowsSchema = z.strictObject({
 export const leaseSchema = z.strictObject({ until: moment })
 
 export const gateSchema = z.strictObject({ ports: z.array(z.int().min(1).max(65_535)).min(1).max(256) })
+
+export const frozenLeaseSchema = z.strictObject({ leaseMs: z.int().positive() })
+/** `id` is the container's in the status of its pod. SIGSTOP lasts as long as its lease, and any other signal ends it. */
+export const containerOrderSchema = frozenLeaseSchema.extend({
+  id: z.string().max(128),
+  signal: z.enum(['SIGSTOP', 'SIGKILL', ...stopSignals]),
+})
+export type ContainerOrder = z.infer<typeof containerOrderSchema>
+
+export interface ContainerReport {
+  /** 0 when the container had already ended. */
+  readonly processes: number
+  /** The mount points in which they had files open for writing. */
+  readonly writesTo: readonly string[]
+  /** How many threads SIGSTOP did not stop. */
+  readonly runningThreads?: number
+  /** Whether the first process has a handler for the signal. */
+  readonly isHandled?: boolean
+}
 
 /** A pod in the caller's namespace. */
 export interface PodReference {

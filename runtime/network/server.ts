@@ -14,7 +14,16 @@ import { LeaseRefused, type RunClaim } from './leases.ts'
 import { MAX_AGENT_REQUEST_BYTES } from './limits.ts'
 import { AgentMeters } from './metrics.ts'
 import { PackedClasses } from './packed-classes.ts'
-import { gateSchema, leaseSchema, type PodReference, rowsSchema } from './protocol.ts'
+import {
+  type ContainerOrder,
+  type ContainerReport,
+  containerOrderSchema,
+  frozenLeaseSchema,
+  gateSchema,
+  leaseSchema,
+  type PodReference,
+  rowsSchema,
+} from './protocol.ts'
 import { ForeignScheduler } from './schedulers.ts'
 
 /** A runner may have a request under way for each fault in each pod of the machine. */
@@ -32,6 +41,12 @@ export interface AgentRequest {
 
 export interface AgentAdmitted {
   readonly agent: Agent
+  /** Present for a pod without a supervisor. */
+  readonly container?: {
+    send(order: ContainerOrder): Promise<ContainerReport>
+    renew(leaseMs: number): boolean
+    thaw(): boolean
+  }
   /** The caller's experiments have this name, or begin with it and a dot. */
   readonly run: string
   /** The absolute end of the run, milliseconds since the epoch. */
@@ -71,9 +86,9 @@ function agentApp(options: ServerOptions): Express {
     if (!POD_NAME.test(name) || !POD_UID.test(uid))
       throw new HttpError('not-found', 'no pod can have this name and uid')
     const admitted = await options.admit({ token, pod: { name, uid }, changes: !['GET', 'DELETE'].includes(method) })
-    const { agent, run, notAfter } = admitted
+    const { agent, container, run, notAfter } = admitted
     const experiment = String(params.experiment ?? run)
-    response.locals = { agent, claim: { experiment, notAfter } }
+    response.locals = { agent, container, claim: { experiment, notAfter } }
     if (!EXPERIMENT.test(experiment)) throw new HttpError('not-found', 'no experiment can have this name')
     if (!`${experiment}.`.startsWith(`${run}.`)) throw new HttpError('forbidden', `the token is for the run ${run}`)
     next()
@@ -102,6 +117,13 @@ function podRoutes(admit: RequestHandler, { retry }: ServerOptions): Router {
   route('/gate')
     .put(answering((agent, { notAfter }, body) => agent.gate(checked(gateSchema, body).ports, notAfter)))
     .all(onlyMethods('PUT'))
+  route('/signal')
+    .post(onContainer((container, body) => container.send(checked(containerOrderSchema, body))))
+    .all(onlyMethods('POST'))
+  route('/frozen')
+    .put(onContainer((container, body) => container.renew(checked(frozenLeaseSchema, body).leaseMs)))
+    .delete(onContainer(container => container.thaw()))
+    .all(onlyMethods('PUT', 'DELETE'))
   route('/experiments/:experiment')
     .get(answering((agent, claim) => agent.report(claim)))
     .put(answering((agent, claim, body) => agent.put(claim, checked(rowsSchema, packed.expand(body)))))
@@ -117,6 +139,15 @@ function podRoutes(admit: RequestHandler, { retry }: ServerOptions): Router {
 function answering(act: (agent: Agent, claim: RunClaim, body: unknown) => unknown): RequestHandler {
   return async ({ body }, response) =>
     response.json((await act(response.locals.agent, response.locals.claim, body)) ?? {})
+}
+
+function onContainer(
+  act: (container: NonNullable<AgentAdmitted['container']>, body: unknown) => unknown,
+): RequestHandler {
+  return async ({ body }, response) => {
+    if (!response.locals.container) throw new HttpError('forbidden', 'only its supervisor signals the node in this pod')
+    response.json(await act(response.locals.container, body))
+  }
 }
 
 function checked<T extends z.ZodType>(schema: T, body: unknown): z.output<T> {

@@ -15,7 +15,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{/* An agent reads single objects, to follow the owners of a caller's pod and of the pod that it names. */}}
 {{- define "trellis.agentRules" -}}
 - apiGroups: ['']
-  resources: [pods]
+  resources: [pods, namespaces]
   verbs: [get]
 - apiGroups: [batch]
   resources: [jobs]

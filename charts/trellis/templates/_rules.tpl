@@ -86,6 +86,13 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
   resources: [pods]
   # delete: faults that kill pods. patch: faults that replace their images.
   verbs: [list, watch, delete, patch]
+# For pods that a Testnet selects: whether their namespace has opted in, and the addresses at which their peers dial them.
+- apiGroups: ['']
+  resources: [namespaces]
+  verbs: [get]
+- apiGroups: ['']
+  resources: [services]
+  verbs: [list]
 # For the reason why a kubelet ends a container.
 - apiGroups: [events.k8s.io]
   resources: [events]

@@ -93,7 +93,8 @@ spec:
             capabilities:
               drop: [ALL]
               # To open the network namespace of another user's process, to enter it, and to write its rules.
-              add: [SYS_PTRACE, SYS_ADMIN, NET_ADMIN]
+              # KILL is for pauses, kills and restarts in the pods that a Testnet selects.
+              add: [SYS_PTRACE, SYS_ADMIN, NET_ADMIN, KILL]
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: state

@@ -91,7 +91,9 @@ async function main(): Promise<void> {
   const evidence = jobEvidence(result, (over, record, signal) => podLogsOfRun(cluster(), over, record, signal, former))
   await runStored({
     evidence,
-    ...(result && { onPodLeaving: (node, pod) => void saveLog(cluster(), { node, pod }, former) }),
+    ...(result && {
+      onPodLeaving: (node, pod, container) => void saveLog(cluster(), { node, pod, container }, former),
+    }),
     api,
     name,
     uid,

@@ -1,0 +1,56 @@
+// What the spec and the status of a pod that others have made mean for a run. Pure.
+import type { FaultTraits } from '../../../chaos/model/traits.ts'
+import { NODE_CONTAINER } from '../../build/stateful-set.ts'
+import type { Pod, Service } from '../../runtime/resource.ts'
+import type { ContainerEnd } from '../pod-history.ts'
+
+/** Returns the pod with only the container of its node, under the name that it has in our pods. The functions below take this. */
+export function asNodePod(pod: Pod, container: string | undefined): Pod {
+  const only = <T extends { name: string }>(all: readonly T[] = []): T[] =>
+    all.flatMap(each => (each.name === container ? { ...each, name: NODE_CONTAINER } : []))
+  return {
+    ...pod,
+    spec: { ...pod.spec, containers: only(pod.spec?.containers) },
+    status: { ...pod.status, initContainerStatuses: [], containerStatuses: only(pod.status?.containerStatuses) },
+  }
+}
+
+/** Returns whether the data outlasts the container or the pod. `writesTo`: the mounts in which the node had files open. */
+export function dataAfter(takes: 'process' | 'pod', { spec }: Pod, writesTo: readonly string[] = []): 'kept' | 'lost' {
+  const mounts = (spec?.containers[0]?.volumeMounts ?? []).flatMap(({ name, mountPath, readOnly }) => {
+    const volume = spec?.volumes?.find(each => each.name === name)
+    if (readOnly || !volume || volume.configMap || volume.secret || volume.projected || volume.downwardAPI) return []
+    const isWritten = writesTo.includes(mountPath.replace(/\/$/, ''))
+    if (!isWritten && /^\/(tmp|run|dev\/shm|var\/(log|run|tmp))\/?$/.test(mountPath)) return []
+    return { isWritten, lasts: takes === 'process' || !(volume.emptyDir ?? volume.ephemeral) }
+  })
+  const written = mounts.filter(({ isWritten }) => isWritten)
+  const candidates = written.length > 0 || writesTo.includes('/') ? written : mounts
+  return candidates.some(({ lasts }) => lasts) ? 'kept' : 'lost'
+}
+
+/** Whether an end came from outside, also without an event that says so: a kubelet drops events when a pod has many. */
+export function isOutsideEnd({ exitCode, reason = 'Error' }: ContainerEnd, { spec }: Pod): boolean {
+  const { livenessProbe, startupProbe } = spec?.containers[0] ?? {}
+  const isSignalled = exitCode === 137 || exitCode === 143 || (exitCode === 0 && Boolean(livenessProbe ?? startupProbe))
+  return isSignalled || (reason !== 'Error' && reason !== 'Completed')
+}
+
+export const deletesPods = ({ process, ends }: FaultTraits): boolean => process === 'kill' && ends === 'by-itself'
+
+/** Returns why Kubernetes would not bring the node back after the fault, with the fix. */
+export function whyPermanent(traits: FaultTraits, { metadata, spec }: Pod): string | undefined {
+  if (deletesPods(traits))
+    return metadata.ownerReferences?.some(({ controller, kind }) => controller && kind !== 'Job' && kind !== 'Node')
+      ? undefined
+      : `no controller would replace pod ${metadata.name}: remove \`how: pod\``
+  const policy = spec?.containers[0]?.restartPolicy ?? spec?.restartPolicy ?? 'Always'
+  return (traits.process === 'kill' && policy === 'Never') || (traits.process === 'restart' && policy !== 'Always')
+    ? `pod ${metadata.name} has \`restartPolicy: ${policy}\`, so it would stay down: use \`pause\`, or set \`Always\``
+    : undefined
+}
+
+export function isBehind({ spec }: Service, { metadata }: Pod): boolean {
+  const wanted = Object.entries(spec?.selector ?? {})
+  return wanted.length > 0 && wanted.every(([label, value]) => metadata.labels?.[label] === value)
+}

@@ -1,0 +1,268 @@
+// Follows the pods that a Testnet selects during a run, and tells the crashes of their clients from the acts of Kubernetes.
+import { describeExit, LAST_WORDS_LINES, type ProcessExit } from '../../../api/node-exit.ts'
+import { AIM_EVERY_MS, ATTACH_ALLOWED, ATTACH_LABEL, type PodMember } from '../../../api/pod-members.ts'
+import { changeAt } from '../../../chaos/history/interruptions.ts'
+import { type Interruption, MAX_NODE_ERRORS } from '../../../chaos/journal/record.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+import { followPods, isLivePod, isOptedIn, livePodsOf, nodeContainerName } from '../../attach/members.ts'
+import { aimObserver, confirmSilenceAt } from '../../attach/observer-calls.ts'
+import type { Api } from '../../runtime/api.ts'
+import { Informer } from '../../runtime/informer.ts'
+import { type Event, objectPath, type Pod, resources, type Service } from '../../runtime/resource.ts'
+import { conditionOf, isReady, isTerminating, nodeContainer } from '../../testnet/pods.ts'
+import { inUrl, type NodePods, type OnPodLeaving, PodAddresses, podAddressOf } from '../pod-addresses.ts'
+import { type ContainerEnd, newEndsOf, PodHistory, reasonAt } from '../pod-history.ts'
+import { PodImages } from '../pod-images.ts'
+import { InvalidInputError, type RunInput } from '../stored.ts'
+import { asNodePod, dataAfter, isBehind, isOutsideEnd } from './pod-facts.ts'
+import type { ServiceRoute } from './service-links.ts'
+
+/** The event in which a kubelet says that it ends a container may arrive this long after that end. */
+const EVENT_WITHIN_MS = 2_000
+const LOG_WITHIN_MS = 5_000
+const MAX_SERVICES = 2_000
+
+export interface SelectedPodsOptions {
+  readonly api: Api
+  readonly namespace: string
+  readonly given: Pick<RunInput, 'testnet' | 'expanded' | 'members'>
+  readonly adminToken: string
+  readonly onLeaving?: OnPodLeaving | undefined
+}
+
+/** An end of a container that the experiment has asked for. */
+export interface AskedEnd {
+  readonly id: string
+  readonly at: number
+  sent: NonNullable<ProcessExit['sent']>
+  /** Follows the reason in the record. */
+  remark?: string
+  readonly interruption: Interruption
+}
+
+export class SelectedPods implements NodePods {
+  readonly images = new PodImages()
+  readonly history = new PodHistory((node, pod) => dataAfter('pod', pod, this.writesTo.get(node)))
+  readonly observers: PodAddresses
+  /** The lifecycle keeps these three, by node. */
+  readonly writesTo = new Map<string, readonly string[]>()
+  readonly asked = new Map<string, AskedEnd>()
+  readonly frozen = new Map<string, { readonly id: string; readonly renewals: NodeJS.Timeout; isKill: boolean }>()
+  readonly #options: SelectedPodsOptions
+  readonly #informer: Informer<Pod>
+  readonly #pods = new Map<string, Pod>()
+  readonly #listeners = new Set<(node: string) => void>()
+  readonly #noted: Interruption[] = []
+  /** By node, why the kubelet is ending its container. */
+  readonly #killings = new Map<string, Interruption['reasons'][number]>()
+  readonly #unready = new Map<string, Interruption>()
+  #members: readonly PodMember[]
+  #services: readonly Service[] = []
+  #explained: Promise<unknown> = Promise.resolve()
+
+  constructor(options: SelectedPodsOptions) {
+    const { api, namespace, given } = options
+    this.#options = options
+    this.#members = given.members
+    this.observers = new PodAddresses(api, namespace, given.expanded)
+    this.#informer = new Informer<Pod>(api, resources.pods, {
+      selection: { namespace },
+      onChange: ({ object }) => void (this.#informer.hasSynced && this.#follow(object)),
+    })
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    const { api, namespace } = this.#options
+    await this.checkConsent(signal)
+    const events: Informer<Event> = new Informer<Event>(api, resources.events, {
+      selection: { namespace, fieldSelector: 'reason=Killing' },
+      onChange: ({ kind, object: { regarding, note } }) => {
+        const node = this.#members.find(({ uid }) => uid === regarding?.uid)?.name
+        if (node && kind !== 'deleted' && events.hasSynced && regarding?.fieldPath?.includes(`{${this.#nameIn(node)}}`))
+          this.#killings.set(node, reasonAt(Date.now(), 'Killing', note))
+      },
+    })
+    void events.run(signal)
+    void this.#informer.run(signal)
+    this.#services = (await api.page(resources.services, { namespace }, MAX_SERVICES, undefined, signal)).items
+    await Promise.all([this.observers.start(signal), unlessAborted(this.#informer.synced, signal)])
+    this.#follow()
+    this.onChange(node => this.#aim(node))
+    const timer = setInterval(() => {
+      for (const { name } of this.#members) this.#aim(name)
+      this.#noteUnready(Date.now())
+    }, AIM_EVERY_MS)
+    signal.addEventListener('abort', () => clearInterval(timer))
+  }
+
+  /** @throws InvalidInputError unless the namespace has opted in */
+  async checkConsent(signal: AbortSignal): Promise<void> {
+    const { api, namespace: name } = this.#options
+    if (!isOptedIn(await api.get(resources.namespaces, { name }, signal)))
+      throw new InvalidInputError(
+        `namespace ${name} has not opted in: give it the label ${ATTACH_LABEL}=${ATTACH_ALLOWED}`,
+      )
+  }
+
+  /** Returns the node's live pod, as `asNodePod` does. */
+  podOf(node: string): Pod | undefined {
+    const pod = this.#pods.get(node)
+    return pod && asNodePod(pod, this.#nameIn(node))
+  }
+
+  of(node: string) {
+    const pod = this.#pods.get(node)
+    return pod && podAddressOf(pod)
+  }
+
+  urlOf(node: string): string {
+    return `http://${inUrl(this.of(node)?.ip ?? `${node}.invalid`)}:${this.groupOf(node).pods!.port}`
+  }
+
+  groupOf(node: string) {
+    const { group } = this.#members.find(({ name }) => name === node)!
+    return this.#options.given.testnet.spec.groups.find(({ name }) => name === group)!
+  }
+
+  onChange(listener: (node: string) => void): void {
+    this.#listeners.add(listener)
+  }
+
+  get routes(): ServiceRoute[] {
+    return this.#services.flatMap(service => {
+      const [{ name }, host] = [service.metadata, service.spec?.clusterIP]
+      const behind = this.#informer.store.list().filter(pod => isLivePod(pod) && isBehind(service, pod))
+      const nodes = [...this.#pods].flatMap(([node, pod]) => (isBehind(service, pod) ? node : []))
+      return host && host !== 'None' && nodes.length > 0 ? { name, host, nodes, isShared: behind.length > 1 } : []
+    })
+  }
+
+  /** Those that `history` does not have. To a new observer, its node looks like a new process. */
+  get interruptions(): Interruption[] {
+    const { interruptions, exits } = this.observers.history
+    const gaps = [...interruptions, ...exits.map(({ node, at }) => ({ node, from: at, to: at }))]
+    const unobserved = gaps.map(({ node, from, to }): Interruption => {
+      const reasons = [reasonAt(from, 'ObserverLost', 'the pod that observes it did not run')]
+      return { node, from, to, isRunning: true, reasons }
+    })
+    return [...unobserved, ...this.#noted]
+  }
+
+  /** Resolves when all ends so far are in the history. */
+  async settle(): Promise<void> {
+    await this.#explained
+  }
+
+  /** Lets the observer look for the effect of a fault. If there is none, its samples show that. Never rejects. */
+  async expectSilence(node: string, hasEnded: boolean): Promise<void> {
+    const [host, { adminToken }] = [this.observers.of(node)?.ip, this.#options]
+    if (host) await confirmSilenceAt({ host, adminToken }, hasEnded).catch(() => {})
+  }
+
+  #aim(node: string): void {
+    const [host, { adminToken }] = [this.observers.of(node)?.ip, this.#options]
+    if (host) aimObserver({ host, adminToken }, { by: 'runner', node, pod: this.of(node) }).catch(() => {})
+  }
+
+  #nameIn(node: string, pod = this.#pods.get(node)): string | undefined {
+    return pod && nodeContainerName(this.groupOf(node).pods!, pod)
+  }
+
+  #note(interruption: Interruption): Interruption {
+    if (this.#noted.length < MAX_NODE_ERRORS / (interruption.isRequested ? 4 : 2)) this.#noted.push(interruption)
+    return interruption
+  }
+
+  #follow(changed?: Pod): void {
+    const [{ groups }, all, now] = [this.#options.given.testnet.spec, this.#informer.store.list(), Date.now()]
+    this.#members = followPods(this.#members, groups, all)
+    const live = new Map(groups.flatMap(group => livePodsOf(group, all)).map(pod => [pod.metadata.uid, pod]))
+    for (const { name: node, uid } of this.#members) {
+      const [before, pod, address] = [this.#pods.get(node), live.get(uid), this.of(node)]
+      live.delete(uid)
+      if (before === pod) continue
+      const view = (of: Pod): Pod => asNodePod(of, this.#nameIn(node, of))
+      const next = before && [pod, changed].find(each => each?.metadata.uid === before.metadata.uid)
+      const isTaken = next && (isTerminating(next) || next.status?.reason || isDisrupted(next))
+      for (const end of next && !isTaken ? newEndsOf(view(before), view(next)) : [])
+        this.#explained = Promise.all([this.#explained, this.#explain(node, next!, end, now)])
+      if (before && next !== pod && next) this.history.see(node, view(next), now)
+      this.history.see(node, pod && view(pod), now)
+      if (pod) this.images.note(node, view(pod))
+      if (before && before.metadata.uid !== pod?.metadata.uid) {
+        this.#options.onLeaving?.(node, before, this.#nameIn(node))
+        this.#killings.delete(node)
+      }
+      if (pod) this.#pods.set(node, pod)
+      else this.#pods.delete(node)
+      if (address?.ip !== this.of(node)?.ip || address?.uid !== this.of(node)?.uid)
+        for (const listener of this.#listeners) listener(node)
+    }
+    for (const { metadata } of live.values()) {
+      const name = metadata.name.slice(-63)
+      if (!this.#noted.some(({ node }) => node === name)) this.#note(changeAt(now, name, 'joined'))
+    }
+  }
+
+  async #explain(node: string, pod: Pod, end: ContainerEnd, now: number): Promise<void> {
+    const container = this.#nameIn(node, pod)
+    const view = asNodePod(pod, container)
+    const asked = [this.asked.get(node)].find(each => each?.id === end.containerID)
+    // The kubelet gives whole seconds.
+    const from = Math.min(now, Date.parse(end.finishedAt ?? '') || now)
+    const at = Math.max(asked?.at ?? 0, Math.min(now - 1, from + 999))
+    // A node may take part in the chain while it shuts down.
+    if (asked) asked.interruption.from = Math.max(asked.at, from)
+    const previous = String(nodeContainer(view)?.state?.terminated?.containerID !== end.containerID)
+    const query = { container, previous, tailLines: String(LAST_WORDS_LINES) }
+    const [path, signal] = [objectPath(resources.pods, pod.metadata, 'log'), AbortSignal.timeout(LOG_WITHIN_MS)]
+    const log = this.#options.api.text({ method: 'GET', path, query, signal }).catch(() => end.message ?? '')
+    const [output] = await Promise.all([log, pause(EVENT_WITHIN_MS)])
+    const killing = this.#killings.get(node)
+    this.#killings.delete(node)
+    const { exitCode: code, reason = 'Unknown' } = end
+    const taken = {
+      node,
+      to: now,
+      takes: 'process',
+      data: dataAfter('process', view, this.writesTo.get(node)),
+    } as const
+    const reasons = [...(killing ? [killing] : []), reasonAt(at, reason, `its container ended with exit code ${code}`)]
+    const isKilled = code === 137 && asked?.sent.includes('SIGKILL')
+    if (asked ? !isKilled && (killing || code === 137) : killing || isOutsideEnd(end, view))
+      return void this.#note({ ...taken, from: Math.min(from, killing?.at ?? from), reasons })
+    const exit = describeExit({
+      ...{ at, output, code: isKilled ? null : code, signal: isKilled ? 'SIGKILL' : null },
+      ...(asked && { sent: asked.sent.filter(each => isKilled || each !== 'SIGKILL'), tookMs: at - asked.at }),
+      ...(this.groupOf(node).client?.exec?.cleanExitCodes?.includes(code) && { hasCleanCode: true }),
+    })
+    const told = asked && { askedBy: 'experiment' as const, reason: exit.reason + (asked.remark ?? '') }
+    this.history.addExits(node, [{ ...exit, ...told }])
+    // The crash is the client's, but the loss of its data is not.
+    if (!asked && taken.data === 'lost') this.#note({ ...taken, from: now, isRequested: true, reasons })
+  }
+
+  /**
+   * Notes when Services hide a running node because it is not ready. A single one can still dial the others, so only the delay of
+   * its probe counts. Several cannot reach each other for as long as it lasts.
+   */
+  #noteUnready(now: number): void {
+    const hiding = this.#services.filter(({ spec }) => !spec?.publishNotReadyAddresses)
+    const hidden = this.#members.flatMap(({ name: node }) => {
+      const pod = this.frozen.has(node) ? undefined : this.podOf(node)
+      const service = pod && nodeContainer(pod)?.state?.running && !isReady(pod) && hiding.find(it => isBehind(it, pod))
+      if (!service) this.#unready.delete(node)
+      return service ? { node, service, probe: pod.spec?.containers[0]?.readinessProbe } : []
+    })
+    for (const { node, service, probe: { initialDelaySeconds = 0, periodSeconds = 10 } = {} } of hidden) {
+      const message = `Service ${service.metadata.name} lacks \`publishNotReadyAddresses\``
+      const terms = { isRequested: true, isRunning: true, from: now - AIM_EVERY_MS, to: now } as const
+      const begin = () => this.#note({ node, ...terms, reasons: [reasonAt(now, 'NotReady', message)] })
+      const wait = this.#unready.getOrInsertComputed(node, begin)
+      if (hidden.length > 1 || now - wait.from <= (initialDelaySeconds + 2 * periodSeconds) * 1_000) wait.to = now
+    }
+  }
+}
+
+const isDisrupted = (pod: Pod): boolean => conditionOf(pod, 'DisruptionTarget')?.status === 'True'
