@@ -147,7 +147,7 @@ search:
 # The net agents, one on each machine, which inject faults into the kernel (docs/guides/kubernetes/real-packets.md).
 agent:
   # -- Installs them. Clients then connect directly, also over UDP, and faults act on real packets. An agent runs as root with the
-  # machine's processes and the capabilities SYS_ADMIN, SYS_PTRACE and NET_ADMIN. The pods of testnets need no privileges.
+  # machine's processes and the capabilities SYS_ADMIN, SYS_PTRACE, NET_ADMIN and KILL. The pods of testnets need no privileges.
   enabled: false
   # -- An existing namespace that admits privileged pods. When empty, the chart creates `<fullname>-agents`. `imagePullSecrets` must
   # exist there too.

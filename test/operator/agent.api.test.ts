@@ -68,9 +68,9 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('n
   const tokenBelow = async (name: string, owner?: KubeObject, serviceAccountName = 'runner') =>
     tokenOf(await pod(name, owner, { serviceAccountName }), serviceAccountName)
 
-  async function runner(name: string, status: object = {}, lastsMs = 600_000) {
+  async function runner(name: string, status: object = {}, lastsMs = 600_000, testnet = 'net') {
     const faults = [{ name: 'cut', duration: '10s', partition: { shape: 'halves' } }]
-    const experiment = await create(experiments, name, { spec: { testnet: 'net', faults } })
+    const experiment = await create(experiments, name, { spec: { testnet, faults } })
     const plan = { seed: 'a', endsBy: new Date(Date.now() + lastsMs).toISOString(), faults: [] }
     await api.send({
       method: 'PATCH',
@@ -160,6 +160,57 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('n
     ],
   ])('refuse a pod %s', async (_, make, says) => {
     await expect(target(await make())).rejects.toThrow(says)
+  })
+
+  describe('for a Testnet that selects pods', () => {
+    let selecting: AgentCaller
+    const merge = (path: string, body: object) =>
+      api.send({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body, signal: never })
+    const optIn = (namespace: string, value: string | null) =>
+      merge(`/api/v1/namespaces/${namespace}`, { metadata: { labels: { 'trellis.dev/attach': value } } })
+    const theirs = async (name: string, more: object = {}, own: object = { app: 'chain' }, namespace = 'lab') => {
+      const body = { metadata: { name, labels: own }, spec: { containers, nodeName: MACHINE, ...more } }
+      const { metadata } = (await post(collectionPath(resources.pods, namespace), body)) as unknown as KubeObject
+      return { name, uid: metadata.uid! }
+    }
+
+    beforeAll(async () => {
+      const pods = { labels: { app: 'chain' }, port: 26_657, container: 'main' }
+      const group = { name: 'a', role: 'validator', pods, client: { exec: { api: 'cometbft' } } }
+      await create(testnets, 'theirs', { spec: { chain: { protocol: 'exec' }, groups: [group] } })
+      selecting = await admission.callerOf((await runner('selecting', {}, 600_000, 'theirs')).token)
+      for (const namespace of ['lab', 'other']) await optIn(namespace, 'allowed')
+    })
+
+    test('admit only its own runner, and only while the namespace has opted in', async () => {
+      const chosen = await theirs('chain-0')
+      for (const value of [null, 'no']) {
+        await optIn('lab', value)
+        await expect(admission.targetOf(selecting, chosen)).rejects.toThrow('does not have the label')
+      }
+      await optIn('lab', 'allowed')
+      expect((await admission.targetOf(selecting, chosen)).metadata.name).toBe('chain-0')
+      await expect(admission.targetOf(caller, chosen)).rejects.toThrow(FOREIGN)
+    })
+
+    test.each<[string, Parameters<typeof theirs>, RegExp]>([
+      ['with other labels', ['shop', {}, { app: 'shop' }], /does not belong/],
+      ['of Trellis', ['ours', {}, { app: 'chain', ...labels }], /does not belong/],
+      ['in another namespace', ['far', {}, undefined, 'other'], /there is no pod lab/],
+      ['with hostNetwork', ['wide', { hostNetwork: true }], /network of its machine/],
+      ['with hostPID', ['deep', { hostPID: true }], /processes of its machine/],
+    ])('refuse a pod %s', async (_, made, says) => {
+      await expect(admission.targetOf(selecting, await theirs(...made))).rejects.toThrow(says)
+    })
+
+    test("signal only the node's container", async () => {
+      const both = [...containers, { name: 'proxy', image: 'any' }]
+      const chosen = await theirs('chain-1', { containers: both })
+      const containerStatuses = both.map(each => ({ ...each, containerID: `any://${each.name}` }))
+      await merge('/api/v1/namespaces/lab/pods/chain-1/status', { status: { containerStatuses } })
+      await admission.targetOf(selecting, chosen, 'any://main')
+      await expect(admission.targetOf(selecting, chosen, 'any://proxy')).rejects.toThrow('is not the container')
+    })
   })
 
   test('cannot read a Secret, list pods or change one', async () => {

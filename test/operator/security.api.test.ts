@@ -182,6 +182,25 @@ async function runnerOf(name: string, spec: object): Promise<Pod> {
   if (!(await handle(name).stored())) await create('developer', experiment(name, spec), {})
   return await handle(name).runner()
 }
+const asAdmin = (method: 'POST' | 'PATCH', path: string, body: object) =>
+  cluster.api.send({ method, path, body, signal: never, ...(method === 'PATCH' && { contentType: 'application/merge-patch+json' }) })
+/** Creates a pod of another application. No controller knows the kind of its owner. */
+async function foreignPod(name: string, isOwned: boolean, more: object = {}): Promise<void> {
+  const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Chain', name, uid: name, controller: isOwned }]
+  const spec = { containers: [{ name: 'main', image: 'any' }], ...more }
+  await asAdmin('POST', collectionPath(resources.pods, namespace), { metadata: { name, ownerReferences }, spec })
+}
+const deletes = (pod: string) => attempt(remove(RUNNER, resources.pods, pod), NOT_OURS)
+/** Makes the attempts while the namespace has opted in. The policy's answer for the owned pod shows when it knows that. */
+async function whileOptedIn(owned: string, attempts: () => Promise<boolean>[]): Promise<boolean[]> {
+  const label = async (value: string | null): Promise<void> => {
+    await asAdmin('PATCH', `/api/v1/namespaces/${namespace}`, { metadata: { labels: { 'trellis.dev/attach': value } } })
+    await expect.poll(() => deletes(owned), { timeout: 20_000 }).toBe(value !== null)
+  }
+  await Promise.all([foreignPod(owned, true), withRunner(() => [])])
+  await label('allowed')
+  return await Promise.all(attempts()).finally(() => label(null))
+}
 const withRunner = async (attempts: () => Promise<boolean>[]): Promise<boolean[]> => {
   await runnerOf('plain', { faults: [cut] })
   return await Promise.all(attempts())
@@ -414,6 +433,23 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
   'a runner: delete the pods of nodes in its namespace, or change their image': () =>
     withRunner(() =>
       [patch, remove].map(request => attempt(request(RUNNER, resources.pods, 'net-miners-0'), /denied/)),
+    ),
+  'a runner: delete a pod that a controller replaces, in a namespace with `trellis.dev/attach=allowed`': () =>
+    whileOptedIn('theirs-0', () => [deletes('theirs-0')]),
+  'a runner: change such a pod, or delete it without that label, without a controller or with `hostNetwork`': async () => {
+    await Promise.all([foreignPod('bare', false), foreignPod('on-host', true, { hostNetwork: true })])
+    const answers = await whileOptedIn('theirs-1', () => [
+      attempt(patch(RUNNER, resources.pods, 'theirs-1'), NOT_OURS),
+      attempt(remove(OPERATOR, resources.pods, 'theirs-1'), NOT_OURS),
+      ...['bare', 'on-host'].map(deletes),
+    ])
+    return [...answers, await deletes('theirs-1')]
+  },
+  'a runner: label its namespace, or delete a pod in another': () =>
+    withRunner(() =>
+      ([['PATCH', namespace], ['DELETE', 'default/pods/any']] as const).map(([method, path]) =>
+        attempt(apiAs(RUNNER).send({ method, path: `/api/v1/namespaces/${path}`, signal: never }), BY_ROLES),
+      ),
     ),
   'a runner: change other pods, the configuration of nodes, or other experiments': async () => {
     const { metadata } = await runnerOf('plain', { faults: [cut] })

@@ -1,4 +1,5 @@
 // Follows the pods that a Testnet selects during a run, and tells the crashes of their clients from the acts of Kubernetes.
+import { nodeEndpoints } from '../../../testnet/endpoints.ts'
 import { describeExit, LAST_WORDS_LINES, type ProcessExit } from '../../../api/node-exit.ts'
 import { AIM_EVERY_MS, ATTACH_ALLOWED, ATTACH_LABEL, type PodMember } from '../../../api/pod-members.ts'
 import { changeAt } from '../../../chaos/history/interruptions.ts'
@@ -117,7 +118,9 @@ export class SelectedPods implements NodePods {
   }
 
   urlOf(node: string): string {
-    return `http://${inUrl(this.of(node)?.ip ?? `${node}.invalid`)}:${this.groupOf(node).pods!.port}`
+    const [host, { name: group, pods }] = [inUrl(this.of(node)?.ip ?? `${node}.invalid`), this.groupOf(node)]
+    const ports = { host, http: 0, podUrl: `http://${host}:${pods!.port}` }
+    return nodeEndpoints(this.#options.given.testnet, { name: node, group }, ports).rpc!
   }
 
   groupOf(node: string) {

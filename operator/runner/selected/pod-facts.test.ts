@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest'
+import type { FaultTraits } from '../../../chaos/model/traits.ts'
+import type { Pod } from '../../runtime/resource.ts'
+import { dataAfter, isOutsideEnd, whyPermanent } from './pod-facts.ts'
+
+const podWith = (container: object, spec: object = {}, metadata: object = {}): Pod => ({
+  metadata: { name: 'a', ...metadata },
+  spec: { containers: [{ name: 'node', ...container }], ...spec },
+})
+const [empty, claim] = [{ emptyDir: {} }, { persistentVolumeClaim: { claimName: 'a' } }]
+
+test.each<[Record<string, object>, string[], string]>([
+  [{}, [], 'lost lost'],
+  [{ '/keys': { secret: {} }, '/tmp': empty }, [], 'lost lost'],
+  [{ '/tmp': empty }, ['/tmp'], 'kept lost'],
+  [{ '/config': empty }, ['/'], 'lost lost'],
+  [{ '/data': empty, '/keys': claim }, ['/data'], 'kept lost'],
+  [{ '/data/': claim }, ['/', '/data'], 'kept kept'],
+  [{ '/data': claim, '/config': empty }, [], 'kept kept'],
+])('with the mounts %j and writes to %j, the data after a container and a pod is: %s', (mounts, writesTo, expected) => {
+  const volumes = Object.entries(mounts).map(([name, source]) => ({ name, ...source }))
+  const pod = podWith({ volumeMounts: volumes.map(({ name }) => ({ name, mountPath: name })) }, { volumes })
+  expect(`${dataAfter('process', pod, writesTo)} ${dataAfter('pod', pod, writesTo)}`).toBe(expected)
+})
+
+test.each([
+  [2, 'Error', { livenessProbe: {} }, false],
+  [0, 'Completed', {}, false],
+  [0, 'Completed', { livenessProbe: {} }, true],
+  [137, 'Error', {}, true],
+  [1, 'OOMKilled', {}, true],
+  [128, 'StartError', {}, true],
+])('exit code %d (%s) of the container %j came from outside: %s', (exitCode, reason, container, expected) => {
+  expect(isOutsideEnd({ exitCode, reason }, podWith(container))).toBe(expected)
+})
+
+test.each<[FaultTraits, string, string | undefined, RegExp]>([
+  [{ process: 'pause' }, 'Never', undefined, /^$/],
+  [{ process: 'kill' }, 'Never', 'StatefulSet', /restartPolicy: Never/],
+  [{ process: 'kill' }, 'OnFailure', undefined, /^$/],
+  [{ process: 'restart', ends: 'by-itself' }, 'OnFailure', undefined, /restartPolicy: OnFailure/],
+  [{ process: 'kill', ends: 'by-itself' }, 'Always', undefined, /no controller/],
+  [{ process: 'kill', ends: 'by-itself' }, 'Always', 'ReplicaSet', /^$/],
+])('refuses %j under %s with the owner %s only if the node would stay down', (traits, restartPolicy, kind, says) => {
+  const pod = podWith({}, { restartPolicy }, { ownerReferences: kind && [{ kind, controller: true }] })
+  expect(whyPermanent(traits, pod) ?? '').toMatch(says)
+})
