@@ -183,9 +183,15 @@ async function runnerOf(name: string, spec: object): Promise<Pod> {
   return await handle(name).runner()
 }
 const asAdmin = (method: 'POST' | 'PATCH', path: string, body: object) =>
-  cluster.api.send({ method, path, body, signal: never, ...(method === 'PATCH' && { contentType: 'application/merge-patch+json' }) })
+  cluster.api.send({
+    method,
+    path,
+    body,
+    signal: never,
+    ...(method === 'PATCH' && { contentType: 'application/merge-patch+json' }),
+  })
 /** Creates a pod of another application. No controller knows the kind of its owner. */
-async function foreignPod(name: string, isOwned: boolean, more: object = {}): Promise<void> {
+async function createTheirPod(name: string, isOwned: boolean, more: object = {}): Promise<void> {
   const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Chain', name, uid: name, controller: isOwned }]
   const spec = { containers: [{ name: 'main', image: 'any' }], ...more }
   await asAdmin('POST', collectionPath(resources.pods, namespace), { metadata: { name, ownerReferences }, spec })
@@ -197,7 +203,7 @@ async function whileOptedIn(owned: string, attempts: () => Promise<boolean>[]): 
     await asAdmin('PATCH', `/api/v1/namespaces/${namespace}`, { metadata: { labels: { 'trellis.dev/attach': value } } })
     await expect.poll(() => deletes(owned), { timeout: 20_000 }).toBe(value !== null)
   }
-  await Promise.all([foreignPod(owned, true), withRunner(() => [])])
+  await Promise.all([createTheirPod(owned, true), withRunner(() => [])])
   await label('allowed')
   return await Promise.all(attempts()).finally(() => label(null))
 }
@@ -436,18 +442,24 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
     ),
   'a runner: delete a pod that a controller replaces, in a namespace with `trellis.dev/attach=allowed`': () =>
     whileOptedIn('theirs-0', () => [deletes('theirs-0')]),
-  'a runner: change such a pod, or delete it without that label, without a controller or with `hostNetwork`': async () => {
-    await Promise.all([foreignPod('bare', false), foreignPod('on-host', true, { hostNetwork: true })])
-    const answers = await whileOptedIn('theirs-1', () => [
-      attempt(patch(RUNNER, resources.pods, 'theirs-1'), NOT_OURS),
-      attempt(remove(OPERATOR, resources.pods, 'theirs-1'), NOT_OURS),
-      ...['bare', 'on-host'].map(deletes),
-    ])
-    return [...answers, await deletes('theirs-1')]
-  },
+  'a runner: change such a pod, or delete it without that label, without a controller or with `hostNetwork`':
+    async () => {
+      await Promise.all([createTheirPod('bare', false), createTheirPod('on-host', true, { hostNetwork: true })])
+      const answers = await whileOptedIn('theirs-1', () => [
+        attempt(patch(RUNNER, resources.pods, 'theirs-1'), NOT_OURS),
+        attempt(remove(OPERATOR, resources.pods, 'theirs-1'), NOT_OURS),
+        ...['bare', 'on-host'].map(deletes),
+      ])
+      return [...answers, await deletes('theirs-1')]
+    },
   'a runner: label its namespace, or delete a pod in another': () =>
     withRunner(() =>
-      ([['PATCH', namespace], ['DELETE', 'default/pods/any']] as const).map(([method, path]) =>
+      (
+        [
+          ['PATCH', namespace],
+          ['DELETE', 'default/pods/any'],
+        ] as const
+      ).map(([method, path]) =>
         attempt(apiAs(RUNNER).send({ method, path: `/api/v1/namespaces/${path}`, signal: never }), BY_ROLES),
       ),
     ),

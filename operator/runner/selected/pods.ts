@@ -1,11 +1,12 @@
 // Follows the pods that a Testnet selects during a run, and tells the crashes of their clients from the acts of Kubernetes.
-import { nodeEndpoints } from '../../../testnet/endpoints.ts'
+
 import { describeExit, LAST_WORDS_LINES, type ProcessExit } from '../../../api/node-exit.ts'
 import { AIM_EVERY_MS, ATTACH_ALLOWED, ATTACH_LABEL, type PodMember } from '../../../api/pod-members.ts'
 import { changeAt } from '../../../chaos/history/interruptions.ts'
 import { type Interruption, MAX_NODE_ERRORS } from '../../../chaos/journal/record.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+import { nodeEndpoints } from '../../../testnet/endpoints.ts'
 import { followPods, isLivePod, isOptedIn, livePodsOf, nodeContainerName } from '../../attach/members.ts'
 import { aimObserver, confirmSilenceAt } from '../../attach/observer-calls.ts'
 import type { Api } from '../../runtime/api.ts'

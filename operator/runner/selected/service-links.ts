@@ -1,7 +1,7 @@
 // A pod that dials a Service sees only the Service's address, which is translated outside its network. So the rules for a node
 // also name the Services that lead only to it. Behind a shared Service only the dialled end knows its peer. That suffices for
 // a cut, whose rules are at both ends, but any other fault would miss one direction.
-import type { LinkRow } from '../../../api/link.ts'
+import { type LinkRow, openLink } from '../../../api/link.ts'
 import type { FaultStore } from '../../../chaos/target/target.ts'
 
 export interface ServiceRoute {
@@ -24,7 +24,7 @@ export function throughServices(links: FaultStore<LinkRow>, routes: readonly Ser
       })
       const { shared, own = [] } = Object.groupBy(aliases, ({ name }) => (name.startsWith(SHARED) ? 'shared' : 'own'))
       // An open link only counts the packets.
-      const counting = shared && !same.link.drop ? [{ ...same, link: {}, peers: shared }] : []
+      const counting = shared && !same.link.drop ? [{ ...same, link: openLink, peers: shared }] : []
       return [{ ...same, peers: [...peers, ...own] }, ...counting]
     })
   return {

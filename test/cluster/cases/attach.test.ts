@@ -1,17 +1,26 @@
 // Attaches to a plain StatefulSet of CometBFT, as docs/guides/kubernetes/attach.md does.
 // @module-tag full
+import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { $ } from 'zx'
+import { judge } from '../../../chaos/verdict/judge.ts'
 import { clients } from '../../../clients/families/presets.ts'
+import { threadStates } from '../../../foundation/freeze.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { resources } from '../../../operator/runtime/resource.ts'
-import { installed } from '../chart.ts'
+import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
+import { expectResult } from '../../support/overload.ts'
+import { agentPods, installed, setAgents } from '../chart.ts'
 import { loadClient } from '../client-image.ts'
-import { list } from '../cluster-api.ts'
+import { create, list, remove } from '../cluster-api.ts'
+import { Experiments } from '../experiments.ts'
 import { untilNothingIsLeft } from '../leftovers.ts'
+import { insidePod } from '../pod-network.ts'
+import { crashAll, processesIn } from '../pod-processes.ts'
 import { type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { type Shell, shellIn } from '../typed.ts'
-import { notOurMachines } from '../under-test.ts'
+import { given, notOurMachines } from '../under-test.ts'
 
 const IMAGE = 'trellis.test/cometbft:attached'
 const EXAMPLE = 'examples/attach/pods'
@@ -24,6 +33,7 @@ if ('missing' in found) console.error(`attaching to pods is skipped: ${found.mis
 describe.skipIf('missing' in found)('pods that somebody else has made', () => {
   let space: TestNamespace
   let shell: Shell
+  let chaos: Experiments
   let testnet: RunningTestnet
   const trellis = async (line: string) => (await shell.type(`kubectl trellis ${line}`)).stdout
   const theirPods = () => list(resources.pods, space.name, 'app=comet')
@@ -34,7 +44,18 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     space = await TestNamespace.create('attach')
     shell = await shellIn(space.name)
     testnet = space.running('attached')
-    await shell.type(`PATH=${dirname(found.program)}:$PATH COMET_IMAGE=${IMAGE} ${EXAMPLE}/network.sh`)
+    chaos = new Experiments(testnet)
+    for (const name of NODES) {
+      const spec = { selector: { 'statefulset.kubernetes.io/pod-name': name }, ports: [{ port: 26_656 }] }
+      await create(resources.services, { metadata: { name, namespace: space.name }, spec })
+    }
+    // As in many charts, the peers dial one ClusterIP for each pod, and the pods have a liveness probe.
+    const probe =
+      '{ httpGet: { path: /health, port: 26657 }, periodSeconds: 4, failureThreshold: 7, terminationGracePeriodSeconds: 1 }'
+    const edits = `s/.comet:26656/:26656/; s#^\\( *\\)image: .image$#&\\n\\1livenessProbe: ${probe}#`
+    await shell.type(
+      `sed '${edits}' ${EXAMPLE}/network.sh | PATH=${dirname(found.program)}:$PATH COMET_IMAGE=${IMAGE} sh`,
+    )
     await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach=allowed`)
     await testnet.until('the first pod exists', 60_000, async () => (await theirPods()).length > 0)
     await trellis(`up ${EXAMPLE}/testnet.yaml`)
@@ -42,6 +63,7 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
   afterAll(async () => {
     await shell?.remove()
     await space?.remove()
+    await setAgents(false)
   })
 
   test('are shown by their own names, with their identities, logs and metrics', async () => {
@@ -53,6 +75,126 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     const metrics = `/api/v1/namespaces/${space.name}/pods/attached-validators-1:17402/proxy/metrics`
     const { stdout } = await shell.type(`kubectl get --raw ${metrics}`)
     expect(stdout).toMatch(/^trellis_node_head_height\{.*node="comet-1".*\} [1-9]/m)
+  })
+
+  const uidOf = async (index: number) => (await theirPods())[index]!.metadata.uid!
+  const pidOf = async (index: number) => (await processesIn(given.machines!, await uidOf(index))).at(-1)!.pid
+  const isFrozen = async (index: number) => threadStates(await pidOf(index)).includes('T')
+  const cut = { name: 'cut', duration: '8s', partition: { shape: 'halves' } }
+  const slow = { name: 'slow', duration: '8s', latency: { delay: '200ms' } }
+  const frozen = faultOn('comet-0', 'frozen', { duration: '10m', pause: {} })
+
+  async function expectNoTraces(): Promise<void> {
+    const read = 'nft list ruleset; tc qdisc | grep -v noqueue; ip -o link | grep trellis; true'
+    const inPod = async (index: number) =>
+      $`${(await insidePod(given.machines!, await uidOf(index)))!} sh -c ${read}`.text()
+    await expect
+      .poll(async () => (await Promise.all(NODES.keys().map(inPod))).join(''), { timeout: 60_000, interval: 2_000 })
+      .toBe('')
+  }
+
+  test('get no fault without an agent, and none that needs a supervisor', async () => {
+    await chaos.apply('refused', {
+      ...withoutWaiting,
+      faults: [cut, frozen, faultOn('comet-1', 'full', { disk: { full: true } })],
+    })
+    expect((await chaos.untilOver('refused')).message).toMatch(
+      /fault cut: .*--agents.*fault frozen: .*--agents.*fault full: .*supervisor/s,
+    )
+  })
+
+  test('pass delays, a partition, a pause, a kill and a restart, and keep no trace of them', async () => {
+    await setAgents(true)
+    const after = (name: string) => ({ when: { after: name, delay: '3s' } })
+    const faults = [
+      slow,
+      { ...cut, ...after('slow') },
+      faultOn('comet-0', 'pause', { ...after('cut'), pause: {} }),
+      { name: 'kill', ...after('pause'), duration: '4s', kill: {} },
+      faultOn('comet-2', 'restart', { when: { after: 'kill', delay: '15s' }, restart: {} }),
+    ]
+    const checks = [{ name: 'healthy', node: 'comet-3', request: { rpc: 'health' } }]
+    const record = await chaos.untilRecorded('sound', { faults, checks, heal: { within: '90s' } })
+    expectResult(judge(record), 'passed')
+    // Each link is delayed at both ends, also at the one that knows only a ClusterIP.
+    expect(record.windows[0]!.counters.map(({ links }) => links.length)).toEqual([3, 3, 3, 3])
+    expect(record.exits!.map(({ sent }) => sent!.join())).toEqual([...NODES.map(() => 'SIGKILL'), 'SIGTERM'])
+    expect(record.images).toMatchObject([{ image: IMAGE, digest: expect.stringContaining('sha256:') }])
+    await expectNoTraces()
+  })
+
+  test('run on when the runner and the agents are killed, and the experiment is deleted', async () => {
+    await chaos.apply('lost', { ...withoutWaiting, faults: [frozen, { ...slow, duration: '10m' }] })
+    await chaos.untilInForce('lost')
+    const pid = await pidOf(0)
+    expect(await isFrozen(0)).toBe(true)
+    await crashAll(
+      given.machines!,
+      [...(await chaos.runners('lost')), ...(await agentPods())].map(it => it.metadata.uid!),
+    )
+    await shell.type('kubectl delete chaosexperiment lost --wait=false')
+    await testnet.until('the node runs', 60_000, async () => !(await isFrozen(0)))
+    expect(await pidOf(0)).toBe(pid)
+    await expectNoTraces()
+  })
+
+  test('run on when their agent shuts down', async () => {
+    await chaos.apply('left', { ...withoutWaiting, faults: [frozen] })
+    await chaos.untilInForce('left')
+    for (const { metadata } of await agentPods()) await remove(resources.pods, metadata)
+    await testnet.until('the node runs', 20_000, async () => !(await isFrozen(0)))
+    await chaos.abort('left')
+    await chaos.untilOver('left')
+    await setAgents(true)
+  })
+
+  test('are not blamed for a liveness probe or a lost emptyDir, and are cut in a new pod', async () => {
+    const faults = [
+      { ...frozen, duration: '45s' },
+      { ...cut, duration: '45s' },
+      faultOn('comet-3', 'deleted', { at: '3s', kill: { how: 'pod' } }),
+    ]
+    const record = await chaos.untilRecorded('kubelet', { ...withoutWaiting, faults })
+    expect(judge(record).result).toBe('inconclusive')
+    expect(JSON.stringify(record.interruptions)).toContain('failed liveness probe')
+    expect(record.interruptions).toContainEqual(
+      expect.objectContaining({ node: 'comet-3', takes: 'pod', data: 'lost' }),
+    )
+    expect(record.exits!.filter(({ askedBy }) => !askedBy)).toEqual([])
+    const { counters } = record.windows.find(({ fault }) => fault === 'cut')!
+    expect(counters.find(({ node }) => node === 'comet-3')!.links).not.toEqual([])
+  })
+
+  test('can be released, but not killed, after their namespace has opted out', async () => {
+    await chaos.apply('withdrawn', {
+      ...withoutWaiting,
+      faults: [faultOn('comet-1', 'kill', { duration: '10m', kill: {} })],
+    })
+    await chaos.untilInForce('withdrawn')
+    const pid = await pidOf(1)
+    await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach-`)
+    await chaos.abort('withdrawn')
+    await chaos.untilOver('withdrawn')
+    const { windows } = await testnet.until('the run is recorded', 60_000, () =>
+      chaos.record('withdrawn').catch(() => undefined),
+    )
+    expect.soft([await pidOf(1), await isFrozen(1)]).toEqual([pid, false])
+    expect.soft(windows[0]!.failures[0]?.message).toContain('does not have the label')
+    await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach=allowed`)
+    await testnet.untilReady(180_000)
+  })
+
+  test('fail when a node cannot start after a kill', async () => {
+    // With this setting, a validator refuses to start if it has signed one of the last blocks.
+    const file = `/proc/${await pidOf(1)}/root/data/config/config.toml`
+    writeFileSync(
+      file,
+      readFileSync(file, 'utf8').replace('double_sign_check_height = 0', 'double_sign_check_height = 999'),
+    )
+    const faults = [faultOn('comet-1', 'kill', { kill: {} })]
+    const verdict = judge(await chaos.untilRecorded('planted', { faults, heal: { within: '30s' } }))
+    expectResult(verdict, 'failed')
+    expect(JSON.stringify(verdict.findings.find(({ id }) => id === 'crash'))).toMatch(/comet-1 .*exit code/)
   })
 
   test('are only detached by `down`', async () => {
