@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { timeoutsOf } from '../../../api/exec.ts'
 import { POD_PORTS } from '../../../api/pod-layout.ts'
 import { SUPERVISOR_PORT } from '../../../api/pod-supervisor.ts'
-import { isAmongScripts } from '../../../api/scripts.ts'
+import { isAmongScripts, isPathWord } from '../../../api/scripts.ts'
 import type { Testnet } from '../../../api/testnet.ts'
 import { observerConfigs } from '../../../clients/observer/listed/configs.ts'
 import { entrypointConfig } from '../../../clients/sidecar/entrypoint-config.ts'
@@ -14,9 +14,9 @@ import type { OtherBuild } from '../../../runtime/supervisor/command-line.ts'
 import { selectedPorts } from '../../../testnet/attached.ts'
 import { scriptPlace } from '../../../testnet/container-layout.ts'
 import { expand } from '../../../testnet/expand.ts'
-import { longestStartMs } from '../../../testnet/start-timeout.ts'
 import { LocalError } from '../../errors.ts'
 import { nativeTracer } from '../../program.ts'
+import { readyTimeoutMs } from '../../ready-timeout.ts'
 import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { cannotRunError } from '../../start-failure.ts'
@@ -91,7 +91,9 @@ export function composeSite(options: SiteOptions): NodeSite {
     const observers = observerConfigs(expanded, {
       dataDirOf,
       commandOf: (_, command) =>
-        command.map(word => (isAmongScripts(scripts, word) ? `${STATE_FOLDER}/${scriptPath(word)}` : word)),
+        command.map(word =>
+          isPathWord(word) && isAmongScripts(scripts, word) ? `${STATE_FOLDER}/${scriptPath(word)}` : word,
+        ),
       urlOf: node => `http://127.0.0.1:${selectedPorts(node)!.api}`,
     })
     return nodes.map(({ name }) => {
@@ -128,7 +130,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         const { reason } = handles.get((failed ?? node).name)!.status
         if (failed)
           throw cannotRunError(record.name, { ...failed, state: 'failed', reason }, programOutput(folder, failed.name))
-        if (Date.now() > began + longestStartMs(expanded)) return node
+        if (Date.now() > began + readyTimeoutMs(testnet)) return node
       }
     return undefined
   }
@@ -179,7 +181,7 @@ export function composeSite(options: SiteOptions): NodeSite {
       expanded = identified
       await project.putState(configFiles(expanded.nodes))
       const late = await findLate(async ({ name, address: { host, http } }) => {
-        const answer = fetch(`http://${host}:${http}/status`, { signal: AbortSignal.timeout(longestStartMs(expanded)) })
+        const answer = fetch(`http://${host}:${http}/status`, { signal: AbortSignal.timeout(readyTimeoutMs(testnet)) })
         return (await answer.then(it => it.text()).catch(() => '')).includes(
           `"peerId":${JSON.stringify(nodeOf(name)!.peerId)}`,
         )
