@@ -34,10 +34,9 @@ export async function withSelectedPods(
   const stored = { metadata: { name: testnet.metadata.name }, spec: { ...testnet.spec, groups } }
   const problem = selectionProblem(members, stored, pods)
   if (problem) throw new UsageError(`${problem.what} (${cluster.context}/${namespace})`, problem.fix)
-  return {
-    ...testnet,
-    spec: withMembers(stored, members).spec,
-  }
+  const { what, fix } = notOptedIn(namespace)
+  if (!isAllowed) throw new UsageError(`${what} ${listed(members.map(({ pod }) => pod))}`, fix)
+  return { ...testnet, spec: withMembers(stored, members).spec }
 }
 
 /** Returns a planned testnet as a cluster takes it. Its `count` remains, so the operator waits for as many pods. */
