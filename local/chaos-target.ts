@@ -71,7 +71,11 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
   return {
     nodes,
     fidelity: 'userspace',
-    reportsUsage: true,
+    reportsUsage: !hasAttachedNodes(record),
+    whyNoFault: ({ traits: { process }, targets, isTentative }) => {
+      const hit = record.nodes.filter(({ name }) => process && (isTentative || targets.includes(name)))
+      return hit.map(({ refusals }) => refusals?.[process === 'pause' ? 'pause' : 'end']).find(Boolean)
+    },
     ...nodeFaultStores(nodes),
     ...(!hasNamespaces(record) && !record.engine && { maintenance: ordersInFiles(folder) }),
     testnet: testnetFacts(

@@ -1,7 +1,9 @@
 // Where the nodes of a testnet on this machine run: as processes, or in the containers of an engine. The supervisor, the runner
 // and the commands are the same for both, because every site serves the ports of a node at the `address` of its record, and
 // writes its output to its log file.
+
 import type { ExpandedTestnet } from '../testnet/spec.ts'
+import type { AttachedNode, AttachedNodeOptions } from './attached/node.ts'
 import { Namespaces } from './network/namespaces.ts'
 import type { LinkCalls } from './network/protocol.ts'
 import { childHandle, type NodeReports, type SupervisedHandle } from './node-handle.ts'
@@ -17,6 +19,8 @@ export interface NodeSite {
   identified?(expanded: ExpandedTestnet): Promise<void>
   /** Returns the handle of a node, which works after `open`. */
   handle(node: NodeRecord, reports: NodeReports): SupervisedHandle
+  /** Returns a node that already runs, if the site knows more of it than its URL. */
+  attach?(options: AttachedNodeOptions): AttachedNode
   /** Passes on a call of a run about link rows. @throws Error with the reason */
   links(call: keyof LinkCalls, request: unknown): Promise<unknown>
   /** Notes that nobody waits for the testnet to be ready any more. */

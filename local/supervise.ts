@@ -129,6 +129,7 @@ async function chooseSite(options: SiteOptions): Promise<NodeSite> {
   if (!options.record.engine) return processSite(options)
   if ((options.record.testnet as Testnet).spec.compose)
     return (await import('./containers/compose/site.ts')).composeSite(options)
+  if (hasAttachedNodes(options.record)) return (await import('./containers/attached/site.ts')).attachedSite(options)
   return new (await import('./containers/images/site.ts')).ImageSite(options)
 }
 

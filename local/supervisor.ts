@@ -45,17 +45,13 @@ export class Supervisor {
     this.#options = options
     const identity = identityOf(process.pid) ?? ''
     this.#base = { ...options.record, phase: 'starting', supervisor: { pid: process.pid, identity } }
-    this.#nodes = new Map(
-      options.record.nodes.map(record => [
-        record.name,
-        new (record.origin ? AttachedNode : SupervisedNode)({
-          folder: options.folder,
-          record,
-          connect: reports => options.site.handle(record, reports),
-          onChange: () => this.#changed(),
-        }),
-      ]),
-    )
+    const { folder, site } = options
+    const nodes = options.record.nodes.map(record => {
+      const own = { folder, record, onChange: () => this.#changed() }
+      if (record.origin) return site.attach?.(own) ?? new AttachedNode(own)
+      return new SupervisedNode({ ...own, connect: reports => site.handle(record, reports) })
+    })
+    this.#nodes = new Map(nodes.map(node => [node.record.name, node]))
   }
 
   get record(): TestnetRecord {

@@ -29,7 +29,6 @@ export function commandFaults(folder: string, file: string, nodes: readonly Node
   }
   return {
     fidelity: 'commands',
-    reportsUsage: false,
     lifecycle: commandLifecycle(folder, run),
     links: commandCuts(byName, run),
   } satisfies Partial<ChaosTarget>

@@ -5,19 +5,19 @@ import type { ProcessAct } from '../../chaos/target/target.ts'
 import type { AttachedObserver } from '../../clients/observer/attached-observer.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
 import { pause } from '../../foundation/pause.ts'
-import type { NodeAction } from '../../runtime/supervisor/supervised-process.ts'
+import type { ActionOptions, NodeAction } from '../../runtime/supervisor/supervised-process.ts'
 import type { NodeRecord } from '../record.ts'
 import { nodeConfigFile, readJson } from '../state-folder.ts'
 import type { SupervisedNodeOptions } from '../supervised-node.ts'
 
 const STATE_EVERY_MS = 250
 
-type AttachedNodeOptions = Pick<SupervisedNodeOptions, 'folder' | 'record' | 'onChange'>
+export type AttachedNodeOptions = Pick<SupervisedNodeOptions, 'folder' | 'record' | 'onChange'>
 
 export class AttachedNode {
   readonly #options: AttachedNodeOptions
   readonly #stopped = new AbortController()
-  #attached: AttachedObserver | undefined
+  protected attached: AttachedObserver | undefined
   #observing: Promise<void> | undefined
   record: NodeRecord
 
@@ -50,13 +50,25 @@ export class AttachedNode {
   }
 
   /** Confirms a kill or a pause that a command of the user has made. @throws Error when the node still answers */
-  async act(action: NodeAction): Promise<ProcessAct> {
-    if (await this.#attached?.confirmSilence(action !== 'pause')) return { pid: UNKNOWN_PID }
+  async act(action: NodeAction, _options?: ActionOptions): Promise<ProcessAct> {
+    if (await this.attached?.confirmSilence(action !== 'pause')) return { pid: UNKNOWN_PID }
     throw new Error('the node still answers')
   }
 
   /** It has no log and no limits to check. */
   async poll(): Promise<void> {}
+
+  protected onObserving(): void {}
+
+  /** Returns the state and its reason, where something else than the node's answers shows them. */
+  protected knownState(): [NodeRecord['state'], (string | undefined)?] | undefined {
+    return undefined
+  }
+
+  protected update(change: Partial<NodeRecord>): void {
+    this.record = { ...this.record, ...change }
+    this.#options.onChange()
+  }
 
   async #observe(): Promise<void> {
     // The supervisors of other testnets need none of these modules.
@@ -64,12 +76,14 @@ export class AttachedNode {
     const [{ name, address }, { signal }] = [this.record, this.#stopped]
     const config = readJson(nodeConfigFile(this.#options.folder, name)) as ObservedNode
     const { attached, close } = await serveAttached(config, address)
-    this.#attached = attached
+    this.attached = attached
     const { view } = attached.observer
     try {
+      this.onObserving()
       for (; !signal.aborted; await pause(STATE_EVERY_MS, signal)) {
-        const problem = view.problem()
-        if (view.ready()) this.#setState('ready')
+        const [problem, known] = [view.problem(), this.knownState()]
+        if (known) this.#setState(...known)
+        else if (view.ready()) this.#setState('ready')
         else if (problem !== undefined) this.#setState('unable', problem)
         else if (this.record.state !== 'starting') this.#setState('silent', view.waitsFor())
         else if (view.storeFailure()) this.#setState('unable', view.storeFailure())
@@ -80,8 +94,6 @@ export class AttachedNode {
   }
 
   #setState(state: NodeRecord['state'], reason?: string): void {
-    if (state === this.record.state && reason === this.record.reason) return
-    this.record = { ...this.record, state, reason }
-    this.#options.onChange()
+    if (state !== this.record.state || reason !== this.record.reason) this.update({ state, reason })
   }
 }

@@ -12,6 +12,13 @@ interface SessionTerms extends Pick<EngineAgentOptions, 'hasTools' | 'keepVolume
   readonly gatePorts?: (node: string) => number[] | undefined
 }
 
+export interface EngineEventDetails {
+  readonly signal?: string
+  readonly exitCode?: string
+  /** By the engine's clock. */
+  readonly timeNano: number
+}
+
 export class EngineSession {
   /** These two exist after `open`. */
   engine!: Engine
@@ -20,7 +27,7 @@ export class EngineSession {
   /** The labels of all that is created for the testnet. */
   readonly labels: Record<string, string>
   /** Reports what happens to any container of the engine, such as `pause` and `die`. */
-  readonly events = new EventEmitter<{ container: [id: string, action: string] }>()
+  readonly events = new EventEmitter<{ container: [id: string, action: string, details: EngineEventDetails] }>()
   readonly #closed = new AbortController()
   /** It aborts when the session is closed or lost. */
   readonly signal = this.#closed.signal

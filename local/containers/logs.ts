@@ -6,6 +6,16 @@ import { OutputLines } from '../../runtime/supervisor/output-lines.ts'
 import { appendToLog } from '../log-file.ts'
 import { type Engine, engineMessage } from './engine.ts'
 
+interface LogOptions {
+  readonly isSupervised?: boolean
+  readonly tail?: number
+  /** Seconds by the engine's clock. */
+  readonly since?: number
+  readonly signal: AbortSignal
+  /** Returns the function that also gets the lines of one output stream. */
+  readonly lineReader?: () => (line: string) => void
+}
+
 /**
  * Copies the lines of the container's present start, and resolves when it has ended or the signal aborts. Never rejects.
  * A supervisor stamps its lines itself. Those of other containers get the time of their arrival, so `tail` should limit the older ones.
@@ -14,7 +24,7 @@ export async function copyContainerLog(
   { docker }: Engine,
   id: string,
   path: string,
-  { isSupervised = false, tail, signal }: { isSupervised?: boolean; tail?: number; signal: AbortSignal },
+  { isSupervised = false, tail, since, signal, lineReader }: LogOptions,
 ): Promise<void> {
   const write = (text: string): void => {
     try {
@@ -24,7 +34,7 @@ export async function copyContainerLog(
     }
   }
   const sink = (): PassThrough => {
-    const lines = new OutputLines({ name: undefined, write, onLine() {} })
+    const lines = new OutputLines({ name: undefined, write, onLine: lineReader?.() ?? (() => {}) })
     return new PassThrough({ encoding: 'utf8' }).on('data', isSupervised ? write : text => lines.take(text))
   }
   try {
@@ -32,7 +42,7 @@ export async function copyContainerLog(
     const { Config, State } = await container.inspect()
     // An engine may note the start after the first line, so the end of the previous start is the limit.
     const endedAt = Date.parse(State.Running ? State.FinishedAt : '')
-    const range = { since: endedAt > 0 ? endedAt / 1_000 : 0, ...(tail !== undefined && { tail }) }
+    const range = { since: since ?? (endedAt > 0 ? endedAt / 1_000 : 0), ...(tail !== undefined && { tail }) }
     const output = await container.logs({ follow: true, stdout: true, stderr: true, abortSignal: signal, ...range })
     if (Config.Tty) output.pipe(sink())
     else docker.modem.demuxStream(output, sink(), sink())

@@ -21,12 +21,14 @@ export function selectsContainer(
 /** Returns the testnet with its containers as nodes. @throws LocalError */
 export async function resolveContainers(testnet: Testnet, env: NodeJS.ProcessEnv): Promise<Testnet> {
   const { docker, host } = await connectEngine(env)
-  const all = (await docker.listContainers({ all: true })).map(({ Names, Labels, State }) => ({
+  const all = (await docker.listContainers({ all: true })).map(({ Id, Names, Labels, State, HostConfig }) => ({
     // A link of another container adds a name with two slashes.
     source: Names.find(name => name.lastIndexOf('/') === 0)?.slice(1) ?? '',
     labels: Labels,
     state: State,
+    network: /^(?:container:|(?=host$))(.+)/.exec(HostConfig?.NetworkMode ?? '')?.[1] ?? Id,
   }))
+  const firstAt = new Map<string, string>()
   const found = testnet.spec.groups.map((group, index) => {
     const refusal = (message: string, fix: string) =>
       new LocalError('not-found', `spec.groups[${index}].containers: ${message}`, fix)
@@ -53,6 +55,14 @@ export async function resolveContainers(testnet: Testnet, env: NodeJS.ProcessEnv
         `the container ${idle.source} does not run (it is ${idle.state})`,
         `${idle.state === 'paused' ? 'unpause' : 'start'} it, or select only the others`,
       )
+    for (const { source, network } of own) {
+      const first = firstAt.getOrInsert(`${network} ${group.containers!.port}`, source)
+      if (first !== source)
+        throw refusal(
+          `${first} and ${source} share a network, so their \`port\` leads to one node`,
+          'give each a group with its own port',
+        )
+    }
     return [group.name, own.map(({ source }) => ({ source }))] as const
   })
   const selected = withSelected(testnet, new Map(found))

@@ -1,0 +1,76 @@
+// Decides from the engine's events who has ended or paused a container: a fault, a person, the engine, or nobody. Pure.
+import { changeAt } from '../../../chaos/history/interruptions.ts'
+import type { Interruption } from '../../../chaos/journal/record.ts'
+import { MAX_RECORDED_EXITS } from '../../record.ts'
+
+/** An end within this time of somebody's signal is its consequence. */
+const SIGNAL_EXPLAINS_MS = 60_000
+/** SIGHUP, SIGUSR1, SIGUSR2 and SIGWINCH ask for something else than an end. */
+const HARMLESS_SIGNALS = ['1', '10', '12', '28']
+/** Podman reports no signal before the end by `podman stop`, so these codes prove no crash there. */
+const CODES_OF_A_STOP = ['0', '130', '137', '143']
+
+export interface ContainerLife {
+  readonly node: string
+  readonly engine: 'Docker' | 'Podman'
+  readonly phase: 'running' | 'paused' | 'down' | 'removed'
+  /** The event that a fault is about to cause. */
+  readonly expects?: 'die' | 'pause' | undefined
+  /** Who has asked for its last end; absent after a crash. */
+  readonly endedBy?: 'experiment' | 'user' | undefined
+  readonly interruptions: Interruption[]
+}
+
+/** Returns the life after an event that has arrived at this time. */
+export function afterEngineEvent(
+  life: ContainerLife,
+  action: string,
+  { signal = '', exitCode = '' },
+  at: number,
+): ContainerLife {
+  const { node, engine, phase, expects, interruptions } = life
+  const isOpen = ({ to }: Interruption): boolean => (to ?? Infinity) > at
+  const isSignalled = interruptions.some(it => isOpen(it) && it.takes)
+  const adding = (added: Interruption): ContainerLife => ({
+    ...life,
+    interruptions: [...interruptions, added].slice(-MAX_RECORDED_EXITS),
+  })
+  const ending = (to: number | null, isMeant = isOpen) => interruptions.map(it => (isMeant(it) ? { ...it, to } : it))
+  const byEngine = (reason: string, to: number | null) =>
+    adding({ node, from: at, to, by: engine, takes: 'process', reasons: [{ at, reason }] })
+  // Podman reports a restart before its signal, and Docker after the new start.
+  switch (action === 'restart' && engine === 'Podman' ? 'kill' : action) {
+    case 'kill':
+      if (phase === 'down' || expects === 'die' || isSignalled || HARMLESS_SIGNALS.includes(signal)) return life
+      return adding({ ...changeAt(at, node, 'stopped'), to: at + SIGNAL_EXPLAINS_MS })
+    case 'oom':
+      return byEngine('it ran out of memory', at + SIGNAL_EXPLAINS_MS)
+    case 'die':
+    case 'died': {
+      if (phase === 'down') return life
+      const down = { phase: 'down', expects: undefined, endedBy: 'user' } as const
+      if (expects === 'die') return { ...life, ...down, endedBy: 'experiment' }
+      if (isSignalled) return { ...life, ...down, interruptions: ending(null) }
+      if (engine === 'Docker' || !CODES_OF_A_STOP.includes(exitCode)) return { ...life, ...down, endedBy: undefined }
+      return { ...byEngine(`it ended with exit code ${exitCode}, as after \`podman stop\``, null), ...down }
+    }
+    case 'start':
+      return { ...life, phase: 'running', interruptions: ending(at) }
+    case 'pause':
+      return {
+        ...(expects === 'pause' ? life : adding(changeAt(at, node, 'paused'))),
+        phase: 'paused',
+        expects: undefined,
+      }
+    case 'unpause':
+      return phase === 'paused'
+        ? { ...life, phase: 'running', interruptions: ending(at, it => isOpen(it) && !it.takes) }
+        : life
+    case 'destroy':
+    case 'remove':
+      // It must not excuse the crash after which the engine removes a container with --rm.
+      return { ...adding(changeAt(at + 1, node, 'removed')), phase: 'removed' }
+    default:
+      return life
+  }
+}

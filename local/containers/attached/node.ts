@@ -1,0 +1,199 @@
+// A container that somebody else has started. The engine reports its ends and its output, and the agent holds its faults (ADR 118).
+import { constants } from 'node:os'
+import { ASSERTION_ALARM } from '../../../api/alarm.ts'
+import { describeExit, exitLine, LAST_WORDS_LINES, type ProcessExit, stopSignals } from '../../../api/node-exit.ts'
+import { UNKNOWN_PID } from '../../../api/observation.ts'
+import type { TestnetGroup } from '../../../api/testnet.ts'
+import type { ProcessAct } from '../../../chaos/target/target.ts'
+import { Alarms } from '../../../clients/sidecar/alarms/alarms.ts'
+import { pause } from '../../../foundation/pause.ts'
+import type { ActionOptions, NodeAction } from '../../../runtime/supervisor/supervised-process.ts'
+import { AttachedNode, type AttachedNodeOptions } from '../../attached/node.ts'
+import { LocalError } from '../../errors.ts'
+import { appendToLog, boundLog, sizeOf, tailLog } from '../../log-file.ts'
+import { MAX_RECORDED_EXITS } from '../../record.ts'
+import { nodeDataFolder, nodeLogFile } from '../../state-folder.ts'
+import type { HoldKind } from '../agent/protocol.ts'
+import { unlessMissing } from '../engine.ts'
+import type { EngineEventDetails, EngineSession } from '../engine-session.ts'
+import { copyContainerLog } from '../logs.ts'
+import { findImage } from '../pull.ts'
+import { selectsContainer } from './find.ts'
+import { afterEngineEvent, type ContainerLife } from './life.ts'
+
+const EVENT_WITHIN_MS = 10_000
+const POLL_MS = 20
+const LAST_LINES_WITHIN_MS = 500
+const SHELL = /^(\{.*\} )?(\S*\/)?(ba|da|a|z)?sh /
+
+export class AttachedContainer extends AttachedNode {
+  readonly #session: EngineSession
+  readonly #group: TestnetGroup
+  readonly #logFile: string
+  #id = ''
+  #life!: ContainerLife
+  #stopSignal: (typeof stopSignals)[number] = 'SIGTERM'
+  /** What a fault does to it. `isDeaf`: the signal of a stop may not reach the client. */
+  #hold: { readonly how: HoldKind; readonly at: number; readonly isDeaf: boolean } | undefined
+  #alarms: Alarms | undefined
+  #log = { from: 0, copied: Promise.resolve() }
+  /** The time of its last end by the engine's clock, in seconds. */
+  #endedAt: number | undefined
+  #startedAt = 0
+  #exitNoted = Promise.resolve()
+
+  constructor(options: AttachedNodeOptions, session: EngineSession, group: TestnetGroup) {
+    super(options)
+    this.#session = session
+    this.#group = group
+    this.#logFile = nodeLogFile(options.folder, options.record.name)
+  }
+
+  /** Finds the container, and serves its port on this machine. From then on, only its id counts. @throws LocalError */
+  async open(): Promise<void> {
+    const [{ engine, agent, events }, { name }] = [this.#session, this.record]
+    const source = this.#group.nodes!.find(node => node.name === name)!.source!
+    const info = await unlessMissing(engine.docker.getContainer(source).inspect())
+    if (info?.State.Status !== 'running' || !selectsContainer(this.#group, info.Name.slice(1), info.Config.Labels))
+      throw new LocalError('node-failed', `the container ${source} no longer runs`, 'start it')
+    const { Id: id, Config, NetworkSettings } = info
+    const asked = (Config as { StopSignal?: string }).StopSignal
+    this.#stopSignal =
+      stopSignals.find(it => [it, it.slice(3), `${constants.signals[it]}`].includes(asked!)) ?? 'SIGTERM'
+    this.#id = id
+    this.#life = { node: name, engine: engine.isPodman ? 'Podman' : 'Docker', phase: 'running', interruptions: [] }
+    events.on('container', (other, action, details) => other === id && this.#onEvent(action, details))
+    await this.#session.track(name, id)
+    await this.#session.forward(this.record, { client: { api: this.#group.containers!.port } })
+    this.update({
+      container: { id, host: Object.values(NetworkSettings.Networks ?? {})[0]?.IPAddress ?? '' },
+      programs: [{ path: Config.Image, digest: (await findImage(engine, info.Image))?.digest ?? info.Image }],
+      refusals: { pause: await agent.whyNoHold(id, 'pause'), end: await agent.whyNoHold(id, 'kill') },
+    })
+  }
+
+  override async act(action: NodeAction, { until = 0 }: ActionOptions = {}): Promise<ProcessAct> {
+    if (action === 'kill' || action === 'pause') return await this.#begin(action, until)
+    if (action === 'restart') return await this.#restart()
+    if (this.#hold?.how === (action === 'resume' ? 'pause' : 'kill')) await this.#release()
+    return { pid: null }
+  }
+
+  override async poll(): Promise<void> {
+    boundLog(this.#logFile)
+  }
+
+  protected override onObserving(): void {
+    const { observer } = this.attached!
+    this.#alarms = new Alarms({
+      dataDir: nodeDataFolder(this.#session.folder, this.record.name),
+      settings: { ...this.#group.client?.exec?.alarms, [ASSERTION_ALARM]: false },
+      events: observer.events,
+      log: { warn() {} },
+      crashIn: line => observer.api.crashIn?.(line),
+    })
+    this.#copyLog({ tail: 0 })
+  }
+
+  protected override knownState(): ReturnType<AttachedNode['knownState']> {
+    const { phase, endedBy } = this.#life
+    if (phase === 'removed') return ['failed', 'its container was removed; detach and attach again to use a new one']
+    if (phase === 'down') return endedBy === 'experiment' ? ['killed'] : ['silent', this.record.exits?.at(-1)?.reason]
+    return phase === 'paused' ? ['paused'] : undefined
+  }
+
+  async #begin(how: HoldKind, until: number, isDeaf = false): Promise<ProcessAct> {
+    const { phase } = this.#life
+    const hold = () => this.#session.agent.hold(this.#id, how, until, this.record.stopTimeoutMs)
+    if (phase !== 'running' && (phase !== 'paused' || how === 'pause')) {
+      if (this.#hold?.how === how) await hold()
+      return { pid: null }
+    }
+    this.#hold = { how, at: Date.now(), isDeaf }
+    this.#life = { ...this.#life, expects: how === 'pause' ? 'pause' : 'die' }
+    try {
+      await hold()
+      await this.#awaitEvent(how, () => !this.#life.expects)
+    } finally {
+      this.#life = { ...this.#life, expects: undefined }
+    }
+    return { pid: UNKNOWN_PID }
+  }
+
+  async #release(): Promise<void> {
+    const [{ phase }, startedAt] = [this.#life, this.#startedAt]
+    await this.#exitNoted
+    await this.#session.agent.release(this.#id)
+    this.#hold = undefined
+    if (phase === 'down') await this.#awaitEvent('start', () => this.#startedAt !== startedAt)
+    if (phase === 'paused') await this.#awaitEvent('end of the pause', () => this.#life.phase !== phase)
+  }
+
+  async #restart(): Promise<ProcessAct> {
+    // The first process of a container ignores a signal until it has a handler, and a shell passes none on.
+    const top = await this.#session.engine.docker
+      .getContainer(this.#id)
+      .top()
+      .catch(() => undefined)
+    const isDeaf = !this.attached?.observer.watch.startedWith || SHELL.test(top?.Processes?.[0]?.at(-1) ?? '')
+    const { pid } = await this.#begin('stop', Date.now() + this.record.stopTimeoutMs! + EVENT_WITHIN_MS, isDeaf)
+    if (pid === null) return { pid }
+    await this.#exitNoted
+    const wasKilled = this.record.exits?.at(-1)?.signal === 'SIGKILL'
+    await this.#release()
+    if (!isDeaf || !wasKilled) return { pid, at: this.#startedAt }
+    throw new Error(
+      `${this.#stopSignal} may not have reached the client, which had to be killed; let the container's script start it with \`exec\``,
+    )
+  }
+
+  async #awaitEvent(what: string, hasCome: () => boolean): Promise<void> {
+    for (const deadline = Date.now() + EVENT_WITHIN_MS; !hasCome(); await pause(POLL_MS))
+      if (Date.now() > deadline) throw new Error(`${this.#life.engine} has reported no ${what} of the container`)
+  }
+
+  #onEvent(action: string, details: EngineEventDetails): void {
+    const [before, at, observer] = [this.#life, Date.now(), this.attached?.observer]
+    this.#life = afterEngineEvent(before, action, details, at)
+    const { phase, interruptions } = this.#life
+    if (interruptions !== before.interruptions) this.update({ interruptions })
+    if (phase === before.phase) return
+    if (phase === 'paused') observer?.watch.expire()
+    if (phase === 'down') {
+      this.#endedAt = details.timeNano / 1e9
+      this.#exitNoted = this.#noteExit(Number(details.exitCode), at)
+      observer?.reset()
+    }
+    if (action !== 'start') return
+    this.#startedAt = at
+    this.update({ restarts: this.record.restarts + 1 })
+    if (!observer) return
+    observer.reset()
+    void observer.start()
+    this.#copyLog({ since: this.#endedAt! })
+  }
+
+  async #noteExit(code: number, at: number): Promise<void> {
+    const [{ endedBy: askedBy }, log] = [this.#life, this.#log]
+    const hold = askedBy === 'experiment' ? this.#hold : undefined
+    const [signal = null] = Object.entries(constants.signals).find(([, number]) => 128 + number === code) ?? []
+    const isKilled = signal === 'SIGKILL'
+    const sent: ProcessExit['sent'] = hold?.how === 'stop' && !(hold.isDeaf && isKilled) ? [this.#stopSignal] : []
+    if (hold && isKilled) sent.push('SIGKILL')
+    const isClean =
+      this.#group.client?.exec?.cleanExitCodes?.includes(code) ||
+      (code === 1 && !this.attached?.observer.watch.startedWith)
+    await Promise.race([log.copied, pause(LAST_LINES_WITHIN_MS)])
+    const output = tailLog(this.#logFile, LAST_WORDS_LINES, log.from).join('\n')
+    const end = { at, code: signal ? null : code, signal, sent, tookMs: at - (hold?.at ?? at), output }
+    const exit = describeExit({ ...end, limit: 'exec.stopTimeout', ...(isClean && { hasCleanCode: true }) })
+    appendToLog(this.#logFile, at, exitLine(this.record.name, exit, askedBy))
+    this.update({ exits: [...(this.record.exits ?? []), { ...exit, askedBy }].slice(-MAX_RECORDED_EXITS) })
+  }
+
+  #copyLog(range: { tail: number } | { since: number }): void {
+    const [{ engine, signal }, { stream, close }] = [this.#session, this.#alarms!.watch(undefined)]
+    const copied = copyContainerLog(engine, this.#id, this.#logFile, { ...range, signal, lineReader: stream })
+    this.#log = { from: sizeOf(this.#logFile), copied: copied.then(close) }
+  }
+}
