@@ -1,13 +1,14 @@
 // trellis init [FOLDER]: writes a testnet and an experiment to start from, and their schemas for editors.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, dirname, join, relative, resolve } from 'node:path'
 import { type Command, Option } from 'commander'
 import { isPresetFile, presetNames } from '../../api/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
 import { presetFileSpecs } from '../../clients/families/specs.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
+import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { presetSends } from '../../sdk/presets.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
@@ -18,14 +19,27 @@ import {
   type StarterClient,
   starterFiles,
 } from '../init/templates.ts'
+import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
+import { parseSeconds } from './numbers.ts'
+
+interface InitOptions {
+  readonly client: StarterClient
+  readonly from?: string[]
+  readonly profile?: string[]
+  readonly envFile?: string[]
+  readonly wait?: number
+}
+
+const repeatable = (flags: string, meaning: string): Option =>
+  new Option(flags, `${meaning}; may be repeated`).argParser((value, earlier: string[] = []) => [...earlier, value])
 
 export function addInit(program: Command, terminal: Terminal): void {
   program
     .command('init')
     .summary('write a testnet and an experiment to start from')
     .description(
-      'Writes a commented testnet.yaml and experiment.yaml into the folder, by default the current one. Beside them it writes the JSON Schemas with which editors complete and explain their fields. It never overwrites a file.',
+      'Writes a commented testnet.yaml and experiment.yaml into the folder, by default the current one. Beside them it writes the JSON Schemas with which editors complete and explain their fields. With --from, it starts a copy of a Compose project, finds out which services are nodes, and writes only testnet.yaml. It never overwrites a file.',
     )
     .argument('[folder]', 'where to write the files; created if it is missing')
     .addOption(
@@ -36,7 +50,15 @@ export function addInit(program: Command, terminal: Terminal): void {
         .choices(['trellis', ...presetNames, 'exec'])
         .default('trellis'),
     )
-    .action((folder: string | undefined = '.', { client }: { client: StarterClient }) => {
+    .addOption(repeatable('--from <file>', 'a Compose file that starts your nodes').conflicts('client'))
+    .addOption(repeatable('--profile <name>', 'with --from: a profile to enable'))
+    .addOption(repeatable('--env-file <file>', 'with --from: a file with variables'))
+    .option('--wait <duration>', 'with --from: how long to wait for slow nodes', parseSeconds)
+    .action(async (folder: string | undefined = '.', options: InitOptions) => {
+      const { client, from, profile, envFile, wait } = options
+      if (from) return await initFromCompose(folder, from, options, terminal)
+      if (profile ?? envFile ?? wait)
+        throw new UsageError('--profile, --env-file and --wait need --from', 'name a Compose file')
       const readSchema = (name: string): string => readFileSync(join(packageFolder(), 'schemas', name), 'utf8')
       writeNewFiles(folder, {
         [starterFiles.testnet]: renderStarterTestnet(client),
@@ -48,14 +70,62 @@ export function addInit(program: Command, terminal: Terminal): void {
     })
 }
 
-/** Writes none of the files if one exists. @throws UsageError */
-function writeNewFiles(folder: string, files: Readonly<Record<string, string>>): void {
-  const existing = Object.keys(files).filter(name => existsSync(join(folder, name)))
+async function initFromCompose(
+  folder: string,
+  from: string[],
+  options: InitOptions,
+  terminal: Terminal,
+): Promise<void> {
+  refuseExisting(folder, [starterFiles.testnet])
+  const { probeProject } = await import('../../sdk/init/from-compose.ts')
+  const { guessTestnet } = await import('../../sdk/init/guess.ts')
+  const composeWith = (place: (path: string) => string) => ({
+    files: from.map(place),
+    profiles: options.profile,
+    envFiles: options.envFile?.map(place),
+  })
+  const [progress, { stop, release }] = [stderrProgress(terminal.live), listenForInterrupts()]
+  progress.line(`starting a copy of ${from.join(', ')}, to see what its services answer`)
+  const services = await probeProject(
+    composeWith(path => resolve(path)),
+    options.wait,
+    progress,
+    stop,
+  ).finally(() => {
+    progress.clear()
+    release()
+  })
+  const { text, missing } = guessTestnet(
+    basename(dirname(resolve(from[0]!))),
+    composeWith(path => relative(folder, path)),
+    services,
+  )
+  writeNewFiles(folder, { [starterFiles.testnet]: text })
+  const file = join(folder, starterFiles.testnet)
+  const lead = missing ? `${missing}. Complete what is marked FILL IN` : 'Read the lines that are marked as guessed'
+  const commands = [...(missing ? [['check', file]] : []), ['chaos', 'run', 'halves', '--on', file]]
+  terminal.out(
+    [
+      `Wrote ${file}:\n`,
+      text,
+      `${lead}, and then run:`,
+      ...commands.map(words => `  ${terminal.program} ${shellLine(...words)}`),
+    ].join('\n'),
+  )
+}
+
+function refuseExisting(folder: string, names: readonly string[]): void {
+  const existing = names.filter(name => existsSync(join(folder, name)))
   if (existing.length > 0)
     throw new UsageError(
       `init would overwrite ${existing.map(name => join(folder, name)).join(', ')}`,
       'name another folder, or move what is there',
     )
+}
+
+/** Writes none of the files if one exists. @throws UsageError */
+function writeNewFiles(folder: string, files: Readonly<Record<string, string>>): void {
+  refuseExisting(folder, Object.keys(files))
   try {
     mkdirSync(folder, { recursive: true })
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text, { flag: 'wx' })

@@ -23,13 +23,20 @@ import { OWNER_LABEL, removeOwned } from './labels.ts'
 const MAX_CONNECTIONS = 1_024
 const NOTICE_END_MS = 2_000
 
+export interface EngineEventDetails {
+  readonly signal?: string
+  readonly exitCode?: string
+  /** By the engine's clock. */
+  readonly timeNano: number
+}
+
 export interface EngineAgentOptions extends AgentLaunch {
   /** Reports that the agent has ended before `close`. */
   readonly onLost: (what: string) => void
   /** With true, no node runs in a started container before `track` has resolved, so its rules never lapse. */
   readonly nodesAwaitRules?: boolean
   /** Gets what happens to any container of the engine. */
-  readonly onEvent?: (id: string, action: string) => void
+  readonly onEvent?: (id: string, action: string, details: EngineEventDetails) => void
 }
 
 interface Tracked {
@@ -242,8 +249,8 @@ export class EngineAgent {
       abortSignal: this.#ending.signal,
     })
     for await (const line of createInterface({ input })) {
-      const { Action, Actor } = JSON.parse(line)
-      this.#options.onEvent?.(Actor.ID, Action)
+      const { Action, Actor, timeNano } = JSON.parse(line)
+      this.#options.onEvent?.(Actor.ID, Action, { ...Actor.Attributes, timeNano })
       // A node that runs and cannot be reached would look dead, so the testnet ends instead.
       if (/^((re)?start|died?)$/.test(Action))
         this.#retrack(Actor.ID).catch(error => this.#closed ?? this.#agent.rpc.close(error))

@@ -2,7 +2,7 @@
 import { EventEmitter, setMaxListeners } from 'node:events'
 import type { NodeRecord } from '../record.ts'
 import type { NodeSite, SiteOptions } from '../site.ts'
-import { EngineAgent, type EngineAgentOptions } from './agent.ts'
+import { EngineAgent, type EngineAgentOptions, type EngineEventDetails } from './agent.ts'
 import type { Engine } from './engine.ts'
 import { ownedLabels } from './labels.ts'
 import { connectEngineOf } from './testnet-engine.ts'
@@ -10,13 +10,6 @@ import { connectEngineOf } from './testnet-engine.ts'
 interface SessionTerms extends Pick<EngineAgentOptions, 'hasTools' | 'keepVolumes' | 'nodesAwaitRules'> {
   /** Returns the ports at which the gate holds the peers of a starting client; undefined for a node without a gate. */
   readonly gatePorts?: (node: string) => number[] | undefined
-}
-
-export interface EngineEventDetails {
-  readonly signal?: string
-  readonly exitCode?: string
-  /** By the engine's clock. */
-  readonly timeNano: number
 }
 
 export class EngineSession {
@@ -53,7 +46,7 @@ export class EngineSession {
     const terms = { ...this.#terms, owner: record.engine!.owner, testnet: record.name, progress: warn, onLost }
     this.agent = await EngineAgent.start(this.engine, {
       ...terms,
-      onEvent: (id, action) => this.events.emit('container', id, action),
+      onEvent: (...event) => this.events.emit('container', ...event),
     })
   }
 

@@ -28,7 +28,12 @@ export async function probeProject(
     for (const deadline = Date.now() + (waitMs ?? MAX_WAIT_MS); ; await pause(ROUND_MS, signal)) {
       if (signal.aborted) throw new LocalError('interrupted', 'interrupted', 'run it again')
       const services = await Promise.all(
-        containers.map(async ({ name, service, image }) => ({ service, image, ports: await probePorts(agent, name) })),
+        containers.map(async ({ name, service, image, hasOwnNetwork }) => ({
+          service,
+          image,
+          // The owner of a shared network has the same ports.
+          ports: !hasOwnNetwork ? [] : await probePorts(agent, name),
+        })),
       )
       const { nodes = [], others = [] } = Object.groupBy(services, it =>
         it.ports.some(({ node }) => node) ? 'nodes' : 'others',

@@ -1,4 +1,5 @@
 // A container that somebody else has started. The engine reports its ends and its output, and the agent holds its faults (ADR 118).
+
 import { constants } from 'node:os'
 import { ASSERTION_ALARM } from '../../../api/alarm.ts'
 import { describeExit, exitLine, LAST_WORDS_LINES, type ProcessExit, stopSignals } from '../../../api/node-exit.ts'
@@ -14,8 +15,9 @@ import { appendToLog, boundLog, sizeOf, tailLog } from '../../log-file.ts'
 import { MAX_RECORDED_EXITS } from '../../record.ts'
 import { nodeDataFolder, nodeLogFile } from '../../state-folder.ts'
 import type { HoldKind } from '../agent/protocol.ts'
+import type { EngineEventDetails } from '../agent.ts'
 import { unlessMissing } from '../engine.ts'
-import type { EngineEventDetails, EngineSession } from '../engine-session.ts'
+import type { EngineSession } from '../engine-session.ts'
 import { copyContainerLog } from '../logs.ts'
 import { findImage } from '../pull.ts'
 import { selectsContainer } from './find.ts'

@@ -1,0 +1,139 @@
+// CometBFT nodes that plain Compose has started, with a restart policy, and the verdicts on them.
+// @module-tag full
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { $ } from 'zx'
+import type { Verdict } from '../../api/verdict.ts'
+import { commandLine } from '../local/command-line.ts'
+import { expectResult } from '../support/overload.ts'
+import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
+import { testImage } from './images.ts'
+
+const programs = await enginePrograms()
+const soon = { timeout: 90_000, interval: 250 }
+const image = 'localhost/cometbft-alpine:1'
+const common = { image, volumes: ['data:/cometbft'] }
+const node = (index: number) => ({
+  ...{ ...common, restart: 'always', labels: { role: index < 2 ? 'validator' : 'full' } },
+  environment: { CMTHOME: `/cometbft/node${index}` },
+  depends_on: { setup: { condition: 'service_completed_successfully' } },
+})
+const services = {
+  setup: { ...common, command: 'testnet --v 2 --n 1 --o /cometbft' },
+  ...{ node0: node(0), node1: node(1), node2: node(2) },
+}
+const submit = {
+  rpc: 'broadcast_tx_sync',
+  params: { tx: "$base64encode($transaction & '=1')" },
+  id: 'hash',
+  refused: 'code != 0',
+}
+const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'net' } }
+
+describe.skipIf('missing' in programs)('containers that already run', { timeout: 300_000 }, () => {
+  const cli = commandLine()
+  let started: TestEngine
+  const container = (index: number) => started.engine.docker.getContainer(`my_net-node${index}-1`)
+  const states = async () => (await started.engine.docker.listContainers({ all: true })).map(it => it.State).sort()
+  const untouched = ['exited', 'running', 'running', 'running']
+  const on = (index: number) => ({ duration: '4s', select: { names: [`my-net-node${index}-1`] } })
+
+  function testnet(full: object = { names: ['my_net-node2-1'] }): string {
+    const groups = Object.entries({ validator: { labels: { role: 'validator' } }, full }).map(([role, selection]) => ({
+      ...{ name: role, role, containers: { ...selection, port: 26_657 } },
+      client: { exec: { api: 'cometbft', submit } },
+    }))
+    const spec = { groups, load: { rate: 2 }, chain: { promises: { acceptGaps: ['durability'] } } }
+    return cli.file('net.yaml', JSON.stringify({ ...header, kind: 'Testnet', spec }))
+  }
+  const experiment = (faults: object[], more = {}): string =>
+    cli.file(
+      'run.yaml',
+      JSON.stringify({ ...header, kind: 'ChaosExperiment', spec: { testnet: 'net', faults, ...more } }),
+    )
+
+  async function verdictOn(file: string): Promise<Verdict> {
+    const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json')
+    expect(stdout, stderr).not.toBe('')
+    return JSON.parse(stdout)
+  }
+
+  /** Does something while a fault has paused the full node. */
+  async function verdictWith(act: () => Promise<unknown>): Promise<Verdict> {
+    const verdict = verdictOn(experiment([{ name: 'mark', ...on(2), pause: {} }]))
+    await expect.poll(states, soon).toContain('paused')
+    await act()
+    return await verdict
+  }
+
+  beforeAll(async () => {
+    started = await startEngine(process.env.ENGINE === 'podman' ? 'podman' : 'docker')
+    Object.assign(cli.env, started.env)
+    await testImage(started.engine, 'cometbft-alpine')
+    cli.file('compose.yaml', JSON.stringify({ name: 'my_net', services, volumes: { data: {} } }))
+    await $({ cwd: cli.folder, env: { ...process.env, ...started.env }, quiet: true })`/usr/bin/docker compose up -d`
+  }, 180_000)
+  afterAll(async () => {
+    await cli.remove()
+    await started?.stop()
+  }, 120_000)
+
+  test('are listed by `plan`, unless a selection is wrong', async () => {
+    const { stdout } = await cli.run('plan', testnet())
+    expect(stdout.match(/my_net\S+/g)).toEqual([0, 1, 2].map(index => `my_net-node${index}-1`))
+    expect((await cli.run('plan', testnet({ labels: { role: 'x' } }))).stderr).toContain('has the labels role=x')
+    expect((await cli.run('plan', testnet({ names: ['my_net-setup-1'] }))).stderr).toContain('(it is exited)')
+  })
+
+  test('pass their faults, with a workload, a check, logs and digests', async () => {
+    await cli.up(cli.read(testnet()))
+    const refused = await cli.run('chaos', 'run', experiment([{ name: 'power', ...on(0), powerLoss: {} }]))
+    expect(refused.stderr).toContain("needs Trellis' supervisor")
+    const faults = [
+      { name: 'cut', ...on(2), partition: { shape: 'isolate' } },
+      { name: 'freeze', at: '6s', ...on(1), pause: {} },
+      { name: 'kill', at: '12s', ...on(0), kill: {} },
+      { name: 'restart', at: '22s', ...on(2), restart: {} },
+    ]
+    const verdict = await verdictOn(
+      experiment(faults, { checks: [{ name: 'status', node: 'my-net-node1-1', request: { get: '/status' } }] }),
+    )
+    expectResult(verdict, 'passed')
+    expect(verdict.findings.map(({ id }) => id)).toEqual(expect.arrayContaining(['crash', 'transactions']))
+    expect(JSON.stringify(verdict)).toContain(`"image":"${image}","digest":"sha256:`)
+    expect((await cli.run('logs', 'my-net-node0-1')).stdout).toMatch(/committed state/i)
+  })
+
+  test("are not failed for the user's own restart", async () => {
+    const verdict = await verdictWith(() => container(0).restart())
+    expect(verdict).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('node0-1 was stopped') })
+  })
+
+  test('fail for a crash that the restart policy hides, and run on after `down`', async () => {
+    const verdict = await verdictWith(async () =>
+      (await container(1).exec({ Cmd: ['kill', '-QUIT', '1'] })).start({ Detach: true }),
+    )
+    expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'crash' } })
+    expect((await cli.run('down')).stdout).toContain('is detached')
+    expect(await states()).toEqual(untouched)
+  })
+
+  test('come back when Trellis gets SIGKILL', async () => {
+    const file = experiment(
+      ['kill', 'pause'].map((name, index) => ({ name, ...on(index), duration: '10m', [name]: {} })),
+    )
+    const { child } = cli.startAlone(['chaos', 'run', file, '--on', testnet()])
+    await expect.poll(states, soon).toEqual(['exited', 'exited', 'paused', 'running', 'running'])
+    process.kill(-child.pid!, 'SIGKILL')
+    await expect.poll(states, soon).toEqual(untouched)
+  })
+
+  test('stay as they are while `init --from` finds the roles in their file', async () => {
+    const { stdout, stderr } = await cli.run('init', 'new', '--from', 'compose.yaml')
+    expect(stdout, stderr).toContain('chaos run halves --on new/testnet.yaml')
+    expect(cli.read('new/testnet.yaml')).toMatch(
+      /role: validator\n.*node0, node1 \], port: 26657[\s\S]*role: full\n.*node2/,
+    )
+    expect(await states()).toEqual(untouched)
+    expect((await cli.run('init', 'new', '--from', 'compose.yaml')).stderr).toContain('would overwrite')
+  })
+})
