@@ -52,7 +52,7 @@ export class Attachment {
       this.#problem = { reason: 'WrongSelection', what, fix: 'correct `pods.labels`' }
     }
     this.#pods = informer?.store.list() ?? []
-    if (hold) this.members = followPods(before, groups, this.#pods)
+    if (hold || informer?.hasSynced === false) this.members = followPods(before, groups, this.#pods)
     else {
       const next = nextMembers(before, groups, this.#pods, Date.now())
       this.#problem ??= selectionProblem(next, testnet, this.#pods)
@@ -105,9 +105,16 @@ export class Attachment {
         this.#reports.set(node, { ...report, uid: pod?.uid })
         if (known !== digest([this.#reports.get(node), this.#addressOf(member)])) this.#onChange()
       }
-      // The pod of an observer that does not answer becomes unready, which the conditions report.
       void guide()
-        .catch(() => {})
+        .catch(({ message }: Error) => {
+          // One lost call does no harm to an observer that has its configuration.
+          if (member.identity && (this.#reports.get(node)?.revision ?? revision) === revision) return
+          const problem = {
+            what: `the observer of ${node} fails: ${quote(message)}`,
+            fix: `see \`kubectl logs ${observer.metadata.name}\``,
+          }
+          this.#reports.set(node, { revision: '', problem, uid: pod?.uid })
+        })
         .finally(() => (call.isOpen = false))
     }
   }
@@ -118,7 +125,8 @@ export class Attachment {
   }
 
   #addressOf({ uid }: PodMember): { uid: string; ip: string } | undefined {
-    const ip = this.#pods.find(pod => pod.metadata.uid === uid && isLivePod(pod))?.status?.podIP
+    const ip = this.#pods.find(pod => pod.metadata.uid === uid && isLivePod(pod) && !pod.spec?.hostNetwork)?.status
+      ?.podIP
     return ip ? { uid, ip } : undefined
   }
 
@@ -131,7 +139,8 @@ export class Attachment {
     const firstWith = new Map<string, string>()
     for (const member of this.members) {
       const { pod, identity: { peerId = pod } = {} } = member
-      if (!this.#addressOf(member))
+      const isPending = this.#pods.some(it => it.metadata.uid === member.uid && it.status?.phase === 'Pending')
+      if (isPending || !this.#addressOf(member))
         return {
           reason: 'PodsMissing',
           what: `pod ${pod} does not run`,
