@@ -24,7 +24,7 @@ const create = (resource: unknown, kind: string) =>
   askApi(tier.address!, `${base}/${plural[kind]}?dryRun=All&fieldValidation=Strict`, { method: 'POST', body: resource })
 
 const documents = readdirSync(examples, { recursive: true, encoding: 'utf8' })
-  .filter(file => file.endsWith('.yaml') && !file.includes('node_modules'))
+  .filter(file => file.endsWith('.yaml') && !file.includes('node_modules') && !file.endsWith('/compose.yaml'))
   .flatMap(file =>
     [...parseAllDocuments(readFileSync(join(examples, file), 'utf8'))].map(
       document => [file, document.toJS() as Resource] as const,
@@ -65,7 +65,7 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     async (file, document) => {
       const { status, body } = await create(document, document.kind)
       if (file.startsWith('attach/pods/')) return expect(status, body.message).toBe(201)
-      if (file.startsWith('attach/') && document.kind === 'Testnet')
+      if (/^(attach|compose)\//.test(file) && document.kind === 'Testnet')
         return expect(body.message).toContain('do not work in a cluster')
       if (file === 'attach/fork.yaml') return expect(body.message).toContain('name the image')
       // A cluster replaces images, and these examples replace arguments.
