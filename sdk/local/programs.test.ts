@@ -44,3 +44,13 @@ test.each([
 test('a path that is no script need not exist yet', () => {
   expect(clientCommand('node', './client.mjs', './data').at(-1)).toMatch(/tutorial\/data$/)
 })
+
+test.each([
+  [undefined, { image: 'x' }, 'names no program, and the nodes are processes'],
+  ['own', { command: 'sh' }, 'names no image, and the nodes are containers'],
+  ['own', { args: ['./new.mjs'] }, 'the containers do not have ./new.mjs'],
+])('with the image %s, refuses the build %j', (image, replace, message) => {
+  const experiment = { spec: { faults: [{ name: 'swap', replace }] } } as ChaosExperiment
+  const testnet = { spec: { image, chain: { protocol: 'exec' }, groups: [{ name: 'a' }] } } as Testnet
+  expect(() => withPrograms(experiment, testnet, '/files/swap.yaml', {})).toThrow(message)
+})

@@ -1,0 +1,8 @@
+import { expect, test } from 'vitest'
+import { addedPaths } from './site.ts'
+
+test('a replacement gets what the client has added, and no mount or file of ours', () => {
+  const added = '/db /db/1 /var /var/lib /var/lib/trellis /var/lib/chain /etc /etc/trellis /etc/hosts /root/.chain'
+  const changes = [...added.split(' ').map(Path => ({ Path, Kind: 1 })), { Path: '/root', Kind: 0 }]
+  expect(addedPaths(changes, ['/var/lib/trellis'])).toEqual(['/db', '/var/lib/chain', '/root/.chain'])
+})
