@@ -60,6 +60,7 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
           { title: 'HOST', cell: node => node.host },
           { title: 'P2P', cell: node => String(node.p2p), right: true },
           { title: 'HTTP', cell: node => String(node.http), right: true },
+          ...(plan.images ? [{ title: 'IMAGE', cell: ({ group }: PlannedNode) => plan.images![group] ?? '-' }] : []),
           { title: 'PEER ID', cell: node => node.peerId, wide: true },
         ],
     options,

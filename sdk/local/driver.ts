@@ -16,7 +16,8 @@ import { takeDown } from '../../local/take-down.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
 import { localConditions } from '../../testnet/convergence.ts'
 import { expand } from '../../testnet/expand.ts'
-import { processesIn } from '../../testnet/services.ts'
+import { groupImage, namesImages } from '../../testnet/images.ts'
+import { processesIn, processGroupsOf } from '../../testnet/services.ts'
 import type { Driver } from '../driver.ts'
 import { localDumpSource } from '../dump/local.ts'
 import { UsageError } from '../errors.ts'
@@ -114,7 +115,10 @@ export async function previewHere(testnet: Testnet, env: NodeJS.ProcessEnv): Pro
   const [root, expanded] = [rootOfStateFolders(env), expand(testnet)]
   const { name } = testnet.metadata
   const names = processesIn(expanded).map(node => node.name)
-  return previewTestnet(expanded, await planAddresses(names, testnetFolder(root, name), usedHosts(root, name)))
+  const preview = previewTestnet(expanded, await planAddresses(names, testnetFolder(root, name), usedHosts(root, name)))
+  if (!namesImages(testnet.spec)) return preview
+  const images = processGroupsOf(testnet.spec).map(group => [group.name, groupImage(testnet.spec, group)])
+  return { ...preview, images: Object.fromEntries(images) }
 }
 
 function assertKeepsData({ name, record }: LocalTestnet): void {

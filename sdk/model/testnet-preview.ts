@@ -36,6 +36,8 @@ export interface TestnetPreview {
   /** The promises of the clients of another project, which have their own accounts and rules; absent for Trellis' own nodes. */
   readonly promises?: ChainPromises
   readonly nodes: readonly PlannedNode[]
+  /** The image of each group and service, if they run in containers. */
+  readonly images?: Readonly<Record<string, string | undefined>>
   /** Every ordered pair of regions that have nodes. */
   readonly links: readonly RegionLink[]
   /** What each run of a Compose project starts, copies, mounts and occupies. */
