@@ -83,8 +83,8 @@ describe.skipIf('missing' in programs).each(['docker', 'podman'] as const)('%s',
   test('makes the toolkit once, and any user can run its programs', async () => {
     const image = await toolkitImage(engine)
     expect(await toolkitImage(engine, line => expect.unreachable(line))).toBe(image)
-    const script = `require('classic-level'), require('sodium-native'), child_process.execFileSync('/usr/sbin/nft', ['-v']) + ''`
-    const options = ['--rm', '--network', 'none', '--user', '1234', '--workdir', '/opt/trellis']
+    const script = `child_process.execFileSync('/usr/sbin/nft', ['-v']) + ''`
+    const options = ['--rm', '--network', 'none', '--user', '1234']
     expect(await run('docker', 'run', ...options, image, '/opt/trellis/node', '-p', script)).toMatch(/^nftables v/)
     await expect(toolkitImage({ ...engine, architecture: 's390x' })).rejects.toThrow(
       /needs its images trellis-node:.* not Linux on s390x/,

@@ -1,4 +1,5 @@
 // The site of a testnet whose containers Compose starts (ADR 117).
+
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { timeoutsOf } from '../../../api/exec.ts'
@@ -15,7 +16,6 @@ import { selectedPorts } from '../../../testnet/attached.ts'
 import { scriptPlace } from '../../../testnet/container-layout.ts'
 import { expand } from '../../../testnet/expand.ts'
 import { LocalError } from '../../errors.ts'
-import { nativeTracer } from '../../program.ts'
 import { readyTimeoutMs } from '../../ready-timeout.ts'
 import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
@@ -26,6 +26,7 @@ import { EngineSession } from '../engine-session.ts'
 import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure } from '../testnet-engine.ts'
+import { toolkitHasTracer } from '../toolkit.ts'
 import { deriveProject } from './derive.ts'
 import { type ComposeMember, type ComposeModel, composeMembers, restartPolicyOf } from './model.ts'
 import { writablePaths } from './mounts.ts'
@@ -81,7 +82,11 @@ export function composeSite(options: SiteOptions): NodeSite {
         stopTimeoutMs: start.stopTimeoutMs,
         awaitsStart: builds.has(name),
       }
-      return withSupervisor({ ...service, image }, Config, { name, supervisor, hasTracer: 'program' in nativeTracer() })
+      return withSupervisor({ ...service, image }, Config, {
+        name,
+        supervisor,
+        hasTracer: toolkitHasTracer(session.engine),
+      })
     })
   }
 

@@ -1,4 +1,5 @@
 // The site of a testnet that names images. Each node gets what it would have in a pod (ADR 115).
+
 import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -26,7 +27,6 @@ import { containerConfigs } from '../../../testnet/pod-configs.ts'
 import { processGroupsOf } from '../../../testnet/services.ts'
 import type { NodeReports, SupervisedHandle } from '../../node-handle.ts'
 import { withClientArguments } from '../../other-arguments.ts'
-import { nativeTracer } from '../../program.ts'
 import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { nodeConfigFile, nodeDataFolder, writeFileWhole } from '../../state-folder.ts'
@@ -36,6 +36,7 @@ import { type ContainerFile, putFiles } from '../files.ts'
 import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure, removeFromEngine } from '../testnet-engine.ts'
+import { toolkitHasTracer } from '../toolkit.ts'
 import { CONTAINER_CONFIG, dataPathsOf, type NodePlacement, planContainer } from './container.ts'
 import { createNodeNetwork } from './network.ts'
 
@@ -146,7 +147,7 @@ export class ImageSite implements NodeSite {
     const [{ spec }, { engine, agent }] = [this.#testnet, this.#session]
     const group = processGroupsOf(spec).find(each => each.name === groupName)!
     const imageUser = (await ensureImage(engine, groupImage(spec, group)!)).Config.User ?? ''
-    const tools = { toolsVolume: agent.toolsVolume, hasTracer: 'program' in nativeTracer() }
+    const tools = { toolsVolume: agent.toolsVolume, hasTracer: toolkitHasTracer(engine) }
     return { spec, group, name: `${this.#network}-${name}`, stopTimeoutMs, imageUser, ...tools }
   }
 
