@@ -48,7 +48,7 @@ export async function upHere(
       : given
   const { name } = testnet.metadata
   assertNoNamespace(testnet)
-  const unused = unusedFieldsText(testnet, hasImages ? 'containers' : 'processes')
+  const unused = unusedFieldsText(testnet, hasImages || given.spec.compose ? 'containers' : 'processes')
   if (unused) progress.line(`warning: ${unused}`)
   if (!hasImages) await buildReleases(testnet, text => progress.line(text))
   const options = { testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal, env }

@@ -13,6 +13,7 @@ const marks: Readonly<Record<NodeRow['state'], readonly [string, Style]>> = {
   paused: [glyphs.paused, 'warn'],
   killed: [glyphs.idle, 'dim'],
   stopped: [glyphs.idle, 'dim'],
+  finished: [glyphs.idle, 'dim'],
   failed: [glyphs.bad, 'bad'],
 }
 

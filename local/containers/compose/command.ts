@@ -7,7 +7,8 @@ import { type ComposeModel, parseComposeModel, printComposeModel } from './model
 
 const PROGRAMS = [['docker', 'compose'], ['docker-compose']]
 const MAX_OUTPUT_BYTES = 64 << 20
-const SHOWN_LINES = 12
+/** An error quotes so many lines of an output. */
+export const SHOWN_LINES = 12
 
 /** `spec.compose` with absolute paths. */
 export interface ComposeFiles {

@@ -19,7 +19,6 @@ import { LocalError } from '../../errors.ts'
 import { readyTimeoutMs } from '../../ready-timeout.ts'
 import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
-import { cannotRunError } from '../../start-failure.ts'
 import { nodeConfigFile, nodeFolder } from '../../state-folder.ts'
 import { programOutput } from '../../supervised-node.ts'
 import { EngineSession } from '../engine-session.ts'
@@ -27,6 +26,7 @@ import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { toolkitHasTracer } from '../toolkit.ts'
+import { SHOWN_LINES } from './command.ts'
 import { deriveProject } from './derive.ts'
 import { type ComposeMember, type ComposeModel, composeMembers, restartPolicyOf } from './model.ts'
 import { writablePaths } from './mounts.ts'
@@ -96,8 +96,8 @@ export function composeSite(options: SiteOptions): NodeSite {
     const observers = observerConfigs(expanded, {
       dataDirOf,
       commandOf: (_, command) =>
-        command.map(word =>
-          isPathWord(word) && isAmongScripts(scripts, word) ? `${STATE_FOLDER}/${scriptPath(word)}` : word,
+        command.map((word, index) =>
+          isPathWord(word, index) && isAmongScripts(scripts, word) ? `${STATE_FOLDER}/${scriptPath(word)}` : word,
         ),
       urlOf: node => `http://127.0.0.1:${selectedPorts(node)!.api}`,
     })
@@ -126,18 +126,28 @@ export function composeSite(options: SiteOptions): NodeSite {
     return (await project.up(derived(), ['--no-start', '--no-deps', '--force-recreate', member.key])).get(member.key)!
   }
 
-  /** Waits until all nodes pass the test, and returns one that has not in time. @throws LocalError when a service cannot run */
-  async function findLate(passes: (node: NodeRecord) => Promise<boolean>, signal: AbortSignal) {
+  /** Waits until all nodes pass the test. @throws LocalError when that takes too long, or a service cannot run */
+  async function untilAll(passes: (node: NodeRecord) => Promise<boolean>, signal: AbortSignal): Promise<void> {
     const began = Date.now()
     for (const node of record.nodes.filter(({ name }) => nodeOf(name)))
       for (; !signal.aborted && !(await passes(node)); await pause(readyPollMs(Date.now() - began))) {
         const failed = record.nodes.find(({ name }) => handles.get(name)!.status.state === 'failed')
-        const { reason } = handles.get((failed ?? node).name)!.status
-        if (failed)
-          throw cannotRunError(record.name, { ...failed, state: 'failed', reason }, programOutput(folder, failed.name))
-        if (Date.now() > began + readyTimeoutMs(testnet)) return node
+        if (!failed && Date.now() < began + readyTimeoutMs(testnet)) continue
+        const { name } = failed ?? node
+        const found: { state: string; reason?: string; waitsFor?: string | undefined } | undefined = await handles
+          .get(name)!
+          .readiness()
+        const reason = handles.get(name)!.status.reason ?? found?.reason ?? found?.waitsFor ?? 'it does not answer'
+        const fix = failed
+          ? 'see whether Compose alone can run it'
+          : 'check `containers.port` and `client.exec`, or raise its `startTimeout`'
+        throw new LocalError(
+          'node-failed',
+          `${name} did not start: ${reason}`,
+          fix,
+          programOutput(folder, name).slice(-SHOWN_LINES),
+        )
       }
-    return undefined
   }
 
   async function open(signal: AbortSignal): Promise<void> {
@@ -176,8 +186,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         .catch(engineFailure(`start ${member.service}`))
     })
     await Promise.all(connected)
-    // The identification explains why a node stays silent.
-    await findLate(async ({ name }) => (await handles.get(name)!.readiness())?.state === 'ready', signal)
+    await untilAll(async ({ name }) => (await handles.get(name)!.readiness())?.state === 'ready', signal)
   }
 
   return {
@@ -185,18 +194,12 @@ export function composeSite(options: SiteOptions): NodeSite {
     async identified(identified) {
       expanded = identified
       await project.putState(configFiles(expanded.nodes))
-      const late = await findLate(async ({ name, address: { host, http } }) => {
+      await untilAll(async ({ name, address: { host, http } }) => {
         const answer = fetch(`http://${host}:${http}/status`, { signal: AbortSignal.timeout(readyTimeoutMs(testnet)) })
         return (await answer.then(it => it.text()).catch(() => '')).includes(
           `"peerId":${JSON.stringify(nodeOf(name)!.peerId)}`,
         )
       }, session.signal)
-      if (late)
-        throw new LocalError(
-          'not-ready',
-          `${late.name} has stopped answering`,
-          'see whether Compose alone keeps it running',
-        )
     },
     handle(node, reports) {
       const container: typeof reports.container = change => {

@@ -8,14 +8,13 @@ import { ownedLabels } from '../labels.ts'
 import { ensureImage, findImage } from '../pull.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { toolkitImage } from '../toolkit.ts'
-import { type ComposeFiles, type ComposeProject, readComposeProject } from './command.ts'
+import { type ComposeFiles, type ComposeProject, readComposeProject, SHOWN_LINES } from './command.ts'
 import { bindSourceAt, createFreshData } from './data.ts'
 import { deriveProject } from './derive.ts'
 import { type ComposeMember, type ComposeModel, composeMembers, fixedSubnets } from './model.ts'
 import { planMounts } from './mounts.ts'
 
 const SERVICE_LABEL = 'com.docker.compose.service'
-const LOG_LINES = 12
 
 interface StartTerms {
   readonly signal: AbortSignal
@@ -65,7 +64,7 @@ export async function prepareProject(
       ({ Names, Labels }) =>
         error.message.includes(Names[0]!.slice(1)) || error.message.includes(`"${Labels[SERVICE_LABEL]}"`),
     )
-    const log = failed && (await docker.getContainer(failed.Id).logs({ stdout: true, stderr: true, tail: LOG_LINES }))
+    const log = failed && (await docker.getContainer(failed.Id).logs({ stdout: true, stderr: true, tail: SHOWN_LINES }))
     // The engine begins each line with a header of eight bytes.
     const text = stripVTControlCharacters(`${log ?? ''}`.replace(/.\0\0\0..../gs, ''))
     throw new LocalError('node-failed', error.message, error.fix, text.split('\n').filter(Boolean))
