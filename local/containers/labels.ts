@@ -26,7 +26,13 @@ export async function removeOwned(
     const note = (error: { statusCode?: number }) => error.statusCode === 404 || errors.push(error)
     const removeAll = (ids: string[], remove: (id: string) => Promise<unknown>) =>
       Promise.all(ids.filter(id => !except.includes(id)).map(id => remove(id).catch(note)))
-    const containers = (await docker.listContainers({ all: true, filters })).map(({ Id }) => Id)
+    const listed = await docker.listContainers({ all: true, filters }).catch(error => {
+      // Podman can fail while it removes a container.
+      if (error.statusCode !== 500) throw error
+      errors.push(error)
+      return []
+    })
+    const containers = listed.map(({ Id }) => Id)
     await removeAll(containers, async id => {
       // Podman's forced removal would first wait for a clean stop.
       await Promise.allSettled([docker.getContainer(id).kill()])

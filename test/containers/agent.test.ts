@@ -157,7 +157,12 @@ describe.skipIf('missing' in programs).each(['docker', 'podman'] as const)('%s',
     await expect(agent.hold(guest.id, 'kill', later())).rejects.toThrow('without --rm')
     await expect(agent.hold(a.id, 'kill', later())).rejects.toThrow('would lose it')
     await guest.kill()
-    await expect(startNode('guest', { NetworkMode: 'host' }).then(() => begin('guest'))).rejects.toThrow(
+    const onHost = await docker.createContainer({ Image, HostConfig: { NetworkMode: 'host' } })
+    await onHost.start()
+    // A rootless agent cannot even enter that network, which would end the agent of the other tests.
+    const other = await startAgent('host')
+    onTestFinished(() => other.close())
+    await expect(other.track('c', onHost.id).then(() => other.links.begin({ nodes: ['c'] }))).rejects.toThrow(
       "uses the network of the engine's host",
     )
   })
