@@ -25,6 +25,8 @@ export class AttachedObserver {
 
   /** Waits for the effect of a command that should have ended or paused the node. Returns false if it still answers. */
   async confirmSilence(hasEnded: boolean): Promise<boolean> {
+    // Meanwhile, its last answer must not look like a new one.
+    if (!hasEnded) this.observer.watch.expire()
     // No later sample can disprove a restart, so one lost request must not count as an end.
     const answers = async (): Promise<boolean> => (await this.#answers()) || (hasEnded && (await this.#answers()))
     for (const deadline = Date.now() + SILENT_WITHIN_MS; await answers(); await pause(RETRY_MS))

@@ -144,7 +144,9 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
         reportingLapses(agentLinks({ clientOf, run, ids, startOf: row => start.of(row) }), node => pods.of(node)?.uid),
         needed,
       )
-    : withCompactRows(holders.links, nodes)
+    : selected
+      ? onlyWhereNeeded(holders.links, new Map())
+      : withCompactRows(holders.links, nodes)
   const covering = new CoveringLinks(
     selected ? throughServices(inner, selected.routes) : inner,
     { hostOf, onChange: listener => pods.onChange(listener) },
@@ -201,7 +203,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     links: heldUntil(byKernel ? start.awaitedBy(covering) : covering, endsBy),
     reportsUsage: !selected,
     whyNoFault: compiled => selected && compiled.targets.map(node => whyNotOnSelected(compiled, node)).find(Boolean),
-    machines: heldUntil(holders.machines, endsBy),
+    machines: { ...heldUntil(holders.machines, endsBy), ...(selected && { inForce: async () => [] }) },
     maintenance: holders.maintenance,
     lifecycle: doneUntil(lifecycle, endsBy, Date.now),
     wallet: walletsOf(expanded, nodes),

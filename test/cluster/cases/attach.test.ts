@@ -99,7 +99,7 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
       faults: [cut, frozen, faultOn('comet-1', 'full', { disk: { full: true } })],
     })
     expect((await chaos.untilOver('refused')).message).toMatch(
-      /fault cut: .*--agents.*fault frozen: .*--agents.*fault full: .*supervisor/s,
+      /^fault cut: .*--agents.*fault frozen: .*--agents.*fault full: .*supervisor/s,
     )
   })
 
@@ -111,14 +111,16 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
       { ...cut, ...after('slow') },
       faultOn('comet-0', 'pause', { ...after('cut'), pause: {} }),
       { name: 'kill', ...after('pause'), duration: '4s', kill: {} },
-      faultOn('comet-2', 'restart', { when: { after: 'kill', delay: '15s' }, restart: {} }),
+      { name: 'restart', when: { after: 'kill', delay: '10s' }, duration: '1s', restart: {} },
     ]
     const checks = [{ name: 'healthy', node: 'comet-3', request: { rpc: 'health' } }]
     const record = await chaos.untilRecorded('sound', { faults, checks, heal: { within: '90s' } })
     expectResult(judge(record), 'passed')
     // Each link is delayed at both ends, also at the one that knows only a ClusterIP.
     expect(record.windows[0]!.counters.map(({ links }) => links.length)).toEqual([3, 3, 3, 3])
-    expect(record.exits!.map(({ sent }) => sent!.join())).toEqual([...NODES.map(() => 'SIGKILL'), 'SIGTERM'])
+    expect(record.exits!.map(({ sent }) => sent!.join())).toEqual(
+      ['SIGKILL', 'SIGTERM'].flatMap(signal => NODES.map(() => signal)),
+    )
     expect(record.images).toMatchObject([{ image: IMAGE, digest: expect.stringContaining('sha256:') }])
     await expectNoTraces()
   })
