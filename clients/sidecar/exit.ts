@@ -11,7 +11,7 @@ export function reportEnd(
   { wasRunning, others = [], at = Date.now(), code = null, ...end }: ClientEnd,
   log: Log,
 ): [code: number, report: ClientReport] {
-  const advice = code === 0 ? ' (it must stay in the foreground)' : ''
+  const advice = code === 0 && !client.entrypoint?.mayFinish ? ' (it must stay in the foreground)' : ''
   const error = `${service ? 'the service' : client.name} ${end.reason}${advice}`
   log.error(wasRunning ? 'client ended' : 'cannot run', { error })
   return [wasRunning ? 1 : EXIT_UNUSABLE, { error, exits: [{ at, code, ...end }, ...others] }]

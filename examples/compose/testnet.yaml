@@ -9,4 +9,6 @@ spec:
     - name: validator
       role: validator
       containers: { services: [node0, node1, node2, node3], port: 26657 }
-      client: { exec: { api: cometbft } }
+      client:
+        exec: { api: cometbft }
+        dataPaths: ["/cometbft/{name}"] # The part of the shared folder that a wipe resets.

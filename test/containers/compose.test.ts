@@ -1,0 +1,93 @@
+// @module-tag full
+// @module-tag judging
+// A Compose project in real Docker, from its start to its removal. The tests share it, in this order.
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { $ } from 'zx'
+import type { Verdict } from '../../api/verdict.ts'
+import { putFiles } from '../../local/containers/files.ts'
+import { readRecord } from '../../local/record.ts'
+import { nodeLogFile } from '../../local/state-folder.ts'
+import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
+import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
+import { testImage } from './images.ts'
+
+const programs = await enginePrograms()
+if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
+
+describe.skipIf('missing' in programs)('a Compose project', () => {
+  let own: TestEngine
+  let cli: CommandLine
+  let [project, before] = ['', {}]
+  const nodeOf = (name: string) => readRecord(join(cli.home, 'net'))!.nodes.find(node => node.name === name)!
+  const up = (...flags: string[]) => cli.run('up', '-d', join(project, 'testnet.yaml'), ...flags)
+
+  async function verdictOf(...faults: string[]): Promise<Verdict> {
+    const file = cli.file('run.yaml', experimentYaml('net', faults.join('\n    - ')))
+    const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json')
+    expect(stdout, stderr).toContain('"result"')
+    return JSON.parse(stdout)
+  }
+
+  /** Returns all that belongs to the user. */
+  async function inventory() {
+    const { docker } = own.engine
+    return {
+      files: await $`tar --sort=name -C ${project} -c . | sha256sum`.text(),
+      volume: await docker
+        .getContainer('second')
+        .getArchive({ path: '/v' })
+        .then(it => Array.fromAsync(it))
+        .then(it => it.join('')),
+      containers: (await docker.listContainers({ all: true })).map(({ Id }) => Id),
+      networks: (await docker.listNetworks()).map(({ Name }) => Name).sort(),
+      volumes: (await docker.listVolumes()).Volumes.map(({ Name }) => Name),
+    }
+  }
+
+  beforeAll(async () => {
+    own = await startEngine()
+    cli = commandLine(own.env)
+    project = join(own.shared, 'project')
+    cpSync(join(import.meta.dirname, '../fixtures/compose'), project, { recursive: true })
+    writeFileSync(join(project, 'note'), 'mine\n')
+    writeFileSync(join(project, '.env'), 'WORD=it\n')
+    await $`install -d -o 1000 -m 700 ${project}/build`
+    await testImage(own.engine, 'cometbft-alpine')
+    const Image = await testImage(own.engine, 'busybox')
+    await own.engine.docker.createContainer({ name: 'second', Image, HostConfig: { Binds: ['theirs:/v'] } })
+    await putFiles(own.engine, 'second', '/v', [{ path: 'file', content: 'mine\n' }])
+    before = await inventory()
+  })
+  afterAll(() => cli?.remove().finally(own.stop))
+
+  test('starts, with a task that nobody waits for', async () => {
+    const { code, stderr } = await up()
+    expect(code, stderr).toBe(0)
+    await expect.poll(() => nodeOf('task').state).toBe('finished')
+    expect(readFileSync(nodeLogFile(join(cli.home, 'net'), 'task'), 'utf8')).toContain('it costs $5')
+  })
+
+  test('refuses a second copy with the same fixed addresses', async () => {
+    expect((await up('--name', 'two')).stderr).toContain('has the fixed addresses of the project (192.168.168.0/24)')
+  })
+
+  test('passes a power loss in a shared folder, the end of a database that a node needs, and another image', async () => {
+    const image = await testImage(own.engine, 'cometbft-empty')
+    const { result, reason, images } = await verdictOf(
+      '{ name: power, duration: 1s, powerLoss: {}, select: { names: [node-0] } }',
+      '{ name: db, when: { after: power, event: restarted, delay: 3s }, duration: 3s, kill: {}, select: { names: [db] } }',
+      `{ name: swap, when: { after: power, event: restarted, delay: 10s }, replace: { image: '${image}' }, select: { names: [node-0] } }`,
+    )
+    expect(result, reason).toBe('passed')
+    expect(nodeOf('node-1').exits).toContainEqual(expect.objectContaining({ signal: 'SIGKILL' }))
+    const { Id: digest } = await own.engine.docker.getImage(image).inspect()
+    expect(images).toContainEqual({ image, digest, users: ['node-0'] })
+  })
+
+  test("leaves nothing after SIGKILL, and has changed nothing of the user's", async () => {
+    process.kill(readRecord(join(cli.home, 'net'))!.supervisor!.pid, 'SIGKILL')
+    await expect.poll(inventory, { interval: 500, timeout: 60_000 }).toEqual(before)
+  })
+})
