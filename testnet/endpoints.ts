@@ -48,6 +48,7 @@ export function nodeEndpoints(
       rpc: listed.source ? selectedUrl(testnet, listed.name, `http://${host}:${client.api}`) : listed.url,
       trellis,
     }
+  if (testnet.spec.compose) return { trellis }
   const program = groupClient(testnet, node)
   const templates = program?.endpoints
   if (!templates) return { rpc: trellis, metrics: `${trellis}/metrics`, trellis }

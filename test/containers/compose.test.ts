@@ -86,6 +86,16 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
     expect(images).toContainEqual({ image, digest, users: ['node-0'] })
   })
 
+  test('fails when a service crashes, although it has a restart policy', async () => {
+    const verdict = verdictOf('{ name: hang, duration: 5s, pause: {}, select: { names: [node-0] } }')
+    await expect.poll(() => nodeOf('node-0').state, { timeout: 60_000 }).toBe('paused')
+    const db = own.engine.docker.getContainer(nodeOf('db').container!.id)
+    await (await db.exec({ Cmd: ['sh', '-c', 'kill -9 $(pidof httpd)'] })).start({ Detach: true })
+    const { result, findings } = await verdict
+    expect(result).toBe('failed')
+    expect(findings.find(({ id }) => id === 'service-db')!.value).toContain('db crashed')
+  })
+
   test("leaves nothing after SIGKILL, and has changed nothing of the user's", async () => {
     process.kill(readRecord(join(cli.home, 'net'))!.supervisor!.pid, 'SIGKILL')
     await expect.poll(inventory, { interval: 500, timeout: 60_000 }).toEqual(before)
