@@ -16,7 +16,7 @@ import {
   type LaunchedAgent,
   launchAgent,
 } from './agent/launch.ts'
-import { HEARTBEAT_MS, type HoldKind, joinStreams } from './agent/protocol.ts'
+import { AGENT_HEARTBEAT_MS, type HoldKind, joinStreams } from './agent/protocol.ts'
 import { type Engine, engineMessage, unlessMissing } from './engine.ts'
 import { OWNER_LABEL, removeOwned } from './labels.ts'
 
@@ -75,7 +75,7 @@ export class EngineAgent {
     this.#engine = engine
     this.#options = options
     this.#agent = agent
-    const heartbeat = setInterval(() => agent.rpc.notify('now'), HEARTBEAT_MS)
+    const heartbeat = setInterval(() => agent.rpc.notify('now'), AGENT_HEARTBEAT_MS)
     void agent.rpc.closed.then(async ({ message }) => {
       clearInterval(heartbeat)
       if (this.#closed) return

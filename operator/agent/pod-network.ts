@@ -3,7 +3,7 @@
 
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { HttpError } from '../../runtime/http/errors.ts'
-import { addressesIn } from '../../runtime/network/kernel.ts'
+import { readDeviceAddresses } from '../../runtime/network/kernel.ts'
 import type { Device } from '../../runtime/network/tc-commands.ts'
 
 /** The requests for all pods of a machine come together, and share one walk through /proc. */
@@ -87,7 +87,7 @@ export async function openPodNetwork(uid: string, address: string): Promise<PodN
       // The pid may have passed to another process since the walk.
       if (tried.has(ino) || !podUidsIn(textOf(pid, 'cgroup')).has(uid)) continue
       tried.add(ino)
-      device = (await addressesIn(file)).find(own => own.address === address)?.device
+      device = (await readDeviceAddresses(file)).find(own => own.address === address)?.device
       if (device)
         return { file, address, device, isCurrent: () => namespaceOf(pid) === ino, close: () => closeSync(descriptor) }
     } finally {

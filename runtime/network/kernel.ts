@@ -36,7 +36,7 @@ export const runIp = (namespace: string | undefined, commands: readonly string[]
   run(namespace, 'ip', ['-batch', '-'], `${commands.join('\n')}\n`)
 
 /** Returns the addresses of a namespace outside loopback, each with its device. @throws KernelRefused */
-export async function addressesIn(namespace: string) {
+export async function readDeviceAddresses(namespace: string) {
   const devices: { ifname: string; mtu: number; addr_info?: { local: string; scope: string }[] }[] = JSON.parse(
     await run(namespace, 'ip', ['-j', 'address'], ''),
   )

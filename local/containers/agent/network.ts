@@ -8,8 +8,8 @@ import { readSockets } from '../../../clients/sidecar/socket-table.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { ipcChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
-import { addressesIn } from '../../../runtime/network/kernel.ts'
-import type { ContainerLife } from './protocol.ts'
+import { readDeviceAddresses } from '../../../runtime/network/kernel.ts'
+import type { NetworkEntry } from './protocol.ts'
 
 const [MAX_LOOKUPS, LOOKUP_PAUSE_MS] = [500, 20]
 
@@ -30,10 +30,10 @@ async function takeNamespace(token: string): Promise<number> {
 export type EnteredNetwork = Awaited<ReturnType<typeof enterNetwork>>
 
 /** @throws KernelRefused if the agent has no permission for that namespace */
-export async function enterNetwork(life: ContainerLife) {
+export async function enterNetwork(life: NetworkEntry) {
   const descriptor = await takeNamespace(life.token)
   const file = `/proc/${process.pid}/fd/${descriptor}`
-  const addresses = await addressesIn(file).catch(error => {
+  const addresses = await readDeviceAddresses(file).catch(error => {
     closeSync(descriptor)
     throw error
   })

@@ -7,7 +7,7 @@ import type { LinkCalls } from '../../network/protocol.ts'
 
 /** The path at which the agent has the engine's socket. */
 export const MOUNTED_SOCKET = '/engine.sock'
-export const HEARTBEAT_MS = 2_000
+export const AGENT_HEARTBEAT_MS = 2_000
 
 /** HTTP/2 would take the many refused connections to a stopped node for an attack. The memory is in megabytes. */
 export const TUNNEL_LIMITS = {
@@ -28,8 +28,8 @@ export interface EngineAgentSettings {
   readonly hasTools: boolean
 }
 
-/** A container from one start to its end. */
-export interface ContainerLife {
+/** What the agent needs to enter the network of a container that has started. */
+export interface NetworkEntry {
   /** The process with this text in its environment is in the container's network. */
   readonly token: string
   readonly startedAt: number
@@ -46,7 +46,7 @@ export interface EngineAgentCalls extends LinkCalls {
   hasEngine(): Promise<boolean>
   /** Returns the time. It is also the heartbeat. */
   now(): number
-  enter(node: string, life: ContainerLife): Promise<void>
+  enter(node: string, life: NetworkEntry): Promise<void>
   leave(node: string): Promise<void>
   listeningPorts(node: string): number[]
   linkRegions(testnet: LinkedTestnet): Promise<void>

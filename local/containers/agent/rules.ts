@@ -6,7 +6,7 @@ import { dropsEverything, type LinkRow } from '../../../api/link.ts'
 import { span } from '../../../foundation/format.ts'
 import type { Agent, AgentOptions } from '../../../runtime/network/agent.ts'
 import { gateScript } from '../../../runtime/network/gate.ts'
-import { addressesIn, toolsIn } from '../../../runtime/network/kernel.ts'
+import { readDeviceAddresses, toolsIn } from '../../../runtime/network/kernel.ts'
 import type { LeaseRequest, RunClaim } from '../../../runtime/network/leases.ts'
 import { slowLinks } from '../../../runtime/network/line-delays.ts'
 import { type MachineLine, PodDelays } from '../../../runtime/network/pod-delays.ts'
@@ -82,7 +82,7 @@ export class ContainerRules implements RowHolder {
       const [{ network }, refusal] = [this, this.#refusal()]
       if (refusal && getsRows) throw new Error(refusal)
       if (refusal || !network) return
-      network.addresses = await addressesIn(network.file)
+      network.addresses = await readDeviceAddresses(network.file)
       this.#takeAddresses(network)
       if (network.gatePorts)
         await toolsIn(network.file)('nft', ['-f', '-'], gateScript(network.gatePorts, Date.now() + GATE_LASTS_MS))
@@ -192,7 +192,7 @@ export class ContainerRules implements RowHolder {
   /** A command fails when the container ends meanwhile, because the engine removes its devices. */
   #unlessEnded<T>(work: Promise<T>): Promise<T | undefined> {
     return work.catch(async error =>
-      (await addressesIn(this.network!.file)).length > 0 ? Promise.reject(error) : undefined,
+      (await readDeviceAddresses(this.network!.file)).length > 0 ? Promise.reject(error) : undefined,
     )
   }
 

@@ -11,9 +11,9 @@ import { OWNER_LABEL, removeOwned } from '../labels.ts'
 import { ContainerHolds } from './holds.ts'
 import { enterNetwork } from './network.ts'
 import {
+  AGENT_HEARTBEAT_MS,
   type EngineAgentCalls,
   type EngineAgentSettings,
-  HEARTBEAT_MS,
   joinStreams,
   MOUNTED_SOCKET,
   TUNNEL_LIMITS,
@@ -84,8 +84,9 @@ const calls: EngineAgentCalls = {
   undoAll: async () => (await Promise.all([holds.releaseAll(), ...nodes.values().map(rules => rules.move())]))[0],
 }
 
+// The types of Node.js lack this form of `Duplex.from`.
 const session = performServerHandshake(
-  Duplex.from({ readable: process.stdin, writable: process.stdout }),
+  Duplex.from({ readable: process.stdin, writable: process.stdout } as never),
   TUNNEL_LIMITS,
 )
 session.on('stream', async (stream, headers) => {
@@ -103,7 +104,7 @@ const reason = await new Promise(end => {
   session.on('error', end).on('close', end)
   process.stdin.on('end', end)
   process.on('SIGTERM', end).on('uncaughtException', end)
-  setInterval(() => ++missedHeartbeats > MAX_MISSED_HEARTBEATS && end('the supervisor was silent'), HEARTBEAT_MS)
+  setInterval(() => ++missedHeartbeats > MAX_MISSED_HEARTBEATS && end('the supervisor was silent'), AGENT_HEARTBEAT_MS)
 })
 if (reason) console.error(reason)
 session.destroy()
