@@ -123,8 +123,11 @@ export class PodObserver {
     // The reader takes a closed port for the end of its node, but sees only a reset here.
     const onRefused = () => attached.observer.watch.startedWith && attached.beginAgain()
     const way = new LeasedPort(entry, { host, port }, onRefused, signal)
-    for (; !signal.aborted; await pause(CHECK_EVERY_MS, signal)) {
-      if (reading.identity && !reading.problem && view.ready()) continue
+    for (let knownAt = Date.now(); !signal.aborted; await pause(CHECK_EVERY_MS, signal)) {
+      if (reading.identity && !reading.problem && view.ready()) {
+        knownAt = Date.now()
+        continue
+      }
       try {
         reading.identity = await identifyNode(config, ANSWER_WITHIN_MS, signal)
         const what = view.problem()
@@ -132,6 +135,8 @@ export class PodObserver {
           ? { what: `${config.name}: ${what}`, fix: 'see its log, or correct `client.exec`' }
           : undefined
       } catch (error) {
+        // A validator that has just started may report no weight yet.
+        if (Date.now() - knownAt < ANSWER_WITHIN_MS) continue
         const [state, fix = (error as NotIdentified).fix ?? 'correct `client.exec`'] = way.failure
           ? connectionProblems[way.failure]
           : []
