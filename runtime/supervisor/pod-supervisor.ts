@@ -44,6 +44,8 @@ import { explainTrouble } from './trouble.ts'
  */
 const FAILED_MS = { noticed: 3_000, afterRequest: 30_000, checkedEvery: 500 }
 const EXIT_KILLED = 137
+/** Compose may start the peers of a service much later, after the health checks and one-off services that they depend on. */
+const PEERS_START_WITHIN_MS = 120_000
 
 const settingsSchema = z.object({
   name: z.string(),
@@ -123,7 +125,7 @@ async function supervise(
     dataDir,
     dataPaths,
     sharedPaths,
-    awaitsPeers: () => client?.entrypoint?.restarts === true && Date.now() < startedAt + client.startTimeoutMs!,
+    awaitsPeers: () => client?.entrypoint?.restarts === true && Date.now() < startedAt + PEERS_START_WITHIN_MS + client.startTimeoutMs!,
     isStarting: () => follower?.isStarting === true && !client?.entrypoint?.restarts,
     stopTimeoutMs,
     begin: build => {
