@@ -125,7 +125,8 @@ async function supervise(
     dataDir,
     dataPaths,
     sharedPaths,
-    awaitsPeers: () => client?.entrypoint?.restarts === true && Date.now() < startedAt + PEERS_START_WITHIN_MS + client.startTimeoutMs!,
+    awaitsPeers: () =>
+      client?.entrypoint?.restarts === true && Date.now() < startedAt + PEERS_START_WITHIN_MS + client.startTimeoutMs!,
     isStarting: () => follower?.isStarting === true && !client?.entrypoint?.restarts,
     stopTimeoutMs,
     begin: build => {
