@@ -23,7 +23,11 @@ test.runIf(process.platform === 'linux')(
     await once(peer, 'listening')
     const { port } = peer.address() as AddressInfo
     await knock(port)
-    const config = { name: 'own', nodes: [{ name: 'peer', host: PEER, peerId: 'id' }] } as unknown as SidecarConfig
+    const config = {
+      name: 'own',
+      client: {},
+      nodes: [{ name: 'peer', host: PEER, peerId: 'id' }],
+    } as unknown as SidecarConfig
     const direct = new DirectConnections(config, withoutUdp())
     expect(direct.hasTraffic).toBe(false)
     await knock(port)
