@@ -96,7 +96,7 @@ function resolved(services: Services, nodes = ['a']) {
   }
   const spec = {
     compose: { files: ['c'] },
-    chain: { protocol: 'exec', finality: { kind: 'instant' } },
+    chain: { protocol: 'exec' },
     groups: [group],
   }
   const testnet = testnetSchema.parse({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 't' }, spec })
