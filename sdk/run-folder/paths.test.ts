@@ -30,11 +30,13 @@ test('the paths of commands move with their file, and other words stay', () => {
 
 test('the path of an exported genesis and the commands of a restart are adjusted too', () => {
   const candidate = {
-    testnet: { spec: { chain: { cosmos: { genesisFile: 'exported.json' } } } },
+    testnet: { spec: { chain: { cosmos: { genesisFile: 'exported.json' } }, compose: { files: ['compose.yaml'] } } },
     experiment: { spec: { faults: [{ restart: { run: [['./restore.sh', 'data']] } }] } },
   }
   expect(withPaths(candidate as never, { testnet: '/net', experiment: '/tests' }, path => path)).toEqual({
-    testnet: { spec: { chain: { cosmos: { genesisFile: '/net/exported.json' } } } },
+    testnet: {
+      spec: { chain: { cosmos: { genesisFile: '/net/exported.json' } }, compose: { files: ['/net/compose.yaml'] } },
+    },
     experiment: { spec: { faults: [{ restart: { run: [['/tests/restore.sh', 'data']] } }] } },
   })
 })

@@ -9,9 +9,11 @@ export interface Origins {
   readonly experiment: string
 }
 
+/** Only `compose` has `files` as a list. */
+const FILE_FIELDS = ['genesisFile', 'files', 'envFiles']
 const COMMAND_FIELDS = ['command', 'setup', 'prepare', 'status', 'watch', 'stored', 'submit', 'produce', 'run']
 
-/** Returns the candidate with each relative path of a command or a genesis resolved, and then written by `write` (rules: sdk/local/programs.ts). */
+/** Returns the candidate with each relative path of a command or a file resolved, and then written by `write` (rules: sdk/local/programs.ts). */
 export function withPaths(candidate: Candidate, origins: Origins, write: (absolute: string) => string): Candidate {
   const moved = (value: unknown, from: string, field = '', isProgram = true): unknown => {
     const isCommand = COMMAND_FIELDS.includes(field)
@@ -21,7 +23,8 @@ export function withPaths(candidate: Candidate, origins: Origins, write: (absolu
       if (['env', 'files', 'endpoints', 'ports', 'compare', 'metadata', 'pod'].includes(field)) return value
       return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, moved(inner, from, name)]))
     }
-    if (field === 'genesisFile' && typeof value === 'string' && !isAbsolute(value)) return write(resolve(from, value))
+    if (FILE_FIELDS.includes(field) && typeof value === 'string' && !isAbsolute(value))
+      return write(resolve(from, value))
     if (typeof value !== 'string' || !(isCommand || field === 'args')) return value
     const isPath = isCommand && isProgram ? value.includes('/') && !isAbsolute(value) : isRelativeWord(value)
     return isPath ? write(resolve(from, value)) : value
