@@ -45,7 +45,8 @@ function sshAgent({ host, username, pathname }: URL, env: NodeJS.ProcessEnv): Ag
   const args = ['-T', '--', `ssh://${username && `${username}@`}${host}`, 'docker', ...socket, 'system', 'dial-stdio']
   const createConnection = () => {
     const ssh = spawn('ssh', args, { env, stdio: ['pipe', 'pipe', 'inherit'] })
-    const stream = Duplex.from({ readable: ssh.stdout, writable: ssh.stdin })
+    // The types of Node.js lack this form of `Duplex.from`.
+    const stream = Duplex.from({ readable: ssh.stdout, writable: ssh.stdin } as never)
     ssh.on('error', error => stream.destroy(error))
     return stream.on('error', () => {}).on('close', () => ssh.kill())
   }

@@ -28,9 +28,9 @@ export interface ImageRecipe {
   readonly changes?: readonly string[]
 }
 
-export function requireFound<T extends object>(found: T | { missing: string }): T {
-  if ('missing' in found) throw new Error(found.missing)
-  return found
+export function requireFound<T extends object>(found: T) {
+  if ('missing' in found) throw new Error(String(found.missing))
+  return found as Exclude<T, { missing: string }>
 }
 
 /** Makes an image in the engine, and returns its name. */

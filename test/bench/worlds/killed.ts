@@ -13,12 +13,10 @@ import { BENCH_TESTNET, type BenchChain, layOutNetwork } from './networks.ts'
 const FAULT_MS = 6_000
 const MAX_START_MS = 300_000
 const MAX_CLEANUP_MS = 60_000
-const faults = [{ partition: { shape: 'halves' } }, { pause: {} }, { kill: {} }].map((fault, index) => ({
-  ...fault,
-  name: `fault-${index}`,
-  duration: `${FAULT_MS}ms`,
-  ...(index > 0 && { select: { indexes: [index] } }),
-}))
+const faultsWith = (held: 'pause' | 'kill') => [
+  { name: 'fault-0', duration: `${FAULT_MS}ms`, partition: { shape: 'halves' } },
+  { name: 'fault-1', duration: `${FAULT_MS}ms`, select: { count: 1 }, [held]: {} },
+]
 
 /** Returns a line for each container with its state, each volume and each network. */
 async function listObjects({ docker }: Engine): Promise<string[]> {
@@ -54,7 +52,7 @@ function killAll({ home }: CommandLine): void {
 }
 
 /** Kills a run at a random moment of its first `withinMs`, or else of its faults. Returns the time until the kill. */
-async function runAndKill(cli: CommandLine, withinMs: number | undefined): Promise<number> {
+async function runAndKill(cli: CommandLine, faults: object[], withinMs: number | undefined): Promise<number> {
   const header = { apiVersion: 'trellis.dev/v1alpha1', kind: 'ChaosExperiment', metadata: { name: 'killed' } }
   const file = cli.file('run.yaml', JSON.stringify({ ...header, spec: { testnet: BENCH_TESTNET, faults } }))
   const [began, { output }] = [Date.now(), cli.start(['chaos', 'run', file, '--on', 'testnet.yaml'])]
@@ -78,7 +76,10 @@ export async function killedRuns(own: TestEngine, chain: BenchChain, options: Be
     await using stack = new AsyncDisposableStack()
     const networks = await Promise.all(chosen.map(async way => stack.use(await layOutNetwork(own, chain, way))))
     const [objects, rules] = [await listObjects(own.engine), await listRules(own.engine)]
-    moments = await Promise.all(networks.map(({ cli }, at) => runAndKill(cli, round % 2 ? moments[at] : undefined)))
+    const faults = faultsWith(round % 4 < 2 ? 'pause' : 'kill')
+    moments = await Promise.all(
+      networks.map(({ cli }, at) => runAndKill(cli, faults, round % 2 ? moments[at] : undefined)),
+    )
     const killedAt = Date.now()
     let left: string[]
     do {

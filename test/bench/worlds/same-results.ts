@@ -29,7 +29,10 @@ const cases = [
 
 async function runCase(own: TestEngine, chain: BenchChain, way: Way, { experiment, bug }: (typeof cases)[number]) {
   const watchWrites = experiment === 'power-loss' && way !== 'attached'
-  await using network = await layOutNetwork(own, chain, way, { load: { rate: 2 }, chaos: { watchWrites } })
+  await using network = await layOutNetwork(own, chain, way, {
+    load: { rate: 2 },
+    ...(watchWrites && { chaos: { watchWrites } }),
+  })
   const { cli } = network
   const { spec, ...header } = experimentOf({ style: 'turns', experiment, bug }) as { spec: { faults: unknown } }
   cli.file('run.yaml', JSON.stringify({ ...header, spec: { testnet: BENCH_TESTNET, faults: spec.faults } }))
