@@ -148,3 +148,27 @@ test.each<[string, FindingId[], ...RecordChange[]]>([
 ])('when %s, the open findings are %j', (_, open, ...changes) =>
   expect(openFindings(historyWith(...changes))).toEqual(open),
 )
+
+describe('attached nodes', () => {
+  const inContainers = testnet({ isAttached: true })
+  const byCommands = all(inContainers, run => {
+    for (const node of run.testnet.nodes) node.commands = ['cut', 'heal']
+  })
+  const staysCut: RecordChange = run => {
+    const side = ['b', 'd']
+    const last = run.samples.findLast(({ node, at }) => node === 'b' && at < times.lifted)!.status!
+    reporting(times.lifted, Infinity, side, ({ pid }) => ({ ...last, pid }))(run)
+    run.events = run.events.filter(
+      ({ node, event }) => event.at < times.lifted || (!side.includes(node) && event.at !== times.merged),
+    )
+  }
+
+  test.each<[string, string, string, ...RecordChange[]]>([
+    ['stay apart after the kernel has healed the cut', 'failed', '', inContainers, staysCut],
+    ['stay apart after the command `heal`', 'inconclusive', '`heal` may not have worked', byCommands, staysCut],
+    ['also fork', 'failed', 'height 12', byCommands, staysCut, conflict],
+    ['come back without an exit', 'inconclusive', 'went away', inContainers, restarted(['d'], 55_000)],
+  ])('that %s are %s', (_, result, text, ...changes) => {
+    expect(judgeWith(...changes)).toMatchObject({ result, reason: expect.stringContaining(text) })
+  })
+})

@@ -3,7 +3,7 @@
 import type { LinkRow } from '../../api/link.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
 import { chooseInjector, rowsNeeded } from '../../chaos/injector/injector.ts'
-import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
+import { hasForeignGenesis, type TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { reasonOf } from '../../chaos/target/reason.ts'
@@ -27,16 +27,17 @@ export async function runLinks(
   facts: TestnetFacts,
   startsTogether: boolean,
 ): Promise<RunLinks> {
+  const otherwise = hasForeignGenesis(facts) ? 'choose other faults' : USE_RELAYS
   if (experiment.injector === 'userspace')
     throw new PreflightFailed([
-      `\`injector: userspace\` is not possible, because the clients of ${facts.name} connect directly: remove that line, or ${USE_RELAYS}`,
+      `\`injector: userspace\` is not possible, because the clients of ${facts.name} connect directly: remove that line, or ${otherwise}`,
     ])
   const needed = rowsNeeded(experiment, facts)
   const nodes = [...needed.keys()]
   const { primitives, hasDelayLine } = await askNetwork(folder, 'begin', { nodes })
   const agents = nodes.map(node => ({ node, primitives }))
   const { reasons } = chooseInjector('kernel', needed, agents)
-  if (reasons.length > 0) throw new PreflightFailed([`${reasons.join('; ')}; ${USE_RELAYS}`])
+  if (reasons.length > 0) throw new PreflightFailed([`${reasons.join('; ')}; ${otherwise}`])
   const start = startsTogether ? new CommonStart(needed.size) : undefined
   const links: FaultStore<LinkRow> = {
     put: async (node, row) => void (await askNetwork(folder, 'put', { node, row, startsAt: start?.of(row) })),

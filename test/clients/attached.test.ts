@@ -171,17 +171,6 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     expectResult(await verdictOn(experiment(alone, halves), { commands }), 'passed')
   })
 
-  test('are not failed for a `heal` that leaves the cut', async () => {
-    const commands = { cut: ['touch', 'cut-{name}-{other.name}'], heal: ['true'] }
-    const spec = { testnet: 'attached', heal: { within: '15s' }, faults: [{ ...onNode3, partition: { shape: 'isolate' } }] }
-    const file = cli.file('run.yaml', JSON.stringify({ ...parse(cli.read('watch.yaml')), spec }))
-    const verdict = await verdictOn(file, { commands })
-    // CometBFT would wait long before it dials again.
-    await shell('rm cut-*; ./network.sh stop node3; ./network.sh start node3')
-    expectResult(verdict, 'inconclusive')
-    expect(JSON.stringify(verdict.findings)).toContain('`heal` may not have worked')
-  })
-
   test('get no pass from commands that do nothing', async () => {
     const commands = Object.fromEntries(['kill', 'start', 'pause', 'resume', 'cut', 'heal'].map(it => [it, ['true']]))
     const file = experiment(
