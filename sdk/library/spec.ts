@@ -46,7 +46,7 @@ export interface TestnetDocument {
      */
     seed?: number | string
     /**
-     * On Kubernetes: the container image of all nodes. Default: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+     * The container image of all nodes. On one machine, a Testnet that names an image runs in Docker or Podman (docs/guides/containers.md). Default on Kubernetes: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
      */
     image?: string
     /**
@@ -74,6 +74,38 @@ export interface TestnetDocument {
        * @maxItems 16
        */
       envFiles?: string[]
+      /**
+       * Trellis fills this in: the services that are no nodes. At most 64 items.
+       *
+       * @maxItems 64
+       */
+      others?: {
+        /**
+         * Its name in faults and verdicts. At most 63 characters.
+         */
+        name: string
+        /**
+         * The nodes that depend on it or name its address. At most 256 items.
+         *
+         * @maxItems 256
+         */
+        neededBy: string[]
+        /**
+         * Whether its restart policy lets it end with exit code 0.
+         */
+        mayFinish: boolean
+        /**
+         * Whether another container has the same network namespace.
+         */
+        sharesNetwork: boolean
+      }[]
+      /**
+       * Trellis fills this in: the fixed subnets, which allow one run at a time. From 1 to 256 items.
+       *
+       * @minItems 1
+       * @maxItems 256
+       */
+      subnets?: string[]
     }
     /**
      * The blockchain: its protocol, block interval, finality and genesis. It cannot change in a live testnet.
@@ -653,7 +685,7 @@ export interface TestnetDocument {
          */
         names?: string[]
         /**
-         * Selects the running containers that have all of these labels.
+         * Selects the containers that have all of these labels. Each of them must run.
          */
         labels?: {
           [k: string]: string
@@ -792,7 +824,7 @@ export interface TestnetDocument {
        */
       peers?: string[]
       /**
-       * On Kubernetes: the container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       * The container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
        */
       image?: string
       /**
@@ -844,7 +876,7 @@ export interface TestnetDocument {
                  */
                 command: string[]
                 /**
-                 * On Kubernetes: the image of this process, which then has a container of its own. Other commands of the same program run there too (docs/guides/kubernetes/own-image.md). On one machine, Trellis looks for the program in PATH instead. Default: the node's image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+                 * The image of this process, which then has a container of its own. Other commands of the same program run there too (docs/guides/kubernetes/own-image.md). Default: the node's image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
                  */
                 image?: string
                 /**
@@ -1396,11 +1428,11 @@ export interface TestnetDocument {
              */
             command?: string
             /**
-             * Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. On one machine Trellis builds it once, with Go. On Kubernetes it replaces the tag of the image. Not with `command`. At most 64 characters.
+             * Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. For processes Trellis builds it once, with Go. For containers and pods it replaces the tag of the image. Not with `command`. At most 64 characters.
              */
             version?: string
             /**
-             * On Kubernetes: the container image with the client. Default: the group's `image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+             * The container image with the client. Default: the group's `image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
              */
             image?: string
             /**
@@ -1630,7 +1662,7 @@ export interface TestnetDocument {
        */
       uses: string | string[]
       /**
-       * On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       * The container image in which it runs. It is required if the nodes are containers or pods. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
        */
       image?: string
       /**
@@ -1758,7 +1790,7 @@ export interface TestnetDocument {
       storage?: SpecDefaultsStorage
     }[]
     /**
-     * On Kubernetes: files from your machine that are copied into the pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). Outside a cluster nothing is copied. At most 128 items.
+     * Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). At most 128 items.
      *
      * @maxItems 128
      */
@@ -2280,7 +2312,7 @@ interface SpecDefaultsPod {
    */
   serviceAccountName?: string
   /**
-   * The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the nodes have Trellis' user.
+   * The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the default is the image's user, and processes have yours.
    */
   securityContext?: SpecDefaultsPodSecurityContext
   /**
@@ -2290,11 +2322,11 @@ interface SpecDefaultsPod {
    */
   imagePullSecrets?: SpecDefaultsPodImagePullSecrets[]
   /**
-   * When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. Ignored outside a cluster.
+   * When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. On one machine the default is `IfNotPresent`.
    */
   imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never'
   /**
-   * Variables from Secrets and ConfigMaps, for all commands of a node. On one machine the commands have the variables of `trellis up` instead. At most 64 items.
+   * Variables from Secrets and ConfigMaps, for all commands of a node. On one machine, containers get those with a `value`, and processes have the variables of `trellis up` instead. At most 64 items.
    *
    * @maxItems 64
    */
@@ -2710,7 +2742,7 @@ export interface ExperimentDocument {
          */
         damage?: {
           /**
-           * A path below the node's data folder, with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged. For example `*.log` or `data/** /*.ldb`. At most 253 characters.
+           * A path below the node's data folder (in a container, also below a volume or one of `client.dataPaths`), with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged. For example `*.log` or `data/** /*.ldb`. At most 253 characters.
            */
           file: string
           /**
@@ -2864,11 +2896,11 @@ export interface ExperimentDocument {
          */
         stagger?: string
         /**
-         * On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters.
+         * For nodes that are processes: the other binary, a name in PATH or a path relative to this file. At most 4096 characters.
          */
         command?: string
         /**
-         * On Kubernetes: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+         * For nodes in containers or pods: the other image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
          */
         image?: string
         /**
@@ -2899,11 +2931,11 @@ export interface ExperimentDocument {
          */
         vote?: 'approve' | 'reject'
         /**
-         * On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters.
+         * For nodes that are processes: the other binary, a name in PATH or a path relative to this file. At most 4096 characters.
          */
         command?: string
         /**
-         * On Kubernetes: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+         * For nodes in containers or pods: the other image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
          */
         image?: string
         /**

@@ -574,7 +574,7 @@ spec:
                                 type: string
                                 maxLength: 253
                                 pattern: ^\.?[\w*?-][\w*?.-]*(\/\.?[\w*?-][\w*?.-]*)*$
-                                description: A path below the node's data folder, with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged. For example `*.log` or `data/**/*.ldb`. At most 253 characters.
+                                description: A path below the node's data folder (in a container, also below a volume or one of `client.dataPaths`), with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged. For example `*.log` or `data/**/*.ldb`. At most 253 characters.
                               how:
                                 type: string
                                 enum:
@@ -882,12 +882,12 @@ spec:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
                           command:
-                            description: "On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters."
+                            description: "For nodes that are processes: the other binary, a name in PATH or a path relative to this file. At most 4096 characters."
                             type: string
                             minLength: 1
                             maxLength: 4096
                           image:
-                            description: "On Kubernetes: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            description: "For nodes in containers or pods: the other image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
                             type: string
                             minLength: 1
                             maxLength: 512
@@ -935,12 +935,12 @@ spec:
                               - approve
                               - reject
                           command:
-                            description: "On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters."
+                            description: "For nodes that are processes: the other binary, a name in PATH or a path relative to this file. At most 4096 characters."
                             type: string
                             minLength: 1
                             maxLength: 4096
                           image:
-                            description: "On Kubernetes: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            description: "For nodes in containers or pods: the other image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
                             type: string
                             minLength: 1
                             maxLength: 512

@@ -104,7 +104,7 @@ spec:
                   maxLength: 128
                   x-kubernetes-int-or-string: true
                 image:
-                  description: "On Kubernetes: the container image of all nodes. Default: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                  description: "The container image of all nodes. On one machine, a Testnet that names an image runs in Docker or Podman (docs/guides/containers.md). Default on Kubernetes: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
                   type: string
                   minLength: 1
                   maxLength: 512
@@ -141,6 +141,47 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 1024
+                      x-kubernetes-list-type: atomic
+                    others:
+                      description: "Trellis fills this in: the services that are no nodes. At most 64 items."
+                      maxItems: 64
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            description: Its name in faults and verdicts. At most 63 characters.
+                          neededBy:
+                            maxItems: 256
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 63
+                            description: The nodes that depend on it or name its address. At most 256 items.
+                            x-kubernetes-list-type: atomic
+                          mayFinish:
+                            type: boolean
+                            description: Whether its restart policy lets it end with exit code 0.
+                          sharesNetwork:
+                            type: boolean
+                            description: Whether another container has the same network namespace.
+                        required:
+                          - name
+                          - neededBy
+                          - mayFinish
+                          - sharesNetwork
+                      x-kubernetes-list-type: atomic
+                    subnets:
+                      description: "Trellis fills this in: the fixed subnets, which allow one run at a time. From 1 to 256 items."
+                      minItems: 1
+                      maxItems: 256
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
                       x-kubernetes-list-type: atomic
                   required:
                     - files
@@ -1091,7 +1132,7 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         securityContext:
-                          description: The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the nodes have Trellis' user.
+                          description: The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the default is the image's user, and processes have yours.
                           type: object
                           properties:
                             runAsUser:
@@ -1132,14 +1173,14 @@ spec:
                               - name
                           x-kubernetes-list-type: atomic
                         imagePullPolicy:
-                          description: "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. Ignored outside a cluster."
+                          description: "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. On one machine the default is `IfNotPresent`."
                           type: string
                           enum:
                             - Always
                             - IfNotPresent
                             - Never
                         env:
-                          description: Variables from Secrets and ConfigMaps, for all commands of a node. On one machine the commands have the variables of `trellis up` instead. At most 64 items.
+                          description: Variables from Secrets and ConfigMaps, for all commands of a node. On one machine, containers get those with a `value`, and processes have the variables of `trellis up` instead. At most 64 items.
                           maxItems: 64
                           type: array
                           items:
@@ -1444,7 +1485,7 @@ spec:
                               maxLength: 253
                             x-kubernetes-list-type: atomic
                           labels:
-                            description: Selects the running containers that have all of these labels.
+                            description: Selects the containers that have all of these labels. Each of them must run.
                             type: object
                             additionalProperties:
                               type: string
@@ -1634,7 +1675,7 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         x-kubernetes-list-type: atomic
                       image:
-                        description: "On Kubernetes: the container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                        description: "The container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
                         type: string
                         minLength: 1
                         maxLength: 512
@@ -1832,7 +1873,7 @@ spec:
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           securityContext:
-                            description: The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the nodes have Trellis' user.
+                            description: The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the default is the image's user, and processes have yours.
                             type: object
                             properties:
                               runAsUser:
@@ -1873,14 +1914,14 @@ spec:
                                 - name
                             x-kubernetes-list-type: atomic
                           imagePullPolicy:
-                            description: "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. Ignored outside a cluster."
+                            description: "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. On one machine the default is `IfNotPresent`."
                             type: string
                             enum:
                               - Always
                               - IfNotPresent
                               - Never
                           env:
-                            description: Variables from Secrets and ConfigMaps, for all commands of a node. On one machine the commands have the variables of `trellis up` instead. At most 64 items.
+                            description: Variables from Secrets and ConfigMaps, for all commands of a node. On one machine, containers get those with a `value`, and processes have the variables of `trellis up` instead. At most 64 items.
                             maxItems: 64
                             type: array
                             items:
@@ -2524,7 +2565,7 @@ spec:
                         description: The node that it uses, such as `rpc-0`, or a list of nodes. TRELLIS_RPC_URL leads to the first. The service starts when they are ready. At most 63 characters.
                         x-kubernetes-preserve-unknown-fields: true
                       image:
-                        description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                        description: The container image in which it runs. It is required if the nodes are containers or pods. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
                         type: string
                         minLength: 1
                         maxLength: 512
@@ -2854,7 +2895,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 scripts:
-                  description: "On Kubernetes: files from your machine that are copied into the pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). Outside a cluster nothing is copied. At most 128 items."
+                  description: Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). At most 128 items.
                   maxItems: 128
                   type: array
                   items:
