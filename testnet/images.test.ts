@@ -22,7 +22,7 @@ test.each([
   ['image: x', service(), 'service s has no image'],
   ['', service('image: y'), 'group a has no image'],
   ['client: { exec: { processes: [{ name: p, command: [p], image: x }] } }', COMETBFT, 'group a has no image'],
-  ['', 'image: x, chain: { execution: geth }', '`chain.execution`'],
+  ['', 'image: x, chain: { protocol: cosmos, cosmos: { genesisFile: ./old.json } }', '`genesisFile`'],
 ])('a named image runs or is refused: %s %s', (group, more, refusal) => {
   const spec = specOf(group, more)
   expect([withoutImages(spec), spec].map(namesImages)).toEqual([false, true])

@@ -43,7 +43,6 @@ export function whyNoContainers(spec: Spec): [reason: string, fix: string] | und
       `${bare.service ? 'service' : 'group'} ${bare.name} has no image, and one testnet cannot mix containers and processes`,
       `give it an \`image\`, or ${AS_PROCESSES}`,
     ]
-  if (spec.chain.execution) return ['`chain.execution` runs from an image only in a cluster', AS_PROCESSES]
   if (findGenesisFile(spec.chain)?.startsWith('/') === false)
     return ['its `genesisFile` is read in a container', `write an absolute path in the image, or ${AS_PROCESSES}`]
   return undefined

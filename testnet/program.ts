@@ -24,3 +24,6 @@ export function bundleOf(spec: ProgramSpec): 'node' | 'sidecar' | 'execution' {
   if (protocolOf(spec) !== 'trellis') return 'sidecar'
   return spec.chain.execution ? 'execution' : 'node'
 }
+
+/** In an image of Alpine, such as geth's, the loader of native packages would look for builds for musl. */
+export const libcEnvironment = ({ chain }: ProgramSpec) => chain.execution && { LIBC: 'glibc' }

@@ -1,6 +1,7 @@
 // The one image that Trellis brings into an engine (ADR 114). It has /opt/trellis as a pod has it, the agent, and the agent's programs.
 import { createHash } from 'node:crypto'
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { findPackageJSON } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { parse } from 'yaml'
 import { NATIVE_PROGRAM } from '../../foundation/native-program.ts'
@@ -15,11 +16,13 @@ import { ensureImage, findImage, followImageJob } from './pull.ts'
 /** No registry is asked for a name below localhost. */
 const REPOSITORY = 'localhost/trellis-toolkit'
 const TOOLS = '/opt/trellis'
-const BUNDLES = /^(sidecar|[a-z]+-agent|pod-main|throttle-child|keeper)(-part-.*)?\.js$/
+const BUNDLES = /^(sidecar|execution|signature-worker|[a-z]+-agent|pod-main|throttle-child|keeper)(-part-.*)?\.js$/
 
 /** The tracer exists only for x86-64, and plans offer its faults only where it runs on this machine too. */
 export const toolkitHasTracer = (engine: Engine): boolean =>
   engine.architecture === 'amd64' && 'program' in nativeTracer()
+/** The node that runs beside an execution client needs these. */
+const NATIVE_PACKAGES = ['classic-level', 'sodium-native']
 
 /** The modes do not depend on the umask of the installation, because any user runs these files. */
 const copyOf = (from: string, path = from): ContainerFile => ({ from, path, mode: 0o755 })
@@ -46,11 +49,26 @@ function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
   ]
 }
 
-const ownVersion = (): string => JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')).version
+const readManifest = (folder: string) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+
+function packageFiles(name: string, parent: string): ContainerFile[] {
+  const folder = dirname(findPackageJSON(name, join(parent, 'package.json'))!)
+  const patterns = ['{.,lib/**}/*.{js,json}', `{prebuilds/linux-${process.arch},build/Release}/*.node`]
+  // In an image of Alpine, sodium-native looks only for a build for musl, although it runs with our C library.
+  const copy = (file: string) =>
+    [file, file.replace(/\/(?=sodium-native\.node)/, '-musl/')].map(to =>
+      copyOf(join(folder, file), join(TOOLS, 'node_modules', name, to)),
+    )
+  const needed = Object.keys(readManifest(folder).dependencies ?? {}).flatMap(each => packageFiles(each, folder))
+  return [...globSync(patterns, { cwd: folder }).flatMap(copy), ...needed]
+}
 
 /** Imports the files as an image that outlasts a rebuild of the bundles, and returns the start of a Dockerfile. */
 async function fromMachine(engine: Engine, runtime: readonly ContainerFile[], repo: string): Promise<string> {
-  if (!(await findImage(engine, repo))) await followImageJob(await engine.docker.importImage(tarOf(runtime), { repo }))
+  const files = [...runtime, ...NATIVE_PACKAGES.flatMap(name => packageFiles(name, packageFolder()))]
+  const distinct = new Map(files.map(file => [file.path, file]))
+  if (!(await findImage(engine, repo)))
+    await followImageJob(await engine.docker.importImage(tarOf([...distinct.values()]), { repo }))
   return `FROM ${repo}`
 }
 
@@ -58,7 +76,9 @@ async function fromMachine(engine: Engine, runtime: readonly ContainerFile[], re
 async function fromRelease(engine: Engine, why: string, progress: (line: string) => void): Promise<string> {
   const values = parse(readFileSync(join(packageFolder(), 'charts/trellis/values.yaml'), 'utf8'))
   const registry = engine.env.TRELLIS_REGISTRY || dirname(values.agent.image.repository)
-  const [node, agent] = ['node', 'agent'].map(name => join(registry, `trellis-${name}:${ownVersion()}`))
+  const [node, agent] = ['node', 'agent'].map(name =>
+    join(registry, `trellis-${name}:${readManifest(packageFolder()).version}`),
+  )
   // A clone names no registry, and the same names at Docker Hub are not ours.
   for (const image of [node!, agent!])
     await ensureImage(engine, image, registry === '.' ? 'Never' : 'IfNotPresent', progress).catch(({ message }) => {
@@ -66,7 +86,7 @@ async function fromRelease(engine: Engine, why: string, progress: (line: string)
       const fix = 'load those of the release with `docker load`, or set TRELLIS_REGISTRY to a registry that has them'
       throw new LocalError('no-image', problem, fix, registry === '.' ? [] : [message])
     })
-  const install = JSON.stringify(['/usr/local/bin/node', '/app/sidecar.js', '--install', TOOLS])
+  const install = JSON.stringify(['/usr/local/bin/node', '/app/execution.js', '--install', TOOLS])
   return `FROM ${node}\nUSER 0\nRUN ${install}\nFROM ${agent}\nENTRYPOINT []\nCOPY --from=0 ${TOOLS} ${TOOLS}`
 }
 
@@ -88,7 +108,11 @@ export async function toolkitImage(engine: Engine, progress: (line: string) => v
   const isReleased = typeof runtime === 'string'
   // Hashing Node.js itself would slow down every start.
   const stamp = ({ path, from }: ContainerFile) => `${path} ${from && [statSync(from).size, statSync(from).mtimeMs]}`
-  const base = tagOf([ownVersion(), ...(isReleased ? [] : runtime.map(stamp))])
+  const base = tagOf([
+    readManifest(packageFolder()).version,
+    ...NATIVE_PACKAGES,
+    ...(isReleased ? [] : runtime.map(stamp)),
+  ])
   const bundles = bundleFiles()
   const name = `${REPOSITORY}:${tagOf([base, ...bundles.flatMap(({ path, from }) => [path, from ? readFileSync(from) : ''])])}`
   if (await findImage(engine, name)) return name

@@ -1,7 +1,7 @@
 // The sidecar of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
 // copies the sidecar there, with Node.js and its libraries (clients/sidecar/install.ts).
 import { keeperSocket } from '../../api/pod-layout.ts'
-import { bundleOf, flagsOf, nodeEnvironment, type ProgramSpec } from '../../testnet/program.ts'
+import { bundleOf, flagsOf, libcEnvironment, nodeEnvironment, type ProgramSpec } from '../../testnet/program.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
 import type { scriptVolume } from './scripts.ts'
@@ -13,8 +13,6 @@ type Container = PodSpec['containers'][number]
 const VOLUME = 'sidecar'
 const FOLDER = '/opt/trellis'
 const TEMPORARY_VOLUME = 'tmp'
-/** In an image of Alpine, such as geth's, the loader of native packages would look for builds for musl. */
-const withOurLibc = { LIBC: 'glibc' }
 
 const NODE = [`${FOLDER}/loader`, '--library-path', `${FOLDER}/lib`, `${FOLDER}/node`]
 
@@ -51,9 +49,10 @@ export const sidecar = (
   container: {
     command: [...NODE, ...flagsOf(spec), `${FOLDER}/${bundleOf(spec)}.js`],
     // The client gets its own folder as HOME. This one is for the setup, and for `kubectl exec`.
-    env: Object.entries(nodeEnvironment({ HOME: '/tmp', ...(spec.chain.execution && withOurLibc) })).map(
-      ([name, value]) => ({ name, value: value! }),
-    ),
+    env: Object.entries(nodeEnvironment({ HOME: '/tmp', ...libcEnvironment(spec) })).map(([name, value]) => ({
+      name,
+      value: value!,
+    })),
     volumeMounts: [
       { name: VOLUME, mountPath: FOLDER, readOnly: true },
       { name: TEMPORARY_VOLUME, mountPath: '/tmp' },

@@ -9,7 +9,7 @@ import { runsClients, type Testnet } from '../../../api/testnet.ts'
 import { supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
 import { layoutVariables, scriptPlace, scriptsOf } from '../../../testnet/container-layout.ts'
 import { containerStart } from '../../../testnet/container-start.ts'
-import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
+import { bundleOf, flagsOf, libcEnvironment, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
 import type { ProcessGroup } from '../../../testnet/services.ts'
 import type { ContainerFile } from '../files.ts'
 
@@ -51,10 +51,13 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
   ])
   const config = ['--config', CONTAINER_CONFIG]
   const supervisor = supervisorEnvironment({ port: SUPERVISOR_PORT, stopTimeoutMs, awaitsStart: true })
-  const ownEnv = nodeEnvironment(process ? {} : { ...supervisor, ...layoutVariables(spec, group) })
+  const program = group.service ? SERVICE_PROGRAM : spec
+  const ownEnv = nodeEnvironment(
+    process ? {} : { ...supervisor, ...libcEnvironment(program), ...layoutVariables(spec, group) },
+  )
   const args = process
     ? [`${TOOLS}/keeper.js`, keeperSocket(process)]
-    : [...flagsOf(group.service ? SERVICE_PROGRAM : spec), `${TOOLS}/sidecar.js`, ...config]
+    : [...flagsOf(program), `${TOOLS}/${bundleOf(program)}.js`, ...config]
   // The image of the built-in node has its own supervisor.
   const start =
     group.service || runsClients(spec)

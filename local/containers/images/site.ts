@@ -163,7 +163,7 @@ export class ImageSite implements NodeSite {
     // Only this user reaches the client's API, so no method is closed.
     const own = config.client && {
       client: { ...config.client, filter: undefined },
-      dataPaths: dataPathsOf(place, image),
+      ...(!('clientDir' in config) && { dataPaths: dataPathsOf(place, image) }),
     }
     const content = JSON.stringify({ ...config, ...own })
     writeFileWhole(nodeConfigFile(this.#options.folder, node.name), content)
