@@ -18,7 +18,11 @@ export const engineFailure =
   (error: unknown): never => {
     if (error instanceof LocalError) throw error
     const message = `the container engine cannot ${what}: ${engineMessage(error)}`
-    throw new LocalError('node-failed', message, 'correct that and run it again')
+    const isOfLimits = /cgroup/i.test(message)
+    const fix = isOfLimits
+      ? 'remove the limits of CPU and memory, or give the engine cgroups v2'
+      : 'correct that and run it again'
+    throw new LocalError('node-failed', message, fix)
   }
 
 /** Removes by labels, so it also works after the testnet's supervisor has died. @throws LocalError */
