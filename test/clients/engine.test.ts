@@ -8,7 +8,7 @@ import type { ExecutionConfig } from '../../api/execution-config.ts'
 import { parseDocuments } from '../../api/parse.ts'
 import type { SentTransaction } from '../../api/wallet.ts'
 import { executionApi } from '../../clients/ethereum/execution/api.ts'
-import { Engine } from '../../clients/ethereum/execution/engine.ts'
+import { ExecutionEngine } from '../../clients/ethereum/execution/engine.ts'
 import { PatientRpc } from '../../clients/ethereum/execution/patient-rpc.ts'
 import { decodePayload, encodePayload } from '../../clients/ethereum/execution/payload.ts'
 import { EthereumRpc, ethereumNumber } from '../../clients/ethereum/rpc.ts'
@@ -36,14 +36,14 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
   let node: ExecutionConfig
   let geth: ClientProcess
   let rpc: PatientRpc
-  let engine: Engine
+  let engine: ExecutionEngine
   let head: PayloadOrGenesis = 'genesis'
 
   const chain: Payload[] = []
   let restarts = 0
   let onCrash: (() => void) | undefined
   const newEngine = () =>
-    new Engine(
+    new ExecutionEngine(
       rpc,
       reason => refusals.push(reason),
       async () => {

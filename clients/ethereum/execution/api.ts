@@ -3,12 +3,12 @@ import type { ChainApi, ChainApiParts } from '../../observer/chain-api.ts'
 import { ethereumApi } from '../api.ts'
 import { prefixedHash } from '../beacon-requests.ts'
 import { ethereumBlock } from '../rpc.ts'
-import type { Engine } from './engine.ts'
+import type { ExecutionEngine } from './engine.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 
 const rootedSchema = ethereumBlock.extend({ stateRoot: prefixedHash })
 
-export function executionApi(parts: ChainApiParts, rpc: PatientRpc, engine: Engine): ChainApi {
+export function executionApi(parts: ChainApiParts, rpc: PatientRpc, engine: ExecutionEngine): ChainApi {
   const api = ethereumApi(parts)
   return {
     ...api,

@@ -43,7 +43,7 @@ type PayloadHeader = Pick<ExecutionPayload, 'blockHash' | 'blockNumber' | 'times
 /** Block hashes with `0x`, by the tags under which the client shows these blocks. */
 export type TaggedBlocks = Readonly<Record<'latest' | 'safe' | 'finalized', string>>
 
-export class Engine implements ExecutionPort {
+export class ExecutionEngine implements ExecutionPort {
   readonly transactionIds = payloadTransactionIds
   readonly #rpc: Pick<PatientRpc, 'ask' | 'attempt'>
   readonly #onRefusal: (reason: string) => void

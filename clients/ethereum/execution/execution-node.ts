@@ -19,7 +19,7 @@ import { ClientLife } from '../../sidecar/client-life.ts'
 import { maintenanceRoutes } from '../../sidecar/maintenance-routes.ts'
 import { EthereumRpc } from '../rpc.ts'
 import { executionApi } from './api.ts'
-import { Engine } from './engine.ts'
+import { ExecutionEngine } from './engine.ts'
 import { PatientRpc } from './patient-rpc.ts'
 import { decodePayload } from './payload.ts'
 import { KeptRefusal } from './refusal.ts'
@@ -72,7 +72,7 @@ export class ExecutionNode {
         log,
         onSynced: height => this.#node.events.emit({ kind: 'snapshot', state: 'installed', height, reason: '' }),
       })
-    const engine = new Engine(
+    const engine = new ExecutionEngine(
       patient,
       reason => this.#refusal.keep(reason),
       () => this.#restartClient(),

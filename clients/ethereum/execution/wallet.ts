@@ -3,7 +3,7 @@
 
 import type { QueryResult } from '../../../api/operations.ts'
 import type { Wallet } from '../../../api/wallet.ts'
-import type { Engine } from './engine.ts'
+import type { ExecutionEngine } from './engine.ts'
 
 /** A block of the node, with the client's hash of its payload. */
 export interface CarryingBlock {
@@ -15,7 +15,7 @@ export interface CarryingBlock {
 /** `findBlock` takes a hash, or a height on the main chain. */
 export function executionWallet(
   client: Wallet,
-  engine: Pick<Engine, 'detour'>,
+  engine: Pick<ExecutionEngine, 'detour'>,
   findBlock: (id: string | number) => Promise<CarryingBlock | undefined>,
 ): Wallet {
   return {
