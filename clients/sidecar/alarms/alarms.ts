@@ -1,6 +1,6 @@
 // Turns the reports and assertions of a client into events. They are also kept in the folder of the node's tracer, which no fault
 // touches, so that the next sidecar reports what a kill kept this one from sending (ADR 74).
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
   type Alarm,
@@ -14,6 +14,7 @@ import {
   placeOfAlarm,
 } from '../../../api/alarm.ts'
 import { HOST_FOLDER } from '../../../api/host-faults.ts'
+import { IMAGE_ENV_VARIABLE } from '../../../api/pod-layout.ts'
 import { tryParseJson } from '../../../foundation/json.ts'
 import { ownTimeLapse, toChainTime, workLimitMs } from '../../../foundation/time-lapse.ts'
 import { truncated } from '../../../foundation/truncated.ts'
@@ -113,6 +114,11 @@ export class Alarms {
     const read = (): void => this.#tolerate(() => this.#readAssertions(file, process, startedAt))
     this.#tolerate(() => {
       writeFileSync(path, '')
+      if (IMAGE_ENV_VARIABLE in globalThis.process.env) {
+        // The entrypoint of an image may change to another user.
+        chmodSync(join(this.#folder, '..'), 0o711)
+        chmodSync(path, 0o666)
+      }
       const timer = setInterval(read, POLL_MS).unref()
       closed.signal.addEventListener('abort', () => clearInterval(timer))
       watch(path, { persistent: false, signal: closed.signal }, read).on('error', () => {})
