@@ -4,6 +4,7 @@ import { type HostFault, mayProduce } from '../../api/host-faults.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
+import { pause } from '../../foundation/pause.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
 import { HostLeases } from '../../runtime/host/leases.ts'
@@ -56,6 +57,8 @@ interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
    */
   readonly consensus?: Readonly<{ events: Events; links: LinkRows; home: string; relayPort: number }>
 }
+
+const SERVING_POLL_MS = 50
 
 /** One timer serves all clients of this process. It starts late, because a time lapse first changes the clocks. */
 let lateness: Lateness | undefined
@@ -244,11 +247,19 @@ export class ClientLife {
     void this.#observer.start().then(isStarted => {
       if (!isStarted) return
       isSetUp = true
+      if (config.client.entrypoint) void this.#syncPreparation()
       // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
       this.#ports
         .watch(() => this.#observer.watch.hasAnswered, this.#stopped.signal)
         .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
     })
+  }
+
+  /** Scripts never sync the keys and settings that they write before the client answers. As after `prepare`, those count as synced. */
+  async #syncPreparation(): Promise<void> {
+    const { signal } = this.#stopped
+    while (!this.#ports.isSettled && !signal.aborted) await pause(SERVING_POLL_MS, signal)
+    if (!signal.aborted) await this.#parts.node.askTracer('synced')
   }
 
   reportEnds(): void {
