@@ -336,6 +336,10 @@ rules:
     resources: [pods]
     # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
     verbs: [list, watch, delete, patch]
+  # For the label by which a namespace lets Testnets select its pods. In a Role this covers only that Role's namespace.
+  - apiGroups: ['']
+    resources: [namespaces]
+    verbs: [get]
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [list, watch]
@@ -405,6 +409,13 @@ rules:
     resources: [pods]
     # delete: faults that kill pods. patch: faults that replace their images.
     verbs: [list, watch, delete, patch]
+  # For pods that a Testnet selects: whether their namespace has opted in, and the addresses at which their peers dial them.
+  - apiGroups: ['']
+    resources: [namespaces]
+    verbs: [get]
+  - apiGroups: ['']
+    resources: [services]
+    verbs: [list]
   # For the reason why a kubelet ends a container.
   - apiGroups: [events.k8s.io]
     resources: [events]
@@ -1033,6 +1044,14 @@ spec:
       expression: >-
         variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'trellis-operator' ||
         variables.old.?ownerReferences.orValue([]).exists(owner, owner.apiVersion.startsWith('trellis.dev/'))
+    # `kill: { how: pod }` on a pod that a Testnet selects. A policy cannot read that Testnet, so the runner compares the labels.
+    - name: killsSelected
+      expression: >-
+        !variables.isOperator && request.operation == 'DELETE' && variables.kind == 'pods' &&
+        dyn(namespaceObject).metadata.?labels[?'trellis.dev/attach'].orValue('') == 'allowed' &&
+        variables.labels[?'app.kubernetes.io/part-of'].orValue('') != 'trellis' &&
+        variables.old.?ownerReferences.orValue([]).exists(owner, owner.?controller.orValue(false) && !(owner.kind in ['Job', 'Node'])) &&
+        !dyn(oldObject).spec.?hostNetwork.orValue(false) && !dyn(oldObject).spec.?hostPID.orValue(false)
     # The experiment of a runner that has an account of its own.
     - name: experiment
       expression: >-
@@ -1060,7 +1079,7 @@ spec:
       expression: variables.pods[?0].?volumes.orValue([])
   validations:
     # This also protects Secrets from being read, because the answer to a patch or a deletion contains the object.
-    - expression: oldObject == null || variables.kind == 'chaosexperiments' || variables.isOurs
+    - expression: oldObject == null || variables.kind == 'chaosexperiments' || variables.isOurs || variables.killsSelected
       reason: Forbidden
       message: this is not an object of Trellis
     # Kubernetes would fill a Secret of another type with the token of a service account.
@@ -1068,7 +1087,7 @@ spec:
       reason: Forbidden
       message: the Secrets of Trellis have the type Opaque
     - expression: >-
-        variables.isOperator || oldObject == null ||
+        variables.isOperator || oldObject == null || variables.killsSelected ||
         (variables.kind == 'pods' ?
           'trellis.dev/testnet' in variables.labels || variables.labels[?'app.kubernetes.io/name'].orValue('') == 'trellis-command' :
           variables.kind == 'chaosexperiments' ? variables.experiment in ['', string(variables.old.name)] :

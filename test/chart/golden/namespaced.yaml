@@ -385,6 +385,10 @@ rules:
     resources: [pods]
     # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
     verbs: [list, watch, delete, patch]
+  # For the label by which a namespace lets Testnets select its pods. In a Role this covers only that Role's namespace.
+  - apiGroups: ['']
+    resources: [namespaces]
+    verbs: [get]
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [list, watch]
@@ -451,6 +455,13 @@ rules:
     resources: [pods]
     # delete: faults that kill pods. patch: faults that replace their images.
     verbs: [list, watch, delete, patch]
+  # For pods that a Testnet selects: whether their namespace has opted in, and the addresses at which their peers dial them.
+  - apiGroups: ['']
+    resources: [namespaces]
+    verbs: [get]
+  - apiGroups: ['']
+    resources: [services]
+    verbs: [list]
   # For the reason why a kubelet ends a container.
   - apiGroups: [events.k8s.io]
     resources: [events]
@@ -501,6 +512,10 @@ rules:
     resources: [pods]
     # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
     verbs: [list, watch, delete, patch]
+  # For the label by which a namespace lets Testnets select its pods. In a Role this covers only that Role's namespace.
+  - apiGroups: ['']
+    resources: [namespaces]
+    verbs: [get]
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [list, watch]
@@ -567,6 +582,13 @@ rules:
     resources: [pods]
     # delete: faults that kill pods. patch: faults that replace their images.
     verbs: [list, watch, delete, patch]
+  # For pods that a Testnet selects: whether their namespace has opted in, and the addresses at which their peers dial them.
+  - apiGroups: ['']
+    resources: [namespaces]
+    verbs: [get]
+  - apiGroups: ['']
+    resources: [services]
+    verbs: [list]
   # For the reason why a kubelet ends a container.
   - apiGroups: [events.k8s.io]
     resources: [events]

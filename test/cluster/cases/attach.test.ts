@@ -13,7 +13,7 @@ import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
 import { expectResult } from '../../support/overload.ts'
 import { agentPods, installed, setAgents } from '../chart.ts'
 import { loadClient } from '../client-image.ts'
-import { create, list, remove } from '../cluster-api.ts'
+import { type Changes, change, create, list, remove } from '../cluster-api.ts'
 import { Experiments } from '../experiments.ts'
 import { untilNothingIsLeft } from '../leftovers.ts'
 import { insidePod } from '../pod-network.ts'
@@ -24,6 +24,7 @@ import { given, notOurMachines } from '../under-test.ts'
 
 const IMAGE = 'trellis.test/cometbft:attached'
 const EXAMPLE = 'examples/attach/pods'
+const POD_NAME = 'statefulset.kubernetes.io/pod-name'
 const NODES = ['comet-0', 'comet-1', 'comet-2', 'comet-3']
 const { program, module } = clients.cometbft
 
@@ -46,7 +47,7 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     testnet = space.running('attached')
     chaos = new Experiments(testnet)
     for (const name of NODES) {
-      const spec = { selector: { 'statefulset.kubernetes.io/pod-name': name }, ports: [{ port: 26_656 }] }
+      const spec = { selector: { [POD_NAME]: name }, ports: [{ port: 26_656 }] }
       await create(resources.services, { metadata: { name, namespace: space.name }, spec })
     }
     // As in many charts, the peers dial one ClusterIP for each pod, and the pods have a liveness probe.
@@ -113,7 +114,11 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
       { name: 'kill', ...after('pause'), duration: '4s', kill: {} },
       { name: 'restart', when: { after: 'kill', delay: '10s' }, duration: '1s', restart: {} },
     ]
-    const checks = [{ name: 'healthy', node: 'comet-3', request: { rpc: 'health' } }]
+    const command = ['/usr/local/bin/node', '-e', 'fetch(process.env.TRELLIS_RPC_URL)']
+    const checks = [
+      { name: 'healthy', node: 'comet-3', request: { rpc: 'health' } },
+      { name: 'reached', image: given.nodeImage, command },
+    ]
     const record = await chaos.untilRecorded('sound', { faults, checks, heal: { within: '90s' } })
     expectResult(judge(record), 'passed')
     // Each link is delayed at both ends, also at the one that knows only a ClusterIP.
@@ -123,6 +128,23 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     )
     expect(record.images).toMatchObject([{ image: IMAGE, digest: expect.stringContaining('sha256:') }])
     await expectNoTraces()
+  })
+
+  test('pass no delay that misses the packets to a shared Service', async () => {
+    const select = (selectorOf: (name: string) => Changes) =>
+      Promise.all(
+        NODES.map(name =>
+          change(resources.services, { name, namespace: space.name }, { spec: { selector: selectorOf(name) } }),
+        ),
+      )
+    await select(() => ({ app: 'comet', [POD_NAME]: null }))
+    const { windows } = await chaos.untilRecorded('shared', {
+      ...withoutWaiting,
+      faults: [{ ...slow, duration: '3s' }],
+    })
+    await select(name => ({ [POD_NAME]: name }))
+    expect(windows[0]!.failures[0]?.message).toContain('which leads to several pods')
+    expect((await chaos.status('shared')).phase).toBe('Inconclusive')
   })
 
   test('run on when the runner and the agents are killed, and the experiment is deleted', async () => {
