@@ -1,7 +1,7 @@
 // The folder of a search: its state, from which it can be resumed, and a folder for each failure.
 import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import type { Verdict } from '../../api/verdict.ts'
 import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
 import { findOf, type PlaceOfFailure } from '../../chaos/explore/summary.ts'
@@ -11,7 +11,7 @@ import { truncated } from '../../foundation/truncated.ts'
 import { UsageError } from '../errors.ts'
 import { PROGRAM } from '../program-names.ts'
 import { runFiles, writeEvidence, writeRecording } from '../run-folder/files.ts'
-import { type Origins, withPaths } from '../run-folder/paths.ts'
+import { type Origins, withPaths, wordFrom } from '../run-folder/paths.ts'
 import { numberedSecrets, RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
 import { shellLine } from '../shell-line.ts'
 import type { CommonSettings } from './settings.ts'
@@ -118,9 +118,7 @@ export class SearchFolder {
     const safe = new RunSecrets(candidate, this.#settings.simulated ? [] : [secretSeedOf(candidate.testnet)]).documents(
       candidate,
     )
-    const documents = this.#settings.cluster
-      ? safe
-      : withPaths(safe, this.#origins, path => relative(here, path).replace(/^(?!\.\.\/)/, './'))
+    const documents = this.#settings.cluster ? safe : withPaths(safe, this.#origins, path => wordFrom(here, path))
     for (const file of Object.values(runFiles)) this.#remove(join(name, file))
     writeRecording(here, documents, run)
     writeEvidence(here, run)

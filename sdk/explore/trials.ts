@@ -12,7 +12,7 @@ import { SEARCH_LABEL } from '../jobs/search/objects.ts'
 import { TrellisError } from '../library/error.ts'
 import { HostProcess } from '../library/host-process.ts'
 import { run, verdictWithoutRecord } from '../run.ts'
-import { type Origins, withPaths } from '../run-folder/paths.ts'
+import { type Origins, withPaths, wordFrom } from '../run-folder/paths.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { simulatorScript } from '../simulated/simulator.ts'
 import type { PlannedCandidate } from './check.ts'
@@ -70,7 +70,10 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
   return {
     async run({ candidate, faults }, signal, { timeLapse: factor, endsBy }) {
       const timeLapse = faults.some(({ traits }) => traits.needsTrueTime) ? undefined : factor
-      const { testnet: drawn, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
+      // The paths stay relative, because in a container an absolute one names a file of the image.
+      const { testnet: drawn, experiment } = cluster
+        ? candidate
+        : withPaths(candidate, origins, path => wordFrom('', path))
       const testnet = withWriteWatch(drawn, [experiment])
       const host = new HostProcess()
       try {

@@ -1,5 +1,5 @@
 // Paths in a testnet or an experiment are relative to its file, so they change when it is written to another folder.
-import { isAbsolute, resolve } from 'node:path'
+import { isAbsolute, relative, resolve } from 'node:path'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import { isRelativeWord } from '../../local/relative-words.ts'
 
@@ -34,3 +34,6 @@ export function withPaths(candidate: Candidate, origins: Origins, write: (absolu
     experiment: moved(candidate.experiment, origins.experiment),
   } as Candidate
 }
+
+/** Returns the path as a word of a command in a file of this folder. */
+export const wordFrom = (folder: string, path: string): string => relative(folder, path).replace(/^(?!\.\.\/)/, './')

@@ -12,7 +12,7 @@ import type { BindSource, FreshVolume } from './mounts.ts'
 
 const ROOT = '/volumes'
 /** The volume with the configurations and the folders of the supervisors. */
-export const STATE_VOLUME = 'state'
+const STATE_VOLUME = 'state'
 
 export function bindSourceAt(path: string): BindSource {
   try {

@@ -32,7 +32,7 @@ import { type ComposeMember, type ComposeModel, composeMembers, restartPolicyOf 
 import { writablePaths } from './mounts.ts'
 import { composeProjectOf } from './resolve.ts'
 import { prepareProject } from './start.ts'
-import { effectiveProcess, STATE_FOLDER, withSupervisor } from './supervised-service.ts'
+import { effectiveProcess, STATE_MOUNT, withSupervisor } from './supervised-service.ts'
 
 /** Containers that share a network namespace have our ports this far apart. */
 const PORT_STEP = 10
@@ -92,12 +92,12 @@ export function composeSite(options: SiteOptions): NodeSite {
 
   /** Returns the configurations of these sidecars as files of the state, and keeps copies in the testnet's folder. */
   function configFiles(nodes: readonly { readonly name: string }[]) {
-    const dataDirOf = (name: string): string => `${STATE_FOLDER}/${name}`
+    const dataDirOf = (name: string): string => `${STATE_MOUNT}/${name}`
     const observers = observerConfigs(expanded, {
       dataDirOf,
       commandOf: (_, command) =>
         command.map((word, index) =>
-          isPathWord(word, index) && isAmongScripts(scripts, word) ? `${STATE_FOLDER}/${scriptPath(word)}` : word,
+          isPathWord(word, index) && isAmongScripts(scripts, word) ? `${STATE_MOUNT}/${scriptPath(word)}` : word,
         ),
       urlOf: node => `http://127.0.0.1:${selectedPorts(node)!.api}`,
     })

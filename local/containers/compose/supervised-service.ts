@@ -7,7 +7,7 @@ import { containerStart } from '../../../testnet/container-start.ts'
 import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
 import type { ComposeService } from './model.ts'
 
-export const STATE_FOLDER = '/opt/trellis-state'
+export const STATE_MOUNT = '/opt/trellis-state'
 /** A limit of the memory is raised by this for the supervisor. */
 const SUPERVISOR_BYTES = 128 << 20
 const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
@@ -38,7 +38,7 @@ export function withSupervisor(
   const { environment, user = image.User, cap_add = [], volumes = [], deploy } = service
   const ofImage = Object.fromEntries((image.Env ?? []).map(pair => pair.split(/=(.*)/s)))
   const { entrypoint, env, capAdd } = containerStart({
-    args: [...flagsOf(SERVICE_PROGRAM), '/opt/trellis/sidecar.js', '--config', `${STATE_FOLDER}/${name}.json`],
+    args: [...flagsOf(SERVICE_PROGRAM), '/opt/trellis/sidecar.js', '--config', `${STATE_MOUNT}/${name}.json`],
     ownEnv: nodeEnvironment(supervisorEnvironment(supervisor)),
     ...{ env: { ...ofImage, ...environment }, user, hasTracer },
   })
@@ -59,7 +59,7 @@ export function withSupervisor(
     volumes: [
       ...volumes,
       { type: 'volume', source: 'tools', target: '/opt/trellis', read_only: true },
-      { type: 'volume', source: 'state', target: STATE_FOLDER },
+      { type: 'volume', source: 'state', target: STATE_MOUNT },
     ],
   }
 }
