@@ -1,6 +1,7 @@
 // Asks nodes whose keys Trellis has not made who they are.
 import { addAbortListener } from 'node:events'
 import { type ListedNode, pathPrefixOf } from '../../../api/attached.ts'
+import { isProducer } from '../../../api/roles.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { REDACTED } from '../../../foundation/redaction.ts'
@@ -74,12 +75,14 @@ export async function identifyNode(
   throw new NotIdentified(message, `move it to a group with \`role: full\`${keys}`)
 }
 
-async function firstAnswer({ name, client }: ObservedNode, api: ChainApi, deadline: number, signal: AbortSignal) {
+async function firstAnswer({ name, role, client }: ObservedNode, api: ChainApi, deadline: number, signal: AbortSignal) {
   for (; ; await pause(RETRY_MS, signal)) {
     signal.throwIfAborted()
     try {
-      await api.head()
-      return await api.identity?.()
+      const { height } = await api.head()
+      const own = await api.identity?.()
+      // Until its consensus has begun, a validator may report no weight.
+      if (own?.weight !== 0 || height > 0 || !isProducer({ role }) || Date.now() >= deadline) return own
     } catch (error) {
       if (Date.now() < deadline) continue
       // The error for a host with several addresses has only a code.
