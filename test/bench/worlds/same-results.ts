@@ -38,7 +38,7 @@ async function runCase(own: TestEngine, chain: BenchChain, way: Way, { experimen
   cli.file('run.yaml', JSON.stringify({ ...header, spec: { testnet: BENCH_TESTNET, faults: spec.faults } }))
   const { stdout, stderr } = await cli.start(['chaos', 'run', 'run.yaml', '--on', 'testnet.yaml', '-o', 'json']).ended
   const { result, reason = stderr, cause } = JSON.parse(stdout || '{}') as Partial<Verdict>
-  const otherwise = / does not fit /.test(stderr) ? 'refused' : 'no verdict'
+  const otherwise = stderr.includes("needs Trellis' supervisor") ? 'refused' : 'no verdict'
   return { text: result === 'failed' ? `failed (${cause?.finding})` : (result ?? otherwise), reason }
 }
 
