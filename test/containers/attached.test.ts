@@ -1,5 +1,6 @@
 // CometBFT nodes that plain Compose has started, with a restart policy, and the verdicts on them.
 // @module-tag full
+// @module-tag judging
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
 import type { Verdict } from '../../api/verdict.ts'
@@ -9,6 +10,7 @@ import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
 import { testImage } from './images.ts'
 
 const programs = await enginePrograms()
+if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
 const soon = { timeout: 90_000, interval: 250 }
 const image = 'localhost/cometbft-alpine:1'
 const common = { image, volumes: ['data:/cometbft'] }
@@ -29,7 +31,7 @@ const submit = {
 }
 const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'net' } }
 
-describe.skipIf('missing' in programs)('containers that already run', { timeout: 300_000 }, () => {
+describe.skipIf('missing' in programs)('containers that already run', () => {
   const cli = commandLine()
   let started: TestEngine
   const container = (index: number) => started.engine.docker.getContainer(`my_net-node${index}-1`)
@@ -66,16 +68,13 @@ describe.skipIf('missing' in programs)('containers that already run', { timeout:
   }
 
   beforeAll(async () => {
-    started = await startEngine(process.env.ENGINE === 'podman' ? 'podman' : 'docker')
+    started = await startEngine()
     Object.assign(cli.env, started.env)
     await testImage(started.engine, 'cometbft-alpine')
     cli.file('compose.yaml', JSON.stringify({ name: 'my_net', services, volumes: { data: {} } }))
-    await $({ cwd: cli.folder, env: { ...process.env, ...started.env }, quiet: true })`/usr/bin/docker compose up -d`
-  }, 180_000)
-  afterAll(async () => {
-    await cli.remove()
-    await started?.stop()
-  }, 120_000)
+    await $({ cwd: cli.folder, env: { ...process.env, ...started.env }, quiet: true })`docker compose up -d`
+  })
+  afterAll(() => cli.remove().finally(started?.stop))
 
   test('are listed by `plan`, unless a selection is wrong', async () => {
     const { stdout } = await cli.run('plan', testnet())
@@ -84,10 +83,13 @@ describe.skipIf('missing' in programs)('containers that already run', { timeout:
     expect((await cli.run('plan', testnet({ names: ['my_net-setup-1'] }))).stderr).toContain('(it is exited)')
   })
 
-  test('pass their faults, with a workload, a check, logs and digests', async () => {
+  test('refuse a fault that needs the supervisor', async () => {
     await cli.up(cli.read(testnet()))
     const refused = await cli.run('chaos', 'run', experiment([{ name: 'power', ...on(0), powerLoss: {} }]))
     expect(refused.stderr).toContain("needs Trellis' supervisor")
+  })
+
+  test('pass their faults, with a workload, a check, logs and digests', async () => {
     const faults = [
       { name: 'cut', ...on(2), partition: { shape: 'isolate' } },
       { name: 'freeze', at: '6s', ...on(1), pause: {} },

@@ -101,7 +101,8 @@ export async function startEngine(kind: keyof typeof scripts = 'docker'): Promis
     // With cgroups of version 1, not even SIGKILL ends a paused container.
     await run`echo THAWED | tee /sys/fs/cgroup/freezer/${basename(folder)}/*/freezer.state`
     await ended
-    await run`find /sys/fs/cgroup/{.,*}/${basename(folder)} -type d -delete; rm -rf ${folder}`
+    await run`find /sys/fs/cgroup/{.,*}/${basename(folder)} -type d -delete`
+    await $`rm -rf ${folder}`
   }
   const engine = await until(`${kind} answers`, { withinMs: MAX_START_MS, describe: () => read('log') }, () =>
     connectEngine({ ...process.env, ...env }).catch(() => undefined),
