@@ -25,8 +25,8 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
     `${chain.isIntervalMeasured ? 'the block interval is measured in each run' : `a block every ${chain.blockIntervalMs / 1_000} s`}, ${finalityText(plan)}${isAttached ? '' : `, genesis ${chain.genesisTime}`}`,
     ...(promises
       ? [
-          `promises: ${Object.entries(promises)
-            .map(pair => pair.join(' '))
+          `promises: ${Object.entries({ ...promises, knownBugs: promises.knownBugs?.map(bug => bug.symptom) })
+            .flatMap(([name, value]) => (value === undefined ? [] : `${name} ${value}`))
             .join(', ')}`,
         ]
       : []),
