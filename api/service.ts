@@ -11,7 +11,7 @@ import { duration } from './units.ts'
 import { userRequestSchema } from './user-request.ts'
 
 export const MAX_SERVICES = 16
-export const MAX_USED_NODES = 16
+const MAX_USED_NODES = 16
 /** The most differences between two answers that a reading lists, and the length of each text in it. */
 export const MAX_DIFFERENCES = 8
 export const MAX_READING_CHARS = 400

@@ -2,10 +2,10 @@
 // kernel's tables of sockets.
 import { createSocket } from 'node:dgram'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { readSockets, type SocketEntry } from '../../runtime/network/socket-table.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import type { ClientPeer } from '../observer/chain-api.ts'
 import { type ClientConnections, notListening } from './connections.ts'
-import { readSockets, type SocketEntry } from './socket-table.ts'
 
 /** The kernel walks through the sockets of all namespaces to write a table. */
 const READ_EVERY_MS = 500

@@ -7,9 +7,9 @@ import { ownNode } from '../../foundation/own-node.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
+import { readSockets } from '../../runtime/network/socket-table.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { apiTargetOf, LOOPBACK_HOSTS } from '../observer/api-target.ts'
-import { readSockets } from './socket-table.ts'
 
 const LOOK_EVERY_MS = { atFirst: workLimitMs(200), later: workLimitMs(5_000) }
 /** A client may open the same port at the node's address a moment later, and must not find it taken. */

@@ -12,10 +12,10 @@ import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { readSockets, type SocketEntry } from '../../runtime/network/socket-table.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { hasPort } from '../presets/endpoints.ts'
 import type { Listener } from './silence.ts'
-import { readSockets, type SocketEntry } from './socket-table.ts'
 
 /** The processes of a killed client keep their ports for a moment. */
 const FREED_WITHIN_MS = workLimitMs(5_000)

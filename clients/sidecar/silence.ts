@@ -1,7 +1,7 @@
 // Explains why a client gives no answer, by what Trellis asks and where the client listens. Pure.
 import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { listed } from '../../foundation/listed.ts'
-import type { SocketEntry } from './socket-table.ts'
+import type { SocketEntry } from '../../runtime/network/socket-table.ts'
 
 type Client = Pick<ClientConfig, 'name' | 'host' | 'api' | 'status' | 'watch'>
 export type Listener = Pick<SocketEntry, 'localHost' | 'localPort'>

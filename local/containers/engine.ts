@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { Agent } from 'node:http'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { Duplex } from 'node:stream'
 import Dockerode from 'dockerode'
+import { duplexOf } from '../../foundation/duplex-of.ts'
 import { LocalError } from '../errors.ts'
 import { DOCKER_SOCKET, type EngineAddress, engineAddresses } from './engine-address.ts'
 
@@ -45,8 +45,7 @@ function sshAgent({ host, username, pathname }: URL, env: NodeJS.ProcessEnv): Ag
   const args = ['-T', '--', `ssh://${username && `${username}@`}${host}`, 'docker', ...socket, 'system', 'dial-stdio']
   const createConnection = () => {
     const ssh = spawn('ssh', args, { env, stdio: ['pipe', 'pipe', 'inherit'] })
-    // The types of Node.js lack this form of `Duplex.from`.
-    const stream = Duplex.from({ readable: ssh.stdout, writable: ssh.stdin } as never)
+    const stream = duplexOf(ssh.stdout, ssh.stdin)
     ssh.on('error', error => stream.destroy(error))
     return stream.on('error', () => {}).on('close', () => ssh.kill())
   }

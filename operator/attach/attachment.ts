@@ -9,10 +9,10 @@ import { type Pod, resources } from '../runtime/resource.ts'
 import { specDigest } from '../testnet/experiment-hold.ts'
 import { quote } from '../testnet/pod-problem.ts'
 import { isUp, nodeServedBy } from '../testnet/pods.ts'
-import type { TestnetWorld, ValidTestnet } from '../testnet/world.ts'
+import type { AttachProblem, TestnetWorld, ValidTestnet } from '../testnet/world.ts'
 import { followPods, isLivePod, isOptedIn } from './members.ts'
 import { aimObserver, callObserver } from './observer-calls.ts'
-import { type AttachProblem, nextMembers, notOptedIn, selectionProblem, sharedSelector } from './selection.ts'
+import { nextMembers, notOptedIn, selectionProblem, sharedSelector } from './selection.ts'
 
 /** A Namespace is polled, because an operator with only Roles cannot watch it. */
 const OPT_IN_EVERY_MS = 3_000

@@ -8,19 +8,13 @@ import { listed } from '../../foundation/listed.ts'
 import { compareNaturally, nodeNameFor } from '../../testnet/selected.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { resolveMembers } from '../testnet/stored-testnet.ts'
-import type { ValidTestnet } from '../testnet/world.ts'
+import type { AttachProblem, ValidTestnet } from '../testnet/world.ts'
 import { followPods, isLivePod, isSelected, livePodsOf, nodeContainerName, renamingOwner } from './members.ts'
 
 /** A node without a pod stays a member for this long, because its controller may be about to replace the pod. */
 export const MEMBER_GRACE_MS = 30_000
 
 type Group = Pick<TestnetGroup, 'name' | 'pods' | 'count'>
-
-export interface AttachProblem {
-  readonly reason: 'NotOptedIn' | 'PodsMissing' | 'WrongSelection' | 'Unreadable'
-  readonly what: string
-  readonly fix: string
-}
 
 export const notOptedIn = (namespace: string): AttachProblem => ({
   reason: 'NotOptedIn',

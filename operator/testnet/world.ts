@@ -7,7 +7,6 @@ import type { PodTrouble } from '../../api/pod-supervisor.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { StatusAnswer } from '../../chaos/target/node-watcher.ts'
-import type { AttachProblem } from '../attach/selection.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { ApiResource, Event, KubeObject, PersistentVolumeClaim, Pod, StatefulSet } from '../runtime/resource.ts'
 import type { StoredObject } from '../stored-document.ts'
@@ -105,4 +104,11 @@ export interface TestnetPlan {
   readonly requeueAfterMs: number | undefined
   /** The ttl is over: delete the Testnet. */
   readonly expire: boolean
+}
+
+/** Why the operator cannot observe the pods that a Testnet selects. */
+export interface AttachProblem {
+  readonly reason: 'NotOptedIn' | 'PodsMissing' | 'WrongSelection' | 'Unreadable'
+  readonly what: string
+  readonly fix: string
 }

@@ -51,7 +51,7 @@ export function refuseSameNode(found: ReadonlyMap<string, ReportedIdentity>): vo
 }
 
 /** Returns a reader that asks only when it is called. */
-export async function createReader(config: ObservedNode, signal: AbortSignal): Promise<ChainApi> {
+async function createReader(config: ObservedNode, signal: AbortSignal): Promise<ChainApi> {
   const [createApi, log] = [await loadApi(config.client), new Log({ write: () => {} })]
   return new NodeObserver({ config, createApi, log, node: commandsUntil(signal) }).api
 }

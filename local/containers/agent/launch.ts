@@ -2,8 +2,9 @@
 import { spawn } from 'node:child_process'
 import { connect } from 'node:http2'
 import { join } from 'node:path'
-import { Duplex, PassThrough } from 'node:stream'
+import { type Duplex, PassThrough } from 'node:stream'
 import type Dockerode from 'dockerode'
+import { duplexOf } from '../../../foundation/duplex-of.ts'
 import { OutputTail } from '../../../foundation/output-tail.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { pause } from '../../../foundation/pause.ts'
@@ -82,7 +83,7 @@ async function runAgent(
     await container.start()
     const session = connect('http://agent', {
       ...TUNNEL_LIMITS,
-      createConnection: () => Duplex.from({ readable, writable: wire }),
+      createConnection: () => duplexOf(readable, wire),
     })
     session.on('error', () => {}).on('close', () => wire.destroy())
     const rpc = connectRpc<EngineAgentCalls>(socketChannel(session.request({ ':method': 'POST', ':path': '/' })))

@@ -4,11 +4,11 @@ import { closeSync, fstatSync, openSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { join } from 'node:path'
-import { readSockets } from '../../../clients/sidecar/socket-table.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { ipcChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { readDeviceAddresses } from '../../../runtime/network/kernel.ts'
+import { readSockets } from '../../../runtime/network/socket-table.ts'
 import type { NetworkEntry } from './protocol.ts'
 
 const [MAX_LOOKUPS, LOOKUP_PAUSE_MS] = [500, 20]

@@ -1,9 +1,9 @@
 // Makes the configuration of a sidecar around the entrypoint that an image or a Compose file has written (ADR 116). Pure.
-import { timeoutsOf } from '../../api/exec.ts'
-import { type SidecarConfig, sidecarConfigSchema } from '../../api/sidecar-config.ts'
-import type { ExpandedTestnet } from '../../testnet/spec.ts'
-import { describeApi } from '../families/specs.ts'
-import type { ObservedNode } from '../observer/observed-node.ts'
+import { timeoutsOf } from '../../../api/exec.ts'
+import { type SidecarConfig, sidecarConfigSchema } from '../../../api/sidecar-config.ts'
+import { describeApi } from '../../../clients/families/specs.ts'
+import type { ObservedNode } from '../../../clients/observer/observed-node.ts'
+import type { ExpandedTestnet } from '../../../testnet/spec.ts'
 
 interface WrittenEntrypoint
   extends Pick<SidecarConfig, 'dataDir' | 'listen' | 'adminToken' | 'dataPaths' | 'sharedPaths'> {

@@ -1,6 +1,6 @@
 // Reads the kernel's tables of sockets, /proc/net/tcp and the like (proc_net(5)).
 import { readFileSync } from 'node:fs'
-import type { NodeProcess } from '../../runtime/node-process.ts'
+import type { NodeProcess } from '../node-process.ts'
 
 export interface SocketEntry {
   readonly localPort: number
