@@ -54,7 +54,13 @@ export function composeSite(options: SiteOptions): NodeSite {
   const scriptPath = (path: string): string => `.scripts/${scriptPlace(scripts, path)}`
   const nodeOf = (name: string) => expanded.nodes.find(node => node.name === name)
   const memberOf = (name: string) => members.find(member => member.name === name)!
-  const session = new EngineSession(options, { hasTools: true, gatePorts: name => nodeOf(name) && [] })
+  // The gate holds all traffic of a starting node, which may give up when its signer or its database is silent.
+  const needsService = (node: string): boolean =>
+    testnet.spec.compose!.others!.some(
+      it => it.neededBy.includes(node) && handles.get(it.name)!.status.state !== 'stopped',
+    )
+  const gatePorts = (name: string) => (nodeOf(name) && !needsService(name) ? [] : undefined)
+  const session = new EngineSession(options, { hasTools: true, gatePorts })
 
   function portsOf(member: ComposeMember) {
     const shift = PORT_STEP * members.filter(({ namespace }) => namespace === member.namespace).indexOf(member)
@@ -176,7 +182,7 @@ export function composeSite(options: SiteOptions): NodeSite {
       ...configFiles(record.nodes),
     ])
     const ids = await project.up(derived(), ['--detach'])
-    const connected = record.nodes.map(async node => {
+    const connect = async (node: NodeRecord): Promise<void> => {
       const member = memberOf(node.name)
       const { http, admin } = portsOf(member)
       await session.forward(node, { http, admin, client: selectedPorts(nodeOf(node.name)) })
@@ -184,8 +190,10 @@ export function composeSite(options: SiteOptions): NodeSite {
         .get(node.name)!
         .open(ids.get(member.key)!)
         .catch(engineFailure(`start ${member.service}`))
-    })
-    await Promise.all(connected)
+    }
+    // The states of the services decide which nodes get a gate.
+    await Promise.all(record.nodes.filter(({ name }) => !nodeOf(name)).map(connect))
+    await Promise.all(record.nodes.filter(({ name }) => nodeOf(name)).map(connect))
     await untilAll(async ({ name }) => (await handles.get(name)!.readiness())?.state === 'ready', signal)
   }
 
