@@ -2,7 +2,7 @@
 
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import type { Testnet } from '../api/testnet.ts'
-import { changeAt } from '../chaos/history/interruptions.ts'
+import { addressChangeAt, changeAt } from '../chaos/history/interruptions.ts'
 import { rowsNeeded, whyUnsupported } from '../chaos/injector/injector.ts'
 import type { Interruption } from '../chaos/journal/record.ts'
 import type { Experiment } from '../chaos/model/values.ts'
@@ -68,6 +68,15 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     if (!known.has(args)) known.set(args, otherArguments(folder, record, args))
     return known.get(args)!.get(node)
   }
+  const moves = new Map<string, Interruption>()
+  function addressChanges(): Iterable<Interruption> {
+    for (const { name, container, exits } of readLatest()?.nodes ?? []) {
+      const [before, endedAt] = [hosts.get(name), Math.max(begunAt, exits?.at(-1)?.at ?? Date.now())]
+      if (before && container?.host && container.host !== before)
+        moves.getOrInsert(name, addressChangeAt(endedAt, name, before, container.host))
+    }
+    return moves.values()
+  }
   return {
     nodes,
     fidelity: 'userspace',
@@ -102,6 +111,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     startsWithinMs: longestStartMs(expanded),
     interruptions: () => [
       ...listManualRestarts(readLatest()),
+      ...addressChanges(),
       ...(readLatest()?.nodes ?? []).flatMap(node => node.interruptions ?? []),
     ],
     images: () => ranPrograms(readLatest()?.nodes ?? [], begunAt),

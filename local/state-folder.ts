@@ -32,6 +32,8 @@ export function rootOfStateFolders(env: NodeJS.ProcessEnv): string {
 export const testnetFolder = (root: string, testnet: string): string => join(root, testnet)
 export const recordFile = (folder: string): string => join(folder, 'testnet.json')
 export const controlFile = (folder: string): string => join(folder, 'control.json')
+/** The secrets of a Compose project, which runs and dumps remove from the logs. */
+export const projectSecretsFile = (folder: string): string => join(folder, 'secrets.json')
 export const experimentFile = (folder: string): string => join(folder, 'experiment.json')
 export const runListFile = (folder: string): string => join(folder, 'runs.jsonl')
 export const runTimesFile = (folder: string): string => join(folder, 'run-times')

@@ -25,6 +25,7 @@ import { testFinding, testResult } from '../../test/fixtures/chaos/verdict-table
 import type { Interruption } from '../journal/record.ts'
 import { runTimelineOf } from '../report/timeline.ts'
 import { judge } from '../verdict/judge.ts'
+import { addressChangeAt } from './interruptions.ts'
 
 /** Kubernetes keeps the node down in this time. */
 const interrupted = (node: string, from: number, to: number | null, fields: Partial<Interruption> = {}): RecordChange =>
@@ -37,8 +38,14 @@ const named = 'Kubernetes interrupted b (EvictionByEvictionAPI: Eviction API: ev
 const forgets = finalizedAt(55_000, 57_000, ['b'], 'm12', 12)
 const forMemory = interrupted('b', 52_000, 55_000, { takes: 'process' })
 const requested = { takes: 'process', isRequested: true } as const
+const moved: RecordChange = run => {
+  run.interruptions = [addressChangeAt(30_000, 'b', '10.0.0.2', '10.0.0.3')]
+}
 
 testResult([
+  ['another address decides nothing', 'passed', '', moved],
+  ['it explains nodes that stay apart', 'inconclusive', 'the engine moved b', moved, forked(times.gone, Infinity)],
+  ['it explains no crash', 'failed', /^b crashed/, moved, ends(['b'], 58_000)],
   ['an eviction takes away the pass', 'inconclusive', named, evicted],
   ['a node that never comes back is not charged to the chain', 'inconclusive', named, interrupted('b', 30_000, null)],
   ['a node may lose its data with its pod', 'inconclusive', named, interrupted('b', 52_000, 55_000), forgets],

@@ -46,6 +46,15 @@ export function changeAt(from: number, node: string, change: NonNullable<Interru
   return { node, from, to, change, ...(endsProcess && { takes: 'process' }), reasons: [] }
 }
 
+const MOVED = 'AddressChanged'
+
+/** Returns the note that a node's container has started with another address. Peers that ask for its name still find it. */
+export function addressChangeAt(at: number, node: string, before: string, after: string): Interruption {
+  const reasons = [{ at, reason: MOVED, message: `from ${before} to ${after}` }]
+  return { node, from: at, to: at, isRequested: true, isRunning: true, reasons }
+}
+export const isAddressChange = ({ reasons }: Interruption): boolean => reasons[0]?.reason === MOVED
+
 /** Converts the `changes` of an older record. They are dated at its end, but its exits show when a node restarted. */
 function readFormerChanges(record: RunRecord): Interruption[] {
   return (record.changes ?? []).flatMap(({ at, node, change }) => {
@@ -100,6 +109,8 @@ export function interruptionText(interruption: Interruption): string {
   const { node, to, isRequested, reasons, change, data, by = 'Kubernetes' } = interruption
   if (change) return changesText([interruption])
   if (reasons[0]?.reason === DEFECT) return `${DEFECT} interrupted ${node} (it ${reasons[0].message})`
+  if (isAddressChange(interruption))
+    return `the engine moved ${node} ${reasons[0]!.message}, where its peers may not find it; give its container a fixed address`
   const why = reasons.map(platformReasonText).at(isRequested ? -1 : 0) ?? 'no reason is given'
   if (interruption.isRunning) return `Kubernetes kept ${node} out of reach (${why})`
   if (data === 'lost' && interruption.takes === 'process')

@@ -7,7 +7,7 @@ import { listed } from '../../foundation/listed.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
 import { commandEndText, commandRunOf } from '../history/command-runs.ts'
 import type { RunHistory } from '../history/history.ts'
-import { interruptionText, platformReasonText } from '../history/interruptions.ts'
+import { interruptionText, isAddressChange, platformReasonText } from '../history/interruptions.ts'
 import { processEntries } from '../history/process-lines.ts'
 import { sentenceOf } from '../history/wording.ts'
 import type { FaultWindow, Interruption, PhaseName } from '../journal/record.ts'
@@ -106,6 +106,7 @@ function healEntries(history: RunHistory, verdict: Verdict): RunEntry[] {
 function interruptionEntries(interruption: Interruption): RunEntry[] {
   const { node, from, to, isRequested, reasons, change } = interruption
   if (change) return [{ at: from, kind: 'change', text: interruptionText(interruption) }]
+  if (isAddressChange(interruption)) return [{ at: from, node, kind: 'engine', text: interruptionText(interruption) }]
   const entry = (at: number, text: string): RunEntry => ({
     at,
     node,

@@ -8,7 +8,7 @@ import { traitsOf } from '../faults/table.ts'
 import { ENDING_MS, NOTICED_WITHIN_MS, POLL_MS, SPELL_MS } from '../history/constants.ts'
 import { followsWithinMs } from '../history/heal.ts'
 import type { RunHistory, Window } from '../history/history.ts'
-import { beganInRecord, interruptionText, isDisturbance } from '../history/interruptions.ts'
+import { beganInRecord, interruptionText, isAddressChange, isDisturbance } from '../history/interruptions.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { nodesNeeding } from '../history/services.ts'
 import { isWithin, partsInside, totalMs } from '../history/spans.ts'
@@ -58,6 +58,8 @@ const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: R
     const isAfterRecord = !beganInRecord(record, each)
     if (isAfterRecord && each.to !== null && each.to <= ended) return []
     const { node, from, to, change, data } = each
+    if (isAddressChange(each))
+      return { node, from, to: Infinity, harm: 'disturbance', doubt: 'interrupted', text: interruptionText(each) }
     const harm = change === 'reconfigured' ? 'unknown' : data === 'lost' ? 'lost-data' : 'disturbance'
     return {
       ...{ node, from, to: to ?? Infinity },

@@ -7,7 +7,7 @@ import type { Engine } from './engine.ts'
 import { ownedLabels } from './labels.ts'
 import { connectEngineOf } from './testnet-engine.ts'
 
-interface SessionTerms extends Pick<EngineAgentOptions, 'hasTools' | 'keepVolumes' | 'nodesAwaitRules'> {
+interface SessionTerms extends Pick<EngineAgentOptions, 'claims' | 'hasTools' | 'keepVolumes' | 'nodesAwaitRules'> {
   /** Returns the ports at which the gate holds the peers of a starting client; undefined for a node without a gate. */
   readonly gatePorts?: (node: string) => number[] | undefined
 }

@@ -3,12 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type Dockerode from 'dockerode'
 
 export const OWNER_LABEL = 'trellis.dev/owner'
+export const TESTNET_OF_OWNER_LABEL = 'trellis.dev/testnet'
 const [MAX_REMOVAL_ROUNDS, REMOVAL_PAUSE_MS] = [40, 250]
 
 /** `owner` differs between all testnets that may share an engine. The name of the testnet is for people. */
 export const ownedLabels = (owner: string, testnet: string): Record<string, string> => ({
   [OWNER_LABEL]: owner,
-  'trellis.dev/testnet': testnet,
+  [TESTNET_OF_OWNER_LABEL]: testnet,
 })
 
 /**

@@ -23,6 +23,7 @@ import { CONTAINER_START_MS, MAX_RECORDED_EXITS, type NodeRecord, stopGraceMs } 
 import { nodeConfigFile, nodeLogFile, readJson } from '../state-folder.ts'
 import { engineMessage, unlessMissing } from './engine.ts'
 import type { EngineSession } from './engine-session.ts'
+import { containerPlace } from './inspected.ts'
 import { copyContainerLog } from './logs.ts'
 import { ensureImage, findImage } from './pull.ts'
 
@@ -190,8 +191,7 @@ export class SupervisedContainer implements SupervisedHandle {
       digest: Config.Image.split('@')[1] ?? (await findImage(engine, Image))?.digest ?? Image,
     }))
     this.#programs = withPresentPrograms(this.#programs, await Promise.all(images), Date.now())
-    const host = Object.values(all[0]!.NetworkSettings.Networks ?? {})[0]?.IPAddress ?? ''
-    this.#reports.container({ container: { id: this.#id, host }, programs: this.#programs })
+    this.#reports.container({ container: containerPlace(all[0]!), programs: this.#programs })
   }
 
   /** No fault ends the connection to a supervisor, so something else has ended the container. */

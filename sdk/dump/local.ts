@@ -6,7 +6,14 @@ import { tailLog } from '../../local/log-file.ts'
 import type { NodeRecord } from '../../local/record.ts'
 import { ListedRuns } from '../../local/runs.ts'
 import { readSetupAccounts } from '../../local/setup.ts'
-import { controlFile, experimentFile, nodeConfigFile, readJson, supervisorLog } from '../../local/state-folder.ts'
+import {
+  controlFile,
+  experimentFile,
+  nodeConfigFile,
+  projectSecretsFile,
+  readJson,
+  supervisorLog,
+} from '../../local/state-folder.ts'
 import type { LocalTestnet } from '../../local/testnets.ts'
 import type { DumpSource } from '../driver.ts'
 import { localExperiments } from '../local/watched-experiments.ts'
@@ -23,6 +30,7 @@ export function localDumpSource({ name, folder, record }: LocalTestnet): DumpSou
     'experiment.json': () => readJson(experimentFile(folder)),
     // From this file the dump learns to redact their keys in the logs.
     'accounts.json': () => record && readSetupAccounts(folder, record.nodes[0]!.name),
+    'secrets.json': () => readJson(projectSecretsFile(folder)),
     'last-run.json': () => localExperiments(new ListedRuns(folder), name)[0],
     'supervisor.log': () => tailLog(supervisorLog(folder), MAX_LOG_LINES).join('\n'),
   }

@@ -16,7 +16,13 @@ import { claimTestnet, type ExperimentClaim, queueForTestnet } from '../../local
 import type { TestnetRecord } from '../../local/record.ts'
 import { listRun } from '../../local/runs.ts'
 import { readSetupAccounts } from '../../local/setup.ts'
-import { controlFile, nodeConfigFile, readJson, rootOfStateFolders } from '../../local/state-folder.ts'
+import {
+  controlFile,
+  nodeConfigFile,
+  projectSecretsFile,
+  readJson,
+  rootOfStateFolders,
+} from '../../local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { assertNoNamespace, refuse } from '../documents.ts'
@@ -119,7 +125,8 @@ export async function recordHere(
     // It may have changed while the run waited for its turn.
     const { folder, record } = requireRunning(root, name)
     const accounts = readSetupAccounts(folder, record.nodes[0]!.name)
-    const secrets = [...tokensOf(folder, record), ...secretsIn({ env: process.env, accounts })]
+    const project = readJson(projectSecretsFile(folder))
+    const secrets = [...tokensOf(folder, record), ...secretsIn({ env: process.env, accounts, project })]
     const resolve = (faults: FaultSpec[]) =>
       experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
     const values = resolve(experiment.spec.faults)

@@ -105,6 +105,18 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     expect((await cli.run('logs', 'my-net-node0-1')).stdout).toMatch(/committed state/i)
   })
 
+  test('are refused to a second testnet', async () => {
+    const second = cli.file('second.yaml', cli.read(testnet()).replace('"net"', '"second"'))
+    const { stderr } = await cli.run(
+      'chaos',
+      'run',
+      experiment([{ name: 'mark', ...on(2), pause: {} }], { testnet: 'second' }),
+      '--on',
+      second,
+    )
+    expect(stderr).toContain('the testnet net is already attached to the container my_net-node0-1')
+  })
+
   test("are not failed for the user's own restart", async () => {
     const verdict = await verdictWith(() => container(0).restart())
     expect(verdict).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('node0-1 was stopped') })

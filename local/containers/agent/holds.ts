@@ -6,6 +6,8 @@ import { unlessMissing } from '../engine.ts'
 import type { HoldKind } from './protocol.ts'
 
 const RETRY_MS = 1_000
+/** A longer timer would fire immediately. */
+const MAX_LEASE_MS = 2 ** 31 - 1
 
 /** Lets the container run again. One that somebody has stopped during a pause stays stopped. */
 export async function undoHold(container: Dockerode.Container, how: HoldKind): Promise<void> {
@@ -66,7 +68,7 @@ export class ContainerHolds {
         if (await this.#inOrder(id, async () => this.#held.get(id)?.timer === timer))
           await this.release(id).catch(console.error)
       },
-      Math.max(0, forMs),
+      Math.min(Math.max(0, forMs), MAX_LEASE_MS),
     )
     this.#held.set(id, { how, timer })
   }

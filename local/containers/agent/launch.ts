@@ -31,6 +31,8 @@ export const HELPER_SETTINGS = {
 export interface AgentLaunch extends Partial<Pick<EngineAgentSettings, 'keepVolumes' | 'hasTools'>> {
   readonly owner: string
   readonly testnet: string
+  /** Further labels of the agent's container. */
+  readonly claims?: Readonly<Record<string, string>>
   readonly progress?: (line: string) => void
 }
 
@@ -39,7 +41,7 @@ export type LaunchedAgent = Awaited<ReturnType<typeof runAgent>>
 async function runAgent(
   { docker }: Engine,
   image: string,
-  testnet: string,
+  { testnet, claims }: AgentLaunch,
   settings: EngineAgentSettings,
   socket?: string,
 ) {
@@ -54,7 +56,7 @@ async function runAgent(
     Image: image,
     Cmd: [`${TOOLS}/node`, `${TOOLS}/${PROGRAM}`, JSON.stringify(settings)],
     Env: ['PATH=/usr/sbin'],
-    Labels: labels,
+    Labels: { ...labels, ...claims },
     OpenStdin: true,
     StdinOnce: true,
     HostConfig: {
@@ -124,7 +126,7 @@ export async function launchAgent(engine: Engine, launch: AgentLaunch): Promise<
       stdio: ['pipe', 'ignore', 'ignore'],
     })
     try {
-      return await runAgent(engine, image, testnet, { name, owner, keepVolumes, hasTools }, socket)
+      return await runAgent(engine, image, launch, { name, owner, keepVolumes, hasTools }, socket)
     } catch (error) {
       problem = error
     } finally {

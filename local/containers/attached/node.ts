@@ -2,7 +2,7 @@
 
 import { constants } from 'node:os'
 import { ASSERTION_ALARM } from '../../../api/alarm.ts'
-import { describeExit, exitLine, LAST_WORDS_LINES, type ProcessExit, stopSignals } from '../../../api/node-exit.ts'
+import { describeExit, exitLine, LAST_WORDS_LINES, type ProcessExit, type stopSignals } from '../../../api/node-exit.ts'
 import { UNKNOWN_PID } from '../../../api/observation.ts'
 import type { TestnetGroup } from '../../../api/testnet.ts'
 import type { ProcessAct } from '../../../chaos/target/target.ts'
@@ -18,6 +18,7 @@ import type { HoldKind } from '../agent/protocol.ts'
 import type { EngineEventDetails } from '../agent.ts'
 import { unlessMissing } from '../engine.ts'
 import type { EngineSession } from '../engine-session.ts'
+import { containerPlace, stopSignalOf } from '../inspected.ts'
 import { copyContainerLog } from '../logs.ts'
 import { findImage } from '../pull.ts'
 import { selectsContainer } from './find.ts'
@@ -58,17 +59,15 @@ export class AttachedContainer extends AttachedNode {
     const info = await unlessMissing(engine.docker.getContainer(source).inspect())
     if (info?.State.Status !== 'running' || !selectsContainer(this.#group, info.Name.slice(1), info.Config.Labels))
       throw new LocalError('node-failed', `the container ${source} no longer runs`, 'start it')
-    const { Id: id, Config, NetworkSettings } = info
-    const asked = (Config as { StopSignal?: string }).StopSignal
-    this.#stopSignal =
-      stopSignals.find(it => [it, it.slice(3), `${constants.signals[it]}`].includes(asked!)) ?? 'SIGTERM'
+    const { Id: id, Config } = info
+    this.#stopSignal = stopSignalOf((Config as { StopSignal?: string }).StopSignal) ?? 'SIGTERM'
     this.#id = id
     this.#life = { node: name, engine: engine.isPodman ? 'Podman' : 'Docker', phase: 'running', interruptions: [] }
     events.on('container', (other, action, details) => other === id && this.#onEvent(action, details))
     await this.#session.track(name, id)
     await this.#session.forward(this.record, { client: { api: this.#group.containers!.port } })
     this.update({
-      container: { id, host: Object.values(NetworkSettings.Networks ?? {})[0]?.IPAddress ?? '' },
+      container: containerPlace(info),
       programs: [{ path: Config.Image, digest: (await findImage(engine, info.Image))?.digest ?? info.Image }],
       refusals: { pause: await agent.whyNoHold(id, 'pause'), end: await agent.whyNoHold(id, 'kill') },
     })
@@ -169,6 +168,8 @@ export class AttachedContainer extends AttachedNode {
     if (action !== 'start') return
     this.#startedAt = at
     this.update({ restarts: this.record.restarts + 1 })
+    const inspected = this.#session.engine.docker.getContainer(this.#id).inspect()
+    inspected.then(info => this.update({ container: containerPlace(info) })).catch(() => {})
     if (!observer) return
     observer.reset()
     void observer.start()

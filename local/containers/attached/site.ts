@@ -1,17 +1,34 @@
 import type { Testnet } from '../../../api/testnet.ts'
+import { LocalError } from '../../errors.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { EngineSession } from '../engine-session.ts'
+import { OWNER_LABEL, TESTNET_OF_OWNER_LABEL } from '../labels.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { AttachedContainer } from './node.ts'
 
+const ATTACHED_LABEL = 'trellis.dev/attached'
+
+/** Two testnets would replace each other's rules. Our agent already runs, so two that start together cannot both miss the other. */
+async function refuseShared({ engine, labels }: EngineSession, sources: readonly string[]): Promise<void> {
+  for (const { Labels } of await engine.docker.listContainers({ filters: { label: [ATTACHED_LABEL] } })) {
+    const shared = Labels[ATTACHED_LABEL]!.split(' ').find(name => sources.includes(name))
+    if (!shared || Labels[OWNER_LABEL] === labels[OWNER_LABEL]) continue
+    const other = Labels[TESTNET_OF_OWNER_LABEL]
+    const fix = `use that testnet, or detach it with \`trellis down ${other}\``
+    throw new LocalError('refused', `the testnet ${other} is already attached to the container ${shared}`, fix)
+  }
+}
+
 /** Returns the site of containers that already run. Its `close` ends all faults, and leaves the containers. */
 export function attachedSite(options: SiteOptions): NodeSite {
-  const session = new EngineSession(options)
   const { groups } = (options.record.testnet as Testnet).spec
+  const sources = groups.flatMap(({ nodes = [] }) => nodes.map(({ source }) => source!))
+  const session = new EngineSession(options, { claims: { [ATTACHED_LABEL]: sources.join(' ') } })
   const nodes: AttachedContainer[] = []
   return {
     async open() {
       await session.open().catch(engineFailure('start the agent of Trellis'))
+      await refuseShared(session, sources).catch(engineFailure('list its containers'))
       await Promise.all(nodes.map(node => node.open())).catch(engineFailure('attach to the containers'))
     },
     attach(node) {

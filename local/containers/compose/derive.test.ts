@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
 import { API_VERSION } from '../../../api/metadata.ts'
 import { testnetSchema } from '../../../api/testnet.ts'
+import { secretsIn } from '../../../foundation/secret-fields.ts'
 import { deriveProject } from './derive.ts'
-import { type ComposeModel, composeMembers, parseComposeModel, printComposeModel } from './model.ts'
+import { type ComposeModel, composeMembers, parseComposeModel, printComposeModel, projectSecrets } from './model.ts'
 import { type BindSource, planMounts, writablePaths } from './mounts.ts'
 import { withComposeMembers } from './resolve.ts'
 import { effectiveProcess } from './supervised-service.ts'
@@ -35,6 +36,8 @@ test.each([
   ['/p/a.json /q:ro', 'data0/a.json /q', '/p/a.json', ''],
   ['/p.none:ro /:ro', 'data0 /', '/p.none', ''],
   ['/p/a.sock /sys', '/p/a.sock /sys', '', ''],
+  ['/var/lib/docker/volumes/v /var/lib/docker', 'data0 /var/lib/docker', '/var/lib/docker/volumes/v', ''],
+  ['/run/user/1/p /run/udev', 'data0 /run/udev', '/run/user/1/p', ''],
   ['named named:ro', 'data0 data0', '', ''],
   ['theirs named', 'data0 data1', 'prod', ''],
   ['bound /p/n', 'data0 data0/n', '/p', 'a'],
@@ -48,6 +51,13 @@ test.each([
       members.filter(member => writablePaths(plan, member).sharedPaths.length > 0).map(({ name }) => name),
     ].map(words => words.join(' ')),
   ).toEqual([places, copies, sharing])
+})
+
+test('no wipe reaches a mount that is no copy', () => {
+  const inner = { type: 'bind', source: '/run/app', target: '/m/run' }
+  const { plan, members } = planOf({ a: { volumes: [...mounting('named').volumes, inner] } })
+  expect(writablePaths(plan, members[0]!)).toEqual({ dataPaths: ['/m'], sharedPaths: ['/m/run'] })
+  expect(() => writablePaths(plan, members[0]!, ['/m/run/{name}'])).toThrow('in /run/app')
 })
 
 test('the derived project has nothing that another copy could have too, and keeps all host names', () => {
@@ -66,6 +76,11 @@ test('the derived project has nothing that another copy could have too, and keep
     },
     c: { depends_on: { b: {}, 'b.replica2': { condition: 'service_healthy' } } },
   })
+})
+
+test('runs and dumps learn the secrets of the variables and commands', () => {
+  const a = { command: ['--password', 'hunter2'], environment: { NODE_KEY: 'c0ffee12c0ffee34', MONIKER: 'a', B: null } }
+  expect(secretsIn(projectSecrets({ name: 'p', services: { a } }))).toEqual(['hunter2', 'c0ffee12c0ffee34'])
 })
 
 test('a dollar sign is single in the model and double for Compose', () => {
@@ -120,6 +135,7 @@ test('finds the nodes, and which other services they need', () => {
 test.each<[Services, string, string[]?]>([
   [{ b: {} }, 'keeps no service a running'],
   [{ a: { network_mode: 'host' } }, 'those of the whole machine'],
+  [{ a: {}, b: mounting('/var/run/docker.sock:ro') }, "b has the engine's socket"],
   [{ a: { volumes_from: ['container:x'] } }, 'no part of the project'],
   [{ a: {}, b: { network_mode: 'service:a' } }, 'no fault could part them', ['a', 'b']],
   [{ a: { command: ['host.docker.internal:9'], ports: [{ target: 1, published: '9' }] } }, 'publishes no ports'],

@@ -1,5 +1,6 @@
 // A Compose project as `compose config` prints it, and the containers that it starts. Fields that are not declared here
 // are passed on unchanged. Pure.
+import { secretsIn } from '../../../foundation/secret-fields.ts'
 import { compareNaturally, nodeNameFor } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
 
@@ -79,6 +80,12 @@ export const parseComposeModel = (json: string): ComposeModel =>
 export const printComposeModel = (model: ComposeModel): string =>
   JSON.stringify(model, (_, value) => (typeof value === 'string' ? value.split('$').join('$$') : value))
 
+export const projectSecrets = ({ services }: ComposeModel) => ({
+  secrets: Object.values(services).flatMap(({ entrypoint, command, environment }) =>
+    secretsIn({ entrypoint, command, env: environment }),
+  ),
+})
+
 export const fixedSubnets = ({ networks = {} }: ComposeModel): string[] =>
   Object.values(networks).flatMap(({ ipam }) => ipam?.config?.flatMap(({ subnet }) => subnet ?? []) ?? [])
 
@@ -133,6 +140,11 @@ function whyNotApart(service: ComposeService, { services, networks = {} }: Compo
   if (mode === 'host') return 'has `network_mode: host`, so its ports and faults would be those of the whole machine'
   if (pid) return `has \`pid: ${pid}\`, so its faults could hit the processes of others`
   if (provider) return 'has a `provider`, which acts outside of the engine'
+  if (
+    service.use_api_socket ||
+    service.volumes?.some(({ source = '' }) => /\/(docker|podman)\.sock(\.raw)?$/.test(source))
+  )
+    return "has the engine's socket, so it could change your containers, or start some that no fault reaches"
   const foreign = [mode, ...volumes_from].find(each => each.startsWith('container:'))
   if (foreign) return `uses \`${foreign}\`, which is no part of the project`
   for (const [name, joined] of Object.entries(service.networks ?? {})) {

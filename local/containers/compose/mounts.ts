@@ -1,9 +1,10 @@
 // Gives a run fresh data: decides which volume of ours takes the place of each mount that a service could write. Pure.
 import { posix } from 'node:path'
-import type { ComposeMember, ComposeModel, ComposeMount } from './model.ts'
+import { type ComposeMember, type ComposeModel, type ComposeMount, unfitService } from './model.ts'
 
 /** These belong to the engine's machine, and hold no data of the project. */
-const SYSTEM_PATH = /^\/($|(dev(?!\/shm\/)|proc|sys|run(?!\/media\/)|var\/run|var\/lib\/docker|lib\/modules)(\/|$))/
+const SYSTEM_PATH =
+  /^\/($|(dev(?!\/shm\/)|proc|sys|run(?!\/(media|desktop\/mnt|user\/\d+)\/)|var\/run|var\/lib\/docker(?!\/volumes\/.)|lib\/modules)(\/|$))/
 
 /** What is at the source of a bind mount. `path` has no symbolic links. */
 export interface BindSource {
@@ -87,12 +88,20 @@ export function planMounts(
 }
 export type MountPlan = ReturnType<typeof planMounts>
 
-/** Returns the paths that the member can write: those that hold only its own files, and those in which others write too. */
-export function writablePaths({ mounts }: MountPlan, member: ComposeMember) {
+/**
+ * Returns the paths that the member can write: those that hold only its own files, and those in which others write too.
+ * @throws LocalError if a fault on the `named` data paths could change files that are no copy
+ */
+export function writablePaths({ mounts }: MountPlan, member: ComposeMember, named: readonly string[] = []) {
+  const kept = mounts.get(member)!.filter(({ type, place, read_only }) => type === 'bind' && !place && !read_only)
   const writable = (each: ComposeMember) => mounts.get(each)!.filter(({ place, read_only }) => place && !read_only)
   const others = [...mounts.keys()].filter(each => each !== member && !each.isSetup).flatMap(writable)
   const { own = [], shared = [] } = Object.groupBy(writable(member), ({ place }) =>
     others.some(other => contains(place!, other.place!)) ? 'shared' : 'own',
   )
-  return { dataPaths: own.map(({ target }) => target), sharedPaths: shared.map(({ target }) => target) }
+  const exposed = kept.find(({ target }) => named.some(path => overlap(path, target)))
+  if (exposed)
+    throw unfitService(member.service, `has \`client.dataPaths\` in ${exposed.source}, of which Trellis makes no copy`)
+  const spared = kept.filter(({ target }) => own.some(outer => contains(outer.target, target)))
+  return { dataPaths: own.map(({ target }) => target), sharedPaths: [...shared, ...spared].map(({ target }) => target) }
 }

@@ -18,7 +18,7 @@ import { LocalError } from '../../errors.ts'
 import { readyTimeoutMs } from '../../ready-timeout.ts'
 import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
-import { nodeConfigFile, nodeFolder } from '../../state-folder.ts'
+import { nodeConfigFile, nodeFolder, projectSecretsFile, writeFileWhole } from '../../state-folder.ts'
 import { programOutput } from '../../supervised-node.ts'
 import { EngineSession } from '../engine-session.ts'
 import { ensureImage } from '../pull.ts'
@@ -28,7 +28,7 @@ import { toolkitHasTracer } from '../toolkit.ts'
 import { SHOWN_LINES } from './command.ts'
 import { deriveProject } from './derive.ts'
 import { entrypointConfig } from './entrypoint-config.ts'
-import { type ComposeMember, type ComposeModel, composeMembers, restartPolicyOf } from './model.ts'
+import { type ComposeMember, type ComposeModel, composeMembers, projectSecrets, restartPolicyOf } from './model.ts'
 import { writablePaths } from './mounts.ts'
 import { composeProjectOf } from './resolve.ts'
 import { prepareProject } from './start.ts'
@@ -112,7 +112,10 @@ export function composeSite(options: SiteOptions): NodeSite {
       const { supervisor: _, ...ports } = portsOf(member)
       const config = entrypointConfig(expanded, {
         ...{ name, adminToken, hosts, dataDir: dataDirOf(name), listen: { host: '127.0.0.1', ...ports } },
-        ...{ ...processOf(member).start, ...writablePaths(project.plan, member) },
+        ...{
+          ...processOf(member).start,
+          ...writablePaths(project.plan, member, nodeOf(name)?.client?.settings.dataPaths),
+        },
         observed: observers.find(each => each.name === name)?.client,
         restarts: restartPolicyOf(member.written) !== 'no',
       })
@@ -163,6 +166,7 @@ export function composeSite(options: SiteOptions): NodeSite {
       opened,
     ])
     model = read.model
+    writeFileWhole(projectSecretsFile(folder), JSON.stringify(projectSecrets(model)))
     members = composeMembers(model, testnet.spec.groups)
     const names = new Set(members.flatMap(({ name, isSetup }) => (isSetup ? [] : name)))
     if (names.symmetricDifference(handles).size > 0)

@@ -1,10 +1,9 @@
 // Puts the supervisor around the entrypoint of a service. Pure.
-import { constants } from 'node:os'
 import type { ImageInspectInfo } from 'dockerode'
-import { stopSignals } from '../../../api/node-exit.ts'
 import { type SupervisorTerms, supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
 import { containerStart } from '../../../testnet/container-start.ts'
 import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
+import { stopSignalOf } from '../inspected.ts'
 import type { ComposeService } from './model.ts'
 
 export const STATE_MOUNT = '/opt/trellis-state'
@@ -21,9 +20,7 @@ export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, Sto
   const args = command?.length ? command : entrypoint?.length ? [] : (Cmd ?? [])
   return {
     command: [...program, ...args],
-    stopSignal: stopSignals.find(it =>
-      [it, it.slice(3), `${constants.signals[it]}`].includes(`${signal}`.toUpperCase()),
-    ),
+    stopSignal: stopSignalOf(signal),
     graceMs: grace?.matchAll(/([\d.]+)(ms|[hms])/g).reduce((sum, [, n, unit]) => sum + Number(n) * UNIT_MS[unit!]!, 0),
   }
 }

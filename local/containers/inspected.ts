@@ -1,0 +1,14 @@
+// Reads what an engine reports about a container or an image. Pure.
+import { constants } from 'node:os'
+import type { ContainerInspectInfo } from 'dockerode'
+import { stopSignals } from '../../api/node-exit.ts'
+
+/** The host is empty for a container without an address of its own. */
+export const containerPlace = ({ Id, NetworkSettings }: ContainerInspectInfo) => ({
+  id: Id,
+  host: Object.values(NetworkSettings.Networks ?? {})[0]?.IPAddress ?? '',
+})
+
+/** Accepts a signal as `SIGINT`, `int` or `2`. */
+export const stopSignalOf = (written: string | undefined) =>
+  stopSignals.find(it => [it, it.slice(3), `${constants.signals[it]}`].includes(`${written}`.toUpperCase()))
