@@ -32,7 +32,7 @@ const SETTLES_MS = 500
 
 export interface ContainerHooks {
   /** Replaces the stopped or removed container by one of this build, or of its own. Returns the id; it need not run yet. */
-  recreate(build: OtherBuild | undefined): Promise<string>
+  recreate(build: OtherBuild | undefined, oldId: string): Promise<string>
   /** Called after each start of the container. Returns the further containers that the node has. */
   prepare?(id: string): Promise<readonly string[]>
   /** Called once, before a supervisor that waits starts its node. */
@@ -217,7 +217,7 @@ export class SupervisedContainer implements SupervisedHandle {
 
   async #reopen(isNew: boolean): Promise<void> {
     if (this.#phase === 'over') throw new ConnectionLost('the testnet is being taken down')
-    await this.open(isNew ? await this.#hooks.recreate(this.#builds.other ?? this.#builds.kept) : this.#id)
+    await this.open(isNew ? await this.#hooks.recreate(this.#builds.other ?? this.#builds.kept, this.#id) : this.#id)
   }
 
   /** Gives the node this build, or its own again. */

@@ -20,6 +20,7 @@ import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { nodeConfigFile, nodeFolder, projectSecretsFile, writeFileWhole } from '../../state-folder.ts'
 import { programOutput } from '../../supervised-node.ts'
+import { withAddedFiles } from '../added-files.ts'
 import { EngineSession } from '../engine-session.ts'
 import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
@@ -223,7 +224,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         node,
         { ...reports, container },
         {
-          recreate: build => recreate(memberOf(node.name), build),
+          recreate: (build, oldId) => withAddedFiles(session, oldId, () => recreate(memberOf(node.name), build)),
           port: () => portsOf(memberOf(node.name)).supervisor,
         },
       )

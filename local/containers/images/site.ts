@@ -2,7 +2,6 @@
 
 import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
-import { dirname } from 'node:path'
 import type { ContainerCreateOptions } from 'dockerode'
 import pLimit from 'p-limit'
 import { POD_PORTS } from '../../../api/pod-layout.ts'
@@ -30,6 +29,7 @@ import { withClientArguments } from '../../other-arguments.ts'
 import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { nodeConfigFile, nodeDataFolder, writeFileWhole } from '../../state-folder.ts'
+import { withAddedFiles } from '../added-files.ts'
 import { unlessMissing } from '../engine.ts'
 import { EngineSession } from '../engine-session.ts'
 import { type ContainerFile, putFiles } from '../files.ts'
@@ -42,8 +42,6 @@ import { createNodeNetwork } from './network.ts'
 
 const MAX_CREATING = 8
 const SETUP_POLL_MS = 100
-/** These are ours, or the engine's. */
-const NOT_WRITTEN = /^\/(opt\/trellis[^/]*|etc\/(trellis|hosts|hostname|resolv\.conf|mtab)|dev|proc|sys|run)(\/|$)/
 
 type Config = Partial<SidecarConfig>
 
@@ -200,19 +198,13 @@ export class ImageSite implements NodeSite {
     const { engine, labels: Labels } = this.#session
     const { docker } = engine
     await Promise.all(volumes.map(({ name: Name }) => docker.createVolume({ Name, Labels })))
-    const before = await unlessMissing(docker.getContainer(options.name!).inspect())
-    const old = before && docker.getContainer(before.Id)
-    await old?.rename({ name: `${options.name}.${old.id.slice(0, 8)}` })
-    const HostConfig = { ...options.HostConfig, ...more.HostConfig }
-    const created = await docker.createContainer({ ...options, ...more, HostConfig, Labels })
-    await putFiles(engine, created.id, '/', files)
-    const mounts = before?.Mounts.map(({ Destination }) => Destination) ?? []
-    for (const path of addedPaths((await old?.changes()) ?? [], mounts)) {
-      const archive = await old!.getArchive({ path })
-      await unlessMissing(created.putArchive(archive, { path: dirname(path), copyUIDGID: false }))
-    }
-    await old?.remove({ force: true })
-    return created.id
+    return await withAddedFiles(this.#session, options.name!, async old => {
+      await old?.remove({ force: true })
+      const HostConfig = { ...options.HostConfig, ...more.HostConfig }
+      const created = await docker.createContainer({ ...options, ...more, HostConfig, Labels })
+      await putFiles(engine, created.id, '/', files)
+      return created.id
+    })
   }
 
   #setupFiles(): ContainerFile[] {
@@ -244,13 +236,4 @@ export class ImageSite implements NodeSite {
       await requestText(url, { ...terms, method: 'PUT', body: offer.text })
     }
   }
-}
-
-/** Returns the topmost files and folders that the programs of a container have added to its image. */
-export function addedPaths(changes: readonly { Path: string; Kind: number }[], mounts: readonly string[]): string[] {
-  const leadsToMount = (path: string) => [...mounts, CONTAINER_CONFIG].some(mount => `${mount}/`.startsWith(`${path}/`))
-  const added = new Set(
-    changes.flatMap(({ Path, Kind }) => (Kind === 1 && !NOT_WRITTEN.test(Path) && !leadsToMount(Path) ? Path : [])),
-  )
-  return [...added].filter(path => !added.has(dirname(path)))
 }

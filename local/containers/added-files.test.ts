@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { addedPaths } from './site.ts'
+import { addedPaths } from './added-files.ts'
 
 test('a replacement gets what the client has added, and no mount or file of ours', () => {
   const added = '/db /db/1 /var /var/lib /var/lib/trellis /var/lib/chain /etc /etc/trellis /etc/hosts /root/.chain'
