@@ -9,6 +9,7 @@ import { drops } from '../model/grudge.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { Select, SelectableNode } from '../model/select.ts'
 import { selectNodes, servicesOf } from '../model/select.ts'
+import { keepsNodesDown } from '../model/traits.ts'
 import type { Experiment, ExperimentFault } from '../model/values.ts'
 import { faultTypeOf, traitsOf } from './table.ts'
 /**
@@ -64,7 +65,10 @@ function compileOnServices(fault: ExperimentFault, nodes: readonly SelectableNod
   const chosen = selectNodes(services, fault.select, rng)
   const selected = new Set(chosen.map(({ name }) => name))
   const traits = describe(fault.action, fault.when)
-  const compiled = { fault, traits, link: traits.link ?? openLink, selected, isOnServices: true }
+  const isGone =
+    keepsNodesDown(traits) || traits.splitsNetwork || traits.loses === 'failed-writes' || traits.link?.loss === 1
+  const outage: CompiledFault['outage'] = isGone ? 'throughout' : traits.process && 'brief'
+  const compiled = { fault, traits, link: traits.link ?? openLink, selected, isOnServices: true, outage }
   if (!cut) return { ...compiled, targets: [...selected], grudge: new Map() }
   const uses = (service: string, node: string): boolean =>
     chosen.some(each => each.name === service && each.uses.includes(node))

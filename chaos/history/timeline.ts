@@ -96,13 +96,15 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     return { from, to: wipedAt ?? answers.find(({ status }) => status.startedAt > from)?.at ?? Infinity }
   })
   // The service may need time to start, and only the node's next answer shows that it has.
-  const unserved = record.windows.flatMap(({ targets, plannedStart: from, endedAt }) =>
-    nodesNeeding(record.testnet, targets)?.includes(name)
-      ? { from, to: answers.find(({ at }) => at > (endedAt ?? Infinity) + ENDING_MS)?.at ?? Infinity }
-      : [],
-  )
+  const unserved = record.windows.flatMap(({ fault, targets, plannedStart: from, injectedAt, endedAt }) => {
+    if (!nodesNeeding(record.testnet, targets)?.includes(name)) return []
+    const { outage } = compiled.get(fault)!
+    const backAt = endedAt ?? (outage === 'brief' ? injectedAt : null) ?? Infinity
+    return { outage, from, to: answers.find(({ at }) => at > backAt + ENDING_MS)?.at ?? Infinity }
+  })
+  const outages = unserved.filter(({ outage }) => outage)
   // A span does not include its end, and the old release may end in the very moment of its swap.
-  const mayEnd = [...spans(losing('failed-writes'), ENDING_MS), ...damages, ...unserved, ...own(halts)].map(it => ({
+  const mayEnd = [...spans(losing('failed-writes'), ENDING_MS), ...damages, ...outages, ...own(halts)].map(it => ({
     ...it,
     to: it.to + 1,
   }))

@@ -28,20 +28,22 @@ export interface CompiledFault<Action = ActionValues> extends Cut {
   readonly isTentative?: boolean
   /** True when its targets are services. It then does nothing to nodes, or to the links between them. */
   readonly isOnServices?: boolean
+  /** How long it takes those services from their nodes; absent when it only slows them. */
+  readonly outage?: 'brief' | 'throughout' | undefined
 }
 
 /** True for faults that act on links; the others act on processes or their machines. */
 export const actsOnLinks = ({ link }: CompiledFault): boolean => !isOpen(link)
 
 /** Returns the fault as those see it whom it does not concern: it has its times, and does nothing. */
-export const withoutAction = ({ fault, traits, isOnServices }: CompiledFault): CompiledFault => ({
+export const withoutAction = ({ fault, traits, isOnServices, outage }: CompiledFault): CompiledFault => ({
   fault,
   traits: { staggerMs: traits.staggerMs },
   link: openLink,
   targets: [],
   selected: new Set(),
   grudge: new Map(),
-  ...(isOnServices && { isOnServices }),
+  ...(isOnServices && { isOnServices, outage }),
 })
 
 /** Milliseconds from one target's turn to the next one's; 0 when all are hit at once. */

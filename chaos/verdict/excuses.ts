@@ -18,7 +18,7 @@ import { Reachability, type TimeSpan } from '../model/connectivity.ts'
 import { isLasting } from '../model/link-rules.ts'
 import { isSafeWith } from '../model/quorum.ts'
 import { actsByCommands } from '../model/testnet-facts.ts'
-import { losesData, stopsNodes } from '../model/traits.ts'
+import { losesData } from '../model/traits.ts'
 import { effectsOf } from './effects.ts'
 import { followsAgainAt, holdsQuorum } from './health.ts'
 
@@ -145,9 +145,9 @@ function missingServices(history: RunHistory): Excuse[] {
   return record.windows.flatMap(({ fault, targets, plannedStart: from, endedAt }) => {
     const needing = nodesNeeding(record.testnet, targets)
     if (!needing) return []
-    const written = compiled.get(fault)!.fault
+    const { fault: written, outage } = compiled.get(fault)!
     const traits = traitsOf(written.action)
-    const to = endedAt ?? (stopsNodes(traits) || written.durationMs !== null ? Infinity : from)
+    const to = endedAt ?? (outage === 'throughout' || written.durationMs !== null ? Infinity : from)
     return names.map((node): Excuse => {
       const { crashes, answers } = timelineOf(history, node)
       const isDuring = ({ at }: { readonly at: number }): boolean => at >= from && at <= to + ENDING_MS

@@ -69,7 +69,11 @@ export class ContainerSignals {
     // Children go first, so that no parent finds one stopped.
     for (const pid of containerProcesses(uid, held.id).reverse()) sendSignal(pid, 'SIGCONT')
     this.#leases.delete(uid)
-    this.#save()
+    try {
+      this.#save()
+    } catch {
+      // A full disk must not keep the other containers frozen. The next agent only continues this one again.
+    }
     return true
   }
 

@@ -5,6 +5,7 @@ import { listed } from '../../../foundation/listed.ts'
 import { type BlockFacts, proposedAfter } from '../../history/blocks.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
+import { hasForeignGenesis } from '../../model/testnet-facts.ts'
 import type { FaultEffect } from '../effect.ts'
 
 /** Nodes named as the connection between two sides. */
@@ -23,7 +24,10 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
   const lines = [
     `in force for ${span(window.to - window.from)} at ${listed(record.targets)}`,
     isDropped ? stopped : `${stopped}, ${byteText(leaked)} leaked`,
-    ...crossed.map(({ node, block }) => `block ${block.height} of ${block.maker} reached ${node} across the cut`),
+    ...crossed.map(
+      ({ node, block }) =>
+        `block ${block.height} of ${block.maker || 'an unknown producer'} reached ${node} across the cut`,
+    ),
     ...(met ? [met] : []),
   ]
   const figures = { heldBytes: held, leakedBytes: leaked, blocksAcross: crossed.length }
@@ -31,8 +35,12 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
   if (met) return result(false, met)
   if (record.counters.length === 0) return result(null, 'no node reported its link counters')
   if (leaked > 0) return result(false, `${byteText(leaked)} leaked through`)
+  const fix = hasForeignGenesis(history.record.testnet) ? '; the Testnet must name every node that relays blocks' : ''
   if (crossed.length > 0)
-    return result(false, `${plural(new Set(crossed.map(({ block }) => block.hash)).size, 'block')} crossed the cut`)
+    return result(
+      false,
+      `${plural(new Set(crossed.map(({ block }) => block.hash)).size, 'block')} crossed the cut${fix}`,
+    )
   if (held === 0) return { ...result(false, 'it blocked no traffic'), isIdle: true }
   return result(true, `${stopped}, and nothing crossed the cut`)
 }
@@ -43,14 +51,26 @@ function crossings(history: RunHistory, window: Window): { node: string; block: 
   // A block that crosses the cut of another fault says nothing about this one.
   const networks = [history.connectivity, history.connectivity.only(window.compiled)]
   const last = rounds.findLast(({ at }) => at > from && at < to - CLOCK_MS)
+  // Somebody else's network may have nodes that no rule names, so a block without a known maker counts too.
+  const isOpen = hasForeignGenesis(record.testnet)
   const made = [...blocks.known.values()].filter(
-    block => block.maker && proposedAfter({ blocks, record }, block) >= from + CLOCK_MS && block.madeAt < to - CLOCK_MS,
+    block =>
+      (block.maker || isOpen) &&
+      proposedAfter({ blocks, record }, block) >= from + CLOCK_MS &&
+      block.madeAt < to - CLOCK_MS,
   )
   return made.flatMap(block =>
     full.flatMap(node => {
       const listed = last?.views.find(({ name }) => name === node)?.recent.includes(block.hash)
       const at = Math.min(block.arrivals.get(node) ?? to, listed ? last!.answeredAt.get(node)! : to)
-      const hasPath = () => networks.some(it => it.reaching(node, Math.min(block.notBefore, at), at).has(block.maker!))
+      const hasPath = () =>
+        networks.some(it => {
+          const sourcesOf = (name: string) => it.reaching(name, Math.min(block.notBefore, at), at)
+          if (block.maker) return sourcesOf(node).has(block.maker)
+          return block.arrivals
+            .entries()
+            .every(([other, since]) => since > at || !sourcesOf(node).isDisjointFrom(sourcesOf(other)))
+        })
       return at >= to - CLOCK_MS || hasPath() ? [] : [{ node, block }]
     }),
   )

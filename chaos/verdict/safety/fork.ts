@@ -119,7 +119,9 @@ function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): V
 function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
   const { record, names, eras, windows } = history
   // Votes may have passed a fault whose effect is not proven.
-  const unproven = unprovenBarriers(history)
+  // Only for a partition does that proof rule out a way through nodes that the Testnet does not name.
+  const mayBeBypassed = windows.filter(({ compiled: { traits } }) => traits.link && !traits.splitsNetwork)
+  const unproven = [...unprovenBarriers(history), ...(hasForeignGenesis(record.testnet) ? mayBeBypassed : [])]
   // A node may also have voted during an interruption, or where a fault could not be injected or lifted.
   const doubted = [
     ...unproven.map(window => window.record),

@@ -8,6 +8,7 @@ import {
   type RecordChange,
   runWith,
   silent,
+  slightDelay,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthySample, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
@@ -245,6 +246,8 @@ testFinding('service-indexer', [
 ])
 
 const outage = anotherFault({ kind: 'kill' }, ['indexer'], 22_000, 26_000)
+const slowness = anotherFault(slightDelay, ['indexer'], 22_000, 26_000)
+const restart = anotherFault({ kind: 'restart' }, ['indexer'], 22_000)
 const nodeEndsAt =
   (at: number): RecordChange =>
   run => {
@@ -254,6 +257,8 @@ const nodeEndsAt =
 testFinding('crash', [
   ['a node ends without a service that it needs', 'passed', '', unlisted(['b']), outage, nodeEndsAt(23_000)],
   ['it ends when that service is long back', 'proof', 'b crashed', unlisted(['b']), outage, nodeEndsAt(50_000)],
+  ['the same after a restart without a duration', 'proof', 'b crashed', unlisted(['b']), restart, nodeEndsAt(50_000)],
+  ['that service is only slow', 'missing-data', 'b crashed', unlisted(['b']), slowness, nodeEndsAt(23_000)],
   ['it may need the service', 'missing-data', '`depends_on`', unlisted(['a']), outage, nodeEndsAt(23_000)],
   ['the Testnet says that the service only uses it', 'proof', 'b crashed', indexer(), outage, nodeEndsAt(23_000)],
 ])

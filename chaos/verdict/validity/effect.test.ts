@@ -58,6 +58,9 @@ describe('partitions', () => {
       from: 'id-a',
     })
   const crossesFinal = all(reachesB(30_000, 'l25', 'l24', 25), testnet({ finality: 'instant' }))
+  const foreignMakers = all(testnet({ isAttached: true }), ({ events }) => {
+    for (const { event } of events) if (event.kind === 'block') Object.assign(event, { producer: '', from: 'other' })
+  })
   const followsA: RecordChange = ({ samples }) => {
     for (const sample of samples)
       if (sample.at > 20_000 && sample.at < 40_100) sample.status = samples[sample.round * names.length]!.status
@@ -90,6 +93,8 @@ describe('partitions', () => {
     ['a block in validation when the cut began', true, 'nothing crossed', reachesB(20_500, 'x', 'm19', 20)],
     ['a block from the last moment of the cut', true, 'nothing crossed', datedEarly],
     ['a side followed the chain of the other', false, 'blocks crossed the cut', followsA],
+    ['nobody knows the makers of blocks', true, 'nothing crossed', foreignMakers],
+    ['one of those crossed', false, 'every node that relays', reachesB(30_000, 'l25', 'l24', 25), foreignMakers],
     ['a side stood still', true, 'nothing crossed', standsStill],
     ['only the counters show the cut', true, 'nothing crossed', silent(20_000, 40_100, names)],
     ['one side cannot make blocks', true, 'nothing crossed', weightless],
