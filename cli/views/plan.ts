@@ -26,7 +26,7 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
     ...(promises
       ? [
           `promises: ${Object.entries({ ...promises, knownBugs: promises.knownBugs?.map(bug => bug.symptom) })
-            .flatMap(([name, value]) => (value === undefined ? [] : `${name} ${value}`))
+            .flatMap(([name, value]) => (value === undefined ? [] : `${name} ${String(value) || 'nothing'}`))
             .join(', ')}`,
         ]
       : []),

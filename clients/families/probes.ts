@@ -9,6 +9,8 @@ export interface ApiProbe {
   readonly requests: readonly ValueRequest[]
   /** The ports at which a refusal for lack of credentials suggests this API. */
   readonly usualPorts?: readonly number[]
+  /** Fields that the Testnet needs whatever the nodes answer. */
+  readonly spec?: object
 }
 
 /** A consensus client comes before its execution client, because blocks travel over its links. */
@@ -51,6 +53,8 @@ export const apiProbes: readonly ApiProbe[] = [
     client: { exec: { api: 'bitcoin' } },
     requests: [{ rpc: 'getblockchaininfo', params: [], value: `bestblockhash.{ 'network': $$.chain }` }],
     usualPorts: [8_332, 18_332, 18_443, 18_556, 19_443, 38_332],
+    // It dials a peer of -addnode once a minute.
+    spec: { chain: { promises: { healsWithin: '90s' } } },
   },
   {
     title: 'etcd',
@@ -59,10 +63,10 @@ export const apiProbes: readonly ApiProbe[] = [
       {
         post: '/v3/maintenance/status',
         body: {},
-        // Its only blocks are the writes of the workload.
-        value: `header[member_id].{ 'id': member_id, 'network': cluster_id, 'isValidator': $not($$.isLearner = true),
-          'spec': { 'chain': { 'promises': { 'emptyBlocks': false } }, 'load': { 'rate': 5 } } }`,
+        value: `header[member_id].{ 'id': member_id, 'network': cluster_id, 'isValidator': $not($$.isLearner = true) }`,
       },
     ],
+    // Its only blocks are the writes of the workload.
+    spec: { chain: { promises: { emptyBlocks: false } }, load: { rate: 5 } },
   },
 ]

@@ -54,8 +54,9 @@ export async function identifyNodes(folder: string, given: Testnet, signal: Abor
   const ask = async (config: ObservedNode) => {
     const { client } = given.spec.groups.find(({ name }) => name === config.group)!
     const query = client?.exec?.status ?? client?.exec?.watch
-    // A program of the image cannot run here.
-    if (given.spec.compose && query?.some(isPathWord) === false) return [config.name, {}] as const
+    // A program of the image cannot run here, and the cookie is in the container too.
+    const isOnlyInside = query?.some(isPathWord) === false || config.client.speaks?.cookieFile
+    if (given.spec.compose && isOnlyInside) return [config.name, {}] as const
     const { startTimeoutMs, commandTimeoutMs = ANSWER_WITHIN_MS } = timeoutsOf(client?.exec)
     const withinMs = given.spec.compose ? startTimeoutMs : commandTimeoutMs
     return [config.name, await identifyNode(config, withinMs, AbortSignal.any([signal, done.signal]))] as const

@@ -54,9 +54,12 @@ function chooseNodes(services: readonly ProbedService[]): Candidate[] {
   return chain.filter(it => nodes.includes(it))
 }
 
+const likelyProbe = ({ node, port, needsCredentials }: Candidate) =>
+  node?.probe ?? apiProbes.find(({ usualPorts }) => needsCredentials && usualPorts?.includes(port))
+
 /** Returns the lines that say how a node is read. */
-function clientLines({ node, port, scheme, needsCredentials }: Candidate): string[] {
-  const probe = node?.probe ?? apiProbes.find(({ usualPorts }) => needsCredentials && usualPorts?.includes(port))
+function clientLines(candidate: Candidate): string[] {
+  const [{ node, scheme, needsCredentials }, probe] = [candidate, likelyProbe(candidate)]
   const url = `${scheme}://${needsCredentials ? 'USER:PASSWORD@' : ''}{host}:{port}`
   const needsUrl = needsCredentials || scheme === 'https'
   if (!probe)
@@ -88,7 +91,8 @@ export function guessTestnet(project: string, compose: object, probed: readonly 
     const first = own[0]!
     const name = nodeNameFor(isFull(first) ? 'full' : 'validators', taken)
     taken.add(name)
-    const why = known ? `they answer as ${known.probe.title}` : 'no port answers a standard API'
+    const unknown = needsCredentials ? 'this port asks for credentials' : 'no port answers a standard API'
+    const why = known ? `they answer as ${known.probe.title}` : unknown
     const fields = [
       `role: ${isFull(first) ? 'full' : 'validator'}${areRolesKnown ? '' : ' # guessed: nodes that make no blocks need a group with `role: full`'}`,
       `containers: ${inline({ services: own.map(it => it.service), port: first.port })} # guessed: ${why}`,
@@ -103,7 +107,7 @@ export function guessTestnet(project: string, compose: object, probed: readonly 
     `metadata: ${inline({ name: nodeNameFor(project.replace(/^[^a-z]*/i, '').slice(0, MAX_NAME_CHARS) || 'testnet') })}`,
     'spec:',
     `  compose: ${inline(compose)}`,
-    ...Object.entries(known?.spec ?? {}).map(
+    ...Object.entries(known?.spec ?? likelyProbe(nodes[0]!)?.spec ?? {}).map(
       ([field, value]) => `  ${field}: ${inline(value)} # guessed: from the API`,
     ),
     ...(groups.some(line => line.endsWith('# client:'))

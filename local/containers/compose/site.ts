@@ -142,11 +142,11 @@ export function composeSite(options: SiteOptions): NodeSite {
     for (const node of record.nodes.filter(({ name }) => nodeOf(name)))
       for (; !signal.aborted && !(await passes(node)); await pause(readyPollMs(Date.now() - began))) {
         const failed = record.nodes.find(({ name }) => handles.get(name)!.status.state === 'failed')
-        if (!failed && Date.now() < began + readyTimeoutMs(testnet)) continue
         const { name } = failed ?? node
         const found: { state: string; reason?: string; waitsFor?: string | undefined } | undefined = await handles
           .get(name)!
           .readiness()
+        if (!failed && found?.state !== 'unable' && Date.now() < began + readyTimeoutMs(testnet)) continue
         const reason = handles.get(name)!.status.reason ?? found?.reason ?? found?.waitsFor ?? 'it does not answer'
         const fix = failed
           ? 'see whether Compose alone can run it'
