@@ -113,8 +113,9 @@ export async function toolkitImage(engine: Engine, progress: (line: string) => v
     ...NATIVE_PACKAGES,
     ...(isReleased ? [] : runtime.map(stamp)),
   ])
-  const bundles = bundleFiles()
-  const name = `${REPOSITORY}:${tagOf([base, ...bundles.flatMap(({ path, from }) => [path, from ? readFileSync(from) : ''])])}`
+  // They are read once, so that the image has what was hashed, even if a build replaces them meanwhile.
+  const bundles = bundleFiles().map(({ from, ...file }) => (from ? { ...file, content: readFileSync(from) } : file))
+  const name = `${REPOSITORY}:${tagOf([base, ...bundles.flatMap(({ path, content = '' }) => [path, content])])}`
   if (await findImage(engine, name)) return name
   progress(`copying the tools of Trellis into ${engine.name}, once for this version`)
   try {
