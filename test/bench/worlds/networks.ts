@@ -31,7 +31,7 @@ export async function cometbftChain({ engine }: TestEngine, program: string): Pr
   return {
     image: await testImage(engine, 'cometbft-alpine'),
     configured: { chain: { protocol: 'cometbft', blockInterval: '1s' }, client: {} },
-    listed: { chain: { blockInterval: '1s' }, client: { exec: { api: 'cometbft', submit } }, port: 26657 },
+    listed: { chain: {}, client: { exec: { api: 'cometbft', submit } }, port: 26657 },
     service: name => ({ volumes: [`./${name}:/cometbft`], restart: 'unless-stopped' }),
     prepare: folder => $({ quiet: true })`${program} testnet --o ${folder} && chmod -R a+rwX ${folder}`,
   }
