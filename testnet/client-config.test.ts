@@ -181,6 +181,14 @@ test('`up` waits as long as the commands of `prepare` may take', () => {
   expect(readyTimeoutMs(testnet)).toBeGreaterThan(2 * 300_000 + 25_000)
 })
 
+test.each([
+  ['any program with its API', program, { exec: { command: ['chaind'], api: 'cometbft' } }],
+  ['the Cosmos SDK', { protocol: 'cosmos' }, {}],
+])('the panics that CometBFT intends are no alarms in %s', (_, chain, client) => {
+  const except = expect.stringContaining('leveldb: closed')
+  expect(clientsOf(chain, validator(client))[0]!.alarms).toEqual({ panic: { except } })
+})
+
 test('the patterns of alarms reach the sidecar as they are written', () => {
   const alarms = { own: 'bad \\{host} {{x}}', race: false }
   expect(clientsOf(cometbft, validator({ exec: { alarms } }))[0]!.alarms).toEqual({

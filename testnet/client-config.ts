@@ -3,11 +3,11 @@
 import { exceptPanic } from '../api/alarm.ts'
 import { apiSettingsOf, mapApiFiles, requestVariables } from '../api/client-api.ts'
 import { mergeLayers } from '../api/config-layers.ts'
-import { timeoutsOf, walletRequestsOf } from '../api/exec.ts'
+import { type ExecSettings, timeoutsOf, walletRequestsOf } from '../api/exec.ts'
 import { fill, placeholdersIn, setupPlaceholders } from '../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../api/sidecar-config.ts'
 import { describeApi } from '../clients/families/specs.ts'
-import type { ClientNode, Fields, Launch } from '../clients/presets/client.ts'
+import type { Client, ClientNode, Fields, Launch } from '../clients/presets/client.ts'
 import { endpointPorts, hasTlsRpc, metricsEndpoint, portsIn } from '../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
 import { renderFile, renderFiles } from '../clients/presets/files.ts'
@@ -40,12 +40,18 @@ export function setupNodeOf(nodes: readonly NodeSpec[]): string | undefined {
   return (able.find(({ joins, twinOf }) => !joins && !twinOf) ?? able[0])?.name
 }
 
+/** Returns the file's alarms, except for the panics that every server of the client's API has by design. */
+export function alarmSettingsOf(exec: ExecSettings | undefined, presetApi?: Client['api']): ExecSettings['alarms'] {
+  const { intendedPanic } = describeApi(presetApi ?? apiSettingsOf(exec?.api).standard)
+  return intendedPanic ? exceptPanic(exec?.alarms, intendedPanic) : exec?.alarms
+}
+
 export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<ClientConfig, 'dials'> {
   const { node, place, launch } = placed
   const { client, settings } = node.client!
   const { peer, member } = formsOf(node.client!)
-  const { setup: _, processes = [], alarms: ownAlarms, ...written } = settings.exec ?? {}
-  const alarms = client.intendedPanic ? exceptPanic(ownAlarms, client.intendedPanic) : ownAlarms
+  const { setup: _, processes = [], alarms: _alarms, ...written } = settings.exec ?? {}
+  const alarms = alarmSettingsOf(settings.exec, client.api)
   const values = parts.placeholders.of(place, peer, member)
   const { exec, args, env, files: changes } = fill({ ...settings, exec: written }, values)
   const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))

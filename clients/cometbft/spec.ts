@@ -65,6 +65,9 @@ export const cometbftApiSpec = {
   blockRequest: { rpc: 'block', params: { height: '{height}' } },
   statusRequest: { rpc: 'status', params: {} },
   keep: ['config', 'priv_validator_state.json'],
+  // It drops a peer whose message it rejects, such as a late answer, by a panic that the connection recovers (p2p/peer.go).
+  // Its RPC server ends a request in the same way when a shutdown has closed the store, and that is often a poll of Trellis.
+  intendedPanic: 'rejected msg on chID |in RPC HTTP handler.*leveldb: closed',
   guessesTransactions: true,
   paysFromAccounts: true,
 } as const satisfies WithPromises<ApiSpec>

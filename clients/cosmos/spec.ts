@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import { ANY_VALUE } from '../../foundation/any-value.ts'
-import { cometbftConsensus, cometbftPorts } from '../cometbft/spec.ts'
+import { cometbftApiSpec, cometbftConsensus, cometbftPorts } from '../cometbft/spec.ts'
 import { settingIn } from '../spec/setting-in.ts'
 import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
 
@@ -74,6 +74,6 @@ export const cosmosProtocol = {
   canPrune: true,
 } as const satisfies WithPromises<ProtocolSpec>
 
-export const cosmosApiSpec: ApiSpec = { takesProposals: true }
+export const cosmosApiSpec: ApiSpec = { takesProposals: true, intendedPanic: cometbftApiSpec.intendedPanic }
 
 export const cosmosPorts = { ...cometbftPorts, grpc: 9_090, rest: 1_317, 'evm-rpc': 8_545, 'evm-websocket': 8_546 }

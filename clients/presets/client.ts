@@ -142,8 +142,6 @@ export interface Client<Port extends string = never> {
   launch(node: ClientNode<Port>): Launch
   /** How long healthy nodes may need after a partition until all have a new block, by their own timers. Milliseconds. */
   healMs(cutMs: number, hasSeeds: boolean): number
-  /** A regular expression for the panics that are part of its design. It is an exception of the alarm `panic`. */
-  readonly intendedPanic?: string
   /** Times of silence after which it treats a peer differently, in milliseconds. A search draws faults that end around them. */
   readonly timersMs?: readonly number[]
 }

@@ -56,6 +56,8 @@ export interface ApiSpec {
   readonly isReadOnly?: true
   /** Whether `finality.checkpointInterval` is the length of its epochs. */
   readonly hasEpochs?: true
+  /** A regular expression for the panics that are part of its server's design. It is an exception of the alarm `panic`. */
+  readonly intendedPanic?: string
   /** What a wipe keeps of a client that makes its own files: its keys, and what prevents a second signature. */
   readonly keep?: readonly string[]
   /** Whether `exec.accounts` pay for Trellis' transactions. */

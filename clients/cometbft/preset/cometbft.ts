@@ -83,9 +83,6 @@ export const cometbft: GoPreset<'metrics'> = {
     metrics: 'http://{host}:{port.metrics}/metrics',
   },
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
-  // It drops a peer whose message it rejects, such as a late answer, by a panic that the connection recovers (p2p/peer.go).
-  // Its RPC server ends a request in the same way when a shutdown has closed the store, and that is often a poll of the sidecar.
-  intendedPanic: 'rejected msg on chID |in RPC HTTP handler.*leveldb: closed',
   timersMs: [SILENT_MS, PING_MS + SILENT_MS],
   variations: {
     size: true,

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type Alarm, type AlarmSettings, exceptPanic } from '../../../api/alarm.ts'
 import { Events } from '../../../runtime/observe/events.ts'
-import { cometbft } from '../../cometbft/preset/cometbft.ts'
+import { cometbftApiSpec } from '../../cometbft/spec.ts'
 import { Alarms } from './alarms.ts'
 
 function folder(): string {
@@ -50,7 +50,7 @@ test.each([
   const panicked = `E[2026-12-31|01:51:16.905] MConnection panicked module=p2p err="${words}" stack=${JSON.stringify(STACK)}`
   const stopped = `E[2026-12-31|01:51:16.905] Stopping peer for error module=p2p err="recovered from panic: ${words}"`
   for (const own of [undefined, { panic: 'gives up' }, { panic: { except: 'harmless' } }])
-    expect(alarmsIn(`${panicked}\n${stopped}`, exceptPanic(own, cometbft.intendedPanic!))).toHaveLength(count)
+    expect(alarmsIn(`${panicked}\n${stopped}`, exceptPanic(own, cometbftApiSpec.intendedPanic))).toHaveLength(count)
   expect(alarmsIn(`${panicked}\n${stopped}`), 'with another client').toHaveLength(2)
 })
 
@@ -59,7 +59,7 @@ test.each([
   ['index out of range', 1],
 ])('a request to CometBFT that panics with "%s" raises %i alarms', (words, count) => {
   const line = `E[2026-12-31|04:11:25.254] panic in RPC HTTP handler module=rpc-server err="${words}" stack=${JSON.stringify(STACK)}`
-  expect(alarmsIn(line, exceptPanic(undefined, cometbft.intendedPanic!))).toHaveLength(count)
+  expect(alarmsIn(line, exceptPanic(undefined, cometbftApiSpec.intendedPanic))).toHaveLength(count)
 })
 
 test.each([

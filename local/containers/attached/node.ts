@@ -9,6 +9,7 @@ import type { ProcessAct } from '../../../chaos/target/target.ts'
 import { Alarms } from '../../../clients/sidecar/alarms/alarms.ts'
 import { pause } from '../../../foundation/pause.ts'
 import type { ActionOptions, NodeAction } from '../../../runtime/supervisor/supervised-process.ts'
+import { alarmSettingsOf } from '../../../testnet/client-config.ts'
 import { AttachedNode, type AttachedNodeOptions } from '../../attached/node.ts'
 import { LocalError } from '../../errors.ts'
 import { appendToLog, boundLog, sizeOf, tailLog } from '../../log-file.ts'
@@ -88,7 +89,7 @@ export class AttachedContainer extends AttachedNode {
     const { observer } = this.attached!
     this.#alarms = new Alarms({
       dataDir: nodeDataFolder(this.#session.folder, this.record.name),
-      settings: { ...this.#group.client?.exec?.alarms, [ASSERTION_ALARM]: false },
+      settings: { ...alarmSettingsOf(this.#group.client?.exec), [ASSERTION_ALARM]: false },
       events: observer.events,
       log: { warn() {} },
       crashIn: line => observer.api.crashIn?.(line),

@@ -3,6 +3,7 @@ import { timeoutsOf } from '../../../api/exec.ts'
 import { type SidecarConfig, sidecarConfigSchema } from '../../../api/sidecar-config.ts'
 import { describeApi } from '../../../clients/families/specs.ts'
 import type { ObservedNode } from '../../../clients/observer/observed-node.ts'
+import { alarmSettingsOf } from '../../../testnet/client-config.ts'
 import type { ExpandedTestnet } from '../../../testnet/spec.ts'
 
 interface WrittenEntrypoint
@@ -32,7 +33,8 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
     peerId = name,
   } = [...nodes, ...services].find(it => it.name === name) ?? {}
   const { exec, dataPaths = [] } = nodes.find(it => it.name === name)?.client?.settings ?? {}
-  const { stored, alarms, cleanExitCodes, keep = [] } = exec ?? {}
+  const alarms = alarmSettingsOf(exec)
+  const { stored, cleanExitCodes, keep = [] } = exec ?? {}
   const { mayFinish = !observed } = services.find(it => it.name === name)?.settings ?? {}
   const index = nodes.find(it => it.name === name)?.index
   const filled = (text: string): string => text.replaceAll('{name}', name).replaceAll('{index}', `${index}`)
