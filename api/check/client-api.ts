@@ -67,10 +67,25 @@ function checkVariables(exec: ExecSettings): RuleViolation[] {
       ? []
       : violation([field], `uses neither \`$${name}\` nor \`{${name}}\``, fix)
   const unfound = exec.lookup ? demand('lookup', 'id', 'put the id of the transaction into the request') : []
-  if (!exec.read) return unfound
+  if (!exec.read) return [...unfound, ...checkUnsetVariables(exec)]
   const fix = 'let it set `$key` to `$value`, or remove `read`'
   const unwritten = [...demand('submit', 'value', fix), ...demand('submit', 'key', fix)].slice(0, 1)
   return [...unfound, ...unwritten, ...demand('read', 'key', 'put the key into the request')]
+}
+
+/** JSONata takes an unset variable for empty, so all transactions would be equal, and all but one would seem lost. */
+function checkUnsetVariables({ submit = [] }: ExecSettings): RuleViolation[] {
+  const text = Array.isArray(submit) ? '' : JSON.stringify(submit)
+  const has = (pattern: string): boolean => new RegExp(pattern).test(text)
+  const unset = ['key', 'value'].find(
+    name => has(String.raw`\$${name}\b`) && !has(String.raw`\$${name} *:=|function *\([^)]*\$${name}\b`),
+  )
+  if (!unset) return []
+  return violation(
+    ['submit'],
+    `uses \`$${unset}\`, which is set only with \`read\``,
+    'add `read`, or send `$transaction`',
+  )
 }
 
 function checkReader({ standard, ...api }: ApiSettings, { submit }: ExecSettings): RuleViolation[] {

@@ -61,6 +61,7 @@ const refusedEarlier: ReadonlySet<string> = new Set([
   'a preset that was not resolved',
   'an unknown placeholder',
   'a lookup without the id',
+  'a write of what nothing reads',
   'a read of what nothing writes',
   'blocks that need transactions, without a command that sends one',
   ...bad.flatMap(({ name, problems }) => (/\.client\.exec\.(api|produce)\b/.test(problems[0]![0]) ? name : [])),
