@@ -126,7 +126,7 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     expect(record.exits!.map(({ sent }) => sent!.join())).toEqual(
       ['SIGKILL', 'SIGTERM'].flatMap(signal => NODES.map(() => signal)),
     )
-    expect(record.images).toMatchObject([{ image: IMAGE, digest: expect.stringContaining('sha256:') }])
+    expect(record.images).toContainEqual({ image: IMAGE, digest: expect.stringContaining('sha256:'), users: NODES })
     await expectNoTraces()
   })
 
