@@ -5,7 +5,7 @@ import { Agent } from 'node:http'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import Dockerode from 'dockerode'
-import { duplexOf } from '../../foundation/duplex-of.ts'
+import { duplexFrom } from '../../foundation/duplex-from.ts'
 import { LocalError } from '../errors.ts'
 import { DOCKER_SOCKET, type EngineAddress, engineAddresses } from './engine-address.ts'
 
@@ -45,7 +45,7 @@ function sshAgent({ host, username, pathname }: URL, env: NodeJS.ProcessEnv): Ag
   const args = ['-T', '--', `ssh://${username && `${username}@`}${host}`, 'docker', ...socket, 'system', 'dial-stdio']
   const createConnection = () => {
     const ssh = spawn('ssh', args, { env, stdio: ['pipe', 'pipe', 'inherit'] })
-    const stream = duplexOf(ssh.stdout, ssh.stdin)
+    const stream = duplexFrom(ssh.stdout, ssh.stdin)
     ssh.on('error', error => stream.destroy(error))
     return stream.on('error', () => {}).on('close', () => ssh.kill())
   }

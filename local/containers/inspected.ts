@@ -10,5 +10,5 @@ export const containerPlace = ({ Id, NetworkSettings }: ContainerInspectInfo) =>
 })
 
 /** Accepts a signal as `SIGINT`, `int` or `2`. */
-export const stopSignalOf = (written: string | undefined) =>
+export const containerStopSignal = (written: string | undefined) =>
   stopSignals.find(it => [it, it.slice(3), `${constants.signals[it]}`].includes(`${written}`.toUpperCase()))

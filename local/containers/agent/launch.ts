@@ -4,7 +4,7 @@ import { connect } from 'node:http2'
 import { join } from 'node:path'
 import { type Duplex, PassThrough } from 'node:stream'
 import type Dockerode from 'dockerode'
-import { duplexOf } from '../../../foundation/duplex-of.ts'
+import { duplexFrom } from '../../../foundation/duplex-from.ts'
 import { OutputTail } from '../../../foundation/output-tail.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { pause } from '../../../foundation/pause.ts'
@@ -85,7 +85,7 @@ async function runAgent(
     await container.start()
     const session = connect('http://agent', {
       ...TUNNEL_LIMITS,
-      createConnection: () => duplexOf(readable, wire),
+      createConnection: () => duplexFrom(readable, wire),
     })
     session.on('error', () => {}).on('close', () => wire.destroy())
     const rpc = connectRpc<EngineAgentCalls>(socketChannel(session.request({ ':method': 'POST', ':path': '/' })))

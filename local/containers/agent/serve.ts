@@ -1,7 +1,7 @@
 // Serves the supervisor's calls and tunnels, and cleans up when the supervisor is gone.
 import { performServerHandshake } from 'node:http2'
 import Dockerode from 'dockerode'
-import { duplexOf } from '../../../foundation/duplex-of.ts'
+import { duplexFrom } from '../../../foundation/duplex-from.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { socketChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
@@ -84,7 +84,7 @@ const calls: EngineAgentCalls = {
   undoAll: async () => (await Promise.all([holds.releaseAll(), ...nodes.values().map(rules => rules.move())]))[0],
 }
 
-const session = performServerHandshake(duplexOf(process.stdin, process.stdout), TUNNEL_LIMITS)
+const session = performServerHandshake(duplexFrom(process.stdin, process.stdout), TUNNEL_LIMITS)
 session.on('stream', async (stream, headers) => {
   stream.on('error', () => {})
   const [, node, port] = headers[':path']!.split('/')

@@ -19,7 +19,7 @@ import type { HoldKind } from '../agent/protocol.ts'
 import type { EngineEventDetails } from '../agent.ts'
 import { unlessMissing } from '../engine.ts'
 import type { EngineSession } from '../engine-session.ts'
-import { containerPlace, stopSignalOf } from '../inspected.ts'
+import { containerPlace, containerStopSignal } from '../inspected.ts'
 import { copyContainerLog } from '../logs.ts'
 import { findImage } from '../pull.ts'
 import { selectsContainer } from './find.ts'
@@ -61,7 +61,7 @@ export class AttachedContainer extends AttachedNode {
     if (info?.State.Status !== 'running' || !selectsContainer(this.#group, info.Name.slice(1), info.Config.Labels))
       throw new LocalError('node-failed', `the container ${source} no longer runs`, 'start it')
     const { Id: id, Config } = info
-    this.#stopSignal = stopSignalOf((Config as { StopSignal?: string }).StopSignal) ?? 'SIGTERM'
+    this.#stopSignal = containerStopSignal((Config as { StopSignal?: string }).StopSignal) ?? 'SIGTERM'
     this.#id = id
     this.#life = { node: name, engine: engine.isPodman ? 'Podman' : 'Docker', phase: 'running', interruptions: [] }
     events.on('container', (other, action, details) => other === id && this.#onEvent(action, details))

@@ -3,7 +3,7 @@ import type { ImageInspectInfo } from 'dockerode'
 import { type SupervisorTerms, supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
 import { containerStart } from '../../../testnet/container-start.ts'
 import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
-import { stopSignalOf } from '../inspected.ts'
+import { containerStopSignal } from '../inspected.ts'
 import type { ComposeService } from './model.ts'
 
 export const STATE_MOUNT = '/opt/trellis-state'
@@ -20,7 +20,7 @@ export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, Sto
   const args = command?.length ? command : entrypoint?.length ? [] : (Cmd ?? [])
   return {
     command: [...program, ...args],
-    stopSignal: stopSignalOf(signal),
+    stopSignal: containerStopSignal(signal),
     graceMs: grace?.matchAll(/([\d.]+)(ms|[hms])/g).reduce((sum, [, n, unit]) => sum + Number(n) * UNIT_MS[unit!]!, 0),
   }
 }
