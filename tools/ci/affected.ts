@@ -106,8 +106,8 @@ function findDependencies(file: string, text: string, below: ReadonlyMap<string,
     .replace(/^ *example: \{ file: .*$/gm, '')
   const strings = code.matchAll(/(from |import |=== )?['"`]([\w./-]+)(?=['"`]|\$\{)/g)
   return [...strings].flatMap(([, keyword, name]): Dependency[] => {
-    // Outside of the tests this is a word, such as the name of a keyring.
-    if (name === 'test' && !isTestCode(file)) return []
+    // In the product these are words, such as the name of a keyring or of a volume.
+    if ((name === 'test' && !isTestCode(file)) || (name === 'tools' && !/^(test|tools)\//.test(file))) return []
     // What follows `===` is compared, not opened, and is no relative import either.
     if (keyword) return name!.startsWith('.') ? [{ path: join(dirname(file), name!), isCertain: true }] : []
     const places = /\w/.test(name!) ? [join(dirname(file), name!), name!.replace(/^(\.?\.?\/)+/, '')] : []
