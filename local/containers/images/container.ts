@@ -79,7 +79,7 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
       Binds: [`${node.toolsVolume}:${TOOLS}:ro`, ...volumes.map(({ name, path }) => `${name}:${path}`)],
       CapAdd: start.capAdd,
       // The engine's default driver may be one that cannot be read.
-      LogConfig: { Type: 'json-file', Config: {} },
+      LogConfig: { Type: 'json-file', Config: { 'max-size': '64m', 'max-file': '2' } },
       ...(fsGroup !== undefined && { GroupAdd: [`${fsGroup}`] }),
       ...(cpu && { CpuPeriod: 100_000, CpuQuota: Math.max(1_000, 100 * milliCores(cpu)) }),
       ...(memory && { Memory: memoryBytes(memory), MemorySwap: memoryBytes(memory) }),
