@@ -13,6 +13,7 @@ test.each<[Record<string, object>, string[], string]>([
   [{}, [], 'lost lost'],
   [{ '/keys': { secret: {} }, '/tmp': empty }, [], 'lost lost'],
   [{ '/tmp': empty }, ['/tmp'], 'kept lost'],
+  [{ '/var/log/chain': claim }, ['/', '/var/log/chain'], 'lost lost'],
   [{ '/config': empty }, ['/'], 'lost lost'],
   [{ '/data': empty, '/keys': claim }, ['/data'], 'kept lost'],
   [{ '/data/': claim }, ['/', '/data'], 'kept kept'],

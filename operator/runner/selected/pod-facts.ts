@@ -20,8 +20,10 @@ export function dataAfter(takes: 'process' | 'pod', { spec }: Pod, writesTo: rea
   const mounts = (spec?.containers[0]?.volumeMounts ?? []).flatMap(({ name, mountPath, readOnly }) => {
     const volume = spec?.volumes?.find(each => each.name === name)
     if (readOnly || !volume || volume.configMap || volume.secret || volume.projected || volume.downwardAPI) return []
+    // A log that outlasts the container says nothing about the chain.
+    if (/^\/(var\/)?logs?(\/|$)/.test(mountPath)) return []
     const isWritten = writesTo.includes(mountPath.replace(/\/$/, ''))
-    if (!isWritten && /^\/(tmp|run|dev\/shm|var\/(log|run|tmp))\/?$/.test(mountPath)) return []
+    if (!isWritten && /^\/(tmp|run|dev\/shm|var\/(run|tmp))\/?$/.test(mountPath)) return []
     return { isWritten, lasts: takes === 'process' || !(volume.emptyDir ?? volume.ephemeral) }
   })
   const written = mounts.filter(({ isWritten }) => isWritten)
