@@ -12,7 +12,7 @@ import { isUp, nodeServedBy } from '../testnet/pods.ts'
 import type { AttachProblem, TestnetWorld, ValidTestnet } from '../testnet/world.ts'
 import { followPods, isLivePod, isOptedIn } from './members.ts'
 import { aimObserver, callObserver } from './observer-calls.ts'
-import { nextMembers, notOptedIn, selectionProblem, sharedSelector } from './selection.ts'
+import { nextMembers, notOptedIn, selectionProblem, sharedPodProblem, sharedSelector } from './selection.ts'
 
 /** A Namespace is polled, because an operator with only Roles cannot watch it. */
 const OPT_IN_EVERY_MS = 3_000
@@ -40,7 +40,11 @@ export class Attachment {
    * Updates `members`. Returns false while the pods have not been listed. Without a hold, the spec is as the user wrote it.
    * @throws ApiError, ConnectionError
    */
-  async select({ testnet, hold }: Pick<TestnetWorld, 'testnet' | 'hold'>, signal: AbortSignal): Promise<boolean> {
+  async select(
+    { testnet, hold }: Pick<TestnetWorld, 'testnet' | 'hold'>,
+    takenPods: () => ReadonlyMap<string, string>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const { groups } = testnet.spec
     const [namespace, before] = [testnet.metadata.namespace!, testnet.status?.members ?? []]
     this.#problem = await this.#checkOptIn(namespace, signal)
@@ -55,7 +59,7 @@ export class Attachment {
     if (hold || informer?.hasSynced === false) this.members = followPods(before, groups, this.#pods)
     else {
       const next = nextMembers(before, groups, this.#pods, Date.now())
-      this.#problem ??= selectionProblem(next, testnet, this.#pods)
+      this.#problem ??= sharedPodProblem(next, takenPods()) ?? selectionProblem(next, testnet, this.#pods)
       const isUsable = !this.#problem || this.#problem.reason === 'PodsMissing'
       this.members = (isUsable ? next : []).map(member => {
         const { identity } = this.#reportOf(member) ?? {}

@@ -95,3 +95,14 @@ export function selectionProblem(
   const [first] = 'violations' in resolved ? resolved.violations : []
   return first && wrong(`${formatPath(first.path)} ${first.message}`, first.fix)
 }
+
+/** Refuses a pod that is a node of another Testnet, because the faults of one would be charged to the chain of the other. */
+export function sharedPodProblem(
+  members: readonly PodMember[],
+  testnetOfPod: ReadonlyMap<string, string>,
+): AttachProblem | undefined {
+  const { pod } = members.find(({ pod }) => testnetOfPod.has(pod)) ?? {}
+  if (pod === undefined) return undefined
+  const what = `pod ${pod} is already a node of Testnet ${testnetOfPod.get(pod)}`
+  return { reason: 'WrongSelection', what, fix: 'run the experiments on that one, or delete it' }
+}

@@ -212,8 +212,23 @@ export class TestnetController {
     const { api, onChange, closed } = this.#parts
     of.attachment ??= new Attachment(api, () => onChange(key), closed)
     const held = this.#hold(withMembers(testnet))
-    if (!(await of.attachment.select(held.hold ? held : { testnet }, signal))) return undefined
+    if (!(await of.attachment.select(held.hold ? held : { testnet }, () => this.#podsOfOthers(key), signal)))
+      return undefined
     return withMembers(testnet, of.attachment.members)
+  }
+
+  /** Maps the pods that are nodes of the namespace's other Testnets to their names. A status may not have been written yet. */
+  #podsOfOthers(key: string): Map<string, string> {
+    const { namespace = '', name } = nameOf(key)
+    const others = (this.#parts.stores.of(testnets, namespace)?.list() ?? []).filter(
+      ({ metadata }) => metadata.namespace === namespace && metadata.name !== name && !metadata.deletionTimestamp,
+    )
+    return new Map(
+      others.flatMap(({ metadata, status }) => {
+        const chosen = this.#remembered.get(keyOf(metadata))?.attachment?.members ?? []
+        return [...(status?.members ?? []), ...chosen].map(({ pod }) => [pod, metadata.name] as const)
+      }),
+    )
   }
 
   #hold(testnet: ValidTestnet): Pick<TestnetWorld, 'testnet' | 'hold'> {

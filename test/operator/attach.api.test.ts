@@ -15,6 +15,7 @@ import { serveNamespace } from '../support/served-namespace.ts'
 import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { ExperimentHandle } from '../support/simulated-runner.ts'
 import { testRunner } from '../support/test-operator.ts'
+import { TestnetHandle } from '../support/testnet-handle.ts'
 
 const tier = inject('apiTier')
 const SIDECAR = join(import.meta.dirname, '../../dist/sidecar.js')
@@ -102,6 +103,11 @@ describe.skipIf(tier.missing !== undefined)('a Testnet that selects pods', { tim
     const plan = await trellis('plan', 'net.yaml', '-o', 'json')
     expect(JSON.parse(plan.stdout).nodes).toMatchObject([{ name: 'a' }, { name: 'b' }])
     expect((await trellis('restart', 'net', 'a')).stderr).toContain('did not start')
+    const second = new TestnetHandle(cluster, namespace, 'second', operator.tail)
+    await second.apply(specWith())
+    await second.says('Ready', /^WrongSelection: pod a is already a node of Testnet net/)
+    expect(await second.objects()).toEqual([])
+    await second.remove()
     const untouched = await cluster.get(resources.pods, namespace, 'a')
 
     await addPod('c')
