@@ -1,4 +1,5 @@
 import type { Testnet } from '../../../api/testnet.ts'
+import { downAdvice } from '../../advice.ts'
 import { LocalError } from '../../errors.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { EngineSession } from '../engine-session.ts'
@@ -14,7 +15,7 @@ async function refuseShared({ engine, labels }: EngineSession, sources: readonly
     const shared = Labels[ATTACHED_LABEL]!.split(' ').find(name => sources.includes(name))
     if (!shared || Labels[OWNER_LABEL] === labels[OWNER_LABEL]) continue
     const other = Labels[TESTNET_OF_OWNER_LABEL]
-    const fix = `use that testnet, or detach it with \`trellis down ${other}\``
+    const fix = `use that testnet; ${downAdvice(other, true)}`
     throw new LocalError('refused', `the testnet ${other} is already attached to the container ${shared}`, fix)
   }
 }
