@@ -123,7 +123,9 @@ describe.skipIf('missing' in programs).each(['docker', 'podman'] as const)('%s',
     await put('a', 'b', { drop: true })
     expect(await Promise.all(['10.7.1.12', '10.7.2.12', 'fd07::12'].map(pingMs))).toEqual([NaN, NaN, NaN])
     expect(await pingMs('10.7.1.1')).not.toBeNaN()
-    expect((await end('a')).links).toMatchObject([{ peer: 'b', heldBytes: 84 + 84 + 104 }])
+    // The kernel of b may send packets of its own after it has joined the IPv6 network.
+    const sent = (await end('a')).links.filter(({ direction }) => direction === 'out')
+    expect(sent).toMatchObject([{ peer: 'b', heldBytes: 84 + 84 + 104 }])
     await eventually(() => leftIn('a')).toEqual([])
     for (const { id } of [a, b]) await docker.getNetwork('net6').disconnect({ Container: id })
   })
