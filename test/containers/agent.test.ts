@@ -1,5 +1,5 @@
 // @module-tag full
-// The agent with real packets, in Docker and in rootless Podman. The rows of SECURITY.md about containers are tests of this file.
+// The agent with real packets, in Docker or in rootless Podman. The rows of SECURITY.md about containers are tests of this file.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, connect } from 'node:net'
@@ -10,7 +10,7 @@ import type { Link } from '../../api/link.ts'
 import { EngineAgent } from '../../local/containers/agent.ts'
 import type { Engine } from '../../local/containers/engine.ts'
 import type { NodeRecord } from '../../local/record.ts'
-import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
+import { chosenEngine, enginePrograms, startEngine, type TestEngine } from './engines.ts'
 import { makeImage } from './images.ts'
 
 const programs = await enginePrograms()
@@ -20,7 +20,7 @@ const Image = 'localhost/shell:1'
 const later = () => Date.now() + timeout
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 60_000, interval: 500 })
 
-describe.skipIf('missing' in programs).each(['docker', 'podman'] as const)('%s', { timeout }, kind => {
+describe.skipIf('missing' in programs).each([chosenEngine])('%s', { timeout }, kind => {
   let own: TestEngine
   let docker: Dockerode
   let agent: EngineAgent

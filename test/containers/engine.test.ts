@@ -10,14 +10,14 @@ import { ownedLabels, removeOwned } from '../../local/containers/labels.ts'
 import { ensureImage, followImageJob } from '../../local/containers/pull.ts'
 import { toolkitImage } from '../../local/containers/toolkit.ts'
 import { registryAccount } from '../support/registries.ts'
-import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
+import { chosenEngine, enginePrograms, startEngine, type TestEngine } from './engines.ts'
 import { makeImage, testImage } from './images.ts'
 
 const programs = await enginePrograms()
 if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
 const timeout = 300_000
 
-describe.skipIf('missing' in programs).each(['docker', 'podman'] as const)('%s', { timeout }, kind => {
+describe.skipIf('missing' in programs).each([chosenEngine])('%s', { timeout }, kind => {
   let own: TestEngine
   let engine: Engine
   const run = (...words: string[]) => $({ env: engine.env, quiet: true, nothrow: true })`${words}`.text()

@@ -115,3 +115,6 @@ export async function startEngine(kind: keyof typeof scripts = 'docker'): Promis
   }
   return { engine, env, shared: join(folder, 'shared'), startRegistry, stop }
 }
+
+/** The full tier has time for only one engine. `ENGINE=podman` runs the tests of the engine and the agent in the other. */
+export const chosenEngine: 'docker' | 'podman' = process.env.ENGINE === 'podman' ? 'podman' : 'docker'

@@ -3,7 +3,7 @@
 import { clients } from '../../../clients/families/presets.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { toolkitImage } from '../../../local/containers/toolkit.ts'
-import { startEngine } from '../../containers/engines.ts'
+import { chosenEngine, startEngine } from '../../containers/engines.ts'
 import { requireFound } from '../../containers/images.ts'
 import type { Bench, Row } from '../row.ts'
 import { killedRuns } from './killed.ts'
@@ -13,7 +13,7 @@ import { startTimes } from './start.ts'
 
 export const worlds: Bench = async options => {
   const { program } = requireFound(await goProgram('cometbft', clients.cometbft.module, options.say))
-  const own = await startEngine(process.env.ENGINE === 'podman' ? 'podman' : 'docker')
+  const own = await startEngine(chosenEngine)
   try {
     await toolkitImage(own.engine, options.say)
     const chain = await cometbftChain(own, program)
