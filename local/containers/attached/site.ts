@@ -14,7 +14,7 @@ async function refuseShared({ engine, labels }: EngineSession, sources: readonly
   for (const { Labels } of await engine.docker.listContainers({ filters: { label: [ATTACHED_LABEL] } })) {
     const shared = Labels[ATTACHED_LABEL]!.split(' ').find(name => sources.includes(name))
     if (!shared || Labels[OWNER_LABEL] === labels[OWNER_LABEL]) continue
-    const other = Labels[TESTNET_OF_OWNER_LABEL]
+    const other = Labels[TESTNET_OF_OWNER_LABEL]!
     const fix = `use that testnet; ${downAdvice(other, true)}`
     throw new LocalError('refused', `the testnet ${other} is already attached to the container ${shared}`, fix)
   }
