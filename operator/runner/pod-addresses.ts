@@ -27,7 +27,7 @@ export interface PodAddress {
 /** `container`: that of the node in a selected pod. */
 export type OnPodLeaving = (node: string, pod: Pod, container?: string) => void
 
-/** The pods in which the nodes run, whoever has made them. */
+/** The pods in which the nodes run, also those that a Testnet only selects. */
 export type NodePods = Pick<PodAddresses, 'of' | 'onChange' | 'history' | 'images'>
 
 export class PodAddresses {

@@ -17,7 +17,7 @@ export interface TestnetPod {
   readonly container?: string | undefined
 }
 
-/** Returns the pods in which the nodes run, whoever has made them. */
+/** Returns the pods in which the nodes run, also those that a Testnet only selects. */
 export async function listNodePods(
   cluster: Cluster,
   testnet: StoredTestnet,

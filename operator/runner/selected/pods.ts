@@ -241,8 +241,8 @@ export class SelectedPods implements NodePods {
       ...(asked && { sent: asked.sent.filter(each => isKilled || each !== 'SIGKILL'), tookMs: at - asked.at }),
       ...(this.groupOf(node).client?.exec?.cleanExitCodes?.includes(code) && { hasCleanCode: true }),
     })
-    const told = asked && { askedBy: 'experiment' as const, reason: exit.reason + (asked.remark ?? '') }
-    this.history.addExits(node, [{ ...exit, ...told }])
+    const asRequested = asked && { askedBy: 'experiment' as const, reason: exit.reason + (asked.remark ?? '') }
+    this.history.addExits(node, [{ ...exit, ...asRequested }])
     // The crash is the client's, but the loss of its data is not.
     if (!asked && taken.data === 'lost') this.#note({ ...taken, from: now, isRequested: true, reasons })
   }
