@@ -35,6 +35,8 @@ static struct table {
 } *table;
 #define EACH_SLOT for (struct change *each = table->changes; each < table->changes + table->used_slots; each++)
 
+/** The process that has made the change in each slot, or 0 if that was before this tracer. */
+static pid_t writers[MAX_CHANGES];
 /** The change whose call is under way. No other call that stops for the tracer begins meanwhile. */
 static struct change *running;
 /** That call removes the last name of a file of which only a copy is kept. */
@@ -104,6 +106,15 @@ void folders_sync(ino_t folder) {
   if (folder == ALL_FILES) table->forgotten = 0;
 }
 
+void folders_sync_changed_by(pid_t process) {
+  EACH_SLOT {
+    if (!each->number || writers[each - table->changes] != process) continue;
+    uint64_t target = each->target.folder, source = each->source.folder;
+    folders_sync(target);
+    if (source) folders_sync(source);
+  }
+}
+
 static struct change *take_slot(void) {
   for (;;) {
     struct change *slot = NULL;
@@ -166,6 +177,7 @@ static void record(struct tracee *tracee, enum kind kind, const struct place *ta
   frees_inode = needs_copy && target->links == 1;
   *change = (struct change){0, kind, target->bytes, target->entry, source};
   __atomic_store_n(&change->number, number, __ATOMIC_SEQ_CST);
+  writers[change - table->changes] = writer;
   running = change;
   tracee->is_changing_folder = true;
 }

@@ -149,6 +149,7 @@ static const struct part {
     {"disk", disk_request, disk_step},
     {"unsynced", unsynced_request, unsynced_step},
     {"synced", synced_request, NULL},
+    {"preparing", preparing_request, NULL},
     // Last, because it continues the threads that the others have stopped.
     {"", NULL, trace_step},
 };

@@ -246,6 +246,11 @@ void disk_on_entry(struct tracee *tracee);
 
 const char *unsynced_request(const char *arguments);
 const char *synced_request(const char *arguments);
+const char *preparing_request(const char *arguments);
+/** The process whose call is being noted. */
+extern pid_t writer;
+/** Called when a process has ended with code 0, or has begun another program. */
+void unsynced_after_program(pid_t process, bool is_exec);
 double unsynced_step(void);
 /** The call is about to run. */
 void unsynced_before_call(struct tracee *tracee);
@@ -268,6 +273,8 @@ void folders_commit(void);
 bool has_changed_since_commit(const struct stat *file);
 /** Notes that the changes of this folder are on the disk. */
 void folders_sync(ino_t folder);
+/** Does the same for each folder that this process has changed. */
+void folders_sync_changed_by(pid_t process);
 
 // shadow.c
 
@@ -290,6 +297,8 @@ void shadow_before_change(const char *link, const struct stat *file, uint64_t fr
 void shadow_before_mapping(const char *link, const struct stat *file);
 /** Notes that the pages with this range of bytes are on the disk. */
 void shadow_sync(ino_t inode, uint64_t from, uint64_t to);
+/** Does the same for each whole file that this process was the last to change. */
+void shadow_sync_changed_by(pid_t process);
 /** Deletes the shadows of deleted files, and those of synced files if there are many. */
 void shadow_delete_unused(void);
 void shadow_delete_all(void);

@@ -28,6 +28,8 @@ static struct shadow {
   /** The open file keeps its inode from being reused. The image is -1 until it is needed. */
   int file, index, image;
   double opened_at;
+  /** The last process that has changed the file, or 0 if that was before this tracer. */
+  pid_t writer;
   /** The size on the disk, and the smallest that the file has had since. */
   uint64_t size, shortest;
   /** Any page may change without a call, so all are saved. */
@@ -284,6 +286,7 @@ static struct shadow *add_shadow(const char *link, const struct stat *file) {
 static struct shadow *begin_change(const char *link, const struct stat *file) {
   struct shadow *shadow = find(file) ?: add_shadow(link, file);
   if (!shadow) return NULL;
+  shadow->writer = writer;
   if (shadow->size != CLEAN && shadow->shortest <= (uint64_t)file->st_size) return shadow;
   if (shadow->size == CLEAN) shadow->size = file->st_size;
   shadow->shortest = file->st_size;
@@ -353,4 +356,9 @@ static void sync_range(struct shadow *shadow, uint64_t from, uint64_t to) {
 void shadow_sync(ino_t inode, uint64_t from, uint64_t to) {
   for (struct shadow *shadow = shadows; shadow < shadows + shadow_count; shadow++)
     if (inode == ALL_FILES || inode == shadow->inode) sync_range(shadow, from, to);
+}
+
+void shadow_sync_changed_by(pid_t process) {
+  for (struct shadow *shadow = shadows; shadow < shadows + shadow_count; shadow++)
+    if (shadow->writer == process) sync_range(shadow, 0, UINT64_MAX);
 }

@@ -219,6 +219,7 @@ static void on_exec(struct tracee *tracee) {
   *tracee = (struct tracee){.thread = process, .process = process, .role = role, .is_stopped = true, .call = -1};
   // The thread that called exec has taken the number of its process.
   if ((pid_t)former != process) forget(find(former));
+  unsynced_after_program(process, true);
   // Without a tracer, the calls that a filter stops would fail.
   if (is_spared && !may_have_filter) {
     ptrace(PTRACE_DETACH, process, 0, 0);
@@ -233,7 +234,9 @@ static bool take_event(void) {
   if (thread <= 0) return false;
   struct tracee *tracee = find(thread);
   if (!WIFSTOPPED(status)) {
+    bool has_succeeded = tracee && tracee->process == thread && status == 0;
     forget(tracee);
+    if (has_succeeded) unsynced_after_program(thread, false);
     on_ended(thread, status);
     return true;
   }

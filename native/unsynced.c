@@ -17,7 +17,8 @@ enum { SETUP_SQPOLL = 2, ENTER_SQ_WAKEUP = 2, WRITE_SYNCED = 2 | 4, WRITE_APPEND
 #define CLEAN_EVERY_MS 10000
 
 static double until, cleaned_at;
-static bool is_blind;
+static bool is_blind, is_preparing;
+pid_t writer;
 /** Until a file of the data folder is mapped for reading, `mprotect` cannot make one writable. */
 static bool has_read_only_mapping;
 /** The notes "written" and "outside-INODE" show whether the node keeps its data where the watch sees it. */
@@ -388,6 +389,7 @@ static void on_other_call(struct tracee *tracee) {
 
 void unsynced_before_call(struct tracee *tracee) {
   if (!is_watching()) return;
+  writer = tracee->process;
   char link[MAX_LINK];
   enum access access = access_of(tracee, link);
   if (access == WRITES) on_write(tracee, link);
@@ -401,6 +403,7 @@ void unsynced_before_call(struct tracee *tracee) {
 static void inspect_tracees(void) {
   for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count && is_watching(); tracee++) {
     if (!is_target(tracee)) continue;
+    writer = tracee->process;
     char name[16];
     read_text(name, sizeof name, "/proc/%d/comm", tracee->thread);
     // This thread of the kernel takes requests without a system call.
@@ -453,6 +456,28 @@ const char *synced_request(const char *arguments) {
   if (is_watching()) sync_all();
   if (shadow_problem) go_blind(shadow_problem);
   return NULL;
+}
+
+/**
+ * "preparing 1" or "preparing 0". In between, an entrypoint prepares the start of its client. Scripts never sync, so what a process has
+ * written then counts as synced when it ends well or starts another program. The client does neither (ADR 116).
+ */
+const char *preparing_request(const char *arguments) {
+  is_preparing = arguments[0] == '1';
+  return NULL;
+}
+
+static void sync_changed_by(pid_t process) {
+  shadow_sync_changed_by(process);
+  folders_sync_changed_by(process);
+}
+
+void unsynced_after_program(pid_t process, bool is_exec) {
+  if (!is_preparing || !is_watching()) return;
+  sync_changed_by(process);
+  pid_t parent = is_exec ? status_field(process, "\nPPid:", 10) : 0;
+  if (parent) sync_changed_by(parent);
+  if (shadow_problem) go_blind(shadow_problem);
 }
 
 double unsynced_step(void) {

@@ -257,6 +257,20 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     expect(treeOf(folder)).toEqual({ ...BEFORE, h: '1', i: '' })
   })
 
+  test('keeps what the scripts of an entrypoint wrote, but not what the client wrote, also before a kill', async () => {
+    const { folder } = await run(`${WATCH}; sh('mkdir old'); sh('sync .'); fs.writeFileSync('old/chain', '1')`)
+    // The shell stays the parent of a client that writes before it answers.
+    const client = `printf 1 > chain; echo; read line`
+    const entrypoint = `mkdir keys; printf 1 | tee keys/a; cp keys/a keys/b; printf 1 > keys/c; sh -c "${client}"; true`
+    const script = `${WATCH}; await tracer.request('preparing', 1)
+      const child = spawn('sh', ['-c', '${entrypoint}'])
+      for await (const text of child.stdout.iterator({ destroyOnReturn: false })) if (text.includes('\\n')) break
+      await tracer.request('preparing', 0); sh('printf 1 > later')`
+    await run(script, 'above', folder)
+    applyFileLoss(folder, { kind: 'powerLoss', folders: 'strict' }, 0)
+    expect(treeOf(folder)).toEqual({ old: '/', keys: '/', 'keys/a': '1', 'keys/b': '1', 'keys/c': '1' })
+  })
+
   test('reaches the data through a symbolic link, a hard link and a bind mount', { tags: ['full'] }, async () => {
     const { folder, losePower } = await run(`${SETUP}
       sh('cd ..; ln -s data soft; ln data/g hard; mkdir bound; printf 1 > soft/s; printf 1 >> hard')
