@@ -217,8 +217,8 @@ export class ClientLife {
     const hold = holdPeers(
       {
         connections: this.connections,
-        // Without old data, the client has nothing that it could have lost.
-        isDone: () => (seeds ? isSetUp && hasAnswered() : data.data !== 'kept' || hasAnswered()),
+        // At its first start, the client has nothing that a crash could have destroyed or a wipe missed.
+        isDone: () => (seeds ? isSetUp && hasAnswered() : data.data === 'none' || hasAnswered()),
         isSettingUp: () => consensus !== undefined || (seeds && hasAnswered()),
         startTimeoutMs: config.client.startTimeoutMs,
         askClient: () => hasAnswered() || this.#observer.watch.pollNow(),
@@ -226,6 +226,7 @@ export class ClientLife {
       },
       signal,
     )
+    if (config.client.entrypoint) await this.#parts.node.askTracer('preparing 1')
     await this.#client.start()
     if (signal.aborted) return
     log.info('client started', launchFields({ ...config, dataDir: this.#client.home }))
@@ -247,7 +248,7 @@ export class ClientLife {
     void this.#observer.start().then(isStarted => {
       if (!isStarted) return
       isSetUp = true
-      if (config.client.entrypoint) void this.#syncPreparation()
+      if (config.client.entrypoint) void this.#endPreparation()
       // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
       this.#ports
         .watch(() => this.#observer.watch.hasAnswered, this.#stopped.signal)
@@ -255,11 +256,11 @@ export class ClientLife {
     })
   }
 
-  /** Scripts never sync the keys and settings that they write before the client answers. As after `prepare`, those count as synced. */
-  async #syncPreparation(): Promise<void> {
+  /** Until the client serves, the keys and settings that the scripts of its entrypoint write count as synced, as those of `prepare` do. */
+  async #endPreparation(): Promise<void> {
     const { signal } = this.#stopped
     while (!this.#ports.isSettled && !signal.aborted) await pause(SERVING_POLL_MS, signal)
-    if (!signal.aborted) await this.#parts.node.askTracer('synced')
+    if (!signal.aborted) await this.#parts.node.askTracer('preparing 0')
   }
 
   reportEnds(): void {

@@ -1,5 +1,5 @@
-// Keeps the traffic of peers from a client that starts on its old data, until it has said what it still has. Otherwise a sync could
-// hide what a crash has destroyed (ADR 64).
+// Keeps the traffic of peers from a client that starts again, until it has said what it still has. Otherwise a sync could
+// hide what a crash has destroyed (ADR 64), or what a wipe has missed.
 import type { ClientStart } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'

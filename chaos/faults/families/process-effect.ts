@@ -8,7 +8,7 @@ import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { crashText, whySilent } from '../../history/process-lines.ts'
 import { startedAgain } from '../../history/stops.ts'
-import { crashesIn } from '../../history/timeline.ts'
+import { crashesIn, timelineOf } from '../../history/timeline.ts'
 import type { NodeExit } from '../../journal/record.ts'
 import { isLasting, staggerOf } from '../../model/link-rules.ts'
 import type { ProcessChange } from '../../model/traits.ts'
@@ -34,11 +34,12 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
     // Another build, or a node without its data, also starts where the process has ended by itself; restarts.ts judges that end.
     const startsAnyway = isFreshStart && crashesOf(history.record).some(exit => isBefore(exit, hit))
     const crash = crashes.find(exit => isBefore(exit, hit))
-    const [acted, line] = other
-      ? [false, `was already down, by fault ${other}`]
-      : hit.pid === null && !startsAnyway
-        ? [false, `had no running process${crash ? `: ${crashText(history, crash)}` : ''}`]
-        : bySamples(kind, history, window, hit)
+    const noProcess = hit.pid === null && !startsAnyway
+    const missed =
+      (other && `was already down, by fault ${other}`) ||
+      (noProcess && `had no running process${crash ? `: ${crashText(history, crash)}` : ''}`) ||
+      (compiled.traits.loses === 'chain' && whyNotWiped(history, hit))
+    const [acted, line] = missed ? [false, missed] : bySamples(kind, history, window, hit)
     lines.push(`${node}: ${line}`)
     if (acted === false) without.push(`${node} ${line}`)
     if (other) alreadyDown++
@@ -57,6 +58,19 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
 }
 
 const isBefore = ({ node, at }: NodeExit, hit: Hit): boolean => node === hit.node && at <= hit.at
+
+/** Says so if a node came back from a wipe with a block of this run, before a peer could have sent it one. */
+function whyNotWiped(history: RunHistory, { node, at }: Hit): string | undefined {
+  const { answers, processes } = timelineOf(history, node)
+  const start = history.events('start').find(each => each.node === node && each.event.at > at)?.event
+  const next = processes.findIndex(({ startedAt }) => startedAt > at)
+  // The event may be that of a process that ended before its first answer.
+  if (start?.data !== 'wiped' || start.ranOut || next < 0 || processes[next]!.startedAt > start.at) return
+  const head = processes[next]!.answers[0]!.status.startedWith?.head
+  const madeAt = head && history.blocks.known.get(head.hash)?.madeAt
+  if (!madeAt || madeAt > at || head.height <= answers[0]!.status.head.height) return
+  return `still had block ${head.height} after its wipe; let it keep its chain in \`{home}\`, or in a container name that folder in \`client.dataPaths\``
+}
 
 /** Other faults that had killed or paused the node at the time. */
 const holding = ({ record, compiled }: RunHistory, window: Window, node: string, time: number) =>

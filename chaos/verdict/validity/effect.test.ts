@@ -211,6 +211,20 @@ describe('faults on processes', () => {
     starts(30_100),
   )
   const unseen = unsampled(times.injected, times.gone)
+  const wipedTo = (height: number, ranOut = false) => {
+    const head = { hash: `m${height}`, height }
+    return all(
+      stoppedBy({ kind: 'kill', wipe: true }, ['b'], 54_800),
+      starts(55_000),
+      reporting(55_000, 55_500, ['b'], { startedWith: { head, finalized: head } }),
+      withEvent('b', { kind: 'start', at: 55_200, data: 'wiped', heldMs: 100, ranOut }),
+    )
+  }
+  testEffects([
+    ['a wipe took the chain', true, 'kill of b', wipedTo(0)],
+    ['a wipe missed the chain', false, 'b still had block 36 after its wipe', wipedTo(36)],
+    ['its peers may have sent those blocks', true, 'kill of b', wipedTo(36, true)],
+  ])
   const outside: RecordChange = ({ usage }) =>
     void usage.push({ node: 'b', at: 19_000, memoryBytes: 1, cpuMs: 1, diskBytes: 1, isOutOfReach: true })
   const block = (node: string, at: number, height: number, producer: string, parent = `x${height - 1}`) =>
