@@ -196,8 +196,6 @@ describe.skipIf('missing' in programs).each([chosenEngine])('%s', { timeout }, k
     onTestFinished(() => blind.close())
     await expect(blind.hold(a.id, 'pause', later())).rejects.toThrow('TRELLIS_ENGINE_SOCKET')
     await Promise.all([blind.track('a', a.id), blind.track('b', b.id)])
-    // After the restart of b, a may still have its old MAC address.
-    await eventually(() => pingMs('10.7.1.12')).toBeLessThan(200)
     const nodes = ['a', 'b'].map(name => ({ name, region: name, peerId: name }) as NodeRecord)
     await blind.linkRegions({ nodes, regionLinks: [{ from: 'a', to: 'b', link: { drop: false, delayMs: 200 } }] })
     expect(await pingMs('10.7.1.12')).toBeGreaterThanOrEqual(200)

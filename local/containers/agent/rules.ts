@@ -6,7 +6,7 @@ import { dropsEverything, type LinkRow } from '../../../api/link.ts'
 import { span } from '../../../foundation/format.ts'
 import type { Agent, AgentOptions } from '../../../runtime/network/agent.ts'
 import { gateScript } from '../../../runtime/network/gate.ts'
-import { readDeviceAddresses, toolsIn } from '../../../runtime/network/kernel.ts'
+import { readDeviceAddresses, runIp, toolsIn } from '../../../runtime/network/kernel.ts'
 import type { LeaseRequest, RunClaim } from '../../../runtime/network/leases.ts'
 import { slowLinks } from '../../../runtime/network/line-delays.ts'
 import { type MachineLine, PodDelays } from '../../../runtime/network/pod-delays.ts'
@@ -61,7 +61,10 @@ export class ContainerRules implements RowHolder {
       for (const kept of this.#inForce()) kept.failure ??= this.#refusal()
     })
     if (!network) return
+    const isRestart = this.#hosts.length > 0
     const hasMoved = this.#takeAddresses(network)
+    if (isRestart)
+      await Promise.all(this.#all.values().map(each => each !== this && each.#forgetNeighbours(this.#hosts)))
     await Promise.all(this.#all.values().map(each => each.#applyAll()))
     for (const each of this.#all.values())
       for (const kept of each.#inForce()) {
@@ -139,6 +142,14 @@ export class ContainerRules implements RowHolder {
     for (const each of this.#all.values())
       if (!each.network) each.#hosts = each.#hosts.filter(host => !this.#hosts.includes(host))
     return hasMoved
+  }
+
+  /** A container may start with another MAC address. Its peers would send to the old one until their ARP entries expire. */
+  #forgetNeighbours(hosts: readonly string[]): Promise<unknown> {
+    const commands = hosts.map(host => `neighbour flush to ${host}`)
+    return this.#inOrder(
+      () => this.network && !this.#refusal() && this.#unlessEnded(runIp(this.network.file, commands)),
+    )
   }
 
   /** Returns whether this end has dropped, since that time, what `node` sends (`out`) or receives (`in`). */
