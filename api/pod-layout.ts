@@ -5,6 +5,8 @@
 export const LAYOUT_VARIABLE = 'TRELLIS_POD_LAYOUT'
 /** This variable has, as JSON, what the image had in those that were changed for the supervisor; null stands for none. */
 export const IMAGE_ENV_VARIABLE = 'TRELLIS_IMAGE_ENV'
+/** Has our Node.js, the bundles and the tracer in the container of any image. */
+export const TOOLS_FOLDER = '/opt/trellis'
 export const SCRIPTS_FOLDER = '/opt/trellis-scripts'
 /** The data folder in a pod. */
 export const DATA_DIR = '/var/lib/trellis'

@@ -1,8 +1,7 @@
 // How a container of any image starts the supervisor and the sidecar as its first process (ADR 116). Pure.
-import { IMAGE_ENV_VARIABLE } from '../api/pod-layout.ts'
+import { IMAGE_ENV_VARIABLE, TOOLS_FOLDER } from '../api/pod-layout.ts'
 
-const TOOLS = '/opt/trellis'
-const LOADER = [`${TOOLS}/loader`, '--library-path', `${TOOLS}/lib`]
+const LOADER = [`${TOOLS_FOLDER}/loader`, '--library-path', `${TOOLS_FOLDER}/lib`]
 /** These would change our Node.js. An engine cannot unset a variable of an image, so they are made empty. */
 const DISTURBING =
   /^(LD_(PRELOAD|AUDIT|DEBUG)|NODE_(OPTIONS|DEBUG|USE_ENV_PROXY|V8_COVERAGE|ICU_DATA|COMPILE_CACHE)|OPENSSL_CONF|DEBUG)$/
@@ -28,9 +27,9 @@ export function containerStart({ args, ownEnv, env, user = '', hasTracer }: Cont
   const before = Object.fromEntries(
     [...Object.keys(changed), IMAGE_ENV_VARIABLE].map(name => [name, env[name] ?? null]),
   )
-  const init = hasTracer ? [...LOADER, `${TOOLS}/trellis-native`, 'above'] : []
+  const init = hasTracer ? [...LOADER, `${TOOLS_FOLDER}/trellis-native`, 'above'] : []
   return {
-    entrypoint: [...init, ...LOADER, `${TOOLS}/node`, ...args],
+    entrypoint: [...init, ...LOADER, `${TOOLS_FOLDER}/node`, ...args],
     env: { ...changed, [IMAGE_ENV_VARIABLE]: JSON.stringify(before) } as Record<string, string>,
     capAdd: /^(root|0|)(:|$)/.test(user) ? [...OVER_OTHER_USERS] : [],
   }

@@ -1,12 +1,12 @@
 // Rules of the variables and volumes in `pod`.
 import type { Path, RuleViolation } from '../errors.ts'
 import { volumeKinds } from '../pod-contents.ts'
-import { SCRIPTS_FOLDER } from '../pod-layout.ts'
+import { SCRIPTS_FOLDER, TOOLS_FOLDER } from '../pod-layout.ts'
 import type { PodOptions } from '../pod-options.ts'
 import { pathParts } from '../scripts.ts'
 
 /** The folders of Trellis in a pod. */
-const OWN_FOLDERS = ['/etc/trellis', '/opt/trellis', SCRIPTS_FOLDER, '/var/lib/trellis']
+const OWN_FOLDERS = ['/etc/trellis', TOOLS_FOLDER, SCRIPTS_FOLDER, '/var/lib/trellis']
 const OWN_VARIABLE = /^(POD_NAME|HOME|TRELLIS_.*)$/
 
 const countOf = (...given: readonly unknown[]): number => given.filter(each => each !== undefined).length

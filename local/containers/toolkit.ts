@@ -1,9 +1,11 @@
 // The one image that Trellis brings into an engine (ADR 114). It has /opt/trellis as a pod has it, the agent, and the agent's programs.
+
 import { createHash } from 'node:crypto'
 import { globSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { parse } from 'yaml'
+import { TOOLS_FOLDER } from '../../api/pod-layout.ts'
 import { NATIVE_PROGRAM } from '../../foundation/native-program.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { isLoader, kernelToolFiles, linkedLibraries } from '../../foundation/program-files.ts'
@@ -15,7 +17,6 @@ import { ensureImage, findImage, followImageJob } from './pull.ts'
 
 /** No registry is asked for a name below localhost. */
 const REPOSITORY = 'localhost/trellis-toolkit'
-const TOOLS = '/opt/trellis'
 const BUNDLES = /^(sidecar|execution|signature-worker|[a-z]+-agent|pod-main|throttle-child|keeper)(-part-.*)?\.js$/
 
 /** The tracer exists only for x86-64, and plans offer its faults only where it runs on this machine too. */
@@ -41,11 +42,11 @@ function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
   if (!tools) return 'this machine lacks one of the packages nftables, iproute2 and util-linux'
   const system = new Map([...libraries.map(path => [path, path] as const), ...tools])
   return [
-    ...['/opt', TOOLS, `${TOOLS}/lib`].map(path => ({ path })),
+    ...['/opt', TOOLS_FOLDER, `${TOOLS_FOLDER}/lib`].map(path => ({ path })),
     ...system.entries().map(([path, from]) => copyOf(from, path)),
-    ...libraries.map(from => copyOf(from, `${TOOLS}/lib/${basename(from)}`)),
-    copyOf(libraries.find(isLoader)!, `${TOOLS}/loader`),
-    copyOf(process.execPath, `${TOOLS}/node`),
+    ...libraries.map(from => copyOf(from, `${TOOLS_FOLDER}/lib/${basename(from)}`)),
+    copyOf(libraries.find(isLoader)!, `${TOOLS_FOLDER}/loader`),
+    copyOf(process.execPath, `${TOOLS_FOLDER}/node`),
   ]
 }
 
@@ -57,7 +58,7 @@ function packageFiles(name: string, parent: string): ContainerFile[] {
   // In an image of Alpine, sodium-native looks only for a build for musl, although it runs with our C library.
   const copy = (file: string) =>
     [file, file.replace(/\/(?=sodium-native\.node)/, '-musl/')].map(to =>
-      copyOf(join(folder, file), join(TOOLS, 'node_modules', name, to)),
+      copyOf(join(folder, file), join(TOOLS_FOLDER, 'node_modules', name, to)),
     )
   const needed = Object.keys(readManifest(folder).dependencies ?? {}).flatMap(each => packageFiles(each, folder))
   return [...globSync(patterns, { cwd: folder }).flatMap(copy), ...needed]
@@ -86,13 +87,13 @@ async function fromRelease(engine: Engine, why: string, progress: (line: string)
       const fix = 'load those of the release with `docker load`, or set TRELLIS_REGISTRY to a registry that has them'
       throw new LocalError('no-image', problem, fix, registry === '.' ? [] : [message])
     })
-  const install = JSON.stringify(['/usr/local/bin/node', '/app/execution.js', '--install', TOOLS])
-  return `FROM ${node}\nUSER 0\nRUN ${install}\nFROM ${agent}\nENTRYPOINT []\nCOPY --from=0 ${TOOLS} ${TOOLS}`
+  const install = JSON.stringify(['/usr/local/bin/node', '/app/execution.js', '--install', TOOLS_FOLDER])
+  return `FROM ${node}\nUSER 0\nRUN ${install}\nFROM ${agent}\nENTRYPOINT []\nCOPY --from=0 ${TOOLS_FOLDER} ${TOOLS_FOLDER}`
 }
 
 /** Returns the last layer, below the folder `root`. The bundles always come from this installation. */
 function bundleFiles(): ContainerFile[] {
-  const [dist, tracer, tools] = [join(packageFolder(), 'dist'), nativeTracer(), `root${TOOLS}`]
+  const [dist, tracer, tools] = [join(packageFolder(), 'dist'), nativeTracer(), `root${TOOLS_FOLDER}`]
   return [
     ...['root', 'root/run', 'root/opt', tools].map(path => ({ path })),
     { path: 'root/tmp', mode: 0o1777 },

@@ -1,6 +1,6 @@
 // The sidecar of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
 // copies the sidecar there, with Node.js and its libraries (clients/sidecar/install.ts).
-import { keeperSocket } from '../../api/pod-layout.ts'
+import { keeperSocket, TOOLS_FOLDER } from '../../api/pod-layout.ts'
 import { bundleOf, flagsOf, libcEnvironment, nodeEnvironment, type ProgramSpec } from '../../testnet/program.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
@@ -11,16 +11,15 @@ type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>
 type Container = PodSpec['containers'][number]
 
 const VOLUME = 'sidecar'
-const FOLDER = '/opt/trellis'
 const TEMPORARY_VOLUME = 'tmp'
 
-const NODE = [`${FOLDER}/loader`, '--library-path', `${FOLDER}/lib`, `${FOLDER}/node`]
+const NODE = [`${TOOLS_FOLDER}/loader`, '--library-path', `${TOOLS_FOLDER}/lib`, `${TOOLS_FOLDER}/node`]
 
 /** Returns the command of the container of a process that has an image of its own. */
 export const keeperCommand = (process: string): string[] => [
   ...NODE,
   '--max-semi-space-size=1',
-  `${FOLDER}/keeper.js`,
+  `${TOOLS_FOLDER}/keeper.js`,
   keeperSocket(process),
 ]
 
@@ -40,21 +39,21 @@ export const sidecar = (
     name: 'install-sidecar',
     image: nodes.image,
     imagePullPolicy: nodes.imagePullPolicy,
-    command: ['/usr/local/bin/node', `/app/${bundleOf(spec)}.js`, '--install', FOLDER],
-    volumeMounts: [{ name: VOLUME, mountPath: FOLDER }],
+    command: ['/usr/local/bin/node', `/app/${bundleOf(spec)}.js`, '--install', TOOLS_FOLDER],
+    volumeMounts: [{ name: VOLUME, mountPath: TOOLS_FOLDER }],
     resources: { requests: { ...nodes.resources.requests }, limits: { ...nodes.resources.limits } },
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: withoutRights,
   },
   container: {
-    command: [...NODE, ...flagsOf(spec), `${FOLDER}/${bundleOf(spec)}.js`],
+    command: [...NODE, ...flagsOf(spec), `${TOOLS_FOLDER}/${bundleOf(spec)}.js`],
     // The client gets its own folder as HOME. This one is for the setup, and for `kubectl exec`.
     env: Object.entries(nodeEnvironment({ HOME: '/tmp', ...libcEnvironment(spec) })).map(([name, value]) => ({
       name,
       value: value!,
     })),
     volumeMounts: [
-      { name: VOLUME, mountPath: FOLDER, readOnly: true },
+      { name: VOLUME, mountPath: TOOLS_FOLDER, readOnly: true },
       { name: TEMPORARY_VOLUME, mountPath: '/tmp' },
       ...scripts.volumeMounts,
     ],

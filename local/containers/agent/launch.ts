@@ -1,9 +1,11 @@
 // Starts the agent's container, and connects to it.
+
 import { spawn } from 'node:child_process'
 import { connect } from 'node:http2'
 import { join } from 'node:path'
 import { type Duplex, PassThrough } from 'node:stream'
 import type Dockerode from 'dockerode'
+import { TOOLS_FOLDER } from '../../../api/pod-layout.ts'
 import { duplexFrom } from '../../../foundation/duplex-from.ts'
 import { OutputTail } from '../../../foundation/output-tail.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
@@ -17,7 +19,7 @@ import { OWNER_LABEL, ownedLabels } from '../labels.ts'
 import { toolkitImage } from '../toolkit.ts'
 import { type EngineAgentCalls, type EngineAgentSettings, MOUNTED_SOCKET, TUNNEL_LIMITS } from './protocol.ts'
 
-const [TOOLS, PROGRAM, NAME_PREFIX] = ['/opt/trellis', 'engine-agent.js', 'trellis-agent-']
+const [PROGRAM, NAME_PREFIX] = ['engine-agent.js', 'trellis-agent-']
 const [MAX_POLLS, POLL_MS] = [120, 250]
 
 /** SELinux would deny the engine's socket and the namespaces of other containers. A log would store all that the tunnels carry. */
@@ -49,12 +51,12 @@ async function runAgent(
   const mounts = [
     socket && { Type: 'bind', Source: socket, Target: MOUNTED_SOCKET },
     // The engine fills a volume without a name from the image, and removes it with the container.
-    settings.hasTools && { Type: 'volume', Target: TOOLS, VolumeOptions: { Labels: labels } },
+    settings.hasTools && { Type: 'volume', Target: TOOLS_FOLDER, VolumeOptions: { Labels: labels } },
   ]
   const container = await docker.createContainer({
     name: settings.name,
     Image: image,
-    Cmd: [`${TOOLS}/node`, `${TOOLS}/${PROGRAM}`, JSON.stringify(settings)],
+    Cmd: [`${TOOLS_FOLDER}/node`, `${TOOLS_FOLDER}/${PROGRAM}`, JSON.stringify(settings)],
     Env: ['PATH=/usr/sbin'],
     Labels: { ...labels, ...claims },
     OpenStdin: true,
@@ -90,7 +92,7 @@ async function runAgent(
     session.on('error', () => {}).on('close', () => wire.destroy())
     const rpc = connectRpc<EngineAgentCalls>(socketChannel(session.request({ ':method': 'POST', ':path': '/' })))
     const [hasEngine, { Mounts }] = await Promise.all([rpc.call.hasEngine(), container.inspect()])
-    const volume = Mounts.find(({ Destination }) => Destination === TOOLS)?.Name
+    const volume = Mounts.find(({ Destination }) => Destination === TOOLS_FOLDER)?.Name
     return { container, image, labels, session, rpc, complaints, hasEngine, volume }
   } catch (error) {
     wire.destroy()

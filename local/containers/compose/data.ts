@@ -1,9 +1,11 @@
 // Creates the volumes of a run, and copies into them what the project would mount. It only reads the user's data.
+
 import { realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { create } from 'tar'
+import { TOOLS_FOLDER } from '../../../api/pod-layout.ts'
 import type { Engine } from '../engine.ts'
 import { type ContainerFile, putFiles } from '../files.ts'
 import { engineFailure } from '../testnet-engine.ts'
@@ -39,7 +41,7 @@ export async function createFreshData(
   const volumes = Object.fromEntries(await Promise.all(created))
 
   async function containerWith(Binds: string[]) {
-    const Cmd = ['/opt/trellis/node', '--eval', 'setInterval(() => {}, 1e9)']
+    const Cmd = [`${TOOLS_FOLDER}/node`, '--eval', 'setInterval(() => {}, 1e9)']
     const HostConfig = { Binds, NetworkMode: 'none', SecurityOpt: ['label=disable'] }
     const container = await docker.createContainer({ Image, Cmd, Labels, HostConfig })
     // Podman's archives reach across mounts only in a container that runs.

@@ -1,5 +1,7 @@
 // Puts the supervisor around the entrypoint of a service. Pure.
+
 import type { ImageInspectInfo } from 'dockerode'
+import { TOOLS_FOLDER } from '../../../api/pod-layout.ts'
 import { type SupervisorTerms, supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
 import { containerStart } from '../../../testnet/container-start.ts'
 import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
@@ -35,7 +37,7 @@ export function withSupervisor(
   const { environment, user = image.User, cap_add = [], volumes = [], deploy } = service
   const ofImage = Object.fromEntries((image.Env ?? []).map(pair => pair.split(/=(.*)/s)))
   const { entrypoint, env, capAdd } = containerStart({
-    args: [...flagsOf(SERVICE_PROGRAM), '/opt/trellis/sidecar.js', '--config', `${STATE_MOUNT}/${name}.json`],
+    args: [...flagsOf(SERVICE_PROGRAM), `${TOOLS_FOLDER}/sidecar.js`, '--config', `${STATE_MOUNT}/${name}.json`],
     ownEnv: nodeEnvironment(supervisorEnvironment(supervisor)),
     ...{ env: { ...ofImage, ...environment }, user, hasTracer },
   })
@@ -55,7 +57,7 @@ export function withSupervisor(
     ...(deploy && { deploy: { resources: { ...deploy.resources, limits } } }),
     volumes: [
       ...volumes,
-      { type: 'volume', source: 'tools', target: '/opt/trellis', read_only: true },
+      { type: 'volume', source: 'tools', target: TOOLS_FOLDER, read_only: true },
       { type: 'volume', source: 'state', target: STATE_MOUNT },
     ],
   }

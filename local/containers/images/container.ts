@@ -1,6 +1,6 @@
 // A node's containers as the engine gets them: the counterpart of its pod. Pure.
 import type { ContainerCreateOptions, ImageInspectInfo } from 'dockerode'
-import { DATA_DIR, keeperSocket, SCRIPTS_FOLDER } from '../../../api/pod-layout.ts'
+import { DATA_DIR, keeperSocket, SCRIPTS_FOLDER, TOOLS_FOLDER } from '../../../api/pod-layout.ts'
 import { mergePodOptions } from '../../../api/pod-options.ts'
 import { mergeResources } from '../../../api/pod-settings.ts'
 import { SUPERVISOR_PORT } from '../../../api/pod-supervisor.ts'
@@ -13,7 +13,6 @@ import { bundleOf, flagsOf, libcEnvironment, nodeEnvironment, SERVICE_PROGRAM } 
 import type { ProcessGroup } from '../../../testnet/services.ts'
 import type { ContainerFile } from '../files.ts'
 
-const TOOLS = '/opt/trellis'
 export const CONTAINER_CONFIG = '/etc/trellis/node.json'
 
 type ImageConfig = ImageInspectInfo['Config']
@@ -56,8 +55,8 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
     process ? {} : { ...supervisor, ...libcEnvironment(program), ...layoutVariables(spec, group) },
   )
   const args = process
-    ? [`${TOOLS}/keeper.js`, keeperSocket(process)]
-    : [...flagsOf(program), `${TOOLS}/${bundleOf(program)}.js`, ...config]
+    ? [`${TOOLS_FOLDER}/keeper.js`, keeperSocket(process)]
+    : [...flagsOf(program), `${TOOLS_FOLDER}/${bundleOf(program)}.js`, ...config]
   // The image of the built-in node has its own supervisor.
   const start =
     group.service || runsClients(spec)
@@ -76,7 +75,7 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
     StopSignal: 'SIGTERM',
     Healthcheck: { Test: ['NONE'] },
     HostConfig: {
-      Binds: [`${node.toolsVolume}:${TOOLS}:ro`, ...volumes.map(({ name, path }) => `${name}:${path}`)],
+      Binds: [`${node.toolsVolume}:${TOOLS_FOLDER}:ro`, ...volumes.map(({ name, path }) => `${name}:${path}`)],
       CapAdd: start.capAdd,
       // The engine's default driver may be one that cannot be read.
       LogConfig: { Type: 'json-file', Config: { 'max-size': '64m', 'max-file': '2' } },
