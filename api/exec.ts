@@ -21,6 +21,7 @@ import { duration, milliseconds } from './units.ts'
 
 /** A client starts within seconds, on a busy machine within tens of seconds. */
 export const USUAL_START_TIMEOUT_MS = 25_000
+export const MAX_STOP_TIMEOUT = '4m'
 /** A command of `setup` or `prepare` may import a chain or derive many keys. */
 export const USUAL_COMMAND_TIMEOUT_MS = 300_000
 
@@ -148,7 +149,7 @@ export const execSettings = z.strictObject({
     .describe(
       'How long the client may take from its start to its first answer, and each command of `setup` and `prepare` to end. Default: `25s` for the answer, `5m` for a command.',
     ),
-  stopTimeout: duration({ min: '1s', max: '4m' })
+  stopTimeout: duration({ min: '1s', max: MAX_STOP_TIMEOUT })
     .optional()
     .describe(
       'How long the processes of a node may take together to end after their `stopSignal`. Those that still run then are killed, which fails a run. Default: `30s`.',

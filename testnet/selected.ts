@@ -2,12 +2,20 @@
 import { type ListedNode, MAX_ATTACHED_NODES } from '../api/attached.ts'
 import { checkTestnet } from '../api/check/testnet.ts'
 import type { RuleViolation } from '../api/errors.ts'
-import type { Testnet } from '../api/testnet.ts'
+import { MAX_STOP_TIMEOUT } from '../api/exec.ts'
+import { USUAL_STOP_TIMEOUT_MS } from '../api/node-exit.ts'
+import type { Testnet, TestnetGroup } from '../api/testnet.ts'
+import { milliseconds } from '../api/units.ts'
+import { secondsText } from '../foundation/format.ts'
 
 const MAX_NAME_CHARS = 63
 
 /** A container, service or pod. One that brings a `name` keeps it, and its place in the order. */
-export type SelectedSource = Partial<Omit<ListedNode, 'url'>> & { readonly source: string }
+export type SelectedSource = Partial<Omit<ListedNode, 'url'>> & {
+  readonly source: string
+  /** How long its owner lets it shut down. */
+  readonly graceMs?: number
+}
 
 /** Sorts `node2` before `node10`, whatever the locale. */
 export function compareNaturally(a: string, b: string): number {
@@ -26,6 +34,14 @@ export function nodeNameFor(source: string, taken: ReadonlySet<string> = new Set
     const name = `${plain}${count > 1 ? `-${count}` : ''}`.slice(-MAX_NAME_CHARS).replace(/^-+/, '')
     if (!taken.has(name)) return name
   }
+}
+
+/** Without a `stopTimeout`, no node is killed sooner than its owner would kill it. */
+function withGracePeriod(group: TestnetGroup, graceMs: number): TestnetGroup {
+  const { client } = group
+  if (!client?.exec || client.exec.stopTimeout || graceMs <= USUAL_STOP_TIMEOUT_MS) return group
+  const stopTimeout = secondsText(Math.min(graceMs, milliseconds(MAX_STOP_TIMEOUT)))
+  return { ...group, client: { ...client, exec: { ...client.exec, stopTimeout } } }
 }
 
 /**
@@ -50,7 +66,7 @@ export function withSelected(
     if (own.length === 0) refuse('matches nothing', `start the ${field}, or correct the selection`)
     if (own.length > MAX_ATTACHED_NODES) refuse(`matches more than ${MAX_ATTACHED_NODES} ${field}`, 'select fewer')
     const written = new Map(Object.entries(validators))
-    const nodes = own.map((each): ListedNode => {
+    const nodes = own.map(({ graceMs: _, ...each }): ListedNode => {
       const { source } = each
       if (groupOf.has(source))
         refuse(`selects ${source}, which the group ${groupOf.get(source)} already has`, 'select each node once')
@@ -60,7 +76,7 @@ export function withSelected(
       const validator = each.validator ?? written.get(source) ?? written.get(name)
       return { ...each, name, url: `http://${name}.invalid:${port}`, ...(validator && { validator }) }
     })
-    return { ...group, nodes, count: nodes.length }
+    return { ...withGracePeriod(group, Math.max(0, ...own.map(each => each.graceMs ?? 0))), nodes, count: nodes.length }
   })
   const value = { ...testnet, spec: { ...testnet.spec, groups } }
   if (violations.length === 0) violations.push(...checkTestnet(value))

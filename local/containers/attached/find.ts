@@ -24,6 +24,7 @@ export async function resolveContainers(testnet: Testnet, env: NodeJS.ProcessEnv
   const all = (await docker.listContainers({ all: true })).map(({ Id, Names, Labels, State, HostConfig }) => ({
     // A link of another container adds a name with two slashes.
     source: Names.find(name => name.lastIndexOf('/') === 0)?.slice(1) ?? '',
+    id: Id,
     labels: Labels,
     state: State,
     network: /^(?:container:|(?=host$))(.+)/.exec(HostConfig?.NetworkMode ?? '')?.[1] ?? Id,
@@ -63,9 +64,14 @@ export async function resolveContainers(testnet: Testnet, env: NodeJS.ProcessEnv
           'give each a group with its own port',
         )
     }
-    return [group.name, own.map(({ source }) => ({ source }))] as const
+    return [group.name, own] as const
   })
-  const selected = withSelected(testnet, new Map(found))
+  const describe = async ({ id, source }: (typeof all)[number]) => {
+    const { StopTimeout } = (await docker.getContainer(id).inspect()).Config as { StopTimeout?: number }
+    return { source, graceMs: 1_000 * (StopTimeout ?? 0) }
+  }
+  const sources = found.map(async ([group, own]) => [group, await Promise.all(own.map(describe))] as const)
+  const selected = withSelected(testnet, new Map(await Promise.all(sources)))
   if ('value' in selected) return selected.value
   const { path, message, fix } = selected.violations[0]!
   throw new LocalError('refused', `${formatPath(path)}: ${message}`, fix)

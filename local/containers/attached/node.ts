@@ -28,6 +28,8 @@ import { afterEngineEvent, type ContainerLife } from './life.ts'
 const EVENT_WITHIN_MS = 10_000
 const POLL_MS = 20
 const LAST_LINES_WITHIN_MS = 500
+/** These pass a signal on to their child. */
+const INIT = /^\S*\b(docker-init|podman-init|tini(-static)?|dumb-init|catatonit) /
 const SHELL = /^(\{.*\} )?(\S*\/)?(ba|da|a|z)?sh /
 
 export class AttachedContainer extends AttachedNode {
@@ -137,11 +139,15 @@ export class AttachedContainer extends AttachedNode {
       .getContainer(this.#id)
       .top()
       .catch(() => undefined)
-    const isDeaf = !this.attached?.observer.watch.startedWith || SHELL.test(top?.Processes?.[0]?.at(-1) ?? '')
+    const [first = '', second = '']: string[] = top?.Processes?.map((fields: string[]) => fields.at(-1)) ?? []
+    // Behind an init, the signal ends the shell, and then the kernel kills the client.
+    const isShellBehindInit = INIT.test(first) && SHELL.test(second)
+    const isDeaf = !this.attached?.observer.watch.startedWith || SHELL.test(first) || isShellBehindInit
     const { pid } = await this.#begin('stop', Date.now() + this.record.stopTimeoutMs! + EVENT_WITHIN_MS, isDeaf)
     if (pid === null) return { pid }
     await this.#exitNoted
-    const wasKilled = this.record.exits?.at(-1)?.signal === 'SIGKILL'
+    const { signal } = this.record.exits?.at(-1) ?? {}
+    const wasKilled = signal === 'SIGKILL' || (isShellBehindInit && signal === this.#stopSignal)
     await this.#release()
     if (!isDeaf || !wasKilled) return { pid, at: this.#startedAt }
     throw new Error(
