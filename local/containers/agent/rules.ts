@@ -87,7 +87,8 @@ export class ContainerRules implements RowHolder {
       if (refusal || !network) return
       network.addresses = await readDeviceAddresses(network.file)
       this.#takeAddresses(network)
-      if (network.gatePorts)
+      // The gate holds only IPv4. Without one, the verdict knows that a starting node may have synced.
+      if (network.gatePorts && !this.#hasIpv6())
         await toolsIn(network.file)('nft', ['-f', '-'], gateScript(network.gatePorts, Date.now() + GATE_LASTS_MS))
       if (getsRows) this.#kernel ??= await this.#startKernel(network)
     })
@@ -145,11 +146,11 @@ export class ContainerRules implements RowHolder {
   }
 
   /** A container may start with another MAC address. Its peers would send to the old one until their ARP entries expire. */
-  #forgetNeighbours(hosts: readonly string[]): Promise<unknown> {
+  #forgetNeighbours(hosts: readonly string[]): Promise<void> {
     const commands = hosts.map(host => `neighbour flush to ${host}`)
-    return this.#inOrder(
-      () => this.network && !this.#refusal() && this.#unlessEnded(runIp(this.network.file, commands)),
-    )
+    return this.#inOrder(async () => {
+      if (this.network && !this.#refusal()) await this.#unlessEnded(runIp(this.network.file, commands))
+    })
   }
 
   /** Returns whether this end has dropped, since that time, what `node` sends (`out`) or receives (`in`). */
@@ -175,9 +176,12 @@ export class ContainerRules implements RowHolder {
         if (used)
           return `${from.#node} reaches ${to.#node} through the published port ${used.remotePort}, which network faults miss; let the nodes connect by the names or addresses of their containers`
       }
-    const hasIpv6 = this.network?.addresses.some(({ address, isGlobal }) => isGlobal && !isIPv4(address))
-    if (!hasIpv6 || !this.setup?.line || slowLinks({ row }).length === 0) return undefined
+    if (!this.#hasIpv6() || !this.setup?.line || slowLinks({ row }).length === 0) return undefined
     return `${this.#node} has an IPv6 address, and without netem in the engine's kernel only IPv4 can be delayed`
+  }
+
+  #hasIpv6(): boolean {
+    return this.network?.addresses.some(({ address, isGlobal }) => isGlobal && !isIPv4(address)) === true
   }
 
   #applyAll(): Promise<void> {
