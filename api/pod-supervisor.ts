@@ -44,3 +44,13 @@ export const TROUBLE_PATH = '/v1/trouble'
 /** A node that is `unable` runs, but cannot work. One that is `waiting` may still become ready by itself. */
 export const podTroubleSchema = z.object({ kind: z.enum(['crashing', 'unable', 'waiting']), reason: z.string() })
 export type PodTrouble = z.infer<typeof podTroubleSchema>
+
+/** What a supervisor knows about a command that is its container's own. */
+export const entrypointSchema = z.strictObject({
+  /** It has a restart policy, so it may exit again and again while its testnet starts. With `allowsExits`, it may always do so. */
+  restarts: z.boolean(),
+  allowsExits: z.boolean().optional(),
+  mayFinish: z.boolean().optional(),
+  /** The mounts that the engine would empty at each start. */
+  tmpfs: z.array(z.string()).optional(),
+})

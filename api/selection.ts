@@ -40,6 +40,7 @@ const otherService = z.strictObject({
   name: z.string().max(63).describe('Its name in faults and verdicts.'),
   neededBy: z.array(z.string().max(63)).max(256).describe('The nodes that depend on it or name its address.'),
   mayFinish: z.boolean().describe('Whether its restart policy lets it end with exit code 0.'),
+  allowsExits: z.boolean().describe('Whether `allowExits` names it.'),
   sharesNetwork: z.boolean().describe('Whether another container has the same network namespace.'),
 })
 export type OtherService = z.infer<typeof otherService>
@@ -49,6 +50,8 @@ export const composeSchema = z
     files: paths.describe('The Compose files, relative to this file. Later ones override earlier ones.'),
     profiles: names.optional().describe('The profiles to enable.'),
     envFiles: paths.optional().describe('Files with the variables that the Compose files use. Default: `.env`.'),
+    allowExits: names.optional().describe('The services that may end or crash, such as a load tool or a periodic job.'),
+    connectOutside: z.boolean().optional().describe('Lets all services reach your network and the internet.'),
     others: z
       .array(otherService)
       .max(MAX_COMPOSE_SERVICES)

@@ -10,6 +10,7 @@ import { nodeIdentitiesSchema } from './identities.ts'
 import { logLevels } from './json-log.ts'
 import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
 import { stopSignals } from './node-exit.ts'
+import { entrypointSchema } from './pod-supervisor.ts'
 import { promiseFields } from './promises.ts'
 import { clientNames } from './protocols.ts'
 import { compareSchema, progressSchema } from './service.ts'
@@ -68,9 +69,8 @@ const clientSchema = z.strictObject({
   command,
   /**
    * Present when the command is the container's own. It keeps its folder and its variables, and its port for peers is unknown.
-   * With `restarts` it may exit again and again while its testnet starts.
    */
-  entrypoint: z.strictObject({ restarts: z.boolean(), mayFinish: z.boolean().optional() }).optional(),
+  entrypoint: entrypointSchema.optional(),
   pathPrefix: z.string().optional(),
   isReadOnly: z.boolean().optional(),
   isSelected: z.literal(true).optional(),

@@ -63,7 +63,11 @@ export function testnetFacts(
     uses: usedNodesOf(settings),
     hasProgress: settings.progress !== undefined,
     hasCompare: settings.compare !== undefined,
-    ...(settings.neededBy && { neededBy: settings.neededBy, mayFinish: settings.mayFinish }),
+    ...(settings.neededBy && {
+      neededBy: settings.neededBy,
+      mayFinish: settings.mayFinish,
+      allowsExits: settings.allowsExits,
+    }),
   }))
   return {
     name,

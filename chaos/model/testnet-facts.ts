@@ -19,6 +19,8 @@ const runServiceSchema = z.object({
   neededBy: z.array(node).max(MAX_RUN_NODES).optional(),
   /** It may be a one-off task, which only its end shows. */
   mayFinish: z.boolean().optional(),
+  /** None of its ends is a failure. */
+  allowsExits: z.boolean().optional(),
   hasProgress: z.boolean(),
   hasCompare: z.boolean(),
 })

@@ -29,6 +29,7 @@ interface InitOptions {
   readonly profile?: string[]
   readonly envFile?: string[]
   readonly wait?: number
+  readonly connectOutside?: boolean
 }
 
 const repeatable = (flags: string, meaning: string): Option =>
@@ -53,12 +54,13 @@ export function addInit(program: Command, terminal: Terminal): void {
     .addOption(repeatable('--from <file>', 'a Compose file that starts your nodes').conflicts('client'))
     .addOption(repeatable('--profile <name>', 'with --from: a profile to enable'))
     .addOption(repeatable('--env-file <file>', 'with --from: a file with variables'))
+    .option('--connect-outside', 'with --from: lets the copy reach your network and the internet')
     .option('--wait <duration>', 'with --from: how long to wait for slow nodes', parseSeconds)
     .action(async (folder: string | undefined = '.', options: InitOptions) => {
-      const { client, from, profile, envFile, wait } = options
-      if (from) return await initFromCompose(folder, from, options, terminal)
-      if (profile ?? envFile ?? wait)
-        throw new UsageError('--profile, --env-file and --wait need --from', 'name a Compose file')
+      const { client, from, profile, envFile, wait, connectOutside } = options
+      if (from) return await initFromCompose(folder, withOverride(from), options, terminal)
+      if (profile ?? envFile ?? wait ?? connectOutside)
+        throw new UsageError('--profile, --env-file, --connect-outside and --wait need --from', 'name a Compose file')
       const readSchema = (name: string): string => readFileSync(join(packageFolder(), 'schemas', name), 'utf8')
       writeNewFiles(folder, {
         [starterFiles.testnet]: renderStarterTestnet(client),
@@ -68,6 +70,13 @@ export function addInit(program: Command, terminal: Terminal): void {
       })
       terminal.out(describeNextSteps(folder, client, terminal.program))
     })
+}
+
+/** Adds the override file that a plain `docker compose up` would read beside a file with the default name. */
+function withOverride(files: string[]): string[] {
+  const [, stem] = /^(.*\bcompose)\.ya?ml$/.exec(files.length === 1 ? files[0]! : '') ?? []
+  const overrides = stem ? ['yaml', 'yml'].map(ending => `${stem}.override.${ending}`).filter(existsSync) : []
+  return [...files, ...overrides.slice(0, 1)]
 }
 
 async function initFromCompose(
@@ -83,6 +92,7 @@ async function initFromCompose(
     files: from.map(place),
     profiles: options.profile,
     envFiles: options.envFile?.map(place),
+    connectOutside: options.connectOutside,
   })
   const [progress, { stop, release }] = [stderrProgress(terminal.live), listenForInterrupts()]
   progress.line(`starting a copy of ${from.join(', ')}, to see what its services answer`)

@@ -42,6 +42,7 @@ export async function ensureImage(
   policy: 'Always' | 'IfNotPresent' | 'Never' = 'IfNotPresent',
   progress: (line: string) => void = () => {},
   abortSignal?: AbortSignal,
+  platform = '',
 ): Promise<EngineImage> {
   try {
     const present = policy === 'Always' ? undefined : await findImage(engine, name)
@@ -50,7 +51,7 @@ export async function ensureImage(
     progress(`pulling ${name}`)
     // Without a tag, the engine would pull all tags.
     const fromImage = /[:@][^/]*$/.test(name) ? name : `${name}:latest`
-    const options: object = { fromImage, abortSignal, authconfig: await findLogin(name, engine.env) }
+    const options: object = { fromImage, platform, abortSignal, authconfig: await findLogin(name, engine.env) }
     await followImageJob(await engine.docker.createImage(options), amount => progress(`pulling ${name}: ${amount}`))
     const pulled = await findImage(engine, name)
     if (pulled) return pulled

@@ -1,6 +1,6 @@
 // What the supervisor of a pod reads from its container, and leaves there.
 import type { ChildProcess } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
@@ -34,6 +34,18 @@ export const terminationLog = new Log({
 /** Returns how many processes of the container the kernel has killed for their memory; 0 where it does not say. */
 export const oomKills = (): number =>
   Number(/^oom_kill (\d+)$/m.exec(MEMORY_EVENTS.map(file => attempt(() => readFileSync(file))).join('\n'))?.[1] ?? 0)
+
+/** Deletes what was written to a mount after this time. It spares the mounts below, and what the user of this process may not delete. */
+export function emptyMount(folder: string, since: number): void {
+  for (const name of attempt(() => readdirSync(folder)) ?? [])
+    attempt(() => {
+      const path = join(folder, name)
+      const stats = lstatSync(path)
+      if (stats.dev !== lstatSync(folder).dev) return
+      if (stats.isDirectory()) emptyMount(path, since)
+      if (stats.ctimeMs >= since) (stats.isDirectory() ? rmdirSync : rmSync)(path)
+    })
+}
 
 /** Remembers until when a kill lasts, because another image or Kubernetes may replace the container meanwhile. */
 export const killFile = (dataDir: string) => valueFile(dataDir, 'killed-until', z.number())

@@ -7,6 +7,7 @@ import { z } from 'zod'
 import { fileLossSchema } from '../../api/host-faults.ts'
 import { hasFinishedTask, type ProcessExit } from '../../api/node-exit.ts'
 import {
+  entrypointSchema,
   MAX_POD_EXITS,
   POD_CALLS,
   type PodTrouble,
@@ -25,7 +26,7 @@ import { isUpgraded, routeUpgrades } from '../http/upgrade.ts'
 import { Log } from '../observe/log.ts'
 import { readinessOf } from '../readiness.ts'
 import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
-import { addressWaitFile, killFile, oomKills, terminationLog } from './container.ts'
+import { addressWaitFile, emptyMount, killFile, oomKills, terminationLog } from './container.ts'
 import { killDaemons } from './daemons.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
 import {
@@ -54,7 +55,7 @@ const settingsSchema = z.object({
   sharedPaths: z.array(z.string()).optional(),
   client: z
     .object({
-      entrypoint: z.object({ restarts: z.boolean(), mayFinish: z.boolean().optional() }),
+      entrypoint: entrypointSchema,
       startTimeoutMs: z.number(),
     })
     .partial()
@@ -94,16 +95,7 @@ const rootLog = new Log({ write: line => void process.stdout.write(line) })
 type PodNode = (dataDir: string) => Pick<ProcessSite, 'begin' | 'lastLines'>
 
 async function supervise(
-  {
-    name,
-    dataDir,
-    adminToken,
-    listen: { host, http },
-    client,
-
-    dataPaths,
-    sharedPaths,
-  }: z.infer<typeof settingsSchema>,
+  { name, dataDir, adminToken, listen: { host, http }, client, dataPaths, sharedPaths }: z.infer<typeof settingsSchema>,
   create: PodNode,
 ) {
   const { port, stopTimeoutMs, awaitsStart }: SupervisorTerms = JSON.parse(process.env[SUPERVISOR_VARIABLE] ?? '')
@@ -119,15 +111,16 @@ async function supervise(
   let failure: { readonly at: number; readonly reason: string | undefined } | undefined
   let requestedAt = 0
   let follower: { readonly rpc: RpcConnection<FollowerReports>; readonly isStarting: boolean } | undefined
-  const isFinished = () => client?.entrypoint?.mayFinish && hasFinishedTask(exits)
+  const { restarts = false, allowsExits, mayFinish, tmpfs = [] } = client?.entrypoint ?? {}
+  const isFinished = () => mayFinish && hasFinishedTask(exits)
 
   const node = new SupervisedProcess({
     dataDir,
     dataPaths,
     sharedPaths,
     awaitsPeers: () =>
-      client?.entrypoint?.restarts === true && Date.now() < startedAt + PEERS_START_WITHIN_MS + client.startTimeoutMs!,
-    isStarting: () => follower?.isStarting === true && !client?.entrypoint?.restarts,
+      restarts && (allowsExits || Date.now() < startedAt + PEERS_START_WITHIN_MS + client!.startTimeoutMs!),
+    isStarting: () => follower?.isStarting === true && !restarts,
     stopTimeoutMs,
     begin: build => {
       killed.remove()
@@ -138,6 +131,7 @@ async function supervise(
       // With cgroup v2 the kernel ends the whole container. Only then does Kubernetes report OOMKilled.
       if (oomKills() > oomKillsBefore) process.exit(EXIT_KILLED)
       killDaemons(dataDir)
+      for (const path of tmpfs) emptyMount(path, startedAt)
       const wait = waited.read()
       if (wait?.to === null) waited.write({ ...wait, to: Date.now() })
     },

@@ -116,7 +116,7 @@ export function guessTestnet(project: string, compose: object, probed: readonly 
           '  # chain: { promises: { finality: instant } }',
         ]
       : []),
-    '  groups:',
+    '  groups: # guessed: each node connects to all others; otherwise write `peers` or `network.topology`',
     ...groups,
     ...others.map(
       ({ service, ports }) =>

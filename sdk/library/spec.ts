@@ -75,6 +75,17 @@ export interface TestnetDocument {
        */
       envFiles?: string[]
       /**
+       * The services that may end or crash, such as a load tool or a periodic job. From 1 to 256 items.
+       *
+       * @minItems 1
+       * @maxItems 256
+       */
+      allowExits?: string[]
+      /**
+       * Lets all services reach your network and the internet.
+       */
+      connectOutside?: boolean
+      /**
        * Trellis fills this in: the services that are no nodes. At most 64 items.
        *
        * @maxItems 64
@@ -94,6 +105,10 @@ export interface TestnetDocument {
          * Whether its restart policy lets it end with exit code 0.
          */
         mayFinish: boolean
+        /**
+         * Whether `allowExits` names it.
+         */
+        allowsExits: boolean
         /**
          * Whether another container has the same network namespace.
          */

@@ -142,10 +142,11 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
   })
 
   test('stay as they are while `init --from` finds the roles in their file', async () => {
+    cli.file('compose.override.yml', 'services: { node2: { labels: { a: b } } }')
     const { stdout, stderr } = await cli.run('init', 'new', '--from', 'compose.yaml')
     expect(stdout, stderr).toContain('chaos run halves --on new/testnet.yaml')
     expect(cli.read('new/testnet.yaml')).toMatch(
-      /role: validator\n.*node0, node1 \], port: 26657[\s\S]*role: full\n.*node2/,
+      /compose\.override\.yml[\s\S]*role: validator\n.*node0, node1 \], port: 26657[\s\S]*role: full\n.*node2/,
     )
     expect(await states()).toEqual(untouched)
     expect((await cli.run('init', 'new', '--from', 'compose.yaml')).stderr).toContain('would overwrite')

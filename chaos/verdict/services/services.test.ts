@@ -232,17 +232,21 @@ test('faults on a service have their effect, and change no finding of the nodes'
   )
 })
 
-const unlisted = (neededBy: string[], mayFinish = false) =>
-  indexer(undefined, { hasProgress: false, hasCompare: false, neededBy, mayFinish })
-const finishes: RecordChange = run => {
-  run.services!.exits = [{ node: 'indexer', at: 30_000, code: 0, reason: 'ended with exit code 0' }]
-}
+const unlisted = (neededBy: string[], mayFinish = false, allowsExits = false) =>
+  indexer(undefined, { hasProgress: false, hasCompare: false, neededBy, mayFinish, allowsExits })
+const finishesAt = (at: number): RecordChange =>
+  all(downFrom(at), run => {
+    run.services!.exits = [{ node: 'indexer', at, code: 0, reason: 'ended with exit code 0' }]
+  })
 
 testFinding('service-indexer', [
-  ['a task that finishes', 'passed', 'finished with exit code 0', unlisted([], true), finishes, downFrom(30_000)],
+  ['a task that may end', 'passed', 'ended 1 time', unlisted([], true, true), finishesAt(30_000)],
+  ['a service that may crash', 'passed', 'allowExits', unlisted([], false, true), crashes],
+  ['another service that does so in a fault', 'missing-data', 'allowExits', unlisted([], true), finishesAt(30_000)],
+  ['one that does so before the faults', 'passed', 'finished with exit code 0', unlisted([], true), finishesAt(15_000)],
   ['a task that finished earlier', 'passed', 'before the run', unlisted([], true), downFrom(0)],
   ['a task that fails', 'proof', 'exit code 1', unlisted([], true), crashes],
-  ['exit code 0 under `restart: always`', 'proof', 'exit code 0', unlisted([]), finishes],
+  ['exit code 0 under `restart: always`', 'proof', 'exit code 0', unlisted([]), finishesAt(30_000)],
 ])
 
 const outage = anotherFault({ kind: 'kill' }, ['indexer'], 22_000, 26_000)

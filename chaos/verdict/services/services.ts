@@ -1,7 +1,7 @@
 // Findings: one for each service. It did not crash, it caught up after the heal, and its data agrees with that of its node.
 
 import { hasFinishedTask } from '../../../api/node-exit.ts'
-import { span } from '../../../foundation/format.ts'
+import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
 import { unseenWrites } from '../../faults/unseen-writes.ts'
@@ -35,10 +35,18 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
     remarks: remark ? [`the data of ${name} was not checked: ${remark}`] : [],
   })
   const exits = own.record.exits?.filter(({ node }) => node === name) ?? []
+  if (service.allowsExits) {
+    const text = `${name} ended ${plural(exits.length, 'time')}, which \`spec.compose.allowExits\` allows`
+    return { answers: faults ? [passes(text)] : [] }
+  }
   // A run begins without an answer of such a service only if it has finished.
   if (service.mayFinish && (exits.length > 0 ? hasFinishedTask(exits) : result([]).checked!.count === 0)) {
-    const when = exits.length > 0 ? moment(own, exits.at(-1)!.at) : 'before the run'
-    return { answers: faults ? [passes(`${name} finished with exit code 0 ${when}`)] : [] }
+    if (!faults) return { answers: [] }
+    const at = exits.at(-1)?.at
+    const text = `${name} finished with exit code 0 ${at === undefined ? 'before the run' : moment(own, at)}`
+    // A daemon that gives up because of a fault may end in the same way.
+    const doubt = `${text}, perhaps because of a fault; if it is meant to end, list it in \`spec.compose.allowExits\``
+    return { answers: [(at ?? 0) < faults.from ? passes(text) : doubts('missing-data', doubt)] }
   }
   if (!faults) return result([])
   const down = own.stopped.has(name) ? [name] : uses.every(node => stopped.has(node)) ? uses : []

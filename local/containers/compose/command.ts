@@ -10,11 +10,14 @@ const MAX_OUTPUT_BYTES = 64 << 20
 /** An error quotes so many lines of an output. */
 export const SHOWN_LINES = 12
 
+export const OUTSIDE_ADVICE = 'a service that needs the internet needs `spec.compose.connectOutside: true`'
+
 /** `spec.compose` with absolute paths. */
 export interface ComposeFiles {
   readonly files: readonly string[]
   readonly profiles?: readonly string[] | undefined
   readonly envFiles?: readonly string[] | undefined
+  readonly connectOutside?: boolean | undefined
 }
 
 export interface ComposeProject {
@@ -41,7 +44,7 @@ export async function readComposeProject(
     const run = (args: readonly string[], { derived, ...terms }: Parameters<ComposeProject['run']>[1] = {}) => {
       const source = derived ? ['--file', '-', '--project-name', derived.name] : original
       // Files write `${PWD}` for their own folder, in which people run Compose.
-      const all = { ...terms, env: { ...env, PWD: dirname(files[0]!), ...terms.env } }
+      const all = { ...terms, env: { ...env, ...terms.env, PWD: dirname(files[0]!) } }
       return output([...program, ...common, ...source, ...args], all, derived).catch(error => {
         terms.signal?.throwIfAborted()
         const lines = `${error.stderr || error.message}`.trim().split('\n').slice(-SHOWN_LINES)

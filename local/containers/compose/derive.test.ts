@@ -30,7 +30,7 @@ test.each([
   // The mounts of two services, what takes their place, what is copied, and which of them share their files.
   ['/p /p', 'data0 data0', '/p', 'a b'],
   ['/p/n /p/n2', 'data0 data1', '/p/n /p/n2', ''],
-  ['/p/n /p', 'data0/n data0', '/p', 'b'],
+  ['/p/n /p', 'data0/n data0', '/p', 'a b'],
   ['/p/a.json:ro /p', 'data0/a.json data0', '/p', ''],
   ['/p:ro /p/n', 'data0 data0/n', '/p', ''],
   ['/p/a.json /q:ro', 'data0/a.json /q', '/p/a.json', ''],
@@ -40,7 +40,7 @@ test.each([
   ['/run/user/1/p /run/udev', 'data0 /run/udev', '/run/user/1/p', ''],
   ['named named:ro', 'data0 data0', '', ''],
   ['theirs named', 'data0 data1', 'prod', ''],
-  ['bound /p/n', 'data0 data0/n', '/p', 'a'],
+  ['bound /p/n', 'data0 data0/n', '/p', 'a b'],
 ])('the mounts %s become %s', (given, places, copies, sharing) => {
   const [a, b] = given.split(' ').map(mounting)
   const { members, plan } = planOf({ a: a!, b: b! })
@@ -78,6 +78,18 @@ test('the derived project has nothing that another copy could have too, and keep
   })
 })
 
+test('only setup services reach the outside, unless the user allows it for all', () => {
+  const networks = { net: null }
+  const depends_on = { setup: { condition: 'service_completed_successfully' } }
+  const { model, plan } = planOf({ a: { networks, depends_on }, setup: { networks } })
+  const reaching = (connectOutside: boolean) => {
+    const derived = deriveProject(model, plan, { project: 'run', labels: {}, volumes: {}, connectOutside })
+    const isOpen = (name: string) => !Object.hasOwn(derived.networks![name]!, 'internal')
+    return Object.keys(derived.services).filter(key => Object.keys(derived.services[key]!.networks!).some(isOpen))
+  }
+  expect([reaching(false), reaching(true)]).toEqual([['setup'], ['a', 'setup']])
+})
+
 test('runs and dumps learn the secrets of the variables and commands', () => {
   const a = { command: ['--password', 'hunter2'], environment: { NODE_KEY: 'c0ffee12c0ffee34', MONIKER: 'a', B: null } }
   expect(secretsIn(projectSecrets({ name: 'p', services: { a } }))).toEqual(['hunter2', 'c0ffee12c0ffee34'])
@@ -94,10 +106,7 @@ test.each([
   [{ entrypoint: ['e'] }, { command: ['e'] }],
   [{ entrypoint: [], command: ['c'] }, { command: ['c'] }],
   [{ entrypoint: [''], command: ['c', ''] }, { command: ['c', ''] }],
-  [
-    { stop_signal: 'quit', stop_grace_period: '1m1.5s' },
-    { stopSignal: 'SIGQUIT', graceMs: 61_500 },
-  ],
+  [{ stop_signal: 'quit' }, { stopSignal: 'SIGQUIT' }],
 ])('the process of %j', (service, expected) => {
   expect(effectiveProcess(service, { Entrypoint: ['entry'], Cmd: ['cmd'], StopSignal: '2' })).toMatchObject(expected)
 })
@@ -118,6 +127,14 @@ function resolved(services: Services, nodes = ['a']) {
   return withComposeMembers(testnet, { name: 'p', services }).spec
 }
 
+test.each([
+  ['10s', undefined],
+  ['1m1.5s', '61.5s'],
+  ['1h', '240s'],
+])('a grace period of %s gives the nodes the `stopTimeout` %s', (stop_grace_period, stopTimeout) => {
+  expect(resolved({ a: { stop_grace_period } }).groups[0]!.client!.exec!.stopTimeout).toBe(stopTimeout)
+})
+
 test('finds the nodes, and which other services they need', () => {
   const depends_on = { setup: { condition: 'service_completed_successfully' }, db: { condition: 'service_started' } }
   const node = { scale: 2, depends_on, command: ['all', '--engine=http://el:8551'] }
@@ -136,6 +153,9 @@ test.each<[Services, string, string[]?]>([
   [{ b: {} }, 'keeps no service a running'],
   [{ a: { network_mode: 'host' } }, 'those of the whole machine'],
   [{ a: {}, b: mounting('/var/run/docker.sock:ro') }, "b has the engine's socket"],
+  [{ a: { network_mode: 'bridge' } }, 'a network of your own containers'],
+  [{ a: { pre_stop: [{ command: 'flush' }] } }, 'has `pre_stop`'],
+  [{ a: { stop_signal: 'SIGWINCH' } }, 'cannot send'],
   [{ a: { volumes_from: ['container:x'] } }, 'no part of the project'],
   [{ a: {}, b: { network_mode: 'service:a' } }, 'no fault could part them', ['a', 'b']],
   [{ a: { command: ['host.docker.internal:9'], ports: [{ target: 1, published: '9' }] } }, 'publishes no ports'],

@@ -10,9 +10,14 @@ const DROPPED = [
   ...['profiles', 'scale', 'volumes_from', 'build', 'develop', 'extends', 'env_file'],
 ]
 
+/** Setup services also join this network, through which they can download what they need. */
+const OUTSIDE = 'trellis-outside'
+
 export interface RunPlace {
   readonly project: string
   readonly labels: Readonly<Record<string, string>>
+  /** Without it, a copy of a validator cannot reach the user's real network, where it would sign with the same key. */
+  readonly connectOutside?: boolean | undefined
   /** Our volumes by their keys, as the engine describes them. */
   readonly volumes: Readonly<Record<string, { readonly Name: string; readonly Mountpoint?: string }>>
 }
@@ -24,10 +29,11 @@ const mapValues = <A, B>(all: Readonly<Record<string, A>>, map: (value: A) => B)
 export function deriveProject(
   model: ComposeModel,
   plan: MountPlan,
-  { project, labels, volumes }: RunPlace,
+  { project, labels, volumes, connectOutside }: RunPlace,
   change: (member: ComposeMember, service: ComposeService) => ComposeService = (_, service) => service,
 ): ComposeModel {
   const members = [...plan.mounts.keys()]
+  const outsideOf = (needs: boolean, value: object) => needs && !connectOutside && { [OUTSIDE]: value }
 
   function mountOf({ place, ...mount }: PlannedMount): ComposeMount {
     if (place === undefined) return mount
@@ -48,7 +54,10 @@ export function deriveProject(
       ...{ image, pull_policy: 'never', labels: { ...written.labels, ...labels } },
       ...(deploy && { deploy: { ...deploy, replicas: 1 } }),
       ...(networks && {
-        networks: mapValues(networks, it => ({ ...it, aliases: [...new Set([...(it?.aliases ?? []), ...hostNames])] })),
+        networks: {
+          ...mapValues(networks, it => ({ ...it, aliases: [...new Set([...(it?.aliases ?? []), ...hostNames])] })),
+          ...outsideOf(member.isSetup, {}),
+        },
       }),
       depends_on: Object.fromEntries(needed.map(({ key, service }) => [key, depends_on[service]!])),
       volumes: plan.mounts.get(member)!.map(mountOf),
@@ -59,10 +68,16 @@ export function deriveProject(
     ...model,
     name: project,
     services: Object.fromEntries(members.map(member => [member.key, change(member, serviceOf(member))])),
-    networks: mapValues(model.networks ?? {}, ({ name: _, external: _external, ...network }) => {
-      const { 'com.docker.network.bridge.name': _bridge, ...driver_opts } = network.driver_opts ?? {}
-      return { ...network, driver_opts, labels }
-    }),
+    networks: {
+      ...mapValues(model.networks ?? {}, ({ name: _, external: _external, ...network }) => {
+        const { 'com.docker.network.bridge.name': _bridge, ...driver_opts } = network.driver_opts ?? {}
+        return { ...network, driver_opts, labels, ...(!connectOutside && { internal: true }) }
+      }),
+      ...outsideOf(
+        members.some(({ isSetup }) => isSetup),
+        { labels },
+      ),
+    },
     volumes: mapValues(volumes, ({ Name }) => ({ name: Name, external: true })),
   }
 }

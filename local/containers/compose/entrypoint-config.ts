@@ -17,13 +17,14 @@ interface WrittenEntrypoint
   readonly stopTimeoutMs: number
   /** Whether it has a restart policy. */
   readonly restarts: boolean
+  readonly tmpfs: readonly string[]
   /** The IP address of each node, as far as they are known. */
   readonly hosts?: Readonly<Record<string, string>> | undefined
 }
 
 /** A running sidecar takes over the identities, weights and addresses of a later result. */
 export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntrypoint): SidecarConfig {
-  const { command, observed, stopSignal, stopTimeoutMs, restarts, hosts, ...place } = written
+  const { command, observed, stopSignal, stopTimeoutMs, restarts, tmpfs, hosts, ...place } = written
   const { name, listen } = place
   const { genesis, nodes, services = [], watchWrites } = testnet
   const {
@@ -35,7 +36,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
   const { exec, dataPaths = [] } = nodes.find(it => it.name === name)?.client?.settings ?? {}
   const alarms = alarmSettingsOf(exec)
   const { stored, cleanExitCodes, keep = [] } = exec ?? {}
-  const { mayFinish = !observed } = services.find(it => it.name === name)?.settings ?? {}
+  const { mayFinish = !observed, allowsExits } = services.find(it => it.name === name)?.settings ?? {}
   const index = nodes.find(it => it.name === name)?.index
   const filled = (text: string): string => text.replaceAll('{name}', name).replaceAll('{index}', `${index}`)
   const url = observed && new URL(observed.speaks!.url!)
@@ -49,7 +50,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
       ...{ name: 'exec', ...timeoutsOf(exec), ...observed },
       ...{ command, stopSignal, stopTimeoutMs, alarms, cleanExitCodes, stored: stored?.map(filled) },
       ...{
-        entrypoint: { restarts, mayFinish },
+        entrypoint: { restarts, allowsExits, mayFinish, tmpfs },
         env: {},
         files: {},
         initial: {},

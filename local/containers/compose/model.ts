@@ -3,6 +3,7 @@
 import { secretsIn } from '../../../foundation/secret-fields.ts'
 import { compareNaturally, nodeNameFor } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
+import { containerStopSignal } from '../inspected.ts'
 
 export interface ComposeMount {
   readonly type: string
@@ -38,6 +39,7 @@ export interface ComposeService {
     readonly restart_policy?: { readonly condition?: string }
   }
   readonly restart?: string
+  readonly platform?: string
   readonly stop_signal?: string
   readonly stop_grace_period?: string
 }
@@ -94,6 +96,17 @@ export function restartPolicyOf({ restart = 'no', deploy }: ComposeService): 'no
   return policy.startsWith('no') ? 'no' : policy.startsWith('on-failure') ? 'on-failure' : 'always'
 }
 
+const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
+
+/** Returns 0 for a service that sets none. */
+export const gracePeriodMs = ({ stop_grace_period: grace = '' }: ComposeService): number =>
+  grace.matchAll(/([\d.]+)(ms|[hms])/g).reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_MS[unit!]!, 0)
+
+export const tmpfsPaths = ({ tmpfs = [], volumes = [] }: ComposeService): string[] => [
+  ...tmpfs.map(each => each.split(':')[0]!),
+  ...volumes.flatMap(({ type, target }) => (type === 'tmpfs' ? target : [])),
+]
+
 /** No member gets the name of a group. @throws LocalError when a service cannot run apart from the user's own containers */
 export function composeMembers(
   model: ComposeModel,
@@ -136,7 +149,7 @@ export const unfitService = (service: string, why: string): LocalError =>
   )
 
 function whyNotApart(service: ComposeService, { services, networks = {} }: ComposeModel): string | undefined {
-  const { network_mode: mode = '', pid, volumes_from = [], provider } = service
+  const { network_mode: mode = '', pid, volumes_from = [], provider, stop_signal: signal } = service
   if (mode === 'host') return 'has `network_mode: host`, so its ports and faults would be those of the whole machine'
   if (pid) return `has \`pid: ${pid}\`, so its faults could hit the processes of others`
   if (provider) return 'has a `provider`, which acts outside of the engine'
@@ -147,6 +160,11 @@ function whyNotApart(service: ComposeService, { services, networks = {} }: Compo
     return "has the engine's socket, so it could change your containers, or start some that no fault reaches"
   const foreign = [mode, ...volumes_from].find(each => each.startsWith('container:'))
   if (foreign) return `uses \`${foreign}\`, which is no part of the project`
+  if (!/^(|none|service:.*)$/.test(mode))
+    return `has \`network_mode: ${mode}\`, which is a network of your own containers`
+  const hook = ['post_start', 'pre_stop'].find(field => service[field])
+  if (hook) return `has \`${hook}\`, which Trellis would not run when it restarts the program`
+  if (signal && !containerStopSignal(signal)) return `has \`stop_signal: ${signal}\`, which Trellis cannot send`
   for (const [name, joined] of Object.entries(service.networks ?? {})) {
     const { external, driver = 'bridge' } = networks[name] ?? {}
     if (driver !== 'bridge') return `is in the ${driver} network ${name}, of which Trellis cannot make a private copy`

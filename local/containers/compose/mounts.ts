@@ -1,6 +1,6 @@
 // Gives a run fresh data: decides which volume of ours takes the place of each mount that a service could write. Pure.
 import { posix } from 'node:path'
-import { type ComposeMember, type ComposeModel, type ComposeMount, unfitService } from './model.ts'
+import { type ComposeMember, type ComposeModel, type ComposeMount, tmpfsPaths, unfitService } from './model.ts'
 
 /** These belong to the engine's machine, and hold no data of the project. */
 const SYSTEM_PATH =
@@ -34,8 +34,8 @@ export function planMounts(
   imageVolumes: (member: ComposeMember) => readonly string[] = () => [],
 ) {
   function mountsOf(member: ComposeMember): ComposeMount[] {
-    const { volumes = [], volumes_from = [], tmpfs = [] } = member.written
-    const declared = imageVolumes(member).filter(path => !tmpfs.some(each => each.split(':')[0] === path))
+    const { volumes = [], volumes_from = [] } = member.written
+    const declared = imageVolumes(member).filter(path => !tmpfsPaths(member.written).includes(path))
     const inherited = volumes_from.flatMap(entry => {
       const [service, mode] = entry.split(':')
       const theirs = members.filter(({ key }) => key === service).flatMap(mountsOf)
@@ -97,7 +97,7 @@ export function writablePaths({ mounts }: MountPlan, member: ComposeMember, name
   const writable = (each: ComposeMember) => mounts.get(each)!.filter(({ place, read_only }) => place && !read_only)
   const others = [...mounts.keys()].filter(each => each !== member && !each.isSetup).flatMap(writable)
   const { own = [], shared = [] } = Object.groupBy(writable(member), ({ place }) =>
-    others.some(other => contains(place!, other.place!)) ? 'shared' : 'own',
+    others.some(other => overlap(place!, other.place!)) ? 'shared' : 'own',
   )
   const exposed = kept.find(({ target }) => named.some(path => overlap(path, target)))
   if (exposed)

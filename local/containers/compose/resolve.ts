@@ -8,7 +8,15 @@ import { withSelected } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
 import { readComposeProject } from './command.ts'
 import { bindSourceAt } from './data.ts'
-import { type ComposeModel, composeMembers, fixedSubnets, needsMember, restartPolicyOf, unfitService } from './model.ts'
+import {
+  type ComposeModel,
+  composeMembers,
+  fixedSubnets,
+  gracePeriodMs,
+  needsMember,
+  restartPolicyOf,
+  unfitService,
+} from './model.ts'
 import { planMounts } from './mounts.ts'
 
 /** `file` is that of the Testnet. @throws LocalError */
@@ -23,14 +31,16 @@ export function withComposeMembers(testnet: Testnet, model: ComposeModel): Testn
   const { groups, compose } = testnet.spec
   const members = composeMembers(model, groups).filter(({ isSetup }) => !isSetup)
   const known = [...new Set(members.map(({ service }) => service))]
-  const found = groups.map(({ containers }, index) =>
-    containers!.services!.flatMap(wanted => {
+  const named = (path: string, services: readonly string[] = []) =>
+    services.flatMap(wanted => {
       if (known.includes(wanted)) return members.filter(({ service }) => service === wanted)
-      const message = `spec.groups[${index}].containers.services: the project keeps no service ${wanted} running`
       const fix = `${didYouMean(wanted, known) ?? `write one of ${known.join(', ')}`} (\`spec.compose.profiles\` enables more)`
-      throw new LocalError('not-found', message, fix)
-    }),
+      throw new LocalError('not-found', `${path}: the project keeps no service ${wanted} running`, fix)
+    })
+  const found = groups.map(({ containers }, at) =>
+    named(`spec.groups[${at}].containers.services`, containers!.services),
   )
+  const exiting = named('spec.compose.allowExits', compose!.allowExits)
   const nodes = found.flat()
   for (const [first, second] of Map.groupBy(new Set(nodes), ({ namespace }) => namespace).values())
     if (second)
@@ -41,13 +51,21 @@ export function withComposeMembers(testnet: Testnet, model: ComposeModel): Testn
       const beside = members.filter(other => other !== member && other.namespace === member.namespace)
       const neededBy = nodes.filter(node => needsMember(node, member)).map(({ name }) => name)
       const mayFinish = restartPolicyOf(member.written) !== 'always'
-      return { name: member.name, neededBy, mayFinish, sharesNetwork: beside.length > 0 }
+      return {
+        name: member.name,
+        neededBy,
+        mayFinish,
+        allowsExits: exiting.includes(member),
+        sharesNetwork: beside.length > 0,
+      }
     })
   if (others.length > MAX_COMPOSE_SERVICES)
     throw unfitService(others.at(-1)!.name, `is one of more than ${MAX_COMPOSE_SERVICES} that are no nodes`)
   const subnets = fixedSubnets(model)
   const spec = { ...testnet.spec, compose: { ...compose!, others, ...(subnets.length > 0 && { subnets }) } }
-  const sources = found.map(own => own.map(({ name, key }) => ({ name, source: key })))
+  const sources = found.map(own =>
+    own.map(({ name, key, written }) => ({ name, source: key, graceMs: gracePeriodMs(written) })),
+  )
   const selected = withSelected({ ...testnet, spec }, new Map(groups.map(({ name }, index) => [name, sources[index]!])))
   if ('value' in selected) return selected.value
   const { path, message, fix } = selected.violations[0]!

@@ -26,10 +26,18 @@ import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { toolkitHasTracer } from '../toolkit.ts'
-import { SHOWN_LINES } from './command.ts'
+import { OUTSIDE_ADVICE, SHOWN_LINES } from './command.ts'
 import { deriveProject } from './derive.ts'
 import { entrypointConfig } from './entrypoint-config.ts'
-import { type ComposeMember, type ComposeModel, composeMembers, projectSecrets, restartPolicyOf } from './model.ts'
+import {
+  type ComposeMember,
+  type ComposeModel,
+  composeMembers,
+  gracePeriodMs,
+  projectSecrets,
+  restartPolicyOf,
+  tmpfsPaths,
+} from './model.ts'
 import { writablePaths } from './mounts.ts'
 import { composeProjectOf } from './resolve.ts'
 import { prepareProject } from './start.ts'
@@ -72,9 +80,9 @@ export function composeSite(options: SiteOptions): NodeSite {
   function processOf({ name, written, image: own }: ComposeMember) {
     const { image = own, args = written.command ?? null } = builds.get(name) ?? {}
     const { Config } = project.images.get(image)!
-    const { command, stopSignal, graceMs = 0 } = effectiveProcess({ ...written, command: args }, Config)
+    const { command, stopSignal } = effectiveProcess({ ...written, command: args }, Config)
     const { exec } = nodeOf(name)?.client?.settings ?? {}
-    const stopTimeoutMs = Math.max(timeoutsOf(exec).stopTimeoutMs, exec?.stopTimeout ? 0 : graceMs)
+    const stopTimeoutMs = Math.max(timeoutsOf(exec).stopTimeoutMs, nodeOf(name) ? 0 : gracePeriodMs(written))
     return { image, Config, start: { command, stopSignal: exec?.stopSignal ?? stopSignal, stopTimeoutMs } }
   }
 
@@ -119,6 +127,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         },
         observed: observers.find(each => each.name === name)?.client,
         restarts: restartPolicyOf(member.written) !== 'no',
+        tmpfs: tmpfsPaths(member.written),
       })
       const content = JSON.stringify(config)
       mkdirSync(nodeFolder(folder, name), { recursive: true, mode: 0o700 })
@@ -149,7 +158,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         if (!failed && found?.state !== 'unable' && Date.now() < began + readyTimeoutMs(testnet)) continue
         const reason = handles.get(name)!.status.reason ?? found?.reason ?? found?.waitsFor ?? 'it does not answer'
         const fix = failed
-          ? 'see whether Compose alone can run it'
+          ? `see whether Compose alone can run it; ${OUTSIDE_ADVICE}`
           : 'check `containers.port` and `client.exec`, or raise its `startTimeout`'
         throw new LocalError(
           'node-failed',
@@ -176,7 +185,12 @@ export function composeSite(options: SiteOptions): NodeSite {
         'the services of the Compose project have changed since it was read',
         'run it again',
       )
-    project = await prepareProject(session.engine, read, members, { labels: session.labels, signal, progress: warn })
+    project = await prepareProject(session.engine, read, members, {
+      labels: session.labels,
+      connectOutside: testnet.spec.compose!.connectOutside,
+      signal,
+      progress: warn,
+    })
     await project.putState([
       ...record.nodes.map(({ name }) => ({ path: name, mode: 0o777 })),
       ...scripts.map(({ path, text = '', executable }) => ({

@@ -8,9 +8,9 @@ import { ownedLabels } from '../labels.ts'
 import { ensureImage, findImage } from '../pull.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { toolkitImage } from '../toolkit.ts'
-import { type ComposeFiles, type ComposeProject, readComposeProject, SHOWN_LINES } from './command.ts'
+import { type ComposeFiles, type ComposeProject, OUTSIDE_ADVICE, readComposeProject, SHOWN_LINES } from './command.ts'
 import { bindSourceAt, createFreshData } from './data.ts'
-import { deriveProject } from './derive.ts'
+import { deriveProject, type RunPlace } from './derive.ts'
 import { type ComposeMember, type ComposeModel, composeMembers, fixedSubnets } from './model.ts'
 import { planMounts } from './mounts.ts'
 
@@ -26,22 +26,28 @@ export async function prepareProject(
   engine: Engine,
   { model, run }: ComposeProject,
   members: readonly ComposeMember[],
-  { labels, signal, progress }: StartTerms & { readonly labels: Record<string, string> },
+  { labels, connectOutside, signal, progress }: StartTerms & Pick<RunPlace, 'labels' | 'connectOutside'>,
 ) {
   const { docker, env } = engine
   const byImage = Map.groupBy(members, ({ image }) => image)
+  const pull = ({ image, written: { pull_policy, platform } }: ComposeMember) => {
+    const policy = ({ always: 'Always', never: 'Never' } as const)[`${pull_policy}`]
+    return ensureImage(engine, image, policy, progress, signal, platform)
+  }
   const unbuilt: string[] = []
-  for (const { service, image, written } of byImage
-    .values()
-    .flatMap(all => all.filter(it => it.written.build).slice(0, 1)))
-    if (written.pull_policy === 'build' || !(await findImage(engine, image))) unbuilt.push(service)
+  for (const member of byImage.values().flatMap(all => all.filter(it => it.written.build).slice(0, 1))) {
+    const { service, image, written } = member
+    // Compose builds an image with a name only if it cannot pull it.
+    const find = () => (written.image ? pull(member).catch(() => undefined) : findImage(engine, image))
+    if (written.pull_policy === 'build' || !(await find())) unbuilt.push(service)
+  }
   if (unbuilt.length > 0) {
     progress(`building ${unbuilt.join(', ')}`)
     await run(['build', ...unbuilt], { env, signal })
   }
-  const pulled = byImage.entries().map(async ([image, [first]]) => {
-    const policy = ({ always: 'Always', never: 'Never' } as const)[`${first!.written.pull_policy}`]
-    return [image, await ensureImage(engine, image, policy, progress, signal)] as const
+  const pulled = byImage.entries().map(async ([image, all]) => {
+    const found = all.some(({ written }) => written.build) ? ensureImage(engine, image, 'Never') : pull(all[0]!)
+    return [image, await found] as const
   })
   const images = new Map(await Promise.all(pulled))
   const plan = planMounts(model, members, bindSourceAt, ({ image }) =>
@@ -67,7 +73,12 @@ export async function prepareProject(
     const log = failed && (await docker.getContainer(failed.Id).logs({ stdout: true, stderr: true, tail: SHOWN_LINES }))
     // The engine begins each line with a header of eight bytes.
     const text = stripVTControlCharacters(`${log ?? ''}`.replace(/.\0\0\0..../gs, ''))
-    throw new LocalError('node-failed', error.message, error.fix, text.split('\n').filter(Boolean))
+    throw new LocalError(
+      'node-failed',
+      error.message,
+      `${error.fix}; ${OUTSIDE_ADVICE}`,
+      text.split('\n').filter(Boolean),
+    )
   }
 
   /** Runs `compose up`, and returns the ids of all containers by the keys of their members. @throws LocalError */
@@ -75,7 +86,7 @@ export async function prepareProject(
     await run(['up', ...args], { derived, env, signal }).catch(explain)
     return new Map((await list()).map(({ Id, Labels }) => [Labels[SERVICE_LABEL]!, Id]))
   }
-  return { images, plan, place: { project, labels, volumes }, putState, up }
+  return { images, plan, place: { project, labels, volumes, connectOutside }, putState, up }
 }
 
 /** Starts a project without supervisors, and tracks the containers for whose end no other waits. @throws LocalError */
@@ -89,6 +100,7 @@ export async function tryProject(files: ComposeFiles, terms: StartTerms & { read
     const { plan, place, up } = await prepareProject(engine, project, members, {
       ...terms,
       labels: ownedLabels(owner, testnet),
+      connectOutside: files.connectOutside,
     })
     const ids = await up(deriveProject(project.model, plan, place), ['--detach'])
     const containers = members

@@ -11,19 +11,17 @@ import type { ComposeService } from './model.ts'
 export const STATE_MOUNT = '/opt/trellis-state'
 /** A limit of the memory is raised by this for the supervisor. */
 const SUPERVISOR_BYTES = 128 << 20
-const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
 
 type ImageConfig = Partial<ImageInspectInfo['Config']> & { readonly StopSignal?: string }
 
 /** Returns what the engine would run, and how it would stop that. An entrypoint in the file drops the image's command. */
 export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, StopSignal }: ImageConfig) {
-  const { entrypoint, command, stop_signal: signal = StopSignal, stop_grace_period: grace } = service
+  const { entrypoint, command, stop_signal: signal = StopSignal } = service
   const program = [entrypoint ?? Entrypoint ?? []].flat().filter((word, index) => word || index > 0)
   const args = command?.length ? command : entrypoint?.length ? [] : (Cmd ?? [])
   return {
     command: [...program, ...args],
     stopSignal: containerStopSignal(signal),
-    graceMs: grace?.matchAll(/([\d.]+)(ms|[hms])/g).reduce((sum, [, n, unit]) => sum + Number(n) * UNIT_MS[unit!]!, 0),
   }
 }
 

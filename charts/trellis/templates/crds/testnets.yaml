@@ -142,6 +142,19 @@ spec:
                         minLength: 1
                         maxLength: 1024
                       x-kubernetes-list-type: atomic
+                    allowExits:
+                      description: The services that may end or crash, such as a load tool or a periodic job. From 1 to 256 items.
+                      minItems: 1
+                      maxItems: 256
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    connectOutside:
+                      description: Lets all services reach your network and the internet.
+                      type: boolean
                     others:
                       description: "Trellis fills this in: the services that are no nodes. At most 64 items."
                       maxItems: 64
@@ -164,6 +177,9 @@ spec:
                           mayFinish:
                             type: boolean
                             description: Whether its restart policy lets it end with exit code 0.
+                          allowsExits:
+                            type: boolean
+                            description: Whether `allowExits` names it.
                           sharesNetwork:
                             type: boolean
                             description: Whether another container has the same network namespace.
@@ -171,6 +187,7 @@ spec:
                           - name
                           - neededBy
                           - mayFinish
+                          - allowsExits
                           - sharesNetwork
                       x-kubernetes-list-type: atomic
                     subnets:
