@@ -46,11 +46,12 @@ export class ContainerSignals {
       this.renew(uid, run, leaseMs)
       return { ...report, runningThreads: await this.#freeze(uid, id) }
     }
-    const isHandled = catches(pids[0]!, signal)
-    const sent = (signal === 'SIGKILL' ? pids : belowShells(pids[0]!, pids, signal)).map(pid => sendSignal(pid, signal))
+    const targets = signal === 'SIGKILL' ? pids : belowShells(pids[0]!, pids, signal)
+    const receivers = targets.filter(pid => !discards(pid, signal))
+    const sent = targets.map(pid => sendSignal(pid, signal))
     this.thaw(uid, run)
     if (!sent.includes(true)) throw new HttpError('forbidden', `the machine does not let the net agent send ${signal}`)
-    return { ...report, isHandled }
+    return { ...report, receivers }
   }
 
   /** Returns whether the pod was still frozen for this run. */
@@ -110,12 +111,23 @@ export class ContainerSignals {
 
 const fieldOf = (text: string, name: string): string => new RegExp(`^${name}:\\s*(\\S+)`, 'm').exec(text)?.[1] ?? '0'
 const statusOf = (pid: number, name: string): string => fieldOf(readProcFile(pid, 'status'), name)
-const catches = (pid: number, signal: NodeJS.Signals): boolean =>
-  ((BigInt(`0x${statusOf(pid, 'SigCgt')}`) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n
+const isIn = (mask: 'SigCgt' | 'SigBlk', pid: number, signal: NodeJS.Signals): boolean =>
+  ((BigInt(`0x${statusOf(pid, mask)}`) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n
+
+/**
+ * Tells whether the kernel discards the signal, which it does for the first process of a namespace that does not expect it
+ * (pid_namespaces(7)). While a process waits in sigtimedwait, as tini does, its status does not show what it has blocked.
+ */
+export const discards = (pid: number, signal: NodeJS.Signals): boolean =>
+  signal !== 'SIGKILL' &&
+  /^NSpid:.*\s1$/m.test(readProcFile(pid, 'status')) &&
+  !isIn('SigCgt', pid, signal) &&
+  !isIn('SigBlk', pid, signal) &&
+  !readProcFile(pid, 'wchan').includes('sigtimedwait')
 
 /** Returns the process, or its children if it is a shell without a trap, which would not pass the signal on. */
 function belowShells(pid: number, all: readonly number[], signal: NodeJS.Signals): number[] {
-  const isDeaf = /^([^\0]*\/)?(a|ba|da)?sh\0/.test(readProcFile(pid, 'cmdline')) && !catches(pid, signal)
+  const isDeaf = /^([^\0]*\/)?(a|ba|da)?sh\0/.test(readProcFile(pid, 'cmdline')) && !isIn('SigCgt', pid, signal)
   const children = isDeaf ? all.filter(other => Number(statusOf(other, 'PPid')) === pid) : []
   return children.length > 0 ? children.flatMap(child => belowShells(child, all, signal)) : [pid]
 }

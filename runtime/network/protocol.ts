@@ -87,8 +87,8 @@ export interface ContainerReport {
   readonly writesTo: readonly string[]
   /** How many threads SIGSTOP did not stop. */
   readonly runningThreads?: number
-  /** Whether the first process has a handler for the signal. */
-  readonly isHandled?: boolean
+  /** The pids of the processes that got the signal, without those for which the kernel discards it. */
+  readonly receivers?: readonly number[]
 }
 
 /** A pod in the caller's namespace. */

@@ -85,7 +85,7 @@ export function selectedLifecycle({ pods, clientOf, deletePod, stop, signal }: S
     const asked: AskedEnd = { id, at: interruption.from, sent: [first], interruption }
     if (first === 'SIGKILL') asked.remark = ', after it was frozen for the duration of the fault'
     pods.asked.set(node, asked)
-    const { processes, isHandled } = await send(node, id, first).catch(async error => {
+    const { processes, receivers = [] } = await send(node, id, first).catch(async error => {
       takeBack()
       await thaw(node).catch(() => {})
       throw error
@@ -103,10 +103,13 @@ export function selectedLifecycle({ pods, clientOf, deletePod, stop, signal }: S
         pods.groupOf(node).client?.exec ?? {}
       await until(() => runningId(node) !== id, milliseconds(stopTimeout))
       if (runningId(node) === id && !stop.aborted) {
-        // The kernel discards a signal to the first process of a container that has no handler. Elsewhere it would have ended it.
-        asked.sent = isHandled ? [first, 'SIGKILL'] : ['SIGKILL']
-        if (!isHandled) asked.remark = `, because the first process of its container has no handler for ${first}`
-        await send(node, id, 'SIGKILL')
+        asked.sent = [first, 'SIGKILL']
+        const { receivers: killed = receivers } = await send(node, id, 'SIGKILL')
+        // The client hangs only if it got the signal and still ran. A shell may have outlived it, or started another.
+        if (!killed.some(pid => receivers.includes(pid))) {
+          asked.sent = ['SIGKILL']
+          asked.remark = `, because the first process of its container has no handler for ${first}`
+        }
       }
     }
     await untilStarted(node)
