@@ -17,6 +17,7 @@ import { inUrl, type NodePods, type OnPodLeaving, PodAddresses, podAddressOf } f
 import { type ContainerEnd, newEndsOf, PodHistory, reasonAt } from '../pod-history.ts'
 import { PodImages } from '../pod-images.ts'
 import { InvalidInputError, type RunInput } from '../stored.ts'
+import { OtherContainers } from './other-containers.ts'
 import { asNodePod, dataAfter, isBehind, isOutsideEnd } from './pod-facts.ts'
 import type { ServiceRoute } from './service-links.ts'
 
@@ -59,6 +60,7 @@ export class SelectedPods implements NodePods {
   /** By node, why the kubelet is ending its container. */
   readonly #killings = new Map<string, Interruption['reasons'][number]>()
   readonly #unready = new Map<string, Interruption>()
+  readonly #others = new OtherContainers()
   #members: readonly PodMember[]
   #services: readonly Service[] = []
   #explained: Promise<unknown> = Promise.resolve()
@@ -194,6 +196,7 @@ export class SelectedPods implements NodePods {
       if (before && next !== pod && next) this.history.see(node, view(next), now)
       this.history.see(node, pod && view(pod), now)
       if (pod) this.images.note(node, view(pod))
+      for (const each of pod ? this.#others.see(node, this.#nameIn(node, pod), before, pod, now) : []) this.#note(each)
       if (before && before.metadata.uid !== pod?.metadata.uid) {
         this.#options.onLeaving?.(node, before, this.#nameIn(node))
         this.#killings.delete(node)

@@ -1,0 +1,36 @@
+// Notes when another container of a selected pod does not run, because the node may depend on it. Pure.
+import type { Interruption } from '../../../chaos/journal/record.ts'
+import type { Pod } from '../../runtime/resource.ts'
+import { type ContainerStatus, containersOf } from '../../testnet/pods.ts'
+import { reasonAt } from '../pod-history.ts'
+
+const lastEndOf = (status: ContainerStatus | undefined) => status?.state?.terminated ?? status?.lastState?.terminated
+
+export class OtherContainers {
+  /** By node and container. */
+  readonly #open = new Map<string, Interruption>()
+
+  /** Takes a change of the node's live pod, and returns the interruptions that begin. Each lasts until its container runs. */
+  see(node: string, own: string | undefined, before: Pod | undefined, pod: Pod, now: number): Interruption[] {
+    const earlier = before?.metadata.uid === pod.metadata.uid ? containersOf(before!) : undefined
+    const isSetup = (name: string) => pod.spec?.initContainers?.some(it => it.name === name && !it.restartPolicy)
+    return containersOf(pod).flatMap(status => {
+      const [{ name, state }, end, key] = [status, lastEndOf(status), `${node} ${status.name}`]
+      if (name === own || isSetup(name)) return []
+      const isNew = earlier && end?.containerID !== lastEndOf(earlier.find(it => it.name === name))?.containerID
+      const begun: Interruption[] = []
+      if (end && (isNew || state?.waiting) && !this.#open.has(key)) {
+        const from = (isNew && Math.min(now, Date.parse(end.finishedAt ?? ''))) || now
+        const reason = reasonAt(from, end.reason ?? 'Unknown', `container ${name} ended with exit code ${end.exitCode}`)
+        begun.push({ node, from, to: null, takes: 'process', isRunning: true, reasons: [reason] })
+        this.#open.set(key, begun[0]!)
+      }
+      const open = this.#open.get(key)
+      if (open && state?.running) {
+        open.to = now
+        this.#open.delete(key)
+      }
+      return begun
+    })
+  }
+}
