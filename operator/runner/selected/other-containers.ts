@@ -7,6 +7,8 @@ import { reasonAt } from '../pod-history.ts'
 const lastEndOf = (status: ContainerStatus | undefined) => status?.state?.terminated ?? status?.lastState?.terminated
 
 export class OtherContainers {
+  /** By the uid of a pod and the name of a container, why the kubelet is ending that container. */
+  readonly killings = new Map<string, Interruption['reasons'][number]>()
   /** By node and container. */
   readonly #open = new Map<string, Interruption>()
 
@@ -22,7 +24,10 @@ export class OtherContainers {
       if (end && (isNew || state?.waiting) && !this.#open.has(key)) {
         const from = (isNew && Math.min(now, Date.parse(end.finishedAt ?? ''))) || now
         const reason = reasonAt(from, end.reason ?? 'Unknown', `container ${name} ended with exit code ${end.exitCode}`)
-        begun.push({ node, from, to: null, takes: 'process', isRunning: true, reasons: [reason] })
+        const killing = this.killings.get(`${pod.metadata.uid} ${name}`)
+        this.killings.delete(`${pod.metadata.uid} ${name}`)
+        const reasons = killing ? [killing, reason] : [reason]
+        begun.push({ node, from: reasons[0]!.at, to: null, takes: 'process', isRunning: true, reasons })
         this.#open.set(key, begun[0]!)
       }
       const open = this.#open.get(key)

@@ -83,8 +83,13 @@ export class SelectedPods implements NodePods {
       selection: { namespace, fieldSelector: 'reason=Killing' },
       onChange: ({ kind, object: { regarding, note } }) => {
         const node = this.#members.find(({ uid }) => uid === regarding?.uid)?.name
-        if (node && kind !== 'deleted' && events.hasSynced && regarding?.fieldPath?.includes(`{${this.#nameIn(node)}}`))
-          this.#killings.set(node, reasonAt(Date.now(), 'Killing', note))
+        if (!node || kind === 'deleted' || !events.hasSynced) return
+        const [container, reason] = [
+          /{(.*)}/.exec(regarding?.fieldPath ?? '')?.[1],
+          reasonAt(Date.now(), 'Killing', note),
+        ]
+        if (container === this.#nameIn(node)) this.#killings.set(node, reason)
+        else this.#others.killings.set(`${regarding?.uid} ${container}`, reason)
       },
     })
     void events.run(signal)
