@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { FaultTraits } from '../../../chaos/model/traits.ts'
 import type { Pod } from '../../runtime/resource.ts'
-import { dataAfter, isOutsideEnd, whyPermanent } from './pod-facts.ts'
+import { dataAfter, hidingService, isOutsideEnd, whyPermanent } from './pod-facts.ts'
 
 const podWith = (container: object, spec: object = {}, metadata: object = {}): Pod => ({
   metadata: { name: 'a', ...metadata },
@@ -45,4 +45,23 @@ test.each<[FaultTraits, string, string | undefined, RegExp]>([
 ])('refuses %j under %s with the owner %s only if the node would stay down', (traits, restartPolicy, kind, says) => {
   const pod = podWith({}, { restartPolicy }, { ownerReferences: kind && [{ kind, controller: true }] })
   expect(whyPermanent(traits, pod) ?? '').toMatch(says)
+})
+
+const specs = {
+  shared: { selector: { app: 'chain' }, ports: [{ port: 80 }, { port: 90 }] },
+  publishing: { selector: { app: 'chain' }, publishNotReadyAddresses: true },
+  api: { selector: { app: 'chain' }, ports: [{ port: 80 }, { port: 443, targetPort: 'rpc' }] },
+  own: { selector: { pod: 'a' }, ports: [{ port: 90 }] },
+}
+
+test.each<[(keyof typeof specs)[], string | undefined]>([
+  [['shared'], 'shared'],
+  [['shared', 'publishing'], undefined],
+  [['api'], undefined],
+  [['publishing', 'own'], 'own'],
+])('among the Services %j, an unready pod is hidden by %s', (names, expected) => {
+  const ports = [{ name: 'rpc', containerPort: 80 }]
+  const pods = ['a', 'b'].map(pod => podWith({ ports }, {}, { labels: { app: 'chain', pod } }))
+  const services = names.map(name => ({ metadata: { name }, spec: specs[name] }))
+  expect(hidingService(services, pods[0]!, 80, pods)?.metadata.name).toBe(expected)
 })

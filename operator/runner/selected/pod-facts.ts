@@ -56,3 +56,17 @@ export function isBehind({ spec }: Service, { metadata }: Pod): boolean {
   const wanted = Object.entries(spec?.selector ?? {})
   return wanted.length > 0 && wanted.every(([label, value]) => metadata.labels?.[label] === value)
 }
+
+/**
+ * Returns a Service that hides the pod from its peers while it is not ready. Peers do not dial the API. If a Service publishes
+ * unready pods, they are taken to dial that one, unless the pod has a Service of its own. `all`: the pods of all nodes.
+ */
+export function hidingService(services: readonly Service[], pod: Pod, apiPort: number, all: readonly Pod[]) {
+  const apiName = pod.spec?.containers[0]?.ports?.find(({ containerPort }) => containerPort === apiPort)?.name
+  const isForApi = ({ spec: { ports = [] } = {} }: Service): boolean =>
+    ports.length > 0 && ports.every(({ port, targetPort = port }) => targetPort === apiPort || targetPort === apiName)
+  const forPeers = services.filter(service => isBehind(service, pod) && !isForApi(service))
+  const own = forPeers.filter(service => all.filter(other => isBehind(service, other)).length === 1)
+  const dialed = own.length > 0 ? own : forPeers
+  return dialed.some(({ spec }) => spec?.publishNotReadyAddresses) ? undefined : dialed[0]
+}

@@ -18,7 +18,7 @@ import { type ContainerEnd, newEndsOf, PodHistory, reasonAt } from '../pod-histo
 import { PodImages } from '../pod-images.ts'
 import { InvalidInputError, type RunInput } from '../stored.ts'
 import { OtherContainers } from './other-containers.ts'
-import { asNodePod, dataAfter, isBehind, isOutsideEnd } from './pod-facts.ts'
+import { asNodePod, dataAfter, hidingService, isBehind, isOutsideEnd } from './pod-facts.ts'
 import type { ServiceRoute } from './service-links.ts'
 
 /** The event in which a kubelet says that it ends a container may arrive this long after that end. */
@@ -260,10 +260,11 @@ export class SelectedPods implements NodePods {
    * its probe counts. Several cannot reach each other for as long as it lasts.
    */
   #noteUnready(now: number): void {
-    const hiding = this.#services.filter(({ spec }) => !spec?.publishNotReadyAddresses)
     const hidden = this.#members.flatMap(({ name: node }) => {
       const pod = this.frozen.has(node) ? undefined : this.podOf(node)
-      const service = pod && nodeContainer(pod)?.state?.running && !isReady(pod) && hiding.find(it => isBehind(it, pod))
+      const isUnready = pod && nodeContainer(pod)?.state?.running && !isReady(pod)
+      const service =
+        isUnready && hidingService(this.#services, pod, this.groupOf(node).pods!.port, [...this.#pods.values()])
       if (!service) this.#unready.delete(node)
       return service ? { node, service, probe: pod.spec?.containers[0]?.readinessProbe } : []
     })
