@@ -1,11 +1,12 @@
 // The steps and checks of an experiment as pods.
 
-import { accessVariables, nodeVariables } from '../../api/access.ts'
+import { accessVariables, type ChainParameters, nodeVariables } from '../../api/access.ts'
 import { apiSettingsOf } from '../../api/client-api.ts'
 import type { UserCommand } from '../../api/commands.ts'
 import { seedOf, type Testnet } from '../../api/testnet.ts'
 import { type CheckTry, requestUrl } from '../../api/user-checks.ts'
 import { COMMAND_START_MS } from '../../chaos/model/run-length.ts'
+import { NodeClient, type NodeEndpoint } from '../../chaos/target/node-client.ts'
 import type { CommandEnd, CommandRequest, Commands, RepeatRequest } from '../../chaos/target/target.ts'
 import { requestSender } from '../../clients/checks/user-requests.ts'
 import { apiPassword } from '../../clients/presets/endpoints.ts'
@@ -43,6 +44,8 @@ export interface PodCommandsOptions {
   readonly prefix: string
   /** Returns the present URL of a node's API, in a testnet that selects pods. */
   readonly selectedUrl?: (node: string) => string
+  /** In such a testnet, their statuses have the id and the parameters of the chain. */
+  readonly observers?: readonly NodeEndpoint[]
   /** Gets each state of a command's pod. */
   readonly onPod?: (id: string, pod: Pod) => void
   /** The absolute end of the run, milliseconds since the epoch. */
@@ -66,7 +69,7 @@ export async function deleteCommandPods(
 }
 
 export async function podCommands(options: PodCommandsOptions): Promise<Commands> {
-  const { api, writer, testnet, runner, prefix, selectedUrl, signal } = options
+  const { api, writer, testnet, runner, prefix, selectedUrl, observers = [], signal } = options
   const byGroup = Map.groupBy(placements(testnet), ({ group }) => group)
   const nodes = testnet.spec.groups.flatMap(({ name, expose }) =>
     expose || selectedUrl ? (byGroup.get(name) ?? []).slice(0, MAX_LISTED_NODES) : [],
@@ -76,6 +79,11 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
   const nameOf = (id: string): ObjectName => ({ namespace: runner.namespace, name: `${prefix}-${id}` })
   const abandon = async (id: string): Promise<void> =>
     void (await retried(() => writer.delete(resources.pods, nameOf(id), {}, signal)))
+  // They are read before the faults, which may silence every node.
+  const statuses = await Promise.allSettled(observers.map(each => new NodeClient(each).status({ signal })))
+  const [reported = {}] = statuses.flatMap((each): ChainParameters[] =>
+    each.status === 'fulfilled' && each.value.parameters ? [each.value.parameters] : [],
+  )
   const podOf = async (id: string, command: UserCommand, node: string) =>
     commandPod({
       name: nameOf(id).name,
@@ -83,7 +91,7 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
       testnet,
       node: nodes.find(({ name }) => name === node)!,
       variables: selectedUrl && {
-        ...accessVariables(await chainAccess(testnet, {}), { rpc: selectedUrl(node) }),
+        ...accessVariables(await chainAccess(testnet, reported), { rpc: selectedUrl(node) }),
         ...nodeVariables(nodes.map(({ name }) => ({ name, endpoints: { rpc: selectedUrl(name) } }))),
       },
       runner: await retried(() => api.get(resources.pods, runner, signal)),

@@ -313,7 +313,7 @@ async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts:
           testnet: given.testnet,
           runner: { namespace: name.namespace, name: holder },
           prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}`,
-          ...(pods instanceof SelectedPods && { selectedUrl: node => pods.urlOf(node) }),
+          ...(pods instanceof SelectedPods && { selectedUrl: node => pods.urlOf(node), observers: target.nodes }),
           onPod: (id, pod) => pods.images.note(id, pod),
           endsBy,
           signal,
