@@ -39,7 +39,7 @@ const connectionProblems = {
   ],
   unanswered: [
     'cannot be reached',
-    'let your NetworkPolicies admit the pods with the label trellis.dev/testnet at that port',
+    'let your NetworkPolicies admit the pods with the label app.kubernetes.io/part-of=trellis at that port',
   ],
 } as const
 
