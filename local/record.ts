@@ -139,6 +139,7 @@ const record = z.object({
     blockIntervalMs: z.number(),
     checkpointInterval: z.number().nullable(),
     emptyBlocks: z.boolean().optional(),
+    isIntervalMeasured: z.boolean().optional(),
   }),
   /** starting: not all nodes were ready yet. stopped: nothing runs, data was kept. */
   phase: z.enum(['starting', 'running', 'stopping', 'stopped', 'failed']),

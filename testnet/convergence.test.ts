@@ -164,3 +164,11 @@ test.each([true, false])(
     expect(all.every(({ holds }) => holds)).toBe(!emptyBlocks)
   },
 )
+
+test.each([
+  [60_000, true],
+  [300_000, false],
+])('a chain without a declared interval whose head is %d ms old is ready: %s', (headAgeMs, holds) => {
+  const terms = { blockIntervalMs: 1_000, checkpointInterval: null, isIntervalMeasured: true }
+  expect(localConditions(two('abc', 'abc', { headAgeMs }), terms).at(-1)).toMatchObject({ name: 'Ready', holds })
+})

@@ -30,6 +30,8 @@ export interface ChainTerms {
   readonly checkpointInterval: number | null
   /** With `false` the chain rests while nobody sends transactions. */
   readonly emptyBlocks?: boolean | undefined
+  /** With `true`, only runs know the interval, and `blockIntervalMs` is just the default. */
+  readonly isIntervalMeasured?: boolean | undefined
 }
 
 /** What nodes answered in the last one or two rounds of requests. */
@@ -70,6 +72,8 @@ const LAG_SLACK = 4 / 3
 /** A chain without a new block for so long stands still. A lottery has long waits: 20 mean intervals are 1 in 5e8. */
 const STILL_BLOCKS = 20
 const STILL_MS = 30_000
+/** The same where the interval is not known. A slower chain must declare its interval. */
+const UNKNOWN_STILL_MS = 300_000
 /** Clocks of healthy machines differ by less. The age of a head from further in the future is not known. */
 const CLOCK_TOLERANCE_MS = 5_000
 
@@ -215,7 +219,7 @@ function whyAlone(alone: readonly StatusExcerpt[], present: readonly StatusExcer
 /** All nodes follow one chain, and it grows. */
 function convergence(
   answers: NetworkAnswers,
-  { blockIntervalMs, emptyBlocks = true }: ChainTerms,
+  { blockIntervalMs, isIntervalMeasured, emptyBlocks = true }: ChainTerms,
   held: boolean,
 ): ConditionState {
   const { latest, earlier, maxLag, headAgeMs } = answers
@@ -226,7 +230,8 @@ function convergence(
     const agreedBefore = earlier.length === 0 || oneChain(earlier, maxLag).holds
     return held && agreedBefore ? growing : agreed
   }
-  const isYoung = height > 0 && headAgeMs < Math.max(STILL_MS, STILL_BLOCKS * blockIntervalMs)
+  const stillMs = isIntervalMeasured ? UNKNOWN_STILL_MS : Math.max(STILL_MS, STILL_BLOCKS * blockIntervalMs)
+  const isYoung = height > 0 && headAgeMs < stillMs
   return isYoung || hasGrown(latest, earlier) || !emptyBlocks
     ? growing
     : { holds: false, code: 'HeightStill', reason: `one head at height ${height}, waiting for it to advance` }

@@ -203,7 +203,10 @@ export class NodeObserver {
     metrics
       .get('trellis_node_info')
       .set({ version, stack: config.client.name, role: config.role, region: config.region }, 1)
-    metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
+    const interval = metrics.get('trellis_node_block_interval_seconds')
+    // Alerts compare with it, so the default must not stand for an interval that is not known.
+    if (config.client.isIntervalMeasured) interval.remove()
+    else interval.set(config.genesis.blockIntervalMs / 1_000)
     metrics.get('trellis_node_head_height').set(head?.height ?? 0)
     if (config.client.finality === 'instant') metrics.get('trellis_node_checkpoint_interval').set(1)
     if (finalized)

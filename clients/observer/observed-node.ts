@@ -13,6 +13,8 @@ export interface ObservedClient
   readonly pathPrefix?: string
   /** Present for a container or pod of others, whose address Trellis has found. */
   readonly isSelected?: true | undefined
+  /** With true, the file names no block interval, and that of the genesis is just the default. */
+  readonly isIntervalMeasured?: boolean
   /** With true, no transaction is sent to it. */
   readonly isReadOnly?: boolean
 }

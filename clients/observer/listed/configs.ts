@@ -52,6 +52,7 @@ export function observerConfigs(
       isReadOnly: !node.attached!.isSupervised && !maySend(exec),
       env: { HOME: homedir() },
       finality: promises.finality,
+      ...(expanded.blockIntervalFrom === 'measurement' && { isIntervalMeasured: true }),
       startTimeoutMs: timeoutsOf(exec).startTimeoutMs,
       ...(promises.blockTimes === 'other' && { blockTimes: 'other' }),
     }
