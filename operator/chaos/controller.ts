@@ -3,6 +3,8 @@
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import type { RunOutcome } from '../../testnet/outside-metrics.ts'
+import { unfinishedRollout } from '../attach/rollout.ts'
+import { sharedSelector } from '../attach/selection.ts'
 import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
@@ -15,7 +17,7 @@ import type { EventRecorder } from '../runtime/events.ts'
 import { BY_TESTNET, type InformerSet } from '../runtime/informer-set.ts'
 import { type ApiResource, type KubeObject, nameOf, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
-import { testnets } from '../testnet/stored-testnet.ts'
+import { checkStored, testnets } from '../testnet/stored-testnet.ts'
 import { BY_NAMESPACE, type Stores } from '../testnet/stores.ts'
 import type { ExperimentHold } from '../testnet/world.ts'
 import { WriteMemory } from '../testnet/write-memory.ts'
@@ -83,7 +85,8 @@ export class ChaosController {
       },
     )
     const policySince = await this.#policySince(world, signal)
-    const { experiments: plans, requeueAfterMs } = planChaos({ ...world, policySince }, { runner, limits }, Date.now())
+    const known = { ...world, policySince, rollout: await this.#rollout(world, signal) }
+    const { experiments: plans, requeueAfterMs } = planChaos(known, { runner, limits }, Date.now())
     let refused = false
     for (const plan of plans)
       refused = (await this.#carryOut(await this.#withProvedFailure(plan, signal), signal)) || refused
@@ -115,6 +118,21 @@ export class ChaosController {
     const open = world.experiments.flatMap(each => (isOver(each) ? [] : (checkStoredExperiment(each).valid ?? [])))
     const isNeeded = open.some(({ spec }) => privilegedPlaces(spec, limits.experimentImages).length > 0)
     return isNeeded ? await enforcedSince(api, runner.commands, signal) : undefined
+  }
+
+  async #rollout({ namespace, storedTestnet, experiments }: ChaosWorld, signal: AbortSignal) {
+    const members = storedTestnet?.status?.members ?? []
+    const isWaitingGate = (each: StoredExperiment): boolean =>
+      !isOver(each) && !isRunning(each) && checkStoredExperiment(each).valid?.spec.testnetVersion !== undefined
+    if (members.length === 0 || !experiments.some(isWaitingGate)) return undefined
+    const groups = checkStored(storedTestnet!).valid?.spec.groups
+    if (!groups) return undefined
+    return await unfinishedRollout(
+      this.#parts.api,
+      { namespace, labelSelector: sharedSelector(groups) },
+      members,
+      signal,
+    )
   }
 
   /** Deletes what a runner that is gone has needed. Its journal stays unless the store of results has the record. */

@@ -133,6 +133,10 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, limits, bus
     if (busy.refuse) return nothing(ended(before, 'Inconclusive', 'Busy', busy.message, now))
     return nothing({ ...pending(before, 'Queued', busy.message), waitingSince: undefined })
   }
+  if (standing.is === 'ready' && world.rollout && experiment.spec.testnetVersion !== undefined) {
+    const starting = { ...standing, is: 'starting', message: world.rollout } as const
+    return { ...waitForTestnet(experiment, before, starting, now), requeueAfterMs: REQUEUE_MS }
+  }
   if (standing.is === 'ready') {
     const plan = planOf(experiment, standing.testnet, now)
     const message = 'the runner is starting'

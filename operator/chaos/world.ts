@@ -22,6 +22,8 @@ export interface ChaosWorld {
   readonly refusals: Pick<ReadonlyMap<string, string>, 'get'>
   /** The time since when the API server checks the authors of privileged fields; read only while an experiment has some. */
   readonly policySince?: number | undefined
+  /** Why the selected pods may not be those of the last release; read only while an experiment with `testnetVersion` waits. */
+  readonly rollout?: string | undefined
 }
 
 export interface Removal {

@@ -341,6 +341,10 @@ rules:
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
+  # The gate of a release waits until these have updated the pods that a Testnet selects.
+  - apiGroups: [apps]
+    resources: [deployments, daemonsets]
+    verbs: [get]
   - apiGroups: ['']
     resources: [services, configmaps]
     verbs: [get, list, watch, create, patch, delete]

@@ -1,0 +1,56 @@
+// Asks the controllers of selected pods whether they have updated them. A release may change only those controllers, and the
+// status of the Testnet is then still about the old pods. So a gate reads them itself before it starts.
+import type { PodMember } from '../../api/pod-members.ts'
+import type { Api } from '../runtime/api.ts'
+import { ifFound } from '../runtime/api-error.ts'
+import { type KubeObject, type Pod, resource, resources } from '../runtime/resource.ts'
+import { isLivePod, renamingOwner } from './members.ts'
+
+const MAX_PODS = 5_000
+
+interface PodController extends KubeObject {
+  spec?: { replicas?: number }
+  status?: {
+    observedGeneration?: number
+    replicas?: number
+    updatedReplicas?: number
+    desiredNumberScheduled?: number
+    updatedNumberScheduled?: number
+  }
+}
+
+/** By the kind of a pod's owner. */
+const controllers = new Map([
+  ['StatefulSet', resource<PodController>('apps/v1', 'StatefulSet', 'statefulsets')],
+  ['DaemonSet', resource<PodController>('apps/v1', 'DaemonSet', 'daemonsets')],
+  ['ReplicaSet', resource<PodController>('apps/v1', 'Deployment', 'deployments')],
+])
+
+function ownerOf(pod: Pod): string {
+  const owner = pod.metadata.ownerReferences?.find(({ controller }) => controller)
+  return renamingOwner(pod) ?? `${owner?.kind}/${owner?.name}`
+}
+
+export function hasRolledOut({ metadata, spec, status = {} }: PodController): boolean {
+  const wanted = Math.max(spec?.replicas ?? 0, status.replicas ?? 0, status.desiredNumberScheduled ?? 0)
+  const updated = status.updatedReplicas ?? status.updatedNumberScheduled ?? 0
+  return (status.observedGeneration ?? 0) >= (metadata.generation ?? 0) && updated >= wanted
+}
+
+/** Returns why the pods of these members may not be those of the last release. @throws ApiError, ConnectionError */
+export async function unfinishedRollout(
+  api: Api,
+  selection: { readonly namespace: string; readonly labelSelector: string },
+  members: readonly PodMember[],
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { items } = await api.page(resources.pods, selection, MAX_PODS, undefined, signal)
+  const pods = items.filter(pod => isLivePod(pod) && members.some(({ uid }) => uid === pod.metadata.uid))
+  for (const owner of new Set(pods.map(ownerOf))) {
+    const [kind = '', name = ''] = owner.split('/')
+    const type = controllers.get(kind)
+    const found = type && (await ifFound(api.get(type, { namespace: selection.namespace, name }, signal)))
+    if (found && !hasRolledOut(found)) return `${type.kind} ${name} has not updated all of its pods`
+  }
+  return pods.length < members.length ? 'a selected pod is being replaced' : undefined
+}
