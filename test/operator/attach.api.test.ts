@@ -6,9 +6,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/pod-members.ts'
+import { VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
 import { listen } from '../../foundation/http-listener.ts'
 import { ports, TESTNET_LABEL } from '../../operator/build/names.ts'
+import { experiments } from '../../operator/chaos/stored-experiment.ts'
 import { resources } from '../../operator/runtime/resource.ts'
+import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { callCommand } from '../local/call-command.ts'
 import { never } from '../support/api-server.ts'
 import { serveNamespace } from '../support/served-namespace.ts'
@@ -130,6 +133,37 @@ describe.skipIf(tier.missing !== undefined)('a Testnet that selects pods', { tim
     await net.until('nothing is left', async () => (await net.objects()).length === 0)
     expect((await trellis('down', 'net')).stdout).toContain('is detached')
     expect(await cluster.get(resources.pods, namespace, 'a')).toEqual(untouched)
+  })
+
+  test('holds a gate until their controller has updated the pods, and gets the runs of a schedule', async () => {
+    const { net, namespace, operator, optIn } = await serve()
+    const handle = (name: string) => new ExperimentHandle(cluster, namespace, name, operator.tail)
+    const [gate, schedule] = [handle('gate'), handle('leap')]
+    const template = (image: string) => ({ metadata: { labels }, spec: { containers: [{ name: 'client', image }] } })
+    const metadata = { namespace, name: 'theirs' }
+    const fixed = { serviceName: 'theirs', selector: { matchLabels: labels }, updateStrategy: { type: 'OnDelete' } }
+    const spec = { ...fixed, replicas: 2, template: template('client:1') }
+    const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec }
+    await Promise.all([cluster.writer.create(resources.statefulSets, set, never), optIn(ATTACH_ALLOWED)])
+    await net.apply(specWith({ count: 2 }))
+    await cluster.patch(testnets, net, { metadata: { annotations: { [VERSION_ANNOTATION]: 'same' } } })
+    await net.ready(WITHIN_MS)
+
+    await cluster.patch(resources.statefulSets, metadata, { spec: { template: template('client:2') } })
+    await gate.apply({ testnetVersion: 'same' })
+    expect((await gate.becomes('Pending')).message).toBe('StatefulSet theirs has not updated all of its pods')
+    for (const name of ['theirs-0', 'theirs-1'])
+      await cluster.writer.delete(resources.pods, { namespace, name }, {}, never)
+    await gate.becomes('Pending', 'RunnerStarting', WITHIN_MS)
+    await gate.remove()
+
+    await schedule.apply({ schedule: { cron: '0 0 29 2 *' }, whenBusy: 'queue' })
+    const status = await schedule.becomes('Pending', 'Scheduled')
+    // As if it had been in force for years, so that a run is due.
+    const runs = { ...status.runs!, schedule: { ...status.runs!.schedule!, since: '2020-01-01T00:00:00Z' } }
+    const due = { metadata: { namespace, name: 'leap' }, status: { ...status, runs } }
+    await cluster.writer.applyStatus(experiments, due, never)
+    await handle('leap-1').becomes('Pending', 'RunnerStarting', WITHIN_MS)
   })
 
   test('names a closed port, and sends no request to another address', async () => {

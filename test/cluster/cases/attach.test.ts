@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { $ } from 'zx'
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { clients } from '../../../clients/families/presets.ts'
@@ -10,8 +11,9 @@ import { threadStates } from '../../../foundation/freeze.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { resources } from '../../../operator/runtime/resource.ts'
 import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
+import { findingIn } from '../../support/findings.ts'
 import { expectResult } from '../../support/overload.ts'
-import { agentPods, installed, setAgents } from '../chart.ts'
+import { agentPods, installed, operatorPod, release, setAgents } from '../chart.ts'
 import { loadClient } from '../client-image.ts'
 import { type Changes, change, create, list, remove } from '../cluster-api.ts'
 import { Experiments } from '../experiments.ts'
@@ -26,6 +28,7 @@ const IMAGE = 'trellis.test/cometbft:attached'
 const EXAMPLE = 'examples/attach/pods'
 const POD_NAME = 'statefulset.kubernetes.io/pod-name'
 const NODES = ['comet-0', 'comet-1', 'comet-2', 'comet-3']
+const readExample = (path: string) => parse(readFileSync(`${import.meta.dirname}/../../../${path}`, 'utf8'))
 const { program, module } = clients.cometbft
 
 const found = notOurMachines ? { missing: notOurMachines } : await goProgram(program, module, console.error)
@@ -59,7 +62,12 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     )
     await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach=allowed`)
     await testnet.until('the first pod exists', 60_000, async () => (await theirPods()).length > 0)
-    await trellis(`up ${EXAMPLE}/testnet.yaml`)
+    // The example of pods sends no transactions, so it gets the load and the client of the one with URLs.
+    const [file, { spec }] = [readExample(`${EXAMPLE}/testnet.yaml`), readExample('examples/attach/cometbft.yaml')]
+    file.spec.load = spec.load
+    file.spec.groups[0].client = spec.groups[0].client
+    await shell.type(`cat > testnet.yaml <<'EOF'\n${JSON.stringify(file)}\nEOF`)
+    await trellis('up testnet.yaml')
   })
   afterAll(async () => {
     await shell?.remove()
@@ -75,6 +83,12 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     expect.soft(await trellis('env attached')).toContain(`http://${(await theirPods())[3]!.status!.podIP}:26657`)
     const metrics = `/api/v1/namespaces/${space.name}/pods/attached-validators-1:17402/proxy/metrics`
     const { stdout } = await shell.type(`kubectl get --raw ${metrics}`)
+    expect.soft(stdout).toMatch(/^trellis_node_info\{.*node="comet-1".*\} 1/m)
+    expect.soft(stdout).not.toMatch(/^trellis_node_block_interval_seconds/m)
+    const operator = `/api/v1/namespaces/${release.namespace}/pods/${(await operatorPod()).metadata.name}:8081`
+    await expect
+      .poll(async () => (await shell.type(`kubectl get --raw ${operator}/proxy/metrics`)).stdout, { timeout: 30_000 })
+      .toMatch(/^trellis_testnet_node_branch\{.*node="comet-1".*\} [1-9]/m)
     expect(stdout).toMatch(/^trellis_node_head_height\{.*node="comet-1".*\} [1-9]/m)
   })
 
@@ -114,13 +128,19 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
       { name: 'kill', ...after('pause'), duration: '4s', kill: {} },
       { name: 'restart', when: { after: 'kill', delay: '10s' }, duration: '1s', restart: {} },
     ]
-    const command = ['/usr/local/bin/node', '-e', 'fetch(process.env.TRELLIS_RPC_URL)']
+    const command = [
+      '/usr/local/bin/node',
+      '-e',
+      'assert(process.env.TRELLIS_CHAIN_ID); fetch(process.env.TRELLIS_RPC_URL)',
+    ]
     const checks = [
       { name: 'healthy', node: 'comet-3', request: { rpc: 'health' } },
       { name: 'reached', image: given.nodeImage, command },
     ]
     const record = await chaos.untilRecorded('sound', { faults, checks, heal: { within: '90s' } })
-    expectResult(judge(record), 'passed')
+    const verdict = judge(record)
+    expectResult(verdict, 'passed')
+    expect(findingIn(verdict, 'transactions').figures.included).toBeGreaterThan(0)
     // Each link is delayed at both ends, also at the one that knows only a ClusterIP.
     expect(record.windows[0]!.counters.map(({ links }) => links.length)).toEqual([3, 3, 3, 3])
     expect(record.exits!.map(({ sent }) => sent!.join())).toEqual(
