@@ -122,6 +122,8 @@ const clientSchema = z.strictObject({
   finality: promiseFields.finality.optional(),
   /** Present when the times of its blocks are not those of their production. */
   blockTimes: z.literal('other').optional(),
+  /** Present when the file names no block interval, so that of the genesis is just the default. */
+  isIntervalMeasured: z.literal(true).optional(),
   /** Sends a transaction. */
   submit: z.union([command, submitRequest]).optional(),
   lookup: lookupRequest.optional(),

@@ -219,6 +219,7 @@ export function plannedSidecars(
       client: {
         finality: expanded.promises.finality,
         ...(expanded.promises.blockTimes === 'other' && { blockTimes: 'other' }),
+        ...(expanded.blockIntervalFrom === 'measurement' && { isIntervalMeasured: true }),
         ...(node.sync && firstHeight && { stateSync: { firstHeight, isLate: late.has(name) } }),
         ...(direct && { direct, dials: [] }),
         ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),

@@ -7,14 +7,12 @@ import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 export interface ObservedClient
   extends Pick<ClientConfig, 'name' | 'speaks' | 'status' | 'watch' | 'finality' | 'blockTimes' | 'startTimeoutMs'>,
     Pick<ClientConfig, 'accounts' | 'submit' | 'lookup' | 'read' | 'produce' | 'load' | 'password' | 'identities'>,
-    Pick<ClientConfig, 'entrypoint'>,
+    Pick<ClientConfig, 'entrypoint' | 'isIntervalMeasured'>,
     Partial<Pick<ClientConfig, 'host' | 'api' | 'ports' | 'env' | 'command' | 'direct' | 'inPod' | 'metricsUrl'>> {
   /** Goes before the paths of a mapping, for a node that is served below a path. */
   readonly pathPrefix?: string
   /** Present for a container or pod of others, whose address Trellis has found. */
   readonly isSelected?: true | undefined
-  /** With true, the file names no block interval, and that of the genesis is just the default. */
-  readonly isIntervalMeasured?: boolean
   /** With true, no transaction is sent to it. */
   readonly isReadOnly?: boolean
 }
