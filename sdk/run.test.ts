@@ -1,5 +1,5 @@
 import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { LogLine } from '../api/log-line.ts'
 import { RUNNER_LOST } from '../chaos/journal/lines.ts'
@@ -106,6 +106,15 @@ test('logs that cannot be read cost neither the verdict nor the folder', async (
 test('the paths in the files of a folder lead to the same programs', async () => {
   const { folder } = await conclude({ testnetFolder: tutorial })
   expect(readFileSync(join(folder!, 'testnet.yaml'), 'utf8')).toContain(join(tutorial, 'client.mjs'))
+})
+
+test('with an image, the files of a folder still name the scripts that the containers get', async () => {
+  const spec = { ...request.testnet.spec, image: 'chain:1', scripts: [{ path: './lib.mjs', text: '' }] }
+  const { folder } = await conclude({ testnetFolder: tutorial }, { testnet: { ...request.testnet, spec } })
+  const { groups, scripts } = readTestnet(join(folder!, 'testnet.yaml'), undefined).spec
+  const home = relative(folder!, tutorial)
+  expect(groups[0]!.client!.exec!.command).toContain(`${home}/client.mjs`)
+  expect(scripts).toEqual([{ path: `${home}/lib.mjs`, text: '' }])
 })
 
 test('the files of a folder are read as those that were run, for every example', { tags: 'gate' }, async () => {

@@ -10,9 +10,10 @@ import type { JournalEntry, JournalSink } from '../../chaos/journal/entries.ts'
 import { journalInto } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { RunPaths } from '../../local/runs.ts'
+import { usesEngine } from '../../testnet/images.ts'
 import type { Recording, RunOrigin, RunRequest, StepListener } from '../driver.ts'
 import { type RunEvidence, readShortJournal, runFiles, writeEvidence, writeRecording } from './files.ts'
-import { withPaths } from './paths.ts'
+import { withPaths, wordFrom } from './paths.ts'
 import { keysOfTestnet, RunSecrets } from './secrets.ts'
 import { createRunFolder, pruneRunFolders } from './store.ts'
 
@@ -119,15 +120,21 @@ export class EvidenceKeeper {
   /** A second call writes the files again, because the faults of a script are known only at its end. */
   #writeRecording(): void {
     this.#attempt('the folder of the run cannot be written', () => {
-      const { experiment, repeatedBy } = this.#request
+      const { testnet, experiment, repeatedBy } = this.#request
       const { record, journal, testnetFolder } = this.#recording
       const documents = documentsOf(this.#request, record && repeatedBy?.(record))
       const safe = (this.#secrets ?? new RunSecrets(documents)).documents(documents)
       const recorded = this.#isLive && this.#folder ? {} : { record: this.record, journal }
       const folder = this.#folder ?? createRunFolder(this.#root, experiment.metadata.name, Date.now())
-      const origins = testnetFolder && { testnet: testnetFolder, experiment: process.cwd() }
+      // In a container an absolute path names a file of the image, and a relative one is among the Testnet's scripts.
+      const shipsFiles = usesEngine(testnet.spec) || testnet.spec.scripts
+      const origins = testnetFolder && {
+        testnet: testnetFolder,
+        experiment: shipsFiles ? testnetFolder : process.cwd(),
+      }
+      const write = (path: string): string => (shipsFiles ? wordFrom(folder, path) : path)
       this.#folder = folder
-      writeRecording(folder, origins ? withPaths(safe, origins, path => path) : safe, recorded)
+      writeRecording(folder, origins ? withPaths(safe, origins, write) : safe, recorded)
     })
   }
 

@@ -19,6 +19,7 @@ export function withPaths(candidate: Candidate, origins: Origins, write: (absolu
     const isCommand = COMMAND_FIELDS.includes(field)
     if (Array.isArray(value)) return value.map((item, index) => moved(item, from, field, index === 0))
     if (typeof value === 'object' && value !== null) {
+      if (field === 'scripts' && 'path' in value) return { ...value, path: write(resolve(from, `${value.path}`)) }
       // Their keys are the user's, and their values are no commands.
       if (['env', 'files', 'endpoints', 'ports', 'compare', 'metadata', 'pod'].includes(field)) return value
       return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, moved(inner, from, name)]))
