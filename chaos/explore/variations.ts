@@ -48,8 +48,8 @@ const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) =
   lateNode(spec, chance) {
     if (spec.groups.some(({ joins }) => joins)) return undefined
     const height = chance.whole(10, 40)
-    const { client, image } = spec.groups.find(isProducer)!
-    const late: Group = { name: 'late', role: 'full', joins: { height }, ...(image && { image }) }
+    const { client, image, pod } = spec.groups.find(isProducer)!
+    const late: Group = { name: 'late', role: 'full', joins: { height }, ...(image && { image }), ...(pod && { pod }) }
     if (client !== undefined) late.client = client
     return { value: `at height ${height}`, spec: { ...spec, groups: [...spec.groups, late] } }
   },

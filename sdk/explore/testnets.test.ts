@@ -87,6 +87,13 @@ test.each([
   expect(namesIn(drawn(spec, options)).size).toBe(0)
 })
 
+test('a late node gets the image of the producers, and the settings that it needs', () => {
+  const container = { image: 'chain:1', pod: { env: [{ name: 'NETWORK', value: 'test' }] } }
+  const spec = own({ lateNode: true })
+  const all = drawn({ ...spec, groups: spec.groups.map(group => ({ ...group, ...container })) })
+  expect(all.flatMap(({ variant }) => variant.spec.groups).find(({ joins }) => joins)).toMatchObject(container)
+})
+
 test('a mix splits a group, and always changes a node that starts with the testnet', () => {
   const all = drawn(own({ lateNode: true, cache: { ...cache, nodes: 'some', share: '100%' } }))
   const counts = all.map(({ variant }) =>
