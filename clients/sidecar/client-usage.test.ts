@@ -37,3 +37,19 @@ test.runIf(process.platform === 'linux')('measures a daemon of the node, and not
   await exchangeText(apiTargetOf(client), undefined, { withinMs: 20_000, maxBytes: 100 })
   expect(await meter(query), 'without the connection of the observer').toMatchObject({ sockets: 8 })
 })
+
+test.runIf(process.platform === 'linux').each([
+  ['docker', true],
+  ['chaind', undefined],
+])('notices a container whose ports are not open here, if the node runs %s: %s', async (name, isOutOfReach) => {
+  const child = spawn('sh', ['-c', `printf ${name} > /proc/self/comm; echo; read _`])
+  onTestFinished(() => void child.kill())
+  await once(child.stdout, 'data')
+  const config = { client: { host: '127.0.0.1', api: 1, ports: { api: 1 } }, dataDir: '' } as unknown as SidecarConfig
+  const meter = createClientMeter(
+    { config, node: { ...thisProcess, roots: [] } },
+    () => [child.pid!],
+    () => true,
+  )
+  expect((await meter({ selectors: [], withGauges: false }))!.isOutOfReach).toBe(isOutOfReach)
+})

@@ -2,7 +2,7 @@
 
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { readDescriptors } from '../../foundation/descriptors.ts'
-import { processTree } from '../../foundation/process-usage.ts'
+import { processTree, readProcFile } from '../../foundation/process-usage.ts'
 import { dataRoots } from '../../runtime/host/data-files.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { scrapeClient } from '../../runtime/observe/read-metrics.ts'
@@ -10,6 +10,8 @@ import { createUsageMeter } from '../../runtime/observe/usage.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import { countConnections } from '../observer/json-request.ts'
 import { listenersOf } from './ports.ts'
+
+const ENGINE_COMMAND = /^(docker|podman|nerdctl)(-compose)?$/m
 
 type Place = { readonly config: SidecarConfig; readonly node: NodeProcess }
 
@@ -46,14 +48,18 @@ export function createClientMeter(
   }
 }
 
-/** Returns the processes of the node that listen at a port of the client, or may; `outside` when only others do. */
+/** Returns the processes of the node that listen at a port of the client, or may; `outside` when others serve instead. */
 function findServers({ config, node }: Place, pids: readonly number[]): number[] | 'outside' {
   const ports = Object.values(config.client.ports)
   const relays = readDescriptors([process.pid])?.sockets
   const open = listenersOf(config, node).filter(it => ports.includes(it.localPort) && relays?.has(it.inode) === false)
-  const servers = processTree([...(node.roots ?? []), ...pids]).filter(pid => {
+  const tree = processTree([...(node.roots ?? []), ...pids])
+  const servers = tree.filter(pid => {
     const sockets = readDescriptors([pid])?.sockets
     return open.some(({ inode }) => sockets?.has(inode) ?? true)
   })
+  // The ports of a container need not be open here, and `sudo` hides the sockets of the command that has started it.
+  const callsEngine = tree.some(pid => ENGINE_COMMAND.test(readProcFile(pid, 'comm')))
+  if (callsEngine && !servers.some(pid => readDescriptors([pid]))) return 'outside'
   return open.length > 0 && servers.length === 0 ? 'outside' : servers
 }
