@@ -42,6 +42,8 @@ export interface ContainerHooks {
 }
 
 export class SupervisedContainer implements SupervisedHandle {
+  /** The user of its first container as `UID:GID`, who owns its data. */
+  user: string | undefined
   readonly #session: EngineSession
   readonly #node: NodeRecord
   readonly #reports: NodeReports
@@ -102,6 +104,7 @@ export class SupervisedContainer implements SupervisedHandle {
       }
     }
     await this.#describe([id, ...((await this.#hooks.prepare?.(id)) ?? [])])
+    this.user ??= await rpc.call.user()
     await rpc.call.follow(this.#lastExitAt, this.#isStarting)
     this.#settle()
     if (this.#phase === 'wanted') await rpc.call.start(false)

@@ -80,6 +80,8 @@ export interface FollowerCalls extends PodCalls {
   /** Starts a node that has waited for this. With `isAfresh`, a kill in an earlier container no longer counts. */
   start(isAfresh: boolean): Promise<void>
   stop(force: boolean): Promise<void>
+  /** Returns the user of the container as `UID:GID`. */
+  user(): string
 }
 
 export interface FollowerReports {
@@ -159,6 +161,7 @@ async function supervise(
       else node.start()
     },
     stop: force => node.stop(force),
+    user: () => `${process.getuid!()}:${process.getgid!()}`,
     async act(action, options) {
       const missed = options?.wipe && whyWipeMisses({ dataDir, dataPaths, sharedPaths }, node.life?.roots ?? [])
       if (missed) throw new Error(missed)

@@ -55,14 +55,15 @@ describe.skipIf('missing' in programs)('a testnet of images', () => {
       ...runOf(
         '{ name: outage, duration: 1s, powerLoss: {}, select: { names: [empty-0] } }',
         '{ name: cut, at: 6s, duration: 10s, partition: { shape: halves } }',
-        `{ name: swap, at: 8s, replace: { image: '${alpine}' }, select: { names: [empty-0] } }`,
+        // Its user has a name, which the other image does not know.
+        `{ name: swap, at: 8s, replace: { image: '${empty}' }, select: { names: [alpine-0] } }`,
       ),
     )
     const { result, reason, images }: Verdict = JSON.parse(stdout || '{}')
     expect(result, reason ?? stderr).toBe('passed')
-    const { Id: digest } = await own.engine.docker.getImage(alpine).inspect()
-    expect(images).toContainEqual({ image: alpine, digest, users: ['alpine-0', 'empty-0'] })
-    expect((await containerOf(1).inspect()).Config.Image).toBe(empty)
+    const { Id: digest } = await own.engine.docker.getImage(empty).inspect()
+    expect(images).toContainEqual({ image: empty, digest, users: ['alpine-0', 'empty-0'] })
+    expect((await containerOf(0).inspect()).Config.Image).toBe(alpine)
   })
 
   test("does not charge somebody's kill of a container to the chain", async () => {

@@ -144,7 +144,9 @@ export class ImageSite implements NodeSite {
   async #place({ name, group: groupName, stopTimeoutMs = 0 }: NodeRecord): Promise<NodePlacement> {
     const [{ spec }, { engine, agent }] = [this.#testnet, this.#session]
     const group = processGroupsOf(spec).find(each => each.name === groupName)!
-    const imageUser = (await ensureImage(engine, groupImage(spec, group)!)).Config.User ?? ''
+    // Another image may not know the name of that user.
+    const imageUser =
+      this.#handles.get(name)!.user ?? (await ensureImage(engine, groupImage(spec, group)!)).Config.User ?? ''
     const tools = { toolsVolume: agent.toolsVolume, hasTracer: toolkitHasTracer(engine) }
     return { spec, group, name: `${this.#network}-${name}`, stopTimeoutMs, imageUser, ...tools }
   }
