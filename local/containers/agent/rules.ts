@@ -61,10 +61,10 @@ export class ContainerRules implements RowHolder {
       for (const kept of this.#inForce()) kept.failure ??= this.#refusal()
     })
     if (!network) return
-    const isRestart = this.#hosts.length > 0
+    // At its first entry, its MAC address is not new.
+    const peers = this.#hosts.length > 0 ? [...this.#all.values()].filter(each => each !== this) : []
     const hasMoved = this.#takeAddresses(network)
-    if (isRestart)
-      await Promise.all(this.#all.values().map(each => each !== this && each.#forgetNeighbours(this.#hosts)))
+    await Promise.all(peers.map(each => each.#forgetNeighbours(this.#hosts)))
     await Promise.all(this.#all.values().map(each => each.#applyAll()))
     for (const each of this.#all.values())
       for (const kept of each.#inForce()) {
