@@ -7,6 +7,7 @@ import { fellBehind, firstFactor, loweredText, lowerFactor } from './chosen-laps
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from './driver.ts'
 import { UsageError } from './errors.ts'
 import { describeFailure } from './failure.ts'
+import { endLine } from './model/start-line.ts'
 import { type RunResult, run, verdictWithoutRecord } from './run.ts'
 
 export interface RunAllOptions<Request> {
@@ -72,7 +73,7 @@ export async function runAll<Request extends RunRequest>(
     } catch (error) {
       for (const request of its) fail(request, error)
     }
-    if (started) progress.update(`taking ${testnet?.metadata.name} down`)
+    if (started) progress.update(endLine(testnet!))
     await started?.stop().catch(error => progress.line(describeFailure(error).problems.join('; ')))
     return left
   }

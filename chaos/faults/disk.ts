@@ -186,7 +186,11 @@ function damageEffect(history: RunHistory, window: Window, { file, how }: Damage
   const effect = lostDataEffect(history, window, words)
   const missed = (window.record.hits ?? []).flatMap(({ node, lost }) => (lost?.bytes === 0 ? [node] : []))
   if (!effect.holds || missed.length === 0) return effect
-  return { ...effect, holds: false, text: `\`${file}\` matches no file with content at ${listed(missed)}` }
+  return {
+    ...effect,
+    holds: false,
+    text: `\`${file}\` matches no file with content at ${listed(missed)}; write it relative to the node's folder, or to a volume of its container`,
+  }
 }
 
 const restartsAfter = (restart: CompiledFault, failure: CompiledFault): boolean =>

@@ -20,6 +20,7 @@ test.each<[string, Parameters<typeof explainSilence>[0], Listener[], RegExp]>([
     /^`exec.status` fails, although the client listens on port 8000: why$/,
   ],
   ['a script that reads a file', { ...client, watch: ['cat'] }, [at('10.99.0.1', 9000)], /^`exec.watch` fails: why$/],
+  ['a published port', { ...client, entrypoint: { restarts: true } }, [at('0.0.0.0', 80)], /as `containers.port`/],
   ['a wrong request', client, [at('10.99.0.1', 8000)], /the requests of `exec.api` fail: why$/],
   ['no open port', { ...client, name: 'cometbft' }, [], /^cometbft does not answer on port 8000: why$/],
 ])('explains the silence of a client with %s', (_, settings, listeners, text) => {

@@ -3,7 +3,7 @@ import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { SocketEntry } from '../../runtime/network/socket-table.ts'
 
-type Client = Pick<ClientConfig, 'name' | 'host' | 'api' | 'status' | 'watch'>
+type Client = Pick<ClientConfig, 'name' | 'host' | 'api' | 'status' | 'watch' | 'entrypoint'>
 export type Listener = Pick<SocketEntry, 'localHost' | 'localPort'>
 
 const ANY_ADDRESS = '0.0.0.0'
@@ -19,7 +19,10 @@ export function explainSilence(client: Client, listeners: readonly Listener[], e
   const isAskedThere = command?.some(word => word.includes(String(api))) ?? true
   if (isAskedThere && !isOpen && listeners.length > 0) {
     const open = listed([...new Set(listeners.map(({ localHost, localPort }) => `${localHost}:${localPort}`))])
-    return `the client listens on ${open}, but Trellis asks at ${host}:${api}: pass \`{host}\` and \`{port.api}\` to it in \`exec.command\` (${error})`
+    const fix = client.entrypoint
+      ? 'write its port inside the container as `containers.port`'
+      : 'pass `{host}` and `{port.api}` to it in `exec.command`'
+    return `the client listens on ${open}, but Trellis asks at ${host}:${api}: ${fix} (${error})`
   }
   if (command) return `\`exec.${field}\` fails${isOpen ? `, although the client listens on port ${api}` : ''}: ${error}`
   return name === 'exec' && isOpen

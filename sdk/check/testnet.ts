@@ -15,6 +15,7 @@ import { experimentOn } from '../../testnet/heal-time.ts'
 import { walletsOf } from '../../testnet/wallets.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { InterruptedError } from '../errors.ts'
+import { endLine } from '../model/start-line.ts'
 import { run } from '../run.ts'
 import { NodeQuestions, watchFirstBlocks } from './first-blocks.ts'
 import { type CheckRow, isFit, without } from './row.ts'
@@ -55,7 +56,7 @@ export async function tryTestnet(
     if (!(error instanceof LocalError) || (error.code !== 'node-failed' && error.code !== 'not-ready')) throw error
     return { ...stoppedAt(nodeMistake(error.message)), log: error.detail }
   } finally {
-    progress.update(`taking ${request.testnet.metadata.name} down`)
+    progress.update(endLine(request.testnet))
     await started.stop()
   }
 }

@@ -69,7 +69,7 @@ function clientLines(candidate: Candidate): string[] {
       '#   exec:',
       '#     api:',
       ...(needsUrl ? [`#       url: '${url}'`] : []),
-      '#       head: { get: /status, height: height, hash: hash }',
+      '#       head: { get: /status, height: height, hash: hash } # also `finalized` and `peers`, if it has them',
       "#       block: { get: '/blocks/{height}', hash: hash, parent: parent }",
     ]
   const { exec, ...preset } = probe.client

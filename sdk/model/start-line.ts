@@ -1,7 +1,9 @@
-// The progress line while a testnet starts. Pure.
+// The progress lines while a testnet starts and ends. Pure.
 
+import { isAttached } from '../../api/attached.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import { listed } from '../../foundation/listed.ts'
-import { cannotRun, type NodeState, type TestnetRecord } from '../../local/record.ts'
+import { cannotRun, hasAttachedNodes, type NodeState, type TestnetRecord } from '../../local/record.ts'
 
 const stateTexts: Partial<Record<NodeState, string>> = {
   stopped: 'not started yet',
@@ -21,5 +23,10 @@ export function startLine(record: TestnetRecord): string {
   if (waiting.length === 0) return line
   const { state } = waiting.find(node => node.state === 'waiting') ?? waiting[0]!
   const names = waiting.flatMap(node => (node.state === state ? node.name : []))
-  return `${line}, waiting for ${listed(names)}: ${stateTexts[state] ?? state}`
+  const text =
+    hasAttachedNodes(record) && ['stopped', 'starting'].includes(state) ? 'attaching' : (stateTexts[state] ?? state)
+  return `${line}, waiting for ${listed(names)}: ${text}`
 }
+
+export const endLine = ({ metadata: { name }, spec }: Testnet): string =>
+  isAttached(spec) ? `detaching from ${name}` : `taking ${name} down`

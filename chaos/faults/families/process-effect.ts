@@ -2,7 +2,7 @@
 // the process, the samples decide: no answers while it was down, another process afterwards.
 
 import { crashesOf } from '../../../api/node-exit.ts'
-import { UNKNOWN_PID } from '../../../api/observation.ts'
+import { type BlockRef, UNKNOWN_PID } from '../../../api/observation.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
@@ -24,7 +24,8 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
   const lines: string[] = []
   const without: string[] = []
   const crashes = crashesIn(history)
-  const isFreshStart = compiled.traits.process === 'replace' || compiled.traits.loses === 'chain'
+  const isWipe = compiled.traits.loses === 'chain'
+  const isFreshStart = kind === 'replace' || isWipe
   let holds: boolean | null = true
   let alreadyDown = 0
   for (const node of compiled.targets) {
@@ -38,7 +39,7 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
     const missed =
       (other && `was already down, by fault ${other}`) ||
       (noProcess && `had no running process${crash ? `: ${crashText(history, crash)}` : ''}`) ||
-      (compiled.traits.loses === 'chain' && whyNotWiped(history, hit))
+      (isWipe && whyNotWiped(history, hit))
     const [acted, line] = missed ? [false, missed] : bySamples(kind, history, window, hit)
     lines.push(`${node}: ${line}`)
     if (acted === false) without.push(`${node} ${line}`)
@@ -47,29 +48,36 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
   }
   const stagger = staggerOf(compiled)
   const turns = stagger > 0 ? `, one after the other, ${span(stagger)} apart` : ''
+  const done = isWipe ? wipeText(history, window) : `${kind} of ${listed(compiled.targets)}`
   const text =
-    holds === null
-      ? 'the samples do not show it'
-      : holds
-        ? `${kind} of ${listed(compiled.targets)}${turns}`
-        : without.slice(0, 3).join('; ')
+    holds === null ? 'the samples do not show it' : holds ? `${done}${turns}` : without.slice(0, 3).join('; ')
   const isIdle = alreadyDown > 0 && alreadyDown === without.length
   return { holds, isIdle, text, lines, figures: { [`${kind}s`]: compiled.targets.length } }
 }
 
 const isBefore = ({ node, at }: NodeExit, hit: Hit): boolean => node === hit.node && at <= hit.at
 
-/** Says so if a node came back from a wipe with a block of this run, before a peer could have sent it one. */
-function whyNotWiped(history: RunHistory, { node, at }: Hit): string | undefined {
-  const { answers, processes } = timelineOf(history, node)
+/** Returns the head with which a node came back from a wipe, if it answered before a peer could have sent it a block. */
+function headAfterWipe(history: RunHistory, { node, at }: Hit): BlockRef | undefined {
   const start = history.events('start').find(each => each.node === node && each.event.at > at)?.event
-  const next = processes.findIndex(({ startedAt }) => startedAt > at)
+  const next = timelineOf(history, node).processes.find(({ startedAt }) => startedAt > at)
   // The event may be that of a process that ended before its first answer.
-  if (start?.data !== 'wiped' || start.ranOut || next < 0 || processes[next]!.startedAt > start.at) return
-  const head = processes[next]!.answers[0]!.status.startedWith?.head
+  const wasHeld = start?.data === 'wiped' && !start.ranOut && next && next.startedAt <= start.at
+  return wasHeld ? next.answers[0]!.status.startedWith?.head : undefined
+}
+
+/** Says so if the node still had a block of this run. An older one may be among the files that a wipe restores. */
+function whyNotWiped(history: RunHistory, hit: Hit): string | undefined {
+  const head = headAfterWipe(history, hit)
   const madeAt = head && history.blocks.known.get(head.hash)?.madeAt
-  if (!madeAt || madeAt > at || head.height <= answers[0]!.status.head.height) return
+  if (!madeAt || madeAt > hit.at || head.height <= timelineOf(history, hit.node).answers[0]!.status.head.height) return
   return `still had block ${head.height} after its wipe; let it keep its chain in \`{home}\`, or in a container name that folder in \`client.dataPaths\``
+}
+
+/** Also says if the targets did not have to sync from the beginning. */
+function wipeText(history: RunHistory, { record, compiled }: Window): string {
+  const height = Math.max(0, ...(record.hits ?? []).map(hit => headAfterWipe(history, hit)?.height ?? 0))
+  return `kill and wipe of ${listed(compiled.targets)}${height > 1 ? `, which began again at height ${height}` : ''}`
 }
 
 /** Other faults that had killed or paused the node at the time. */

@@ -221,9 +221,16 @@ describe('faults on processes', () => {
     )
   }
   testEffects([
-    ['a wipe took the chain', true, 'kill of b', wipedTo(0)],
+    ['a wipe took the chain', true, 'kill and wipe of b', wipedTo(0)],
+    [
+      'it restored blocks from before the run',
+      true,
+      'b, which began again at height 2',
+      wipedTo(2),
+      unsampled(0, 3_000),
+    ],
     ['a wipe missed the chain', false, 'b still had block 36 after its wipe', wipedTo(36)],
-    ['its peers may have sent those blocks', true, 'kill of b', wipedTo(36, true)],
+    ['its peers may have sent those blocks', true, 'wipe of b', wipedTo(36, true)],
   ])
   const outside: RecordChange = ({ usage }) =>
     void usage.push({ node: 'b', at: 19_000, memoryBytes: 1, cpuMs: 1, diskBytes: 1, isOutOfReach: true })
