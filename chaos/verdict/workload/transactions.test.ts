@@ -56,6 +56,7 @@ const noAccounts = all(withoutTransactions, withWorkload({ whyNoSending: 'no acc
 const mayLose = (lostTransactions: number) => heal({ lostTransactions })
 const within = (includedWithinMs: number) => heal({ includedWithinMs })
 const unlimited = heal({ lostTransactions: undefined })
+const spent = withWorkload({ stopped: { at: 15_000, reason: 'the fees are spent' } })
 const short = heal({ withinMs: 30_000 })
 const restart = all(unlimited, stoppedBy({ kind: 'restart' }, ['a'], 30_000))
 const pause = (to: number | null) => anotherFault({ kind: 'pause' }, ['a'], 30_000, to)
@@ -117,6 +118,8 @@ testFinding('transactions', [
   ['one fails in its block', 'passed', '5 of 5 included, 1 of them failed', missing, executing('x', 'm41', failure)],
   ['all do', 'untested', 'code 5', withoutTransactions, missing, executing('x', 'm41', failure), unlimited],
   ['none succeeds after the faults', 'untested', 'from after the faults', withWorkload({}), unlimited],
+  ['a limit stopped them before', 'untested', 'the fees are spent', spent, unlimited],
+  ['it did, in a run without faults', 'passed', '4 of 4', spent, unlimited, withoutFaults],
   ['all fail after the faults', 'promise', /all 3 transactions since the faults failed .*code 5/, allFail],
   ['some failed before too', 'untested', 'code 5', allFail, failsAt(500, 'm10')],
   ["they are the team's own", 'untested', 'code 5', allFail, withWorkload({ rate: 0 })],

@@ -150,7 +150,9 @@ function findGap(history: RunHistory, counts: Counts): Gap | undefined {
     return { reason: 'no transaction was included', fix: 'set `heal.lostTransactions` to excuse fewer' }
   if (included === failed) return { reason: `all transactions failed in their blocks${because(failure)}`, fix }
   const hasTried = rate || failures.some(({ send }) => send.start >= history.faults!.to)
-  if (hasTried && lastSuccessSentAt < history.faults!.to) {
+  // Without faults there is nothing that a workload could have stopped too early for.
+  const isComplete = stopped && history.windows.length === 0
+  if (hasTried && !isComplete && lastSuccessSentAt < history.faults!.to) {
     const reason = `no transaction from after the faults succeeded${because(stopped?.reason ?? (failure || whyUnsent))}`
     return { reason, fix: 'see `spec.load`, and the errors in the report' }
   }
