@@ -6,6 +6,14 @@ import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
 /** Blocks between two snapshots of the built-in application `e2e`, which has no setting for it. */
 export const E2E_SNAPSHOT_INTERVAL = 100
 const FIRST_WITH_E2E = 'v0.34.14'
+/**
+ * Time that a block takes besides the wait after a commit: three exchanges of messages, each delayed by up to 100 ms
+ * (`flush_throttle_timeout`). Measured: 200 ms.
+ */
+const VOTING_MS = 200
+
+/** Returns the wait after a commit with which blocks come at the given interval. */
+export const commitTimeoutMs = (blockIntervalMs: number): number => Math.max(1, blockIntervalMs - VOTING_MS)
 
 const knownBugs = [
   {

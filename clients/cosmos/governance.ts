@@ -13,6 +13,7 @@ import { span } from '../../foundation/format.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
+import { commitTimeoutMs } from '../cometbft/spec.ts'
 import { commandRunner } from '../generic/exec-commands.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import type { ChainApiParts, Governance } from '../observer/chain-api.ts'
@@ -77,8 +78,9 @@ export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts:
         throw new Error(`a vote takes ${span(votingMs)}: shorten ${PERIOD_FIELD}, or raise \`upgrade.within\``)
       const { address: authority } = await upgrades.Authority()
       const head = (await askCometbft(target, 'status')).sync_info.latest_block_height
-      // Blocks that were slow when they were measured may speed up to the configured interval.
-      const fastestMs = Math.min(blockIntervalMs, genesis.blockIntervalMs)
+      // A validator that has a quorum by itself waits for no votes, so its blocks come faster than configured.
+      const unopposedMs = Math.max(commitTimeoutMs(genesis.blockIntervalMs), genesis.blockIntervalMs / 2)
+      const fastestMs = Math.min(blockIntervalMs, unopposedMs)
       const height = wanted ?? head + Math.ceil((votingMs + MARGIN.ms) / fastestMs) + MARGIN.blocks
       const deposit = params?.minDeposit.map(({ amount, denom }) => amount + denom).join()
       const upgrade = { authority, plan: { name: plan, height: String(height) } }

@@ -5,18 +5,12 @@ import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../../api/node-config.ts'
 import { isOlder } from '../../../foundation/versions.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from '../../presets/client.ts'
-import { cometbftPorts, E2E_SNAPSHOT_INTERVAL } from '../spec.ts'
+import { cometbftPorts, commitTimeoutMs, E2E_SNAPSHOT_INTERVAL } from '../spec.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
 const ID_BYTES = 20
 /** With its default of 10, most of the workload's CPU time goes to HTTP. */
 export const CALLS_PER_REQUEST = 256
-
-/**
- * Time that a block takes besides the wait after a commit: three exchanges of messages, each delayed by up to 100 ms
- * (`flush_throttle_timeout`). Measured: 200 ms.
- */
-const VOTING_MS = 200
 
 /** Votes, and blocks that some nodes missed. */
 const CATCH_UP_MS = 30_000
@@ -169,7 +163,7 @@ const config = ({
     max_num_inbound_peers: MAX_ROSTER,
   },
   instrumentation: { prometheus: true, prometheus_listen_addr: `${host}:${metrics}` },
-  consensus: { timeout_commit: `${Math.max(1, chain.blockIntervalMs - VOTING_MS)}ms` },
+  consensus: { timeout_commit: `${commitTimeoutMs(chain.blockIntervalMs)}ms` },
 })
 
 /** A seed knows all nodes and stays connected to them, so that it follows the chain. The others know only the seeds. */
