@@ -33,7 +33,7 @@ export async function exclusively<T>(path: string, withinMs: number, work: () =>
   }
 }
 
-/** False when another process holds the lock. Removes the lock of a dead process, for the next try. */
+/** False when another process holds the lock. The lock of a dead process is taken over. */
 async function tryLock(path: string, holder: string): Promise<boolean> {
   try {
     await mkdir(path)
@@ -46,8 +46,9 @@ async function tryLock(path: string, holder: string): Promise<boolean> {
   const ageMs = Date.now() - ((await stat(path).catch(() => undefined))?.mtimeMs ?? Date.now())
   // After a reboot, another process may have that pid.
   const isDead = pid > 0 ? !alive(pid) || ageMs > uptime() * 1_000 : ageMs > CREATING_MS
-  if (isDead) await rm(path, { recursive: true, force: true })
-  return false
+  if (!isDead) return false
+  await rm(path, { recursive: true, force: true })
+  return await tryLock(path, holder)
 }
 
 /** Whether a process with this pid runs. */
