@@ -27,7 +27,8 @@ export function upgradeEffect(history: RunHistory, window: Window<UpgradeAction>
   if (plan === undefined) return effect(true, story)
   const appliedAt = (node: string) => record.applied?.find(each => each.node === node)?.height
   // A vote that ends in the block of its own plan makes the next block apply it.
-  const without = compiled.targets.filter(node => (appliedAt(node) ?? Infinity) < (height ?? 0))
+  const rightHeights = [height, height! + 1]
+  const without = compiled.targets.filter(node => !rightHeights.includes(appliedAt(node) ?? height))
   if (without.length > 0) return effect(false, `the plan ${plan} was not applied on ${listed(without)}: ${story}`)
   const silent = compiled.targets.filter(node => appliedAt(node) === undefined)
   if (silent.length > 0) return effect(null, `${listed(silent)} did not say whether the plan ${plan} was applied`)

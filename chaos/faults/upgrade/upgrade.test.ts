@@ -74,6 +74,7 @@ describe('all nodes are upgraded', () => {
     ['they name another height', 'no-effect', 'no node', uncut, halted(names, SWAPPED_AT, 'halt at 7'), upgrade(names)],
     ['the plan is applied', 'passed', 'with the plan v2 applied', done, planned(21, 21, 21, 21)],
     ['it passed in its own block', 'passed', 'with the plan v2 applied', done, planned(22, 22, 22, 22)],
+    ['one names a later block', 'no-effect', 'was not applied on d', done, planned(21, 21, 21, 23)],
     ['one has skipped it', 'no-effect', 'the plan v2 was not applied on d', done, planned(21, 21, 21, 0)],
     ['one does not say', 'no-effect', 'd did not say whether', done, planned(21, 21, 21)],
   ])
