@@ -3,7 +3,7 @@
 import type { PodMember } from '../../api/pod-members.ts'
 import type { Api } from '../runtime/api.ts'
 import { ifFound } from '../runtime/api-error.ts'
-import { type KubeObject, type Pod, resource, resources } from '../runtime/resource.ts'
+import { type ApiResource, type KubeObject, type Pod, resource, resources } from '../runtime/resource.ts'
 import { isLivePod, renamingOwner } from './members.ts'
 
 const MAX_PODS = 5_000
@@ -20,8 +20,8 @@ interface PodController extends KubeObject {
 }
 
 /** By the kind of a pod's owner. */
-const controllers = new Map([
-  ['StatefulSet', resource<PodController>('apps/v1', 'StatefulSet', 'statefulsets')],
+const controllers = new Map<string, ApiResource<PodController>>([
+  ['StatefulSet', resources.statefulSets],
   ['DaemonSet', resource<PodController>('apps/v1', 'DaemonSet', 'daemonsets')],
   ['ReplicaSet', resource<PodController>('apps/v1', 'Deployment', 'deployments')],
 ])
