@@ -1,5 +1,6 @@
 // Faults of a node's machine: those of its clock, CPU and disk, which the node holds under a lease, and what a kill does to its data.
 import { z } from 'zod'
+import { countedCallsSchema, failpointFields } from './failpoints.ts'
 
 /** Largest offset of one clock fault, ahead or behind. */
 const MAX_SKEW_MS = 24 * 3_600_000
@@ -44,6 +45,8 @@ export const hostFaultSchema = z.discriminatedUnion('kind', [
     name: z.string().min(1).max(63),
     does: z.enum(['kill', 'pause', 'restart', 'cut']),
   }),
+  /** Holds the client once, until its removal. The node reports that as an event. */
+  z.strictObject({ ...lease, kind: z.literal('failpoint'), ...failpointFields }),
   /** Changes nothing. The machine notes which writes have no sync yet, so that a power loss can drop them. */
   z.strictObject({
     ...lease,
@@ -54,9 +57,12 @@ export const hostFaultSchema = z.discriminatedUnion('kind', [
 ])
 export type HostFault = z.infer<typeof hostFaultSchema>
 export type ProcessFault = Extract<HostFault, { kind: 'process' }>
+export type FailpointFault = Extract<HostFault, { kind: 'failpoint' }>
 
 type WithoutLease<Fault> = Fault extends unknown ? Readonly<Omit<Fault, keyof typeof lease>> : never
-export type HostAction = WithoutLease<Exclude<HostFault, { kind: 'production' | 'process' | 'powerLoss' }>>
+export type HostAction = WithoutLease<
+  Exclude<HostFault, { kind: 'production' | 'process' | 'powerLoss' | 'failpoint' }>
+>
 
 export const mayProduce = (faults: readonly HostFault[], height: number): boolean =>
   faults.every(fault => fault.kind !== 'production' || (height >= (fault.from ?? 0) && height <= (fault.to ?? height)))
@@ -139,7 +145,7 @@ export const lostDataSchema = z.object({
 })
 export type LostData = z.infer<typeof lostDataSchema>
 
-const abilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage', 'timeLapse'] as const
+const abilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage', 'timeLapse', 'failpoint'] as const
 /** A fault that not every machine can make, or a time lapse, which not every client follows. */
 export type HostAbility = (typeof abilities)[number]
 /** The faults that a machine cannot make, each with a sentence that gives the reason and the fix. */
@@ -151,6 +157,8 @@ export const hostReportSchema = z.object({
   faults: z.array(hostFaultStatusSchema),
   /** Present when the node has run without a watch on its writes. */
   ranUnwatched: z.literal(true).optional(),
+  /** Present when it was asked for. */
+  diskCalls: countedCallsSchema.optional(),
   unsupported: z.partialRecord(z.enum(abilities), z.string().max(4_096)),
 })
 export type HostReport = z.infer<typeof hostReportSchema>

@@ -259,6 +259,8 @@ export type NodeEvent = { readonly at: number } & (
       readonly name: string
       readonly change: 'killed' | 'stopped' | 'started' | 'paused' | 'resumed'
     }
+  /** A failpoint holds the client. `where` continues the words "it was held", and `height` is that of its last known head. */
+  | { readonly kind: 'failpoint'; readonly id: string; readonly where: string; readonly height: number }
   /** A sidecar has given up a query that its client did not answer in time. */
   | { readonly kind: 'timeout'; readonly reason: string }
   | Alarm

@@ -140,6 +140,7 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   start: { data: 'string', heldMs: 'number' },
   exit: { reason: 'string' },
   process: { name: 'string', change: 'string' },
+  failpoint: { id: 'string', where: 'string', height: 'number' },
   timeout: { reason: 'string' },
   alarm: { name: 'string', text: 'string', lines: 'array' },
   assertion: { message: 'string' },

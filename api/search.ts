@@ -1,4 +1,5 @@
 // The result of a search for failing experiments (docs/guides/search.md).
+import { plural } from '../foundation/format.ts'
 import type { JudgedGap, Result, Verdict } from './verdict.ts'
 
 /** The name of a fault that a search draws. `wipe` is a `kill` with `wipe: true`, and `damage` is `disk.damage`. */
@@ -45,6 +46,8 @@ export interface SearchReport {
     readonly restarts: number
     readonly blocks: number
     readonly assertions: number
+    /** Present once a run has shown the crash points of the clients: how many there are, and those at which a crash has failed. */
+    readonly crashPoints?: { readonly known: number; readonly survived: number; readonly failed: readonly string[] }
   }
   /** With this seed and the same options, the search draws the same stages. How many of them a real run gets depends on the time that is left. */
   readonly seed: string
@@ -72,3 +75,7 @@ export interface SearchReport {
 /** Returns the number of faults that took effect. */
 export const faultsTried = ({ faults }: Pick<SearchReport['tried'], 'faults'>): number =>
   Object.values(faults).reduce((sum, count) => sum + count, 0)
+
+/** Returns `41 of 41 crash points survived`. */
+export const survivedText = ({ known, survived }: Record<'known' | 'survived', number>): string =>
+  `${survived} of ${plural(known, 'crash point')} survived`

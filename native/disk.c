@@ -21,11 +21,6 @@ double disk_step(void) {
   return INFINITY;
 }
 
-static bool is_on_disk(const char *link) {
-  struct stat file;
-  return stat(link, &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode)) && path_in_data(link, &file);
-}
-
 enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]) {
   enum access access = WRITES;
   int place = 0;
@@ -57,7 +52,7 @@ enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]) {
 void disk_on_entry(struct tracee *tracee) {
   char link[MAX_LINK];
   enum access access = until > 0 ? access_of(tracee, link) : OTHER;
-  if (access == OTHER || !is_on_disk(link)) return;
+  if (access == OTHER || !data_path_of(link)) return;
   tracee->error = is_full && access != SYNCS ? ENOSPC : drand48() < error_share ? EIO : 0;
   if (tracee->error) counters->failed_calls++;
   if (delay_ms == 0) return;

@@ -203,6 +203,14 @@ void folders_before_rename(struct tracee *tracee, int from_base, uint64_t from, 
   if (source.entry.folder && !target.entry.folder) record(tracee, DELETION, &source, (struct entry){0});
 }
 
+const char *renamed_path(const struct tracee *tracee) {
+  static struct place target;
+  if (tracee->call == SYS_rename) target = find_place(tracee, AT_FDCWD, tracee->arguments[1]);
+  else if (tracee->call == SYS_renameat || tracee->call == SYS_renameat2) target = find_place(tracee, tracee->arguments[2], tracee->arguments[3]);
+  else return NULL;
+  return target.entry.folder ? target.path : NULL;
+}
+
 void folders_after_call(const struct tracee *tracee, int64_t result) {
   forget_outside_files();
   if (!running) return;

@@ -147,6 +147,9 @@ static const struct part {
     {"skewed", skewed_request, NULL},
     {"lapse", lapse_request, NULL},
     {"disk", disk_request, disk_step},
+    {"failpoint", failpoint_request, failpoint_step},
+    {"hold", hold_request, NULL},
+    {"phase", phase_request, NULL},
     {"unsynced", unsynced_request, unsynced_step},
     {"synced", synced_request, NULL},
     {"preparing", preparing_request, NULL},
@@ -154,6 +157,17 @@ static const struct part {
     {"", NULL, trace_step},
 };
 #define EACH_PART for (const struct part *part = parts; part < parts + sizeof parts / sizeof *parts; part++)
+
+static int notice_channel = -1;
+
+void send_notice(const char *format, ...) {
+  char text[512];
+  va_list values;
+  va_start(values, format);
+  vsnprintf(text, sizeof text, format, values);
+  va_end(values);
+  dprintf(notice_channel, "!%s\n", text);
+}
 
 static void answer(int channel, char *line) {
   const char *verb = strsep(&line, " "), *reason = "unknown request";
@@ -195,7 +209,7 @@ static bool serve_channels(struct pollfd channels[2]) {
   if (channels[1].revents && !programs_take_request()) kill(0, SIGKILL);
   if (channels[0].revents && !read_requests(channels[0].fd)) {
     close(channels[0].fd);
-    channels[0].fd = -1;
+    channels[0].fd = notice_channel = -1;
   }
   return true;
 }
@@ -203,6 +217,7 @@ static bool serve_channels(struct pollfd channels[2]) {
 /** Waits only for signals, because a `poll` at each stop of a tracee would take a fifth of the tracer's time. */
 static _Noreturn void serve(int channel, const sigset_t *blocked) {
   struct pollfd channels[] = {{channel, POLLIN, 0}, {is_parent ? PROGRAMS_CHANNEL : -1, POLLIN, 0}};
+  notice_channel = channel;
   for (int index = 0; index < 1 + is_parent; index++) {
     int end = channels[index].fd;
     if (fcntl(end, F_SETOWN, getpid()) < 0 || fcntl(end, F_SETSIG, REQUEST_SIGNAL) < 0 ||

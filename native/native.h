@@ -59,6 +59,8 @@ size_t read_text(char *text, size_t size, const char *path_format, ...) __attrib
 void *map_file(const char *path, size_t size);
 /** Prints what has failed with the text of errno, and ends as a node that cannot run. */
 _Noreturn void fail(const char *what);
+/** Sends a line that nobody has asked for on the channel for requests. */
+void send_notice(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /** Called with the wait status of each process that has ended. */
 void on_ended(pid_t pid, int status);
 
@@ -93,7 +95,7 @@ void clock_on_exec(pid_t process);
 // trace.c
 
 /** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */
-enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8, FOR_FILTER = 16 };
+enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8, FOR_FILTER = 16, FOR_FAILPOINT = 32, FOR_HOLD = 64 };
 
 /** The number of every call of a 32-bit program. */
 #define FOREIGN_CALL -2
@@ -135,6 +137,8 @@ struct tracee {
   double held_until;
   /** The call is skipped and fails with this errno. */
   int error;
+  /** As bits, the failpoints that hold the client when the call returns. */
+  unsigned failpoints;
   /** The call has a record in folders.c. */
   bool is_changing_folder;
   /** The file outside of the data whose last name the call removes, or 0. */
@@ -179,6 +183,8 @@ const char *trace_for(enum trace_user user, bool is_needed);
 bool trace_child(pid_t child);
 /** Stops all tracees; they continue when the tracer returns to its loop. False when one does not stop within two seconds. */
 bool trace_stop_all(void);
+/** Makes all threads of the client stop soon. They wait until `failpoint_hold_end`. */
+void trace_interrupt_client(void);
 /** Takes the events of tracees and children, and continues those that are due. Returns when the next is due, or INFINITY. */
 double trace_step(void);
 
@@ -227,6 +233,10 @@ const char *data_request(const char *path);
 void each_data_file(bool (*visit)(const char *path, const struct stat *file));
 /** Returns the path in the data folder of what a link in /proc leads to, or NULL. It is valid until the next call. */
 const char *path_in_data(const char *link, const struct stat *file);
+/** The same for a link to a regular file or a folder. */
+const char *data_path_of(const char *link);
+/** Returns the part of such a path below its data folder, or `.` for that folder. */
+const char *relative_to_data(const char *path);
 /** Whether the file is on the file system of a data folder. */
 bool is_beside_data(const struct stat *file);
 /** Forgets which inodes were not found in the data folder. */
@@ -241,6 +251,17 @@ const char *disk_request(const char *arguments);
 double disk_step(void);
 /** Decides whether the call waits, and whether it fails. */
 void disk_on_entry(struct tracee *tracee);
+
+// failpoints.c
+
+const char *failpoint_request(const char *arguments);
+const char *hold_request(const char *arguments);
+const char *phase_request(const char *arguments);
+double failpoint_step(void);
+/** Returns until when the client is held, which may be in the past. */
+double failpoint_hold_end(void);
+void failpoint_on_entry(struct tracee *tracee);
+void failpoint_on_exit(struct tracee *tracee);
 
 // unsynced.c
 
@@ -267,6 +288,8 @@ void folders_close(void);
 void folders_before_creation(struct tracee *tracee, int base, uint64_t path);
 void folders_before_deletion(struct tracee *tracee, int base, uint64_t path);
 void folders_before_rename(struct tracee *tracee, int from_base, uint64_t from, int to_base, uint64_t to);
+/** Returns the new path if the tracee's call is a rename into the data, or NULL. It is valid until the next call. */
+const char *renamed_path(const struct tracee *tracee);
 void folders_after_call(const struct tracee *tracee, int64_t result);
 /** Notes that a file system with a journal would have all changes so far on its disk. */
 void folders_commit(void);

@@ -111,3 +111,17 @@ const char *path_in_data(const char *link, const struct stat *file) {
   }
   return search->path[0] ? search->path : NULL;
 }
+
+const char *data_path_of(const char *link) {
+  struct stat file;
+  return stat(link, &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode)) ? path_in_data(link, &file) : NULL;
+}
+
+const char *relative_to_data(const char *path) {
+  EACH_ROOT {
+    if (!is_within(path, *root)) continue;
+    const char *rest = path + strnlen(path, strlen(*root));
+    return rest[strspn(rest, "/")] ? rest + strspn(rest, "/") : ".";
+  }
+  return path;
+}

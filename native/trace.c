@@ -18,7 +18,7 @@ int tracee_count;
 static unsigned users;
 static const char *attach_problem;
 
-static bool sees_calls(void) { return users & (FOR_DISK | FOR_UNSYNCED); }
+static bool sees_calls(void) { return users & (FOR_DISK | FOR_UNSYNCED | FOR_FAILPOINT); }
 
 /** Without the filter, the tracer finds the calls of interest only by stopping at all. */
 static bool stops_at_every_call(const struct tracee *tracee) { return sees_calls() && is_target(tracee) && tracee->role != FILTERED; }
@@ -185,7 +185,9 @@ static void on_entry(struct tracee *tracee, const struct call_info *info) {
   if (info->place == AT_ENTRY && filter_on_entry(tracee)) return;
   if (info->place != AT_ENTRY && info->filter_data != FILTER_MARK && users & FOR_LAPSE) lapse_on_entry(tracee, info->stack);
   tracee->is_entering = is_first_stop && is_target(tracee);
-  if (tracee->is_entering) disk_on_entry(tracee);
+  if (!tracee->is_entering) return;
+  disk_on_entry(tracee);
+  failpoint_on_entry(tracee);
 }
 
 static void on_exit_from_call(struct tracee *tracee, int64_t result) {
@@ -194,6 +196,7 @@ static void on_exit_from_call(struct tracee *tracee, int64_t result) {
   if (tracee->shortened) lapse_on_exit(tracee, result);
   if (tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(rax), (long)-tracee->error);
   unsynced_after_call(tracee, result);
+  failpoint_on_exit(tracee);
   tracee->call = -1;
   tracee->error = 0;
   tracee->synced.inode = tracee->deleted_outside = 0;
@@ -272,12 +275,20 @@ bool trace_stop_all(void) {
   return false;
 }
 
+/** A node of ours that runs a client must go on, because it reports the hold. */
+static bool is_of_client(const struct tracee *tracee) { return is_target(tracee) && tracee->process != node; }
+
+void trace_interrupt_client(void) {
+  for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++)
+    if (is_of_client(tracee) && !tracee->is_stopped) ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
+}
+
 static void resume(struct tracee *tracee) {
   // A container's seccomp filter would reject the usual number -1.
   if (tracee->is_entering && tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(orig_rax), (long)SYS_getpid);
   else if (tracee->is_entering) unsynced_before_call(tracee);
   bool needs_exit = tracee->error || tracee->shortened || tracee->synced.inode || tracee->setup.is_in_call ||
-                    tracee->is_changing_folder || tracee->deleted_outside ||
+                    tracee->is_changing_folder || tracee->deleted_outside || tracee->failpoints ||
                     (users & FOR_FILTER && may_open_file(tracee));
   bool sees_next = needs_exit || stops_at_every_call(tracee);
   int request = sees_next ? PTRACE_SYSCALL : users ? PTRACE_CONT : PTRACE_DETACH;
@@ -302,11 +313,14 @@ static bool is_any_folder_changing(void) {
 
 double trace_step(void) {
   while (take_event()) {}
-  double now = now_ms(), next = INFINITY;
+  double now = now_ms(), next = INFINITY, hold_end = failpoint_hold_end();
   for (int index = tracee_count - 1; index >= 0; index--) {
     struct tracee *tracee = &tracees[index];
     if (!tracee->is_stopped || (tracee->is_entering && is_any_folder_changing())) continue;
-    double due = tracee->held_until;
+    bool is_at_failpoint = hold_end > now && is_of_client(tracee);
+    // Like a delayed call, it then also waits for the end of a pause that has begun meanwhile.
+    if (is_at_failpoint && tracee->held_until == 0) tracee->held_until = now;
+    double due = is_at_failpoint ? hold_end : tracee->held_until;
     if (due > 0 && due <= now && is_paused(tracee)) due = now + PAUSE_POLL_MS;
     if (due <= now) resume(tracee);
     else if (due < next) next = due;

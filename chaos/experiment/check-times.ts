@@ -1,8 +1,9 @@
 import { didYouMean } from '../../api/explain.ts'
+import { failpointFields } from '../../api/failpoints.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
 import { typesIn, writtenTraits } from '../faults/table.ts'
-import { repetitionName } from '../model/values.ts'
+import { repetitionName, type TriggerEvent } from '../model/values.ts'
 import { type ChaosExperiment, durationOf, type FaultSpec, MAX_FAULT_NAME } from './schema.ts'
 
 export const timeRules = (fault: FaultSpec, { faults, expect }: ChaosExperiment['spec']): FaultRule[] => [
@@ -34,15 +35,30 @@ function stageRules(fault: FaultSpec, faults: readonly FaultSpec[], expect: stri
   ]
 }
 
+const failpointFieldsOf: Partial<Record<TriggerEvent, string[]>> = {
+  disk: ['call', 'file', 'hold', 'occurrence', 'during'],
+  log: ['line', 'occurrence'],
+}
+
 function whenRules({ at, when }: FaultSpec): FaultRule[] {
   if (!when) return []
   const { height, event, after, nodes, within } = when
+  const allowed = (event && failpointFieldsOf[event]) || []
+  const misplaced = Object.keys(failpointFields).find(field => field in when && !allowed.includes(field))
   return [
     [at !== undefined, 'when', 'cannot be combined with `at`', 'keep one of the two'],
     [!(height ?? event ?? after), 'when', 'does not say what to wait for', 'add `height`, `event` or `after`'],
     [height && event, 'when.event', 'cannot be combined with `height`', 'keep one of the two'],
     [nodes && !event, 'when.nodes', 'applies only to an `event`', 'remove it, or name the targets in `select`'],
     [within && !(height ?? event), 'when.within', 'applies only to a `height` or an `event`', 'remove it'],
+    [
+      misplaced,
+      `when.${misplaced}`,
+      `applies only to \`event: ${misplaced === 'line' ? 'log' : 'disk'}\``,
+      'remove it',
+    ],
+    [event === 'disk' && !when.call, 'when', 'does not name the call', 'add for example `call: sync`'],
+    [event === 'log' && !when.line, 'when', 'does not name the line', 'add for example `line: committed state`'],
   ]
 }
 

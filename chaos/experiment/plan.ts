@@ -29,6 +29,7 @@ import { votingPower } from '../model/quorum.ts'
 import { observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
 import type { TargetPick } from '../model/select.ts'
 import { matchingNodes } from '../model/select.ts'
+import { timeInStage } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timeline.ts'
 import { actsOnProcesses, endsProcess, isMomentary, keepsNodesDown, stopsNodes } from '../model/traits.ts'
@@ -265,6 +266,18 @@ function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], t
     ({ traits, targets, isTentative }) =>
       endsProcess(traits) && (isTentative || targets.some(node => watched.includes(node))),
   )
+  if (fault.when.during === 'start' || fault.when.during === 'catch-up') {
+    const isLater = ({ fault: other, traits, targets }: CompiledFault): boolean =>
+      endsProcess(traits) &&
+      targets.some(node => watched.includes(node)) &&
+      other.stage?.number === fault.stage?.number &&
+      other.name !== fault.when?.after?.fault &&
+      (other.when !== undefined || timeInStage(other) > 0)
+    const fix = 'add a `kill` or a `restart` with `at: 1s`'
+    return others.some(isLater)
+      ? []
+      : warn(`it waits for the next start, and no later fault restarts these nodes: ${fix}`)
+  }
   return fault.when.event !== 'restarted' || isRestarted
     ? []
     : warn('it waits for a restart, and no other fault restarts these nodes: add a `kill` or a `restart`')

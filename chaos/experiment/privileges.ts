@@ -49,6 +49,9 @@ export const harmlessFields = [
   'schedule.timeZone',
   // Its pattern keeps it below the node's data folder, and the author cannot choose what is written.
   'faults[].disk.damage.file',
+  // These are only compared with what a client writes.
+  'faults[].when.file',
+  'faults[].when.line',
   // The name in a proposal of the chain's governance.
   'faults[].upgrade.plan',
   // An entry counts as the field that it varies.

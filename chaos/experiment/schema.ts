@@ -3,6 +3,7 @@
 
 import { z } from 'zod'
 import { criteriaFields } from '../../api/criteria.ts'
+import { failpointFields } from '../../api/failpoints.ts'
 import { documentHeader } from '../../api/metadata.ts'
 import { ownWorkloadFields } from '../../api/own-workload.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
@@ -79,8 +80,9 @@ const when = z.strictObject({
     .enum(triggerEvents)
     .optional()
     .describe(
-      'Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block.',
+      'Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held.',
     ),
+  ...failpointFields,
   nodes: z
     .strictObject(criteriaFields)
     .optional()

@@ -21,6 +21,7 @@ import type { FaultTraits } from '../model/traits.ts'
 import { actsOnProcesses, endsProcess } from '../model/traits.ts'
 import type { TriggerEvent } from '../model/values.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
+import { type CrashPoint, crashAt, isUndecided } from './crash-points.ts'
 
 /** Most failures need at most three events (Yuan et al., OSDI 2014). */
 const FAULT_COUNTS = [1, 2, 2, 2, 3, 3, 3, 4, 5]
@@ -42,6 +43,7 @@ const seriesActions = {
   pause: () => ({ pause: {} }),
 } as const
 const MAX_SERIES = 16
+const CRASH_POINT_SHARE = 0.25
 /** So many series of one node stay with that node. It falls behind, and ends again while it starts, recovers or catches up. */
 const LOOP_SHARE = 0.4
 /** A block takes some ten writes, so a node then spends much of its time in them, and the chain still moves. */
@@ -130,6 +132,24 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
     disk: { delay: `${Math.round(chance.logarithmic(...SERIES_DISK_DELAY_MS))}ms` },
   }
   return [series, slowDisk]
+}
+
+/** Returns, for some of the stages, a crash at one of the points that earlier runs have shown. */
+export function drawCrash(
+  points: readonly CrashPoint[],
+  space: SearchSpace,
+  kinds: readonly SearchKind[],
+  chance: Chance,
+): WrittenFault[] | undefined {
+  const open = points.filter(isUndecided)
+  if (open.length === 0 || !kinds.includes('kill') || !chance.is(CRASH_POINT_SHARE)) return undefined
+  const point = chance.pick(open)
+  const choose = new FaultChoices(chance, space)
+  const node = chance.pick(choose.present.filter(({ group }) => group === point.group))?.name
+  if (!node) return undefined
+  // With all nodes down, no peer has a later step that could repair this one.
+  const targets = chance.is(0.3) ? choose.nodes('all') : [node]
+  return crashAt(point, { node, targets, mayLosePower: kinds.includes('powerLoss') }, space.testnet)
 }
 
 /** Returns a last stage after which only the validators that the quorum needs are running. */

@@ -12,6 +12,7 @@ import { isSynced } from '../model/triggers.ts'
 import { effectsOf } from '../verdict/effects.ts'
 import { isTestedBy } from '../verdict/gaps.ts'
 import { searchKindOf } from './candidate.ts'
+import { noteCrashPoints } from './crash-points.ts'
 import type { SearchState } from './state.ts'
 
 interface NotableState {
@@ -107,6 +108,8 @@ export function noteTried(state: SearchState, record: RunRecord, verdict: Verdic
   }
   for (const { symptom } of verdict.known ?? []) state.known = [...new Set(state.known).add(symptom)]
   noteGaps(state, history, verdict)
+  state.crashPoints ??= []
+  noteCrashPoints(state.crashPoints, history, verdict)
   return kinds.length
 }
 

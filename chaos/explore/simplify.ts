@@ -7,7 +7,7 @@ import { faultTypeOf, typesIn } from '../faults/table.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { timeInStage } from '../model/stages.ts'
 import { stopsNodes } from '../model/traits.ts'
-import { isFirst, writtenName } from '../model/values.ts'
+import { isFailpoint, isFirst, writtenName } from '../model/values.ts'
 import {
   type Candidate,
   type CheckedCandidate,
@@ -129,7 +129,8 @@ function* simplerForms(fault: WrittenFault, compiled: CompiledFault): Generator<
     const name = fault.name.replace(drawnName, nameOfKind(typesIn(fields)[0]!.kind))
     yield [step, { ...without(fault, kind), name, ...fields }]
   }
-  if (fault.when)
+  // At a time it would fail only by chance.
+  if (fault.when && !isFailpoint(fault.when))
     yield [
       'at a time',
       startingAt({ ...fault, ...(fault.select?.pick && named(compiled.selected)) }, timeInStage(compiled.fault)),

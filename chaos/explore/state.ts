@@ -4,6 +4,7 @@ import type { SearchKind } from '../../api/search.ts'
 import type { VariedValue } from '../../api/variations.ts'
 import type { JudgedGap, Result, Verdict } from '../../api/verdict.ts'
 import type { Candidate } from './candidate.ts'
+import type { CrashPoint } from './crash-points.ts'
 
 /** An experiment that has failed once. */
 export interface UnconfirmedFailure {
@@ -59,6 +60,8 @@ export interface SearchState {
   known?: string[]
   /** By promise and kind of fault: true once a run has tested it, and false while all such runs had a blocking gap. */
   tested?: Record<string, Record<SearchKind, boolean>>
+  /** Those that runs have shown so far. */
+  crashPoints?: CrashPoint[]
   /** Notable states. */
   reached: string[]
   /** With the reason. */

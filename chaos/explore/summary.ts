@@ -1,13 +1,21 @@
 // Turns the state of a search into its report.
 
 import { stringify } from 'yaml'
-import { type Find, faultsTried, type ReportedFailure, type SearchKind, type SearchReport } from '../../api/search.ts'
+import {
+  type Find,
+  faultsTried,
+  type ReportedFailure,
+  type SearchKind,
+  type SearchReport,
+  survivedText,
+} from '../../api/search.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { acceptedClause, gapSentence } from '../verdict/gaps.ts'
 import { knownClause } from '../verdict/known-bugs.ts'
 import type { WrittenFault } from './candidate.ts'
+import { type CrashPoint, crashPointText, MAX_TRIES } from './crash-points.ts'
 import type { Confirmed, SearchState, UnconfirmedFailure } from './state.ts'
 
 const LISTED_REASONS = 3
@@ -56,6 +64,8 @@ export interface SearchGoals {
   readonly kinds: readonly SearchKind[]
   /** With fewer faults that took effect, a search that finds nothing is inconclusive. */
   readonly leastFaults: number
+  /** With true, a pass needs every crash point. */
+  readonly everyCrashPoint?: boolean | undefined
 }
 
 interface Circumstances {
@@ -83,7 +93,11 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
   return {
     testnet,
     ...conclude(state, goals, unconfirmed.length, cutShort),
-    tried: { ...tried, assertions: tried.assertions.length - missed.length },
+    tried: {
+      ...tried,
+      assertions: tried.assertions.length - missed.length,
+      ...(reachable(state).length > 0 && { crashPoints: crashPointsOf(state) }),
+    },
     seed,
     seconds,
     runs,
@@ -98,21 +112,40 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
     unreached: [
       ...goals.states.filter(name => !state.reached.includes(name)),
       ...missed.map(({ message }) => `the assertion "${message}"`),
+      ...(state.crashPoints ?? []).filter(isUnreached).map(point => `the crash point of ${crashPointText(point)}`),
       ...(idle.length > 0 ? [`an effect of these faults: ${idle.join(', ')}`] : []),
     ],
     notDrawn: Object.entries(state.notDrawn).map(([kind, why]) => ({ kind, why })),
   }
 }
 
+/** Its call is too rare to be awaited, such as one of a compaction. */
+const isUnreached = ({ outcome, misses }: CrashPoint): boolean => !outcome && misses >= MAX_TRIES
+const reachable = ({ crashPoints = [] }: SearchState): CrashPoint[] => crashPoints.filter(point => !isUnreached(point))
+
+function crashPointsOf(state: SearchState) {
+  const { survived = [], failed = [] } = Object.groupBy(reachable(state), ({ outcome }) => outcome ?? 'open')
+  return { known: reachable(state).length, survived: survived.length, failed: failed.map(crashPointText) }
+}
+
 function conclude(
-  { runs: { passed, failed, inconclusive }, finds, tried, gaps = [], tested = {}, known = [] }: SearchState,
-  { leastFaults }: SearchGoals,
+  state: SearchState,
+  { leastFaults, everyCrashPoint }: SearchGoals,
   unconfirmed: number,
   cutShort: string | undefined,
 ): Pick<SearchReport, 'result' | 'reason'> {
+  const {
+    runs: { passed, failed, inconclusive },
+    finds,
+    tried,
+    gaps = [],
+    tested = {},
+    known = [],
+  } = state
+  const points = crashPointsOf(state)
   const runs = plural(passed + failed + inconclusive, 'run')
   const effective = faultsTried(tried)
-  const nothing = `nothing found with ${plural(effective, 'fault')} in ${runs}`
+  const nothing = everyCrashPoint ? survivedText(points) : `nothing found with ${plural(effective, 'fault')} in ${runs}`
   if (finds.length > 0)
     return {
       result: 'failed',
@@ -128,6 +161,12 @@ function conclude(
     (passed + failed + inconclusive === 0 && 'no run ended in time') ||
     (open && `${nothing}, but ${gapSentence(open)}`) ||
     (inconclusive > passed && `${inconclusive} of ${runs} were inconclusive`) ||
+    (everyCrashPoint &&
+      points.known === 0 &&
+      'no run has shown a crash point; the clients must write, sync or rename files in their data folders') ||
+    (everyCrashPoint &&
+      points.survived < points.known &&
+      `${nothing}, and the others are not tested; \`--resume\` continues the search`) ||
     (effective < leastFaults && `${nothing}, and a pass needs ${leastFaults}; \`--resume\` continues the search`)
   return why
     ? { result: 'inconclusive', reason: why }

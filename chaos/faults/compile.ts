@@ -9,8 +9,8 @@ import { drops } from '../model/grudge.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { Select, SelectableNode } from '../model/select.ts'
 import { selectNodes, servicesOf } from '../model/select.ts'
-import { keepsNodesDown } from '../model/traits.ts'
-import type { Experiment, ExperimentFault } from '../model/values.ts'
+import { type FaultTraits, keepsNodesDown } from '../model/traits.ts'
+import { type Experiment, type ExperimentFault, isFailpoint } from '../model/values.ts'
 import { faultTypeOf, traitsOf } from './table.ts'
 /**
  * Makes the random choices of every fault from the experiment's seed and the fault's name, so that adding a fault changes no other.
@@ -29,6 +29,12 @@ export function compile(
   })
 }
 
+/** A failpoint stops the client at every system call. */
+const describe = ({ action, when }: ExperimentFault): FaultTraits => ({
+  ...faultTypeOf(action).traits(action, when),
+  ...(isFailpoint(when) && { needsTrueTime: true }),
+})
+
 function compileFault(
   fault: ExperimentFault,
   select: Select,
@@ -37,10 +43,10 @@ function compileFault(
 ): CompiledFault {
   const own = fault.select.seed ?? (fault.repetition?.hasSameTargets ? fault.repetition.of : fault.name)
   const rng = seededRng(`${seed}/${own}`)
-  const { traits: describe, canSelect, cut } = faultTypeOf(fault.action)
+  const { canSelect, cut } = faultTypeOf(fault.action)
   if (servicesNamedBy(fault, nodes).length > 0) return compileOnServices(fault, nodes, rng)
   const chosen = selectNodes(canSelect ? nodes.filter(node => canSelect(node, fault.action)) : nodes, select, rng)
-  const traits = describe(fault.action, fault.when)
+  const traits = describe(fault)
   const compiled = { fault, traits, link: traits.link ?? openLink, selected: new Set(chosen.map(({ name }) => name)) }
   if (!cut) return { ...compiled, targets: [...compiled.selected], grudge: new Map() }
   const { grudge, ...sides } = cut(fault.action, chosen, nodes, rng)
@@ -57,14 +63,14 @@ export function servicesNamedBy({ select, action }: ExperimentFault, nodes: read
 
 /** Of the links that its shape would cut, such a fault keeps those between a service and a node that it uses. */
 function compileOnServices(fault: ExperimentFault, nodes: readonly SelectableNode[], rng: Rng): CompiledFault {
-  const { traits: describe, cut } = faultTypeOf(fault.action)
+  const { cut } = faultTypeOf(fault.action)
   const named = servicesNamedBy(fault, nodes)
   const services = servicesOf(nodes)
     .filter(({ name }) => named.includes(name))
     .map(service => ({ ...service, group: service.name, role: SERVICE_ROLE, region: '' }))
   const chosen = selectNodes(services, fault.select, rng)
   const selected = new Set(chosen.map(({ name }) => name))
-  const traits = describe(fault.action, fault.when)
+  const traits = describe(fault)
   const isGone =
     keepsNodesDown(traits) || traits.splitsNetwork || traits.loses === 'failed-writes' || traits.link?.loss === 1
   const outage: CompiledFault['outage'] = isGone ? 'throughout' : traits.process && 'brief'

@@ -45,7 +45,18 @@ const killedProposer = (height: number, isAnnouncedRight = true) =>
     }
   })
 
+/** The cut waits for a failpoint, which held `a` this long before it was injected. */
+const heldFor =
+  (ms: number): RecordChange =>
+  run => {
+    const when = { event: 'disk', call: 'sync', delayMs: 0 } as const
+    run.experiment = { ...run.experiment, faults: [{ ...run.experiment.faults[0]!, when }] }
+    run.starts = [{ fault: 'cut', cause: { at: times.injected - ms, node: 'a', height: 19, heldAt: 'before sync' } }]
+  }
+
 testFinding('effect', [
+  ['a node is held until the cut', 'passed', 'after a was held before sync', heldFor(200)],
+  ['it has gone on by then', 'no-effect', 'a is held at its failpoint only for 5.0 s', heldFor(6_000)],
   ['one of three repetitions is idle', 'passed', 'cut 2 of 3 times', repeated(quiet, good, good)],
   ['one has no counters', 'passed', 'cut 2 of 3 times', repeated(uncounted, good, good)],
   ['one of two is idle', 'no-effect', 'cut-2 had no effect: it blocked no traffic', repeated(good, quiet)],

@@ -1,12 +1,13 @@
 // How faults began that waited for something or picked their targets, and whether a picked proposer was hit in time.
 
+import { MAX_HOLD_MS } from '../../api/failpoints.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { REPEATS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { FaultStart, RunRecord } from '../journal/record.ts'
 import { actsOnProcesses, stopsNodes } from '../model/traits.ts'
-import { eventTypes } from '../model/triggers.ts'
+import { eventTypes, holdsNode } from '../model/triggers.ts'
 import type { ExperimentFault } from '../model/values.ts'
 
 const startOf = ({ record }: RunHistory, window: Window): FaultStart | undefined =>
@@ -18,7 +19,16 @@ export function causeText(history: RunHistory, window: Window): string | undefin
   const cause = startOf(history, window)?.cause
   if (!event || !cause) return undefined
   const laterMs = Math.max(0, window.from - cause.at)
-  return `began ${span(laterMs)} after ${cause.node} ${eventTypes[event].did}, at height ${cause.height}`
+  const did = cause.heldAt ? `was held ${cause.heldAt}` : eventTypes[event].did
+  return `began ${span(laterMs)} after ${cause.node} ${did}, at height ${cause.height}`
+}
+
+/** Says so if a node had left its failpoint before the fault was injected. */
+export function whyFailpointMissed(history: RunHistory, window: Window): string | undefined {
+  const { at = 0, node } = startOf(history, window)?.cause ?? {}
+  const laterMs = (window.record.injectedAt ?? 0) - at
+  if (!holdsNode(window.compiled) || laterMs < MAX_HOLD_MS) return undefined
+  return `it took ${span(laterMs)} to inject, and ${node} is held at its failpoint only for ${span(MAX_HOLD_MS)}`
 }
 
 interface Turn {

@@ -32,6 +32,7 @@ export const processEntries = (history: RunHistory): { at: number; node: string;
     .flatMap(({ node, event: { at, name, change } }) =>
       change === 'killed' || change === 'stopped' ? [] : { node, at, text: `process ${name} was ${change} by Trellis` },
     ),
+  ...history.events('failpoint').map(({ node, event: { at, where } }) => ({ node, at, text: `was held ${where}` })),
   ...watchLines(history),
 ]
 

@@ -27,6 +27,7 @@ const factsSchema = runRecordSchema
     steady: true,
     aborted: true,
     images: true,
+    diskCalls: true,
     history: true,
     historyBefore: true,
     workload: true,

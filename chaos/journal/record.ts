@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { attackReportSchema } from '../../api/attack.ts'
 import { commandRunSchema } from '../../api/commands.ts'
+import { countedCallsSchema } from '../../api/failpoints.ts'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
 import { exitSchema } from '../../api/node-exit.ts'
@@ -151,8 +152,10 @@ const windowSchema = z.object({
 /** How a fault with `when` or `select.pick` began, as far as it has. */
 const startSchema = z.object({
   fault: text,
-  /** What set it off: when that happened, and for an event the node and its height. */
-  cause: z.object({ at: millis, node: node.optional(), height: height.optional() }).optional(),
+  /** What set it off: when that happened, and for an event the node and its height. `heldAt`: the place of a failpoint. */
+  cause: z
+    .object({ at: millis, node: node.optional(), height: height.optional(), heldAt: message.optional() })
+    .optional(),
   /** `height`: of the block that a next proposer was to propose. */
   picked: z.object({ nodes: z.array(node).max(MAX_RUN_NODES), height: height.optional() }).optional(),
   /** For an upgrade: the height of its halt, its plan, and the transaction that proposed it. */
@@ -269,6 +272,11 @@ const nodeRecordSchema = z.object({
   simulation: z.object({ seed: text, hash: text }).optional(),
   /** In a cluster: all images that the pods ran. */
   images: ranImagesSchema.optional(),
+  /** What one client of each group did to its disk while its writes were watched. */
+  diskCalls: z
+    .array(z.object({ node, calls: countedCallsSchema }))
+    .max(MAX_RUN_NODES)
+    .optional(),
   phases: z.array(z.object({ phase: z.enum(phaseNames), at: millis })).max(64),
   /** The intended time between rounds before the faults, where the experiment does not tell it: that of a script. */
   sampleMs: millis.optional(),

@@ -1,13 +1,16 @@
 // What a fault can wait for, and how it picks its targets when it begins: one entry for each event. Pure.
 
+import { failpointText } from '../../api/failpoints.ts'
 import type { NodeEvent } from '../../api/observation.ts'
 import { hasSignatureOf } from '../../api/signers.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import type { CompiledFault } from './link-rules.ts'
 import { matchingNodes } from './select.ts'
 import { timeInStage } from './stages.ts'
 import type { RunNode, TestnetFacts } from './testnet-facts.ts'
-import type { ExperimentFault, Trigger, TriggerEvent } from './values.ts'
+import { stopsNodes } from './traits.ts'
+import { type ExperimentFault, isFailpoint, type Trigger, type TriggerEvent } from './values.ts'
 
 interface EventType {
   /** What a node did, for people. */
@@ -25,6 +28,16 @@ interface EventType {
 
 /** True for a block that the node fetched while it caught up. */
 export const isSynced = ({ from }: { readonly from: string }): boolean => from.startsWith('sync:')
+
+const failpoint: EventType = {
+  did: 'reached the failpoint',
+  recurs: false,
+  heightIn: report => (report.kind === 'failpoint' ? report.height : undefined),
+  whyNever: ({ isAttached }, nodes) =>
+    isAttached || nodes.some(({ processes }) => !processes)
+      ? 'only a client that Trellis has started can be held'
+      : undefined,
+}
 
 export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
   syncing: {
@@ -65,7 +78,13 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
       report.kind === 'finalized' && report.height > finalized ? report.height : undefined,
     whyNever: ({ finality }) => (finality === 'none' ? 'blocks of this chain are never final' : undefined),
   },
+  disk: failpoint,
+  log: failpoint,
 }
+
+/** Returns whether a node waits at its failpoint until the fault is injected. Other faults need it to run, and only begin soon after. */
+export const holdsNode = ({ fault: { when }, traits }: CompiledFault): boolean =>
+  isFailpoint(when) && when!.delayMs === 0 && (stopsNodes(traits) || (traits.link !== undefined && !traits.ends))
 
 /** Returns the nodes at which the fault's event counts. */
 export function watchedNodes<N extends RunNode>({ when, select }: ExperimentFault, nodes: readonly N[]): N[] {
@@ -105,15 +124,12 @@ export function triggerText(fault: ExperimentFault, nodes: readonly RunNode[]): 
     : ''
 }
 
-function whenText(
-  fault: ExperimentFault,
-  { after, height, event, delayMs, halt }: Trigger,
-  nodes: readonly RunNode[],
-): string {
+function whenText(fault: ExperimentFault, when: Trigger, nodes: readonly RunNode[]): string {
+  const { after, height, event, delayMs, halt } = when
   const first = delayMs > 0 ? `${span(delayMs)} after` : 'when'
   const ended = after && `${after.fault} has ended`
   const awaited = event
-    ? `${watchedText(fault, nodes, 'any node', 'one of')} ${eventTypes[event].did}`
+    ? `${watchedText(fault, nodes, 'any node', 'one of')} ${isFailpoint(when) ? `is held ${failpointText(when)}` : eventTypes[event].did}`
     : height && `height ${height} is reached`
   const text = awaited ? `${first} ${awaited}${ended ? `, once ${ended}` : ''}` : ended && `${first} ${ended}`
   if (!halt) return text ?? ''

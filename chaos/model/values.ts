@@ -1,13 +1,14 @@
 // An experiment as values, for the runner and the verdict.
 
 import type { UserCommand } from '../../api/commands.ts'
+import type { FailpointTerms } from '../../api/failpoints.ts'
 import type { UserCheck } from '../../api/user-checks.ts'
 import type { Limit } from './limits.ts'
 import type { ProcessAim } from './process-names.ts'
 import type { Select } from './select.ts'
 
 /** What a fault waits for, in this order: the end of another fault, a height or an event, and a delay. */
-export interface Trigger {
+export interface Trigger extends FailpointTerms {
   /** `periodMs`: the least time since that fault began. */
   readonly after?: { readonly fault: string; readonly periodMs?: number | undefined } | undefined
   /** The height of the highest head. */
@@ -89,8 +90,12 @@ export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition
 /** The most faults of a run, with their repetitions. Each has a window in the record. */
 export const MAX_RUN_FAULTS = 256
 
-export const triggerEvents = ['syncing', 'restarted', 'signed', 'reorged', 'finalized'] as const
+export const triggerEvents = ['syncing', 'restarted', 'signed', 'reorged', 'finalized', 'disk', 'log'] as const
 
 export type TriggerEvent = (typeof triggerEvents)[number]
+
+/** Returns whether the node is held at the event. */
+export const isFailpoint = (when: Pick<Trigger, 'event'> | undefined): boolean =>
+  when?.event === 'disk' || when?.event === 'log'
 
 export const setChangeRules = ['forbidden', 'allowed', 'expected'] as const

@@ -49,6 +49,8 @@ function textOf(event: NodeEvent, nameOf: (id: string) => string): string {
       return clientStartText(event)
     case 'process':
       return `${event.name} ${event.change}`
+    case 'failpoint':
+      return `held ${event.where}`
     case 'exit':
     case 'timeout':
       return event.reason

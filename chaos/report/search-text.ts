@@ -1,6 +1,6 @@
 // The result of a search as lines for a terminal, and a find as the summary in its folder.
 
-import { type Find, faultsTried, type SearchReport } from '../../api/search.ts'
+import { type Find, faultsTried, type SearchReport, survivedText } from '../../api/search.ts'
 import { age, plural } from '../../foundation/format.ts'
 import { wrap } from '../../foundation/width.ts'
 import { gapSentence } from '../verdict/gaps.ts'
@@ -36,13 +36,15 @@ const lastFaults = ({ faults }: Find): readonly string[] =>
     : faults
 
 /** Returns `41 faults that took effect: 20 kill, 21 partition`, and what else was tried. */
-function triedTexts({ faults, restarts, blocks, assertions }: SearchReport['tried']): string[] {
+function triedTexts({ faults, restarts, blocks, assertions, crashPoints }: SearchReport['tried']): string[] {
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a)
   const kinds = counts.map(([kind, count]) => `${count} ${kind}`).join(', ')
+  const untried = crashPoints ? crashPoints.known - crashPoints.survived - crashPoints.failed.length : 0
   const reached = assertions > 0 ? `, ${plural(assertions, 'assertion')} reached` : ''
   return [
     `${plural(faultsTried({ faults }), 'fault')} that took effect${kinds && `: ${kinds}`}`,
     `${plural(restarts, 'restart')}, ${plural(blocks, 'block')}${reached}`,
+    ...(crashPoints ? [`${survivedText(crashPoints)}${untried > 0 ? `, ${untried} not tested` : ''}`] : []),
   ]
 }
 
@@ -59,6 +61,7 @@ export function searchText(report: SearchReport, verb: string, options: LineOpti
   const reduced = reducedRuns > 0 ? ` (${reducedRuns} with fewer nodes or less load)` : ''
   const lines = [
     ...section('Tried:', verb === 'explore' ? triedTexts(report.tried) : []),
+    ...section('Not survived:', report.tried.crashPoints?.failed.map(point => `a crash of ${point}`) ?? []),
     ...report.finds.flatMap(find => [
       `${paint('bad', '✘')} ${find.folder}: ${rateOf(find)}`,
       ...[...lastFaults(find), ...settingsOf(find), find.verdict.reason, ...whyNotShrunk(find)].flatMap(indented),

@@ -4,7 +4,7 @@ import { elapse } from './time.ts'
 
 const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot,start,exit,process,timeout,alarm,assertion'
 /** No finding reads these. */
-const TRIGGER_KINDS = 'sync,voted'
+const TRIGGER_KINDS = 'sync,voted,failpoint'
 const RECONNECT_MS = 250
 /** While a fault waits for an event, because a node may have synced a moment after its restart. */
 const TRIGGER_RECONNECT_MS = 50

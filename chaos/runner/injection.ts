@@ -4,6 +4,7 @@ import { type CompiledFault, endOf, isLasting, lengthOf, rowId } from '../model/
 import { runLength } from '../model/run-length.ts'
 import { stagesOf } from '../model/stages.ts'
 import { aimOf } from '../progress/faults.ts'
+import { Failpoint } from './failpoint.ts'
 import { type FaultContext, runFault } from './fault.ts'
 import { abortForJudge, healBeforeStage } from './recovery.ts'
 import type { Session } from './session.ts'
@@ -55,9 +56,22 @@ export async function injectFault(
   startedAt: number,
   lifted?: AbortSignal,
 ): Promise<void> {
+  const failpoint = new Failpoint(session, planned)
+  try {
+    if (await waitForStart(session, planned, startedAt, failpoint))
+      await injectNow(session, planned, { startedAt, failpoint, lifted })
+  } finally {
+    await failpoint.release()
+  }
+}
+
+async function injectNow(
+  session: Session,
+  planned: CompiledFault,
+  { startedAt, failpoint, lifted }: { startedAt: number; failpoint: Failpoint; lifted: AbortSignal | undefined },
+): Promise<void> {
   const { experiment, recorder, now, signal, target, processes } = session
   const { name, atMs, when, select } = planned.fault
-  if (!(await waitForStart(session, planned, startedAt))) return
   const compiled = session.compiled.find(({ fault }) => fault.name === name)!
   const { targets, sides } = aimOf(compiled, session.testnet.nodes)
   const plannedStart = when || select.pick ? now() : startedAt + atMs
@@ -82,11 +96,12 @@ export async function injectFault(
     window,
     now,
     id: rowId(experiment.name, name),
-    isStopped: node => session.isStopped(node),
-    isDown: node => session.isDown(node),
+    ...session.nodeStates,
     isAwaited: node => recorder.newcomers.isAwaited(node),
-    isGone: () => session.gone,
-    report: evidence => recorder.evidence(name, evidence),
+    report: evidence => {
+      recorder.evidence(name, evidence)
+      if (evidence.injectedAt) void failpoint.release()
+    },
     flush: () => session.flush(),
     onRenewal: renew => {
       if (renew) session.renewals.set(name, renew)

@@ -13,7 +13,14 @@ const RETRY_MS = 200
 
 export function leasedActuator<Item extends Leased, Status>(
   { store, item, counted = () => {}, revive = async () => {}, ...terms }: LeaseTerms<Item, Status>,
-  { id, now, target, isStopped, isDown, isGone }: ActuatorContext,
+  {
+    id,
+    now,
+    target,
+    isStopped,
+    isDown,
+    isGone,
+  }: Pick<ActuatorContext, 'id' | 'now' | 'target' | 'isStopped' | 'isDown' | 'isGone'>,
 ): FaultActuator {
   const lifting = new AbortController()
   // Faults must be lifted even when the run was aborted.

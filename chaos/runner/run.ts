@@ -10,6 +10,7 @@ import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
 import { holdStandingLoad, publishTraffic, sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
+import { recordDiskCalls } from './failpoint.ts'
 import { injectFaults } from './injection.ts'
 import { OwnWorkload } from './own-workload.ts'
 import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './preflight.ts'
@@ -145,7 +146,7 @@ async function record(
     recorder.phase('done', session.observedUntil)
     await endRepeatedChecks()
     await session.pollExits()
-    if (isComplete) await runFinalChecks(session)
+    if (isComplete) await Promise.all([runFinalChecks(session), recordDiskCalls(session)])
     session.noteExits()
     session.noteImages()
     if (signal.aborted) recorder.set({ aborted: reasonOf(signal.reason) })

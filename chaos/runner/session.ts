@@ -52,6 +52,12 @@ export class Session implements LiveTestnet {
   readonly now: () => number
   /** Lifts all faults and ends the run. */
   readonly abort: (reason: string) => void
+  /** What a lease needs to know of the nodes. */
+  readonly nodeStates = {
+    isStopped: (node: string): boolean => this.isStopped(node),
+    isDown: (node: string): boolean => this.isDown(node),
+    isGone: (): boolean => this.gone,
+  }
   /** These two let the modules of faults count in the time of the chain. */
   readonly elapse = elapse
   readonly asChainMs = asChainMs

@@ -9,8 +9,9 @@ import type { CompiledFault } from '../model/link-rules.ts'
 import { longestWaitMs, usualWaitMs } from '../model/run-length.ts'
 import { heaviestNodes, matchingNodes } from '../model/select.ts'
 import { isMomentary } from '../model/traits.ts'
-import { eventTypes, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
-import type { ExperimentFault, Trigger } from '../model/values.ts'
+import { eventTypes, holdsNode, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
+import { type ExperimentFault, isFailpoint, type Trigger } from '../model/values.ts'
+import type { Failpoint } from './failpoint.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 
@@ -27,7 +28,12 @@ type Picked = NonNullable<FaultStart['picked']>
  * Resolves when the fault is due and `session.compiled` has its targets; with false when it cannot begin, or when the signal
  * aborts. The fault of `when.after` must be over.
  */
-export async function waitForStart(session: Session, compiled: CompiledFault, startedAt: number): Promise<boolean> {
+export async function waitForStart(
+  session: Session,
+  compiled: CompiledFault,
+  startedAt: number,
+  failpoint: Failpoint,
+): Promise<boolean> {
   const { record, signal, now } = session
   const { fault } = compiled
   const { when, select } = fault
@@ -55,9 +61,10 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
         ? startedAt + fault.stage.atMs
         : session.enteredAt('inject')!
     await elapse(since - now(), signal)
-    const cause = await waitForCause(session, compiled, when, since)
+    const cause = await waitForCause(session, compiled, when, since, failpoint)
     if (typeof cause === 'string') return giveUp(cause)
     session.recorder.start(fault.name, { cause })
+    if (!holdsNode(compiled)) await failpoint.release()
     await elapse(cause.at + when.delayMs - now(), signal)
   }
   if (select.pick && !signal.aborted) {
@@ -76,9 +83,11 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
 async function waitForCause(
   session: Session,
   compiled: CompiledFault,
-  { height, event }: Trigger,
+  when: Trigger,
   since: number,
+  failpoint: Failpoint,
 ): Promise<Cause | string> {
+  const { height, event } = when
   const { testnet, now } = session
   const withinMs = longestWaitMs(compiled, session.compiled, testnet)
   const deadline = now() + withinMs
@@ -89,6 +98,8 @@ async function waitForCause(
       ? { at: now(), height }
       : `no node reached height ${height}`
   if (event === undefined) return { at: now() }
+  const refusal = isFailpoint(when) && (await failpoint.arm(deadline))
+  if (refusal) return refusal
   const { did, heightIn, recurs } = eventTypes[event]
   const watched = new Map(watchedNodes(compiled.fault, testnet.nodes).map(node => [node.name, node]))
   const finalized = session.record.samples.reduce(
@@ -98,9 +109,11 @@ async function waitForCause(
   const first = heightIn
     ? firstEvent(session, deadline, ({ node, event: report }) => {
         if (!watched.has(node) || report.at < since || (recurs && report.at < now() - STALE_MS)) return undefined
+        if (report.kind === 'failpoint' && report.id !== failpoint.id) return undefined
+        const held = report.kind === 'failpoint' && { heldAt: report.where }
         const height = heightIn(report, watched.get(node)!, finalized)
         // The node's clock may be a little ahead.
-        return height === undefined ? undefined : { at: Math.min(report.at, now()), node, height }
+        return height === undefined ? undefined : { at: Math.min(report.at, now()), node, height, ...held }
       })
     : firstRestart(session, deadline, watched, since, restartedFrom(session, compiled) ?? since)
   const cause = await waitFor(`the event \`${event}\``, first)

@@ -149,8 +149,9 @@ export class NodeClient {
   }
 
   /** The faults of its machine that are in force, and those that it cannot make. */
-  async machine(options: NodeCallOptions): Promise<HostReport> {
-    return hostReportSchema.parse(JSON.parse(await this.#admin('GET', '/v1/host', options)))
+  async machine(options: NodeCallOptions, withDiskCalls = false): Promise<HostReport> {
+    const path = withDiskCalls ? '/v1/host?diskCalls' : '/v1/host'
+    return hostReportSchema.parse(JSON.parse(await this.#admin('GET', path, options)))
   }
 
   async putHostFault(fault: HostFault, options: NodeCallOptions): Promise<void> {

@@ -3,6 +3,7 @@
 import type { FaultEffect } from '../faults/effect.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
 import { unlessMissed } from '../faults/missed-targets.ts'
+import { whyFailpointMissed } from '../faults/starts.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { ENDING_MS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
@@ -25,7 +26,8 @@ export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
     if (earlier) return { window, ...earlier }
     const own = window.compiled.isOnServices ? serviceHistoryOf(history) : history
     const counted = faultTypeOf(window.compiled.fault.action).effect(own, own.windows[index]!)
-    const effect = unlessMissed(own, own.windows[index]!, counted)
+    const late = whyFailpointMissed(history, window)
+    const effect = late ? { ...counted, holds: false, text: late } : unlessMissed(own, own.windows[index]!, counted)
     // Late reports may still contradict the effect of a fault that has just ended.
     if (effect.holds && window.gone + ENDING_MS < history.lastRoundAt) known.set(window.record.fault, effect)
     return { window, ...effect }

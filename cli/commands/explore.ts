@@ -29,6 +29,12 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     .summary('search for experiments that break a Testnet')
     .description('search for the smallest experiments that break a Testnet')
     .option('--faults <kinds>', `try only these faults, separated by commas: ${searchKinds.join(', ')}`, parseKinds)
+    .addOption(
+      new Option(
+        '--crash-points',
+        'crash a node at each write, sync and rename of its client; for 2h at most by default',
+      ).conflicts(['faults', 'simulated', 'timeLapse', 'runs']),
+    )
     .option('--as-written', 'vary only the fields whose values the Testnet lists, not its size, load or client')
     .option('--limits <file>', 'apply the limits and checks of this ChaosExperiment to every run')
     .option(

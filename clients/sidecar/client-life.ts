@@ -129,6 +129,12 @@ export class ClientLife {
         isAlone: !consensus,
         onClock: offsetMs => this.#clock.setOffset(offsetMs),
         processFaults: () => this.#client.programs,
+        onHold: (id, where) =>
+          this.#events.emit({ kind: 'failpoint', id, where, height: this.#observer.watch.head?.height ?? 0 }),
+        shutDown: () => {
+          this.host.setPhase('stop')
+          void this.restartClient()
+        },
       },
     })
     this.#clock = new ClientClock({ askTime: () => this.#observer.api.time?.(), hasSkewedAll: this.host.hasSkewedAll })
@@ -158,6 +164,7 @@ export class ClientLife {
         await this.#stateSync?.configure()
       },
       onPrograms: this.host.setPrograms,
+      onLine: this.host.readLine,
       isStarting: () => !consensus && this.#observer.watch.startedWith === undefined,
       emit: event => this.#events.emit(event),
       alarms: new Alarms({
@@ -227,8 +234,10 @@ export class ClientLife {
       signal,
     )
     if (config.client.entrypoint) await this.#parts.node.askTracer('preparing 1')
+    this.host.setPhase('start')
     await this.#client.start()
     if (signal.aborted) return
+    void hold.then(() => this.#followCatchUp())
     log.info('client started', launchFields({ ...config, dataDir: this.#client.home }))
     void forwardLoopback(config, this.#parts.node, signal)
     const { trusted } = this.#stateSync ?? {}
@@ -263,12 +272,30 @@ export class ClientLife {
     if (!signal.aborted) await this.#parts.node.askTracer('preparing 0')
   }
 
+  /** Tells the tracer that the client catches up from now on, until it has a block that is new. */
+  #followCatchUp(): void {
+    const { signal } = this.#stopped
+    if (signal.aborted) return
+    this.host.setPhase('catch-up')
+    const unsubscribe = this.#events.subscribe(({ event }) => {
+      if (event.kind !== 'block' || event.from.startsWith('sync:')) return
+      unsubscribe()
+      this.host.setPhase('run')
+    })
+    signal.addEventListener('abort', unsubscribe)
+  }
+
   reportEnds(): void {
     this.#client.programs.reportEnds()
   }
 
   restartClient(): Promise<void> {
-    return this.#client.restart(({ at: _, ...exit }) => this.#events.emit({ kind: 'exit', ...exit }))
+    return this.#client.restart(({ at: _, ...exit }) => {
+      // A kill at a failpoint may have cut the shutdown short, and the next start uses the same events.
+      if (this.#parts.node.gone?.aborted) return
+      this.host.setPhase('run')
+      this.#events.emit({ kind: 'exit', ...exit })
+    })
   }
 
   /** Takes over other nodes, whose clients may then connect, and other links between regions. */
@@ -296,6 +323,7 @@ export class ClientLife {
     if (this.#exits) return this.#exits
     this.#stopped.abort()
     this.#observer.endReading()
+    this.host.setPhase('stop')
     this.#exits = this.#client.stop()
     return this.#exits
   }

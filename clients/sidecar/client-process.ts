@@ -33,6 +33,8 @@ export interface ClientProcessParts {
   readonly onEnd: (end: ClientEnd) => void
   /** Called with all of the client's processes when one has started or ended. */
   readonly onPrograms?: (pids: readonly number[]) => void
+  /** Gets each line of the client's output. */
+  readonly onLine?: (line: string) => void
   /** Gets the events of faults on single processes. */
   readonly emit?: (event: NewEvent) => void
   /** Whether the client has not answered yet. A program that is interrupted then may exit with 1, as after any start that did not succeed. */
@@ -202,7 +204,7 @@ export class ClientProcess {
   }
 
   #begin({ name, command, env }: Program, isClient: boolean): ProgramLife {
-    const { config, node, alarms, onPrograms, isStarting } = this.#parts
+    const { config, node, alarms, onPrograms, onLine, isStarting } = this.#parts
     const watch = isClient ? alarms?.watch(name, node.gone) : undefined
     const child = node.spawn(command, {
       process: name,
@@ -216,7 +218,13 @@ export class ClientProcess {
     const life = new ProgramLife(child, {
       name,
       write: node.writeOutput,
-      stream: watch?.stream,
+      stream: () => {
+        const read = watch?.stream()
+        return line => {
+          if (isClient) onLine?.(line)
+          read?.(line)
+        }
+      },
       stopSignal,
       isCleanCode,
     })

@@ -22,11 +22,11 @@ function leave(dataDir: string, leases: readonly HostLease[]): void {
 }
 
 /**
- * A process that is killed leaves only its watches for a power loss, which may come while the next one starts. The runner may lift
- * other faults while the node is down, and could not end them there.
+ * A process that is killed leaves only its watches for a power loss and its failpoints, which may be needed while the next one starts.
+ * The runner may lift other faults while the node is down, and could not end them there.
  */
 export function leaveWatches(dataDir: string, faults: readonly HostFault[]): void {
-  const watches = faults.filter(({ kind }) => kind === 'powerLoss')
+  const watches = faults.filter(({ kind }) => kind === 'powerLoss' || kind === 'failpoint')
   leave(
     dataDir,
     watches.map(fault => ({ fault, since: Date.now(), before: noCounters })),
@@ -48,7 +48,7 @@ export function inheritLeases(
   node.onExit(() =>
     leave(
       dataDir,
-      atExit().filter(({ fault }) => ['disk', 'powerLoss', 'clock'].includes(fault.kind)),
+      atExit().filter(({ fault }) => ['disk', 'powerLoss', 'clock', 'failpoint'].includes(fault.kind)),
     ),
   )
   const leases = readLeftLeases(dataDir)

@@ -1,4 +1,5 @@
 // The host under a node or a client, as faults see it. process-host.ts is that of real processes, and the simulator has another.
+import type { CountedCall } from '../../api/failpoints.ts'
 import type { HostCounters, HostFault, UnsupportedFaults } from '../../api/host-faults.ts'
 
 export interface HostLease {
@@ -17,6 +18,8 @@ export interface FaultHost {
   apply(faults: readonly HostFault[]): Promise<void>
   /** Whether the node has run without a watch on its writes. */
   hasRunUnwatched?(): boolean
+  /** The calls of its client to the disk, as far as its writes were watched. */
+  diskCalls?(): CountedCall[]
   /** Totals, which never fall. */
   counters(): Promise<HostCounters>
   /** Returns the leases that the node's last process had when it exited, and passes those of `atExit` to the next. */

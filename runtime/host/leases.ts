@@ -46,11 +46,17 @@ export class HostLeases {
     }).catch(error => this.#listener.onError(error))
   }
 
-  async report(): Promise<HostReport> {
+  async report(withDiskCalls = false): Promise<HostReport> {
     const totals = await this.#host.counters()
     const faults = [...this.#leases.values()].map(lease => statusOf(lease, totals))
     const unsupported = await this.#host.unsupported()
-    return { faults, unsupported, ...(this.#host.hasRunUnwatched?.() && { ranUnwatched: true }) }
+    const diskCalls = withDiskCalls ? this.#host.diskCalls?.() : undefined
+    return {
+      faults,
+      unsupported,
+      ...(diskCalls && { diskCalls }),
+      ...(this.#host.hasRunUnwatched?.() && { ranUnwatched: true }),
+    }
   }
 
   /** Applies the fault, or renews the one with its id, whose counters continue. @throws HttpError with the reason */

@@ -4,6 +4,7 @@ import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
+import { type LifePhase, lifePhases } from '../../api/failpoints.ts'
 import { HOST_FOLDER, type HostCounters } from '../../api/host-faults.ts'
 import { NATIVE_PROBLEM_VARIABLE, NATIVE_PROGRAM, whyNoTracer } from '../../foundation/native-program.ts'
 import { ownNode } from '../../foundation/own-node.ts'
@@ -46,20 +47,22 @@ export function restartWithTracer(place: 'above' | 'beside'): void {
 
 const ENDED = 'the tracer for this fault has ended; restart the node'
 
-/** Sends a request to a tracer. Resolves with the reason why it failed, or with undefined. */
-export type AskTracer = (line: string) => Promise<string | undefined>
+/** Sends a request to a tracer. Resolves with the reason why it failed, or with undefined. `onNotice` gets its later notices. */
+export type AskTracer = (line: string, onNotice?: (text: string) => void) => Promise<string | undefined>
 
 /** Returns the function that asks the tracer at the other end of the socket. */
 export function tracerAt(socket: Duplex): AskTracer {
   /** The tracer answers in order. */
   const waiting: ((answer: string) => void)[] = []
+  let listener = (_text: string): void => {}
   createInterface(socket)
     .on('error', () => {})
-    .on('line', line => waiting.shift()?.(line))
+    .on('line', line => (line.startsWith('!') ? listener(line.slice(1)) : waiting.shift()?.(line)))
   socket.on('close', () => {
     for (const answer of waiting.splice(0)) answer(ENDED)
   })
-  return async line => {
+  return async (line, onNotice = listener) => {
+    listener = onNotice
     if (socket.destroyed) return ENDED
     socket.write(`${line}\n`)
     const answer = await new Promise<string>(resolve => waiting.push(resolve))
@@ -69,13 +72,15 @@ export function tracerAt(socket: Duplex): AskTracer {
 
 let own: AskTracer | undefined
 
-export const askOwnTracer: AskTracer = async line => {
+export const askOwnTracer: AskTracer = async (line, onNotice) => {
   if (descriptor === undefined) return missing
   own ??= tracerAt(new Socket({ fd: Number(descriptor) }))
-  return await own(line)
+  return await own(line, onNotice)
 }
 
 export class NativeTracer {
+  /** Gets what the tracer reports by itself. Set it before the first request. */
+  onNotice = (_text: string): void => {}
   readonly #folder: string
   readonly #isNodeTarget: boolean
   readonly #ask: AskTracer
@@ -107,11 +112,16 @@ export class NativeTracer {
     return (await this.#ask('skewed')) === undefined
   }
 
+  /** Tells the tracer what the client does now. Without a tracer it does nothing. */
+  setPhase(phase: LifePhase): void {
+    void this.#ask(`phase ${lifePhases.indexOf(phase)}`)
+  }
+
   /** Sends a request of the table in native/main.c. @throws Error with the tracer's reason */
   async request(verb: string, ...values: readonly (number | string)[]): Promise<void> {
     if (!this.#isOpen) {
       mkdirSync(this.#folder, { recursive: true })
-      let reason = await this.#ask(`open ${Number(this.#isNodeTarget)} ${this.#folder}`)
+      let reason = await this.#ask(`open ${Number(this.#isNodeTarget)} ${this.#folder}`, this.onNotice)
       for (const root of this.#roots) reason ??= await this.#ask(`data ${root}`)
       if (reason !== undefined) throw new Error(reason)
       this.#isOpen = true

@@ -3,6 +3,7 @@ import type { HostFault } from '../../api/host-faults.ts'
 import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../node-process.ts'
 import { type DataPaths, dataRoots } from './data-files.ts'
+import { type FailpointListener, Failpoints, readCountedCalls } from './failpoints.ts'
 import { inheritLeases, leaveWatches, readLeftLeases } from './hand-over.ts'
 import { combineFaults, type FaultHost } from './host.ts'
 import { NativeTracer } from './native.ts'
@@ -10,6 +11,7 @@ import { realDisk } from './real-disk.ts'
 import { forgetWatch, hasRunUnwatched, hasSettled } from './shadows.ts'
 import { Throttle, whyNoThrottle } from './throttle.ts'
 
+const NO_CLIENT = "failpoints are for clients, and this is Trellis' own node"
 const STANDING_WATCH: HostFault = { kind: 'powerLoss', id: 'watchWrites', endsAt: Number.MAX_SAFE_INTEGER }
 
 export interface ProcessHostOptions {
@@ -20,7 +22,7 @@ export interface ProcessHostOptions {
   }
   readonly node: NodeProcess
   /** Absent when the node has no client. */
-  readonly client?: {
+  readonly client?: FailpointListener & {
     /** This process only watches the client, so faults spare it. */
     readonly isAlone: boolean
     /** Called with the offset that its clock has got; undefined without a clock fault. */
@@ -30,7 +32,10 @@ export interface ProcessHostOptions {
   }
 }
 
-export interface ProcessHost extends FaultHost, Pick<NativeTracer, 'hasSkewedAll'> {
+export interface ProcessHost
+  extends FaultHost,
+    Pick<NativeTracer, 'hasSkewedAll' | 'setPhase'>,
+    Pick<Failpoints, 'readLine'> {
   /** Begins or continues the watch on writes, or notes that there is none. Nothing may write the data before. */
   startWatch(): Promise<void>
   /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
@@ -44,6 +49,16 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
   const tracer = new NativeTracer(config.dataDir, !client?.isAlone, node.askTracer, dataRoots(config))
   const throttle = new Throttle(node, { own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
   const applyToDisk = realDisk(tracer)
+  let inForce: readonly HostFault[] = []
+  const outlasts = (fault: HostFault): boolean => failpoints.outlastsProcess(fault)
+  const leave = (): void => leaveWatches(config.dataDir, inForce.filter(outlasts))
+  const failpoints = new Failpoints(tracer, {
+    onHold(id, where) {
+      leave()
+      client?.onHold(id, where)
+    },
+    shutDown: () => client?.shutDown(),
+  })
   let isSkewed = false
   let standing = config.watchWrites && !ownTimeLapse ? [STANDING_WATCH] : []
   const hasLostPower = hasSettled(config.dataDir)
@@ -84,22 +99,35 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
     unsupported: async () => {
       const problem = await tracer.problem()
       const timeLapse = ownTimeLapse && (await tracer.whyNoTimeLapse())
-      return { timeLapse, cpu: whyNoThrottle(), clock: client && problem, disk: problem, powerLoss: problem }
+      return {
+        timeLapse,
+        cpu: whyNoThrottle(),
+        clock: client && problem,
+        disk: problem,
+        powerLoss: problem,
+        failpoint: client ? problem : NO_CLIENT,
+      }
     },
     apply: async faults => {
       client?.processFaults?.().apply(faults)
       await skewClient(faults.filter(({ kind }) => kind === 'clock'))
       await applyToDisk([...standing, ...faults])
-      leaveWatches(config.dataDir, faults)
+      await failpoints.apply(faults)
+      inForce = faults
+      leave()
       await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
     },
     counters: async () => ({ ...tracer.counters(), ...(await throttle.counters()) }),
     handOver: async atExit => {
       await startWatch()
-      return inheritLeases(node, config.dataDir, atExit).filter(({ fault }) => !isOver(fault))
+      const left = () => atExit().filter(({ fault }) => outlasts(fault))
+      return inheritLeases(node, config.dataDir, left).filter(({ fault }) => !isOver(fault))
     },
     startWatch,
     hasRunUnwatched: () => hasRunUnwatched(config.dataDir),
+    diskCalls: () => readCountedCalls(config.dataDir),
+    readLine: failpoints.readLine,
+    setPhase: phase => tracer.setPhase(phase),
     hasSkewedAll: () => tracer.hasSkewedAll(),
     isSlowed: () => throttle.hasFault || client?.processFaults?.().isDisturbed === true,
     setPrograms: pids => throttle.setPrograms(pids),

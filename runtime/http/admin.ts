@@ -132,8 +132,8 @@ export function adminApp({ token, control, routes, onDefect }: Omit<AdminOptions
     response.json({ faults: control.faults.clear() })
   })
   app.get('/v1/host', async (request, response) => {
-    onlyQuery(request)
-    response.json(await control.hostFaults.report())
+    onlyQuery(request, 'diskCalls')
+    response.json(await control.hostFaults.report('diskCalls' in request.query))
   })
   app.put('/v1/host/:id', express.json({ limit: MAX_FAULT_BODY_BYTES }), async (request, response) => {
     onlyQuery(request)

@@ -33,6 +33,7 @@ const kindTable: Record<NodeEventKind, true> = {
   start: true,
   exit: true,
   process: true,
+  failpoint: true,
   timeout: true,
   alarm: true,
   assertion: true,

@@ -17,7 +17,7 @@ import {
   type WrittenTestnet,
   withSeed,
 } from '../../chaos/explore/candidate.ts'
-import { drawBareQuorum, drawFaults, drawOne } from '../../chaos/explore/draw.ts'
+import { drawBareQuorum, drawCrash, drawFaults, drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import type { SearchSpace } from '../../chaos/faults/choices.ts'
@@ -29,6 +29,7 @@ import { clientOf } from '../../testnet/expand.ts'
 import { firstFactor } from '../chosen-lapse.ts'
 import { UsageError } from '../errors.ts'
 import { expandWritten, planCandidate, whyNotExpectedToPass, withPromisedLimits } from './check.ts'
+import { crashPointPlan } from './crash-points.ts'
 import { readLimits } from './limits.ts'
 import type { SearchRequest } from './run-search.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
@@ -103,7 +104,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     // With longer limits the run may outlast the testnet's `ttl`.
     return typeof limited === 'string' ? limited : (limited.warnings[0]?.text ?? limited)
   }
-  const kinds = [...new Set(wanted ?? searchKinds)]
+  const kinds = [...new Set(wanted ?? (settings.crashPoints ? ['kill', 'powerLoss'] : searchKinds))]
 
   /** Returns why no fault of the kind can be drawn; undefined when one can. */
   const whyNotDrawn = (kind: SearchKind): string | undefined => {
@@ -130,6 +131,15 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     Object.assign(state.notDrawn, Object.fromEntries(notDrawn))
     const { seed } = state
     const kindsLeft = (): SearchKind[] => kinds.filter(kind => !(kind in state.notDrawn))
+    if (settings.crashPoints) {
+      const watched = { ...written, spec: { ...written.spec, chaos: { ...written.spec.chaos, watchWrites: true } } }
+      const runWith = (faults: WrittenFault[]) => {
+        const checked = check(candidateOf(watched, faults))
+        return typeof checked === 'string' ? checked : { ...checked, values: {} }
+      }
+      const mayLosePower = kindsLeft().includes('powerLoss')
+      return crashPointPlan(state, { testnet: spaceOf(written)!.testnet, mayLosePower, runWith, finds })
+    }
     /** A frequent bug ends most runs before another shows. So every second run lacks one kind of fault from the last stage of each find. */
     const kindsOfRun = (number: number): SearchKind[] => {
       const chance = new Chance(`${seed}/${number}/avoided`)
@@ -149,9 +159,9 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       if (!space) return undefined
       const isBrief = !new Chance(`${seed}/${number}/long`).is(longShare)
       const height = STAGE_BLOCKS * position
-      const checked = check(
-        candidateOf(variant, drawFaults({ ...space, isBrief, height }, allowed, { seed, number, attempt })),
-      )
+      const crash = drawCrash(state.crashPoints ?? [], space, allowed, new Chance(`${seed}/${number}/${attempt}/crash`))
+      const faults = crash ?? drawFaults({ ...space, isBrief, height }, allowed, { seed, number, attempt })
+      const checked = check(candidateOf(variant, faults))
       return typeof checked === 'object' ? checked : undefined
     }
     /** Puts the stages with these numbers before the last one, as far as an experiment holds them and the time that is left has room. */
@@ -231,13 +241,16 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       'the testnet': written,
       'spec.variations': Object.keys(searched.variations).length > 0 ? searched.variations : undefined,
       '--faults': wanted,
+      '--crash-points': settings.crashPoints,
       '--as-written': settings.asWritten,
       '--timers': settings.timers,
       '--time-lapse': settings.timeLapse,
       '--limits': settings.limits && limits.spec,
     },
     check,
-    goals: { states: possibleStates(spaceOf(written)!.testnet), kinds, leastFaults: LEAST_FAULTS },
+    goals: settings.crashPoints
+      ? { states: [], kinds: [], leastFaults: 0, everyCrashPoint: true }
+      : { states: possibleStates(spaceOf(written)!.testnet), kinds, leastFaults: LEAST_FAULTS },
     planOf,
     onRefusal: (state, reason) => {
       // Only the nodes know what their kernel allows.

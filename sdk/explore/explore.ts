@@ -19,7 +19,7 @@ export async function explore(
   if (searched.hasExperiment && settings.limits === undefined)
     progress.line('the experiment in the same file is not used; `--limits FILE` would apply its limits to every run')
   const { out = 'found', seed = randomBytes(3).toString('hex') } = settings
-  const limitMs = milliseconds(settings.for ?? '10m')
+  const limitMs = milliseconds(settings.for ?? (settings.crashPoints ? '2h' : '10m'))
   const request = { settings: { ...settings, out }, limitMs, testnet: searched.testnet, seed }
   return await runSearch({ ...request, ...drawingFor(searched, settings, limitMs) }, progress, signal)
 }

@@ -30,6 +30,7 @@ export const shrinkSettingsSchema = hostSettingsSchema.pick({ cluster: true, fro
 
 export const exploreSettingsSchema = shrinkSettingsSchema.extend({
   faults: z.array(z.enum(searchKinds)).min(1).optional(),
+  crashPoints: z.boolean().optional(),
   asWritten: z.boolean().optional(),
   limits: z.union([z.string(), z.looseObject({})]).optional(),
   timers: z

@@ -2540,9 +2540,33 @@ export interface ExperimentDocument {
          */
         height?: number
         /**
-         * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block.
+         * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held.
          */
-        event?: 'syncing' | 'restarted' | 'signed' | 'reorged' | 'finalized'
+        event?: 'syncing' | 'restarted' | 'signed' | 'reorged' | 'finalized' | 'disk' | 'log'
+        /**
+         * For the event `disk`: the call. A `rename` matches by its new name.
+         */
+        call?: 'write' | 'sync' | 'rename'
+        /**
+         * For the event `disk`: a path below the node's data folder or a volume. `*` matches any text, also with slashes. Default: `*`. For example `*.wal`. At most 255 characters.
+         */
+        file?: string
+        /**
+         * For the event `disk`: the side of the call at which the node is held. Default: `before`.
+         */
+        hold?: 'before' | 'after'
+        /**
+         * For the events `disk` and `log`: which of the matching calls or lines counts. Default: `1`. From 1 to 1000000.
+         */
+        occurrence?: number
+        /**
+         * For the event `disk`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time.
+         */
+        during?: 'start' | 'catch-up' | 'run' | 'stop'
+        /**
+         * For the event `log`: a text in a line of the client's output. At most 256 characters.
+         */
+        line?: string
         /**
          * The nodes at which the `event` counts. Default: all nodes.
          */

@@ -80,6 +80,8 @@ interface SearchOptions extends AttachOptions, Pick<StartOptions, 'from'> {
 export interface ExploreOptions extends SearchOptions {
   /** The kinds of faults to draw. Default: all that the testnet can have and must survive. */
   readonly faults?: readonly SearchKind[]
+  /** Draws nothing, and crashes a node at each write, sync and rename of its client. */
+  readonly crashPoints?: boolean
   /** Leaves the testnet as it is, apart from the values that it lists. Otherwise its preset may let the search draw its size, its load and more. */
   readonly asWritten?: boolean
   /** Limits and checks for every run, or the file of an experiment that has them. Its faults are not used. */

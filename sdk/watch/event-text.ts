@@ -74,6 +74,8 @@ export function eventLine(
         event.change === 'started' || event.change === 'resumed' ? 'good' : 'warn',
         `process ${event.name} ${event.change}`,
       )
+    case 'failpoint':
+      return line('warn', `held ${event.where}`)
     case 'alarm':
       return line('bad', `alarm: ${event.text}`)
     case 'assertion':

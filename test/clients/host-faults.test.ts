@@ -40,6 +40,25 @@ describe.skipIf(!canRun)('four validators of CometBFT', () => {
     expect(record.windows.find(({ fault }) => fault === 'disk')!.machines![0]!.delayedCalls).toBeGreaterThan(0)
   })
 
+  test('are held at a call to the disk and at a line of the log, in a start too', async () => {
+    const at = (node: string, when: object) => ({ duration: '1s', when: { ...when, nodes: { names: [node] } } })
+    const { record, effect } = await injectFaults(
+      cli,
+      faultOn('a-0', 'power', { ...at('a-0', { event: 'disk', call: 'sync', file: '*/wal' }), powerLoss: {} }),
+      faultOn('a-1', 'crash', { at: '1s', duration: '500ms', kill: {} }),
+      faultOn('a-1', 'again', { ...at('a-1', { event: 'disk', call: 'rename', during: 'start' }), kill: {} }),
+      faultOn('a-3', 'other', { ...at('a-2', { event: 'log', line: 'ommitted state' }), pause: {} }),
+    )
+    expect(Object.fromEntries(record.starts!.map(({ fault, cause }) => [fault, cause?.heldAt]))).toEqual({
+      power: 'before sync of data/cs.wal/wal',
+      again: expect.stringMatching(/^before rename of data\/\w+\.db\/CURRENT during its start$/),
+      other: 'at a line with "ommitted state" in its log',
+    })
+    // It has written to the file since its last sync.
+    expect(record.windows.find(({ fault }) => fault === 'power')!.hits![0]!.lost!.bytes).toBeGreaterThan(0)
+    expect(effect.passed, effect.value).toBe(true)
+  })
+
   test('catch up after a power loss, damage to a file, a wipe, and a kill of the next proposer', async () => {
     const { record } = await injectFaults(
       cli,

@@ -178,7 +178,7 @@ spec:
                             minimum: 1
                             maximum: 1000000000
                           event:
-                            description: "Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block."
+                            description: "Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held."
                             type: string
                             enum:
                               - syncing
@@ -186,6 +186,44 @@ spec:
                               - signed
                               - reorged
                               - finalized
+                              - disk
+                              - log
+                          call:
+                            description: "For the event `disk`: the call. A `rename` matches by its new name."
+                            type: string
+                            enum:
+                              - write
+                              - sync
+                              - rename
+                          file:
+                            description: "For the event `disk`: a path below the node's data folder or a volume. `*` matches any text, also with slashes. Default: `*`. For example `*.wal`. At most 255 characters."
+                            type: string
+                            maxLength: 255
+                            pattern: ^[^/\n][^\n]*$
+                          hold:
+                            description: "For the event `disk`: the side of the call at which the node is held. Default: `before`."
+                            type: string
+                            enum:
+                              - before
+                              - after
+                          occurrence:
+                            description: "For the events `disk` and `log`: which of the matching calls or lines counts. Default: `1`. From 1 to 1000000."
+                            type: integer
+                            minimum: 1
+                            maximum: 1000000
+                          during:
+                            description: "For the event `disk`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time."
+                            type: string
+                            enum:
+                              - start
+                              - catch-up
+                              - run
+                              - stop
+                          line:
+                            description: "For the event `log`: a text in a line of the client's output. At most 256 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 256
                           nodes:
                             description: "The nodes at which the `event` counts. Default: all nodes."
                             type: object

@@ -1,0 +1,87 @@
+// Which crash points a search learns, the runs that it makes of them, and what it then reports.
+import { expect, test } from 'vitest'
+import type { CountedCall } from '../../api/failpoints.ts'
+import {
+  action,
+  all,
+  type RecordChange,
+  restarted,
+  runWith,
+  silent,
+  withoutBlocksOf,
+} from '../../test/fixtures/chaos/record-changes.ts'
+import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { cometbft, searchOf } from '../../test/fixtures/search.ts'
+import { historyOf } from '../faults/history-of.ts'
+import { judge } from '../verdict/judge.ts'
+import { type CrashPoint, crashPointText, noteCrashPoints } from './crash-points.ts'
+import { reportOf } from './summary.ts'
+
+const wal = { during: 'run', call: 'sync', file: 'wal' } as const
+const pointOf = (fields: Partial<CrashPoint> = {}): CrashPoint => ({
+  ...wal,
+  group: 'miner',
+  occurrence: 1,
+  misses: 0,
+  doubts: 0,
+  ...fields,
+})
+
+function pointsAfter(points: CrashPoint[], ...changes: RecordChange[]): CrashPoint[] {
+  const run = runWith(...changes)
+  for (const node of run.testnet.nodes) node.group = 'miner'
+  noteCrashPoints(points, historyOf(run), judge(run))
+  return points
+}
+
+test('a call is a point for each time that it comes in a block or a start, unless it came only once', () => {
+  const calls: CountedCall[] = [
+    { ...wal, count: 60, visits: 2 },
+    { during: 'start', call: 'rename', file: 'CURRENT', count: 3, visits: 3 },
+    { during: 'start', call: 'write', file: 'genesis', count: 9, visits: 1 },
+  ]
+  const counted: RecordChange = run => void Object.assign(run, { diskCalls: [{ node: 'a', calls }] })
+  expect(pointsAfter(pointsAfter([], counted), counted).map(crashPointText)).toEqual([
+    'miner before sync of wal',
+    'miner before sync number 2 of wal',
+    'miner before rename of CURRENT during its start',
+  ])
+})
+
+/** Kills `b` this long after it has reached the point. */
+const crashed = (laterMs = 20) =>
+  all(action('kill', ['b']), silent(times.injected, times.lifted, ['b']), restarted(['b'], times.lifted), run => {
+    const when = { event: 'disk', ...wal, nodes: { names: ['b'] }, delayMs: 0 } as const
+    run.experiment = { ...run.experiment, faults: [{ ...run.experiment.faults[0]!, when }] }
+    run.windows[0]!.hits = [{ node: 'b', at: times.injected, until: times.lifted, pid: 7 }]
+    run.starts = [{ fault: 'cut', cause: { at: times.injected - laterMs, node: 'b', height: 19 } }]
+    withoutBlocksOf('b', times.injected, times.lifted)(run)
+  })
+
+test.each<[string, Partial<CrashPoint>, ...RecordChange[]]>([
+  ['the node comes back', { outcome: 'survived' }, crashed()],
+  ['it does not', { outcome: 'failed' }, crashed(), silent(times.lifted, Infinity, ['b'])],
+  ['the kill came after the hold', { misses: 1 }, crashed(6_000)],
+])('the outcome of a point when %s', (_, fields, ...changes) => {
+  expect(pointsAfter([pointOf()], ...changes)).toEqual([pointOf(fields)])
+})
+
+test('one run learns the points, and the search passes only when each is survived', () => {
+  const { plan, state, goals } = searchOf(cometbft(4), { crashPoints: true })
+  const faultsOf = (number: number) => plan.draw(number)!.candidate.experiment.spec.faults
+  expect(faultsOf(0).some(({ when }) => when)).toBe(false)
+
+  state.crashPoints = [pointOf(), pointOf({ during: 'start', call: 'write' })]
+  expect(faultsOf(1)).toMatchObject([
+    { when: wal, powerLoss: {} },
+    { stage: 2, kill: {} },
+    { stage: 2, when: { during: 'start' }, kill: {} },
+  ])
+  state.runs.passed = 2
+  const report = () => reportOf(state, { testnet: 'net', goals, cutShort: undefined, placeOf: () => expect.fail() })
+  state.crashPoints[0]!.outcome = 'survived'
+  expect(report()).toMatchObject({ result: 'inconclusive', reason: expect.stringMatching(/^1 of 2 crash points/) })
+  state.crashPoints[1]!.outcome = 'survived'
+  expect(report()).toMatchObject({ result: 'passed', reason: '2 of 2 crash points survived' })
+  expect(plan.runs).toBe(state.next)
+})

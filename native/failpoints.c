@@ -1,0 +1,164 @@
+// Holds all threads of a client at a write, a sync or a rename, so that a fault hits it exactly there. While writes are watched, it also
+// counts those calls, from which a search learns the crash points (ADR 121).
+#include "native.h"
+#include <ctype.h>
+#include <fnmatch.h>
+
+/** As many as a node holds faults. */
+#define MAX_FAILPOINTS 16
+#define MAX_COUNTED 256
+#define MAX_PATTERN 256
+
+/** These two are in the order of api/failpoints.ts. */
+enum disk_call { NO_CALL = -1, WRITE, SYNC, RENAME };
+enum phase { ANY_PHASE = -1, STARTING, CATCHING_UP, RUNNING, STOPPING };
+
+static struct failpoint {
+  /** A free slot has 0. */
+  double until;
+  int call, is_after, phase;
+  /** The matching calls up to the one at which it holds the client; 0 once it has. */
+  int calls_left;
+  double hold_ms, held_until;
+  char pattern[MAX_PATTERN], file[MAX_PATTERN];
+} failpoints[MAX_FAILPOINTS];
+#define EACH_FAILPOINT for (struct failpoint *each = failpoints; each < failpoints + MAX_FAILPOINTS; each++)
+
+/** A shared mapping of a file, which outlasts the processes. runtime/host/failpoints.ts reads it. */
+static struct counted {
+  /** `visits`: in how many times of its phase the call was made. */
+  double count, phase, call, visits, last_visit;
+  char pattern[MAX_PATTERN];
+} *counted;
+
+static enum phase phase = RUNNING;
+static double phase_began;
+static bool awaits_call;
+
+/** "phase NUMBER" */
+const char *phase_request(const char *arguments) {
+  phase = atoi(arguments);
+  phase_began = now_ms();
+  return NULL;
+}
+
+/** Traces the client for as long as a failpoint needs that. */
+static const char *update_tracing(void) {
+  bool is_armed = awaits_call = false;
+  EACH_FAILPOINT {
+    is_armed |= each->until != 0;
+    awaits_call |= each->until != 0 && each->call != NO_CALL;
+  }
+  return trace_for(FOR_HOLD, is_armed) ?: trace_for(FOR_FAILPOINT, awaits_call);
+}
+
+/** "failpoint SLOT UNTIL HOLD_MS CALL IS_AFTER OCCURRENCE PHASE PATTERN". An end in the past removes it, and ends its hold. */
+const char *failpoint_request(const char *arguments) {
+  struct failpoint given = {0};
+  unsigned slot;
+  int length = 0;
+  sscanf(arguments, "%u %lf %lf %d %d %d %d %n", &slot, &given.until, &given.hold_ms, &given.call, &given.is_after,
+         &given.calls_left, &given.phase, &length);
+  if (length == 0 || slot >= MAX_FAILPOINTS || strlen(arguments + length) >= MAX_PATTERN) return "bad request";
+  strcpy(given.pattern, arguments + length);
+  failpoints[slot] = given.until > now_ms() ? given : (struct failpoint){0};
+  const char *reason = update_tracing();
+  if (reason) failpoints[slot].until = 0;
+  return reason;
+}
+
+static void hold(struct failpoint *failpoint) {
+  if (failpoint->until == 0 || failpoint->held_until != 0) return;
+  failpoint->held_until = now_ms() + failpoint->hold_ms;
+  trace_interrupt_client();
+  send_notice("%d %s", (int)(failpoint - failpoints), failpoint->file);
+}
+
+/** "hold SLOT" sets off a failpoint that waits for no call. */
+const char *hold_request(const char *arguments) {
+  unsigned slot = atoi(arguments);
+  if (slot >= MAX_FAILPOINTS) return "bad request";
+  hold(&failpoints[slot]);
+  return NULL;
+}
+
+double failpoint_hold_end(void) {
+  double end = 0;
+  EACH_FAILPOINT if (each->held_until > end) end = each->held_until;
+  return end;
+}
+
+double failpoint_step(void) {
+  double next = INFINITY;
+  EACH_FAILPOINT {
+    if (each->until == 0) continue;
+    double end = each->held_until ?: each->until;
+    if (end > now_ms()) next = end < next ? end : next;
+    else {
+      *each = (struct failpoint){0};
+      update_tracing();
+    }
+  }
+  return next;
+}
+
+/** Copies a path. Characters that would break a line or a pattern become `?`, and in a pattern each word with a digit becomes `*`. */
+static void copy_path(char copy[static MAX_PATTERN], const char *path, bool is_pattern) {
+  char *next = copy;
+  for (size_t length; *path && next < copy + MAX_PATTERN - 1; path += length) {
+    bool has_digit = false;
+    for (length = 0; is_pattern && isalnum((unsigned char)path[length]); length++) has_digit |= isdigit((unsigned char)path[length]);
+    if (!has_digit) length = 1;
+    *next++ = has_digit ? '*' : iscntrl((unsigned char)*path) || strchr("[\\*", *path) ? '?' : *path;
+  }
+  *next = '\0';
+}
+
+static void count_call(enum disk_call call, const char *path) {
+  char own[PATH_MAX + 16];
+  struct counted seen = {.phase = phase, .call = call}, *slot = NULL;
+  if (!counted && snprintf(own, sizeof own, "%sdisk-calls", own_folder)) counted = map_file(own, MAX_COUNTED * sizeof *counted);
+  copy_path(seen.pattern, path, true);
+  for (struct counted *each = counted; counted && each < counted + MAX_COUNTED; each++) {
+    if (each->count > 0 && each->phase == phase && each->call == call && strcmp(each->pattern, seen.pattern) == 0) {
+      seen = *(slot = each);
+      break;
+    }
+    // In a full table, a file with a random name makes room.
+    if (each->count <= 1 && (!slot || each->count < slot->count)) slot = each;
+    if (each->count == 0) break;
+  }
+  seen.count++;
+  seen.visits += seen.last_visit != phase_began;
+  seen.last_visit = phase_began;
+  if (slot) *slot = seen;
+}
+
+/** Returns what the tracee's call is, and sets `path` if its file belongs to the data. */
+static enum disk_call call_of(const struct tracee *tracee, const char **path) {
+  char link[MAX_LINK];
+  enum access access = access_of(tracee, link);
+  *path = access == OTHER ? renamed_path(tracee) : data_path_of(link);
+  return access == OTHER ? RENAME : access == WRITES ? WRITE : SYNC;
+}
+
+void failpoint_on_entry(struct tracee *tracee) {
+  if ((!awaits_call && !is_filter_wanted) || tracee->process == node) return;
+  const char *whole;
+  enum disk_call call = call_of(tracee, &whole);
+  if (!whole) return;
+  const char *path = relative_to_data(whole);
+  if (is_filter_wanted) count_call(call, path);
+  EACH_FAILPOINT {
+    bool is_due = each->calls_left > 0 && each->call == call && (each->phase == ANY_PHASE || each->phase == phase);
+    if (!is_due || fnmatch(each->pattern, path, 0) != 0 || --each->calls_left > 0) continue;
+    copy_path(each->file, path, false);
+    if (each->is_after) tracee->failpoints |= 1 << (each - failpoints);
+    else hold(each);
+  }
+}
+
+void failpoint_on_exit(struct tracee *tracee) {
+  EACH_FAILPOINT if (tracee->failpoints >> (each - failpoints) & 1 && each->calls_left == 0) hold(each);
+  tracee->failpoints = 0;
+}

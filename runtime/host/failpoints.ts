@@ -1,0 +1,103 @@
+// Arms the failpoints of a client in its tracer, and reports when one holds the client (ADR 121).
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type CountedCall, diskCalls, failpointText, lifePhases, MAX_HOLD_MS } from '../../api/failpoints.ts'
+import { type FailpointFault, HOST_FOLDER, type HostFault } from '../../api/host-faults.ts'
+import type { NativeTracer } from './native.ts'
+
+/** The sizes in `struct counted` of native/failpoints.c. */
+const COUNTED_BYTES = { numbers: 5 * 8, whole: 5 * 8 + 256 }
+
+export interface FailpointListener {
+  /** `where` continues the words "it was held". */
+  onHold(id: string, where: string): void
+  /** Begins the shutdown that a failpoint waits for. */
+  shutDown(): void
+}
+
+interface Armed {
+  readonly fault: FailpointFault
+  linesLeft: number
+  hasHeld: boolean
+}
+
+/** Another run of the experiment has the same id. */
+const isSame = (a: HostFault, b: HostFault): boolean => a.id === b.id && a.endsAt === b.endsAt
+
+export class Failpoints {
+  readonly #tracer: NativeTracer
+  readonly #listener: FailpointListener
+  /** By their slots in the tracer. */
+  readonly #armed = new Map<number, Armed>()
+
+  constructor(tracer: NativeTracer, listener: FailpointListener) {
+    this.#tracer = tracer
+    this.#listener = listener
+    tracer.onNotice = text => {
+      const [, slot, file = ''] = /^(\d+) (.*)/.exec(text) ?? []
+      const armed = this.#armed.get(Number(slot))
+      if (!armed) return
+      armed.hasHeld = true
+      listener.onHold(armed.fault.id, failpointText({ ...armed.fault, file }))
+    }
+  }
+
+  /** Arms exactly the failpoints among these faults. The removal of one ends its hold. @throws Error with the tracer's reason */
+  async apply(faults: readonly HostFault[]): Promise<void> {
+    for (const [slot, { fault }] of this.#armed) {
+      if (faults.some(other => isSame(other, fault))) continue
+      this.#armed.delete(slot)
+      await this.#request(slot, { ...fault, endsAt: 0 })
+    }
+    for (const fault of faults) {
+      if (fault.kind !== 'failpoint' || this.#find(fault)) continue
+      let slot = 0
+      while (this.#armed.has(slot)) slot++
+      this.#armed.set(slot, { fault, linesLeft: fault.occurrence ?? 1, hasHeld: false })
+      await this.#request(slot, fault).catch(error => {
+        this.#armed.delete(slot)
+        throw error
+      })
+      if (fault.during === 'stop') this.#listener.shutDown()
+    }
+  }
+
+  /** Takes each line of the client's output. */
+  readonly readLine = (line: string): void => {
+    for (const [slot, armed] of this.#armed)
+      if (armed.fault.line && line.includes(armed.fault.line) && --armed.linesLeft === 0)
+        this.#tracer.request('hold', slot).catch(() => {})
+  }
+
+  /** Returns false for a failpoint that the next process must not inherit. Only one that still waits for a start is needed that early. */
+  outlastsProcess(fault: HostFault): boolean {
+    if (fault.kind !== 'failpoint') return true
+    return (fault.during === 'start' || fault.during === 'catch-up') && !this.#find(fault)?.hasHeld
+  }
+
+  #find(fault: HostFault): Armed | undefined {
+    return this.#armed.values().find(armed => isSame(armed.fault, fault))
+  }
+
+  #request(slot: number, { endsAt, call, hold, occurrence = 1, during, file = '*' }: FailpointFault): Promise<void> {
+    const [callNumber, phase] = [call ? diskCalls.indexOf(call) : -1, during ? lifePhases.indexOf(during) : -1]
+    const isAfter = Number(hold === 'after')
+    return this.#tracer.request('failpoint', slot, endsAt, MAX_HOLD_MS, callNumber, isAfter, occurrence, phase, file)
+  }
+}
+
+/** Returns the calls that the tracers of all of the node's processes have counted while they watched its writes. */
+export function readCountedCalls(dataDir: string): CountedCall[] {
+  const calls: CountedCall[] = []
+  try {
+    const table = readFileSync(join(dataDir, HOST_FOLDER, 'disk-calls'))
+    for (let at = 0; at < table.length && table.readDoubleLE(at) > 0; at += COUNTED_BYTES.whole) {
+      const [count, phase, call, visits] = [0, 1, 2, 3].map(index => table.readDoubleLE(at + 8 * index))
+      const file = table.toString('utf8', at + COUNTED_BYTES.numbers, table.indexOf(0, at + COUNTED_BYTES.numbers))
+      calls.push({ during: lifePhases[phase!]!, call: diskCalls[call!]!, file, count: count!, visits: visits! })
+    }
+  } catch {
+    // Its writes were never watched.
+  }
+  return calls
+}

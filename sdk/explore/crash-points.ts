@@ -1,0 +1,58 @@
+// `trellis explore --crash-points`: one run learns the crash points of the clients, and the others crash a node at each.
+import { inStages, type WrittenFault } from '../../chaos/explore/candidate.ts'
+import { crashAt, isUndecided, learningStages } from '../../chaos/explore/crash-points.ts'
+import type { SearchPlan } from '../../chaos/explore/search.ts'
+import type { SearchState } from '../../chaos/explore/state.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
+import { UsageError } from '../errors.ts'
+
+/** A failure costs the other points of its run another try. */
+const POINTS_IN_RUN = 12
+const MAX_LEARNING_RUNS = 3
+
+interface CrashTerms extends Pick<SearchPlan, 'finds'> {
+  readonly testnet: TestnetFacts
+  readonly mayLosePower: boolean
+  /** Returns the run with these faults, or why it is refused. */
+  runWith(faults: WrittenFault[]): Exclude<ReturnType<SearchPlan['draw']>, undefined> | string
+}
+
+export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runWith, finds }: CrashTerms): SearchPlan {
+  const groups = Map.groupBy(
+    testnet.nodes.filter(({ joins }) => !joins),
+    ({ group }) => group,
+  )
+  const nodeOf = (group: string): string => groups.get(group)![0]!.name
+  const waiting = (number?: number) =>
+    state.crashPoints!.filter(
+      point => isUndecided(point) && (point.run === number || !state.unfinished.includes(point.run!)),
+    )
+  const isLearning = (): boolean => !state.crashPoints?.length
+
+  function stagesOf(number: number): WrittenFault[][] {
+    if (isLearning()) return learningStages([...groups.keys()].map(nodeOf), testnet)
+    const suspect = waiting(number).find(({ isSuspect }) => isSuspect)
+    return (suspect ? [suspect] : waiting(number).slice(0, POINTS_IN_RUN)).map(point => {
+      point.run = number
+      return crashAt(point, { node: nodeOf(point.group), targets: [nodeOf(point.group)], mayLosePower }, testnet)
+    })
+  }
+
+  return {
+    finds,
+    /** There is one more run for as long as there is something for it to do. */
+    get runs() {
+      const hasWork = isLearning()
+        ? state.unfinished.length === 0 && state.next < MAX_LEARNING_RUNS
+        : waiting().length > 0
+      return state.next + Number(hasWork)
+    },
+    draw(number) {
+      const stages = stagesOf(number)
+      const run = stages.length > 0 ? runWith(inStages(stages)) : undefined
+      if (typeof run === 'string')
+        throw new UsageError(`the crash points cannot be tried: ${run}`, 'leave out --crash-points')
+      return run
+    },
+  }
+}
