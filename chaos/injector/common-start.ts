@@ -50,7 +50,9 @@ export class CommonStart {
     return {
       put: async (node, row, options) => {
         await holder.put(node, row, options)
-        await pause((this.of(row) ?? 0) - this.#now(), options.signal)
+        const start = this.of(row) ?? 0
+        // A timer counts from the event loop's last look at its own clock, so it can fire early by the wall clock.
+        while (this.#now() < start && !options.signal?.aborted) await pause(start - this.#now(), options.signal)
       },
       end: (node, id, options) => holder.end(node, id, options),
       inForce: (node, options) => holder.inForce(node, options),
