@@ -3,8 +3,10 @@ import { temporaryRoot } from '../local/testnet-folder.ts'
 import { bugs } from '../mutants/bugs.ts'
 import { Lottery } from '../mutants/chain/lottery.ts'
 import type { Message, Replica } from '../mutants/chain/replica.ts'
+import { Rounds } from '../mutants/chain/rounds.ts'
 import { Slots } from '../mutants/chain/slots.ts'
 import { Turns } from '../mutants/chain/turns.ts'
+import { heldOutBugs } from '../mutants/held-out.ts'
 import { plant, type Site, type Style } from '../mutants/planting.ts'
 import { races } from '../mutants/races.ts'
 
@@ -16,10 +18,16 @@ const genesis = { blockIntervalMs: 300, validators: ['a', 'b'].map(name => ({ na
 function twoValidators(style: Style) {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
+  const log = vi.spyOn(console, 'log').mockReturnValue()
+  onTestFinished(() => log.mockRestore())
   const sent: Message[] = []
   const nodes: Replica[] = genesis.validators.map(({ name }) => {
-    const node = new { lottery: Lottery, slots: Slots, turns: Turns }[style](name, genesis)
+    const node = new { lottery: Lottery, slots: Slots, turns: Turns, rounds: Rounds }[style](name, genesis)
     const files = new Map<string, unknown>()
+    if (node instanceof Rounds) {
+      Object.assign(node, { loadChain: () => node.chain, storeChain() {} })
+      Object.assign(node.wal, { open: () => [], append() {}, sync() {}, clear() {} })
+    }
     return Object.assign(node, {
       save: (file: string, value: unknown) => void files.set(file, value),
       load: (file: string) => files.get(file),
@@ -43,7 +51,7 @@ function twoValidators(style: Style) {
   return { nodes, bothProduce }
 }
 
-test.each(Object.entries(races))(
+test.each(Object.entries({ ...races, ...heldOutBugs }))(
   'the race %s replaces methods that run, and is silent without faults',
   (name, race) => {
     const { root, remove } = temporaryRoot()
@@ -75,7 +83,7 @@ test.each(Object.entries(races))(
   },
 )
 
-test.each(['lottery', 'slots', 'turns'] as const)(
+test.each(['lottery', 'slots', 'turns', 'rounds'] as const)(
   'the sound chain with %s survives a clock that is set back',
   style => {
     const { bothProduce } = twoValidators(style)

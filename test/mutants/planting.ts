@@ -3,6 +3,7 @@ import type { Finding } from '../../api/verdict.ts'
 import type { Block } from './chain/block.ts'
 import type { Lottery } from './chain/lottery.ts'
 import type { Replica } from './chain/replica.ts'
+import type { Rounds } from './chain/rounds.ts'
 import type { Slots } from './chain/slots.ts'
 import type { Turns } from './chain/turns.ts'
 
@@ -10,8 +11,10 @@ interface Replicas {
   readonly lottery: Lottery
   readonly slots: Slots
   readonly turns: Turns
+  readonly rounds: Rounds
 }
 export type Style = keyof Replicas
+/** The styles that have recorded runs. */
 export const styles: readonly Style[] = ['lottery', 'slots', 'turns']
 
 /** Begins the line that a bug logs when it takes effect. */

@@ -26,6 +26,7 @@ const promises: Readonly<Record<Style, Partial<ChainPromises>>> = {
   lottery: { blocks: 'lottery', finality: 'none' },
   slots: { blocks: 'slots', finality: 'checkpoints', finalityDistance: 6 },
   turns: { blocks: 'turns', finality: 'instant', validators: 'changing', reportsDoubleSigning: true },
+  rounds: { blocks: 'turns', finality: 'instant', reportsDoubleSigning: true },
 }
 
 export interface Trial {
@@ -117,7 +118,7 @@ export function testnetOf(
     spec: {
       chain: {
         protocol: 'exec',
-        blockInterval: rate === WRITE_RATES.busy ? '1s' : '300ms',
+        blockInterval: rate === WRITE_RATES.busy ? '1s' : style === 'rounds' ? '400ms' : '300ms',
         promises: { ...promises[style], prunes: prunes === true || bug === 'prunes-too-much' },
       },
       chaos: { ...(!isDirect && { kernel: false }), ...(experiment === 'power-loss' && { watchWrites: true }) },

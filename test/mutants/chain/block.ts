@@ -23,6 +23,8 @@ export interface Block {
   readonly doubleSigners?: readonly string[]
   /** Not part of the hash: each node adds the signatures that it receives. */
   signers?: readonly string[]
+  /** Not part of the hash either: the round in which they signed. */
+  readonly round?: number
 }
 
 /** Only twelve digits vary, which keeps the recorded runs small. */

@@ -4,11 +4,14 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { bugs } from '../bugs.ts'
+import { heldOutBugs } from '../held-out.ts'
 import { plant, type Style } from '../planting.ts'
 import { races } from '../races.ts'
+import { tuningBugs } from '../tuning-bugs.ts'
 import { type Block, hashOf } from './block.ts'
 import { Lottery } from './lottery.ts'
 import { joinNetwork } from './network.ts'
+import { Rounds } from './rounds.ts'
 import { Slots } from './slots.ts'
 import { Turns } from './turns.ts'
 
@@ -17,9 +20,9 @@ const LISTED_BLOCKS = 100
 
 const [name = '', genesisFile = '', host = '', p2pPort, apiPort, peers = ''] = process.argv.slice(2)
 const { STYLE, BUG = '', KEEP = 'Infinity', START = '.' } = process.env
-const styles = { lottery: Lottery, slots: Slots, turns: Turns }
+const styles = { lottery: Lottery, slots: Slots, turns: Turns, rounds: Rounds }
 const replica = new styles[STYLE as Style](name, JSON.parse(readFileSync(genesisFile, 'utf8')))
-const bug = bugs[BUG] ?? races[BUG]
+const bug = bugs[BUG] ?? races[BUG] ?? heldOutBugs[BUG] ?? tuningBugs[BUG]
 if (bug) plant(BUG, bug, replica)
 replica.start()
 
@@ -39,13 +42,16 @@ function answer(from: number): unknown {
     blocks: listsNone ? [] : listed.map(shown),
     ...(STYLE !== 'lottery' && { finalized: { height: finalHeight, hash: chain[finalHeight]!.hash } }),
     ...(STYLE === 'turns' && { validators }),
+    ...(replica instanceof Rounds && { consensus: { round: replica.round, step: replica.step } }),
   }
 }
 
-const shown = ({ attestations: _, ...block }: Block): unknown => ({
+const shown = ({ attestations: _, round: _round, ...block }: Block): unknown => ({
   ...block,
   transactions: block.transactions.map(id => replica.resultOf(id)),
-  ...(replica instanceof Turns && { nextProposer: replica.proposerOf(0, block.height + 1) }),
+  ...((replica instanceof Turns || replica instanceof Rounds) && {
+    nextProposer: replica.proposerOf(0, block.height + 1),
+  }),
 })
 
 /** The requests of a testnet with keys. They come too often to announce each write. Undefined is a refusal. */

@@ -50,7 +50,7 @@ export abstract class Replica {
   start(): void {
     this.isRestart = this.load('started') !== undefined
     this.save('started', true)
-    this.chain = this.load<Block[]>('chain') ?? this.chain
+    this.chain = this.loadChain()
     for (const block of this.chain.slice(1)) this.execute(block, 1)
   }
 
@@ -66,6 +66,14 @@ export abstract class Replica {
     this.sync(`${file}.tmp`)
     renameSync(`${file}.tmp`, `${file}.json`)
     this.sync('.')
+  }
+
+  loadChain(): readonly Block[] {
+    return this.load<Block[]>('chain') ?? this.chain
+  }
+
+  storeChain(_added: readonly Block[]): void {
+    this.save('chain', this.chain)
   }
 
   sync(path: string): void {
@@ -147,7 +155,7 @@ export abstract class Replica {
       this.execute(block, 1)
       for (const id of block.transactions) this.pool.delete(id)
     }
-    this.save('chain', chain)
+    this.storeChain(added)
     this.announce()
   }
 
