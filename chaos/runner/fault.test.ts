@@ -37,6 +37,7 @@ async function runOnB(
     id: 'run/test',
     now: Date.now,
     isStopped: () => false,
+    isKeptStopped: () => true,
     isDown: () => false,
     isAwaited: () => false,
     isGone: () => false,
@@ -103,6 +104,21 @@ test('a slow disk keeps its counters when the node is killed before the usual re
     2_500,
   )
   expect(window.machines).toMatchObject([{ node: 'b', delayedCalls: 2 }])
+})
+
+test.each([
+  ['has not answered since its restart', 'userspace', false],
+  ['is down, and gets the fault from the kernel', 'kernel', true],
+])('a fault is not in force before a node has it that %s', async (_, fidelity, isKept) => {
+  let acceptedAt = Number.POSITIVE_INFINITY
+  const put = async (): Promise<undefined> => {
+    await new Promise(resolve => setTimeout(resolve, 100))
+    acceptedAt = Math.min(acceptedAt, Date.now())
+  }
+  const target = { fidelity, machines: { put, end: async () => undefined } } as unknown as ChaosTarget
+  const more = { target, isStopped: () => true, isKeptStopped: () => isKept }
+  const window = await runOnB({ kind: 'clock', offsetMs: 900 }, {}, more)
+  expect(window.injectedAt).toBeGreaterThanOrEqual(acceptedAt)
 })
 
 test('the lease of a CPU limit ends with the fault', async () => {

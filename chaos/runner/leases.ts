@@ -18,9 +18,10 @@ export function leasedActuator<Item extends Leased, Status>(
     now,
     target,
     isStopped,
+    isKeptStopped,
     isDown,
     isGone,
-  }: Pick<ActuatorContext, 'id' | 'now' | 'target' | 'isStopped' | 'isDown' | 'isGone'>,
+  }: Pick<ActuatorContext, 'id' | 'now' | 'target' | 'isStopped' | 'isKeptStopped' | 'isDown' | 'isGone'>,
 ): FaultActuator {
   const lifting = new AbortController()
   // Faults must be lifted even when the run was aborted.
@@ -70,12 +71,14 @@ export function leasedActuator<Item extends Leased, Status>(
   return {
     ...terms,
     inject: async (node, until) => {
-      if (!isStopped(node)) {
+      // The judge takes the fault for in force from now on. So wait for a node that may be running, and for the kernel in any case.
+      const wasStopped = isStopped(node)
+      if (!wasStopped || !isKeptStopped(node) || target.fidelity === 'kernel') {
         try {
-          await put(node, until, always, INJECT_TIMEOUT_MS)
+          await put(node, until, always, wasStopped ? STOPPED_TIMEOUT_MS : INJECT_TIMEOUT_MS)
           return undefined
         } catch (error) {
-          if (!isStopped(node)) throw error
+          if (!wasStopped && !isStopped(node)) throw error
         }
       }
       lapses.set(node, until)

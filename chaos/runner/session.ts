@@ -55,6 +55,7 @@ export class Session implements LiveTestnet {
   /** What a lease needs to know of the nodes. */
   readonly nodeStates = {
     isStopped: (node: string): boolean => this.isStopped(node),
+    isKeptStopped: (node: string): boolean => this.isStopped(node, new Set()),
     isDown: (node: string): boolean => this.isDown(node),
     isGone: (): boolean => this.gone,
   }
@@ -249,18 +250,18 @@ export class Session implements LiveTestnet {
   }
 
   /** True while the node is stopped by a fault, not back after one, halted for an upgrade, or has not joined yet. */
-  isStopped(node: string): boolean {
+  isStopped(node: string, silent: ReadonlySet<string> = this.#silent): boolean {
     if (this.recorder.newcomers.isAwaited(node) || this.#isHalted(node)) return true
     return this.compiled.some(compiled => {
       const window = this.record.windows.find(({ fault }) => fault === compiled.fault.name)
       if (compiled.traits.impairs === 'work')
-        return Boolean(window?.injectedAt) && compiled.targets.includes(node) && this.#silent.has(node)
+        return Boolean(window?.injectedAt) && compiled.targets.includes(node) && silent.has(node)
       if (!actsOnProcesses(compiled.traits)) return false
       const hit = window?.hits?.find(other => other.node === node)
       if (!hit) return false
       // Another build runs as soon as its process has answered.
       const isBack = compiled.traits.process === 'replace' && (this.#starts.get(node) ?? 0) >= hit.at
-      return (hit.until === null && !isBack) || this.#silent.has(node)
+      return (hit.until === null && !isBack) || silent.has(node)
     })
   }
 

@@ -89,6 +89,7 @@ export async function runFaultOf({
       now: Date.now,
       isAwaited: () => false,
       isStopped: () => false,
+      isKeptStopped: () => false,
       isDown: () => false,
       onLasting: () => {},
       isGone: () => false,
