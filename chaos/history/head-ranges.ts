@@ -6,6 +6,7 @@ import type { TimeSpan } from '../model/connectivity.ts'
 import { highestHead } from '../model/convergence.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { blockTreeOf, indexAtHeight, sharedBlock, type TreeBlock } from './block-tree.ts'
+import { madeAfter } from './blocks.ts'
 import { CLOCK_MS, POLL_MS, SPELL_MS } from './constants.ts'
 import { respondsWithinMs } from './heal.ts'
 import type { RunHistory } from './history.ts'
@@ -47,7 +48,7 @@ export const headRangesOf = oncePerHistory(history => {
 })
 
 /** The facts that all nodes share. */
-const networkOf = oncePerHistory(({ rounds, events }) => {
+const networkOf = oncePerHistory(({ rounds, events, blocks, record }) => {
   let highest = 0
   const highestByRound = rounds.map(round => {
     highest = Math.max(highest, highestHead(round))
@@ -55,13 +56,16 @@ const networkOf = oncePerHistory(({ rounds, events }) => {
   })
   const senders = events('block').map(({ event }) => event.from)
   const isPolled = senders.length === 0 || senders.some(from => from === UNSEEN || from.endsWith(UNKNOWN_SENDER))
-  return { highestByRound, isPolled, heads: Map.groupBy(events('head'), ({ node }) => node) }
+  const earliestByHeight = new Map<number, number>()
+  for (const block of record.testnet.blockTimes === 'other' ? [] : blocks.known.values())
+    earliestByHeight.set(block.height, Math.min(madeAfter(block), earliestByHeight.get(block.height) ?? Infinity))
+  return { highestByRound, earliestByHeight, isPolled, heads: Map.groupBy(events('head'), ({ node }) => node) }
 })
 
 function rangeFinder(history: RunHistory, node: string): (from: number, to: number) => HeadRange {
   const { readLag = 1, finality, isAttached } = history.record.testnet
   const { answers, stops, partlyEnded, slowed } = timelineOf(history, node)
-  const { highestByRound, isPolled, heads } = networkOf(history)
+  const { highestByRound, earliestByHeight, isPolled, heads } = networkOf(history)
   const tree = blockTreeOf(history)
   const events = (heads.get(node) ?? []).map(({ event }) => event).sort((a, b) => a.at - b.at)
   const eventsUpTo = (time: number): number => lastIndexUpTo(events, ({ at }) => at, time) + 1
@@ -76,6 +80,13 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
     latest = Math.max(latest, at, reportedAt ?? (isNew ? at + POLL_MS : at))
     return latest
   })
+
+  /** Returns the highest block that may have existed at a time. On a busy machine, all sidecars can be blocks behind their clients. */
+  function highestMade(seen: number, at: number): number {
+    let highest = seen
+    while ((earliestByHeight.get(highest + 1) ?? Infinity) <= at) highest++
+    return highest
+  }
 
   /** Returns the range between two answers. An end of the process after the answer `soon` cannot explain anything. */
   function rangeOf(first: number, soon: number, last: number): HeadRange {
@@ -95,7 +106,7 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
       (isAttached && after.round - before.round >= seen.length) ||
       (floor?.height === 0 && before.status.startedAt > history.began)
     // A node may execute a block before it shows it, and one that catches up is far ahead of its sidecar.
-    const highest = highestByRound[after.round]!
+    const highest = highestMade(highestByRound[after.round]!, answers[soon - 1]?.at ?? after.at)
     return {
       floor,
       low: oldest?.height ?? Math.max(0, before.chain.height - readLag),

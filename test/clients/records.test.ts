@@ -48,6 +48,11 @@ test('a rename without a sync of its folder loses the newest final block, and th
 test('a leader that loses an unrelated file does not hide that its followers never sync', () =>
   expect(judge(recordOf('followers-never-sync')).cause).toEqual({ finding: 'durability', kind: 'untested' }))
 
+test('a read from a block that overloaded sidecars showed only seconds later is right', () => {
+  const { findings } = judge(recordOf('cometbft-late-sidecars'))
+  expect(findings.find(({ id }) => id === 'reads')).toMatchObject({ passed: true, checked: { count: 740 } })
+})
+
 // A sample of `npm run bench -- verdicts`, recorded while both cores were busy. A former judge failed these two, and ended their runs early.
 const cutShort = ['btcd.restart-all', 'litecoin.one-link']
 const tooLate = ['etcd.pause-half', 'monero.back-without-data']
