@@ -90,7 +90,7 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
 
 /** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
 export function latestStarts(
-  experiment: Pick<Experiment, 'heal'>,
+  experiment: Pick<Experiment, 'heal' | 'steadyState'>,
   all: readonly CompiledFault[],
   pace: Pace,
 ): ReadonlyMap<string, number> {
@@ -108,7 +108,8 @@ export function latestStarts(
     starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
     return starts.get(name)!
   }
-  for (const stage of stagesOf(all)) stageAtMs = Math.max(...stage.map(endMs)) + healLimitMs(experiment, pace)
+  for (const stage of stagesOf(all))
+    stageAtMs = Math.max(...stage.map(endMs)) + healLimitMs(experiment, pace) + settleMs(experiment, pace)
   return starts
 }
 

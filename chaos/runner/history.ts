@@ -41,13 +41,15 @@ export async function readHistoryBefore(session: Session, signal: AbortSignal): 
 }
 
 /** Records what the nodes serve now. A reading is work for a client, so after errors only the nodes that had one are read again. */
-export async function readHistory(session: Session, signal: AbortSignal): Promise<void> {
+export async function readHistory(session: Session, signal: AbortSignal, only?: readonly string[]): Promise<void> {
   const { record } = session
   const { good = [], bad = [] } = Object.groupBy(record.history, ({ problem }) =>
     problem === undefined ? 'good' : 'bad',
   )
   const kept = bad.length > 0 ? good : []
-  const clients = targetsFirst(session).filter(({ name }) => kept.every(({ node }) => node !== name))
+  const clients = targetsFirst(session).filter(
+    ({ name }) => (only?.includes(name) ?? true) && kept.every(({ node }) => node !== name),
+  )
   const readings = await readCommonChain(session, clients.slice(0, MAX_HISTORY_NODES - kept.length), signal)
   session.recorder.set({ history: [...kept, ...countRefusals(readings, bad)] })
 }

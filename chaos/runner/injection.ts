@@ -26,9 +26,10 @@ export async function injectFaults(session: Session, endsBy = Number.POSITIVE_IN
   session.enter('inject', 'the end of the last fault', isTimed ? firstStart + endOf(compiled) : null)
   await injectStage(session, stages[0] ?? [], firstStart)
   for (const faults of stages.slice(1)) {
-    const { number, atMs } = faults[0]!.fault.stage!
+    const { atMs } = faults[0]!.fault.stage!
     if (!endsInTime(session, faults, endsBy)) return
-    if (!(await healBeforeStage(session, number).catch(error => abortForJudge(session, error)))) return
+    if (!(await healBeforeStage(session, faults).catch(error => abortForJudge(session, error)))) return
+    if (!endsInTime(session, faults, endsBy)) return
     await injectStage(session, faults, session.now() - atMs)
   }
 }

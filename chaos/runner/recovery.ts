@@ -1,13 +1,15 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
-import type { Finding, FindingId } from '../../api/verdict.ts'
+import type { Finding } from '../../api/verdict.ts'
 import { historySince } from '../faults/history-of.ts'
 import { followsWithinMs, healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { firstStable, type SampleRound } from '../model/convergence.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
 import { observeMs, settleMs } from '../model/run-length.ts'
-import { hasFailed, judgedBeforeHeal, openFindings } from '../verdict/judge.ts'
+import { endsProcess } from '../model/traits.ts'
+import { hasFailedBeforeHeal, judgeStage, openFindings } from '../verdict/judge.ts'
 import { readHistory, targetsFirst, withinPhase } from './history.ts'
 import type { OwnWorkload } from './own-workload.ts'
 import type { Session } from './session.ts'
@@ -25,17 +27,10 @@ const PROBED_NODES = 8
 /** These findings need what the runner reads at the end, which takes many requests. */
 const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'reads', 'lookups', 'history']
 
-/** What a stage can break for good. The other findings need the end of the run. */
-const judgedAfterStage: readonly FindingId[] = [
-  ...judgedBeforeHeal,
-  'state',
-  'signing',
-  'durability',
-  'halt',
-  'responsive',
-]
 /** Between two stages the judge looks when the nodes have one head, and otherwise this often, because a long record takes time. */
 const UNHEALED_LOOK_MS = 5_000
+/** After a look at the whole run, the runner rests so many times as long as that took. */
+const REST_FACTOR = 8
 
 /** Ends the run in order when the judge has thrown, so that its faults are lifted and its journal gets an end. */
 export function abortForJudge(session: Session, error: unknown): false {
@@ -43,13 +38,17 @@ export function abortForJudge(session: Session, error: unknown): false {
   return false
 }
 
-/** Waits for the heal after the stages so far. Returns whether the next one may begin: it came in time, and nothing has failed. */
-export async function healBeforeStage(session: Session, stage: number): Promise<boolean> {
-  const { sampler, signal, now } = session
+/**
+ * Waits for the heal after the stages so far, and watches the nodes until every rule holds. Returns whether the next stage may begin.
+ * `next`: its faults.
+ */
+export async function healBeforeStage(session: Session, next: readonly CompiledFault[]): Promise<boolean> {
+  const { experiment, testnet, sampler, signal, now } = session
+  const { number } = next[0]!.fault.stage!
   const since = now()
   const earlier = sampler.rounds.length
   const isStable = (rounds: readonly SampleRound[]) =>
-    firstStable(rounds, session.experiment.heal.samples, followsWithinMs(session.testnet))
+    firstStable(rounds, experiment.heal.samples, followsWithinMs(testnet))
   while (!signal.aborted) {
     const lookAt = now() + UNHEALED_LOOK_MS
     await elapse(sampler.intervalMs, signal)
@@ -58,14 +57,61 @@ export async function healBeforeStage(session: Session, stage: number): Promise<
       lookAt,
       signal,
     )
-    await session.showWait(`the heal, to begin stage ${stage}`, since + session.experiment.heal.withinMs, together)
+    await session.showWait(`the heal, to begin stage ${number}`, since + experiment.heal.withinMs, together)
     session.noteExits()
-    const { history } = readLatest(session)
+    const step = stepAfterStage(readLatest(session).history)
+    if (step === 'end') return false
+    if (step === 'next') break
+  }
+  const latest = Math.max(since + experiment.heal.withinMs, now() + settleMs(experiment, testnet))
+  return await session.showWait(
+    `all nodes at work, to begin stage ${number}`,
+    latest,
+    watchUntilWell(session, next, latest),
+  )
+}
+
+/** Returns whether all rules held by this time. A later fault must not cure a node that is unwell, so none begins until then. */
+async function watchUntilWell(session: Session, next: readonly CompiledFault[], latest: number): Promise<boolean> {
+  const { sampler, recorder, signal, now } = session
+  while (!signal.aborted) {
+    session.noteExits()
+    const [lookedAt, history] = [now(), session.history()]
     const step = stepAfterStage(history)
-    if (step === 'next') session.healedIn = healOf(history)?.last
-    if (step !== 'wait') return step === 'next' && !signal.aborted
+    const result =
+      step === 'next' ? judgeStage(history) : { hasFailed: step === 'end', open: ['the network has split again'] }
+    const restMs = Math.max(sampler.intervalMs, REST_FACTOR * (now() - lookedAt))
+    const heal = healOf(history)
+    const isWell = !result.hasFailed && result.open.length === 0
+    const { hasFailed, open } = (isWell && (await judgeOldBlocks(session, next, latest))) || result
+    if (hasFailed) return false
+    if (open.length === 0) {
+      session.healedIn = heal?.last
+      return !signal.aborted
+    }
+    if (now() >= latest) {
+      recorder.note(`no further stage begins, because ${open[0]}`)
+      return false
+    }
+    await elapse(Math.min(UNHEALED_LOOK_MS, restMs), signal)
   }
   return false
+}
+
+/** Reads the old blocks of one node that the next stage restarts or wipes, which might repair them. */
+async function judgeOldBlocks(session: Session, next: readonly CompiledFault[], latest: number) {
+  const { record, recorder } = session
+  const lastHit = (node: string): number => record.windows.findLastIndex(({ targets }) => targets.includes(node))
+  const ending = next.filter(({ traits }) => endsProcess(traits))
+  const wiping = ending.filter(({ traits }) => traits.loses === 'chain')
+  const names = (wiping.length > 0 ? wiping : ending).flatMap(({ targets }) => targets)
+  const [node] = names.toSorted((a, b) => lastHit(b) - lastHit(a))
+  if (node === undefined) return undefined
+  await withinPhase(session, latest, signal => readHistory(session, signal, [node]))
+  const result = judgeStage(session.history(), ['history'])
+  // The end of the run needs readings of its own.
+  if (!result.hasFailed && result.open.length === 0) recorder.set({ history: [] })
+  return result
 }
 
 /** Returns the history of the present stage. The earlier ones are read again only if it would end the run. */
@@ -77,11 +123,11 @@ function readLatest(session: Session): { history: RunHistory; isWhole: boolean }
     : { history: session.history(), isWhole: true }
 }
 
-/** Returns whether the next stage can begin, the heal still has time, or the faults end here. */
+/** Returns whether the network has healed in time, the heal still has time, or the faults end here. */
 export const stepAfterStage = oncePerHistory((history): 'next' | 'wait' | 'end' => {
   const { faults, deadline, launches, lastRoundAt, record } = history
   const heal = healOf(history)
-  if (hasFailed(history, heal ? judgedAfterStage : judgedBeforeHeal)) return 'end'
+  if (hasFailedBeforeHeal(history)) return 'end'
   // No fault may have begun so far.
   if (heal || !faults) return (heal?.at ?? 0) <= deadline ? 'next' : 'end'
   const isLaunching = launches.some(({ to }) => to === Infinity)

@@ -33,6 +33,8 @@ export interface Answer extends Statement {
   readonly cause?: FindingCause
   /** A longer observation can change it, so the runner goes on. */
   readonly isOpen: boolean
+  /** Whether the next stage must wait while it is open. By default it must for a failure, and for a doubt that time resolves. With false, it counts only at the end of the run. */
+  readonly delaysStage?: boolean
   /** Only the judge sets it, on a failure that this bug explains. */
   readonly known?: KnownBug
 }

@@ -130,13 +130,31 @@ const checkServices = (history: RunHistory): NamedResult[] =>
   })
 
 /** The findings whose failure ends the wait for a heal. */
-export const judgedBeforeHeal: readonly FindingId[] = ['crash', 'alarms', 'fork']
+const judgedBeforeHeal: readonly FindingId[] = ['crash', 'alarms', 'fork']
 
 const isFinalFailure = ({ holds, isOpen }: Answer): boolean => holds === false && !isOpen
 
-/** Returns whether one of these findings is false, whatever a longer observation shows. */
-export const hasFailed = (history: RunHistory, ids: readonly FindingId[]): boolean =>
-  ids.some(id => resultOf(history, id).answers.some(isFinalFailure))
+/** Returns whether the run has failed in such a way that nobody needs to wait for its heal. */
+export const hasFailedBeforeHeal = (history: RunHistory): boolean =>
+  judgedBeforeHeal.some(id => resultOf(history, id).answers.some(isFinalFailure))
+
+/** The user's limits and the validity of the test are about the whole run. `history` is judged when its blocks have been read. */
+const judgedAfterStage = findingIds.filter(id => id !== 'history' && !['limits', 'validity'].includes(checks[id].group))
+
+export interface StageResult {
+  readonly hasFailed: boolean
+  /** What a later fault could hide: sentences about nodes that look unwell, or that have yet to show their work. */
+  readonly open: readonly string[]
+}
+
+/** Judges a network that has healed from a stage. The next one may begin if nothing has failed and nothing is open. */
+export function judgeStage(history: RunHistory, ids: readonly FindingId[] = judgedAfterStage): StageResult {
+  const answers = ids.flatMap(id => resultOf(history, id).answers).filter(({ delaysStage }) => delaysStage !== false)
+  const open = answers.filter(
+    ({ isOpen, holds, cause, delaysStage }) => isOpen && (delaysStage || holds === false || cause === 'too-short'),
+  )
+  return { hasFailed: answers.some(isFinalFailure), open: open.map(({ text }) => text) }
+}
 
 /**
  * Returns the findings that a longer observation can change. With none, the evidence suffices and the run can end. A failure

@@ -70,9 +70,8 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   if (problem !== undefined && !isInPage && !(testnet.prunes && newest === top && !missing)) {
     const text = `${node} did not serve its old blocks ${moment(history, at)}: ${problem}`
     const isLasting = refusals >= REPEATS && (historyBefore ? [historyBefore] : all).some(it => !it.problem)
-    return [
-      isLasting ? fails('promise', text, history.lastRoundAt < history.deadline) : doubts('missing-data', text, true),
-    ]
+    if (isLasting) return [fails('promise', text, history.lastRoundAt < history.deadline)]
+    return [{ ...doubts('missing-data', text, true), delaysStage: refusals > 0 && !historyBefore?.problem }]
   }
   // The node may have pruned between two requests, or still be storing its newest blocks. The next reading shows that.
   const isOpen = testnet.prunes === true || (hole ?? 0) > newest

@@ -101,7 +101,9 @@ function stayed(history: RunHistory, heal: Heal, last: RunRound): Answer[] {
   const owedMs = observeMs(record.experiment, record.testnet)
   // The runner counts in its own time, and the last answers may be older than that.
   if (watchedMs < owedMs - SPELL_MS)
-    return [doubts('too-short', `the healed network was observed for only ${span(watchedMs)}`)]
+    return [
+      { ...doubts('too-short', `the healed network was observed for only ${span(watchedMs)}`), delaysStage: false },
+    ]
   const lostMs = lateTimersMs(history, { from: lastRoundAt - watchedMs, to: lastRoundAt })
   const isOpen = watchedMs - lostMs < owedMs || mayAddUp(heal.splits, followsWithinMs(record.testnet), lastRoundAt)
   return isOpen ? [{ ...inTime(history, heal), isOpen }] : []
@@ -155,7 +157,9 @@ function joined(history: RunHistory): Answer[] {
             `${node} joined ${span(to - answeredAt)} before the end, and is at height ${height} only${problem ? `: "${problem}"` : ''}`,
           ]
     const missedMs = to - Math.max(from + limitMs, deadline)
-    return [missedMs > 0 ? missedLimit(history, { from, to, node, missedMs }, text) : doubts('too-short', text)]
+    if (missedMs > 0) return [missedLimit(history, { from, to, node, missedMs }, text)]
+    // The next stage may be meant to hit it while it syncs.
+    return [{ ...doubts('too-short', text), delaysStage: to - from > followsWithinMs(record.testnet) }]
   })
 }
 

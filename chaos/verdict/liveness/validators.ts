@@ -111,7 +111,8 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
       )
     if (eras.length === 0) return [doubts('missing-data', `the clients report no validator set ${field}`)]
     const text = `no validator ${changeWords[kind as keyof SetRules]} ${field}`
-    return [missedHarm(history, [faults!], text, lastRoundAt < deadline)]
+    // A later stage may still cause it.
+    return [{ ...missedHarm(history, [faults!], text, lastRoundAt < deadline), delaysStage: false }]
   })
 }
 
@@ -161,7 +162,7 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
     const isAwaited =
       owed.includes(validator) ||
       (idle.includes(validator) && isProvable && (isRotation || aimed.has(name) || isManyIdle))
-    return isAwaited ? [passes(`${name} has had no block yet`, true)] : []
+    return isAwaited ? [{ ...passes(`${name} has had no block yet`, true), delaysStage: true }] : []
   })
   const idleNames = idle.map(({ name }) => name)
   const reason = `${listed(idleNames, 3)} had no block since the heal, which may be chance`

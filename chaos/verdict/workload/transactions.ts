@@ -4,6 +4,7 @@ import type { OperationOf } from '../../../api/operations.ts'
 import type { Gap } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { REPEATS } from '../../history/constants.ts'
+import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment } from '../../history/wording.ts'
 import { blocksByKey, workloadOf } from '../../history/workload.ts'
@@ -196,8 +197,11 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
   const where = fate === 'lost' ? 'is lost' : isPooled ? 'still waits in a pool' : 'is in no block'
   const state = height === undefined ? where : `${where}, although a node had executed it at height ${height}`
   const to = unreadPart(history).readUntil
-  if (fate === 'waiting')
-    return doubts('too-short', say(isDraining(history, to) ? `${state}, and a backlog is still draining` : state))
+  if (fate === 'waiting') {
+    const said = say(isDraining(history, to) ? `${state}, and a backlog is still draining` : state)
+    // The workload goes on between two stages, so some transactions always wait.
+    return { ...doubts('too-short', said), delaysStage: send.start < (healOf(history)?.at ?? Infinity) }
+  }
   const { includedWithinMs } = record.experiment.heal
   if (fate === 'overdue' && includedWithinMs !== undefined) {
     const from = Math.max(faults!.to, send.end)
@@ -249,7 +253,7 @@ function lateInclusions(history: RunHistory): Answer[] {
 /** A node must take a transaction again within `heal.within`. A group that never took one may not be meant to. */
 function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: string[] } {
   const { record, expected, deadline, nodeOf } = history
-  const observedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? Infinity
+  const observedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? healOf(history)?.last.at ?? Infinity
   const [tookAt, refusals] = [new Map<string, number>(), new Map<string, Send[]>()]
   for (const { sends, executions } of workloadOf(history).log.sent) {
     const wasTaken = sends.some(isAccepted)
@@ -275,9 +279,10 @@ function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: s
       return []
     }
     const said = { text, operations: [own[0]!, own.at(-1)!] }
+    const mustTake = taking.has(nodeOf(node)?.group)
     if (own.length < REPEATS || to < deadline || (isPoolFull && isDraining(history, to)))
-      return doubts('too-short', said)
-    if (!taking.has(nodeOf(node)?.group)) return doubts('missing-data', said)
+      return { ...doubts('too-short', said), delaysStage: mustTake }
+    if (!mustTake) return doubts('missing-data', said)
     return missedLimit(history, { from, to, node, missedMs: (to - from) / 2 }, said)
   })
   return { answers, remarks }
