@@ -5,6 +5,9 @@ import type { JudgedGap, Result, Verdict } from './verdict.ts'
 /** The name of a fault that a search draws. `wipe` is a `kill` with `wipe: true`, and `damage` is `disk.damage`. */
 export type SearchKind = string
 
+/** What a run of a search is about (docs/guides/search.md). */
+export type ThemeName = 'plain' | 'one kind' | 'no restart' | 'old chain' | 'crash points' | 'timers' | 'mixed'
+
 /** A failure, and the folder with its testnet, experiment and report. */
 export interface ReportedFailure {
   readonly folder: string
@@ -33,18 +36,31 @@ export interface Find extends ReportedFailure {
   readonly isShrunk: boolean
   /** The drawn experiments that failed in this way. */
   readonly seen: number
+  /** Failures with the same symptom after other faults, each in a subfolder. They are mostly the same bug. */
+  readonly related: readonly Find[]
 }
 
 export interface SearchReport {
   readonly testnet: string
-  /** `failed` with a find. `passed`: nothing was found, enough faults took effect, most runs passed, and no gap stayed open. */
+  /** `failed` with a find. `passed`: nothing was found, enough different faults took effect, every kind and every theme was tried, most runs passed, and no gap stayed open. */
   readonly result: Result
   readonly reason: string
   /** What the drawn experiments had: the faults that took effect by their kind, and the number of `sometimes` assertions that were reached. */
   readonly tried: {
     readonly faults: Readonly<Record<SearchKind, number>>
+    /** The same in all, where a fault that repeats counts once. */
+    readonly differentFaults: number
+    /** The pairs of kinds that took effect in one stage, such as `kill + partition`. */
+    readonly pairs: readonly string[]
+    /** The runs that passed with all their stages. */
+    readonly themes: Readonly<Partial<Record<ThemeName, number>>>
     readonly restarts: number
     readonly blocks: number
+    /** The greatest height of a chain, and the longest time for which one process ran, in seconds. */
+    readonly oldestChain: number
+    readonly longestLife: number
+    /** The transactions, reads and lookups that were checked, by their unit. */
+    readonly operations: Readonly<Record<string, number>>
     readonly assertions: number
     /** Present once a run has shown the crash points of the clients: how many there are, and those at which a crash has failed. */
     readonly crashPoints?: { readonly known: number; readonly survived: number; readonly failed: readonly string[] }

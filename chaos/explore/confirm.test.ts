@@ -28,7 +28,7 @@ test.each([
     if (planned.faults.length === 0) controls.push(planned)
     const passed = planned.faults.length === 0 && isHealthy
     const verdict = { result: passed ? 'passed' : 'failed', findings: [{ id: 'healed', passed }] }
-    return { candidate, record: {}, verdict } as unknown as TrialRun
+    return { candidate, verdict } as unknown as TrialRun
   }
   const drawn = searchOf(miners(4), { faults: ['partition'] }).plan.draw(0)!
   expect(await confirmed(run, drawn, 'healed')).toMatchObject(expected)
@@ -66,5 +66,4 @@ test.each<[string, number, number, boolean, string?]>([
   const verdict = judge(record)
   expect(verdict.findings.find(({ id }) => id === 'healed')).toMatchObject({ passed: false, nodes: ['d'] })
   expect(isCertain({ verdict, record }, 'healed')).toBe(expected)
-  expect(isCertain({ verdict: { ...verdict, timeLapse: 2 }, record }, 'healed')).toBe(false)
 })

@@ -1,11 +1,12 @@
-// Decides whether a failure is a find. Proof and a halt, also of one node, are one at once; any other must happen again, and not happen without the faults.
+// Decides whether a failure is a find. Proof and a halt, also of one node or validator, are one at once; any other must happen again, and not happen without the faults.
 
-import { isFinalByVotes } from '../../api/promises.ts'
+import { hasRotation, isFinalByVotes } from '../../api/promises.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { USUAL_HEAL_MS } from '../experiment/schema.ts'
 import { tenthsText } from '../faults/choices.ts'
 import { historyOf } from '../faults/history-of.ts'
+import { keptBlocks } from '../history/blocks.ts'
 import { DEEP_BLOCKS } from '../history/constants.ts'
 import { heightAt } from '../history/rounds.ts'
 import { timelinesOf } from '../history/timeline.ts'
@@ -18,6 +19,7 @@ import {
   type CheckedCandidate,
   checkedOf,
   lastStage,
+  withBegunStages,
   withEnd,
   withFaults,
   withStages,
@@ -38,14 +40,22 @@ export type Confirmation =
   | { readonly run: TrialRun; readonly fails: number; readonly of: number }
   | { readonly why: string; readonly failsAnyway: boolean }
 
-/** Whether this run alone shows a bug. The judge fails no halt that a late machine explains, but a time lapse may cause one. */
+/** Whether this run alone shows a bug. The judge fails no halt that a late machine explains. */
 export const isCertain = ({ verdict, record }: Pick<TrialRun, 'verdict' | 'record'>, finding: string): boolean =>
-  failedFindings(verdict).some(({ id, cause, nodes = [] }) => {
+  failedFindings(verdict).some(({ id, cause, at, nodes = [] }) => {
     if (id !== finding) return false
     if (cause === 'proof') return true
+    if (id === 'validators') return nodes.some(node => record && hasStoppedWork(record, node, at))
     const isOfNodes = id === 'healed' || id === 'responsive'
-    return !verdict.timeLapse && (id === 'halt' || (isOfNodes && nodes.some(node => record && isStuck(record, node))))
+    return id === 'halt' || (isOfNodes && nodes.some(node => record && isStuck(record, node)))
   })
+
+/** Whether a validator that had its turns before has had none for the usual time of a heal. Where turns rotate, that is no chance. */
+function hasStoppedWork(record: RunRecord, node: string, since = Number.POSITIVE_INFINITY): boolean {
+  const history = historyOf(record)
+  const hadTurn = keptBlocks(history).some(({ maker, madeAt }) => maker === node && madeAt <= since)
+  return hasRotation(record.testnet) && hadTurn && history.lastRoundAt - since >= USUAL_HEAL_MS
+}
 
 /** Whether the node has had no new block of the chain for the usual time of a heal, until the end, while that grew. A slow node is not stuck. */
 function isStuck(record: RunRecord, node: string): boolean {
@@ -61,14 +71,16 @@ function isStuck(record: RunRecord, node: string): boolean {
   return history.blocksBetween(heightAt(rounds, since), heightAt(rounds, lastRoundAt)) >= DEEP_BLOCKS
 }
 
-/** Returns the forms in which a failure is tried again: the stage in which it showed, that stage many times, and the whole. */
+/** Returns the forms in which a failure is tried again: the stage in which it showed many times, the whole, and that stage alone. */
 export function formsToTry({ check, isSimulated }: SearchExecutor, candidate: Candidate): Candidate[] {
   // Nothing but the seed decides a simulated run, so another form only has other luck.
   if (isSimulated) return [candidate, candidate, candidate]
   const last = lastStage(candidate)
   const { faults } = last.experiment.spec
   const dense = withStages(last, [...Array(DENSE_COPIES - 1).fill(faults.map(withEnd)), faults])
-  return [last, dense, candidate].map(form => {
+  // A run ends at its first failure, so the copies cost nothing if one suffices. But nodes can stay down only in the last.
+  const forms = faults.every(({ duration }) => duration) ? [dense, candidate, last] : [last, dense, candidate]
+  return forms.map(form => {
     const checked = form === candidate ? '' : check(form)
     return typeof checked === 'string' ? candidate : checked.candidate
   })
@@ -82,13 +94,12 @@ export async function confirm(
 ): Promise<Confirmation> {
   const { candidate, finding } = failure
   for (const [index, form] of forms.entries()) {
-    const run = await executor.run(form)
+    const run = withBegunStages(await executor.run(form))
     if (!failsLike(run, failure)) continue
     // The repetition of a simulated run is the same run, and neither the machine nor chance can have caused its failure.
     if (executor.isSimulated) return { run, fails: 1, of: 1 }
-    const doubt = isCertain(run, finding)
-      ? undefined
-      : await doubtFromControl(executor, checkedOf(executor, form), finding)
+    const isClear = isCertain(run, finding) || executor.hasPassedOn?.(form.testnet)
+    const doubt = isClear ? undefined : await doubtFromControl(executor, checkedOf(executor, run.candidate), finding)
     const before = [candidate, ...forms.slice(0, index)].filter(other => other === form).length
     return doubt ?? { run, fails: form === candidate ? 2 : 1, of: before + 1 }
   }

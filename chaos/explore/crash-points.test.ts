@@ -61,7 +61,7 @@ const crashed = (laterMs = 20) =>
 test.each<[string, Partial<CrashPoint>, ...RecordChange[]]>([
   ['the node comes back', { outcome: 'survived' }, crashed()],
   ['it does not', { outcome: 'failed' }, crashed(), silent(times.lifted, Infinity, ['b'])],
-  ['the kill came after the hold', { misses: 1 }, crashed(6_000)],
+  ['the kill came after the hold', { doubts: 1 }, crashed(6_000)],
 ])('the outcome of a point when %s', (_, fields, ...changes) => {
   expect(pointsAfter([pointOf()], ...changes)).toEqual([pointOf(fields)])
 })
@@ -76,6 +76,7 @@ test('one run learns the points, and the search passes only when each is survive
     { when: wal, powerLoss: {} },
     { stage: 2, kill: {} },
     { stage: 2, when: { during: 'start' }, kill: {} },
+    { stage: 3, kill: {} },
   ])
   state.runs.passed = 2
   const report = () => reportOf(state, { testnet: 'net', goals, cutShort: undefined, placeOf: () => expect.fail() })

@@ -14,14 +14,12 @@ import {
   tenthsText,
   type Variant,
 } from '../faults/choices.ts'
-import { bareQuorum } from '../faults/pairs.ts'
 import { drawPowerLoss } from '../faults/power-loss.ts'
 import { allVariants, typesIn, writtenTraits } from '../faults/table.ts'
 import type { FaultTraits } from '../model/traits.ts'
 import { actsOnProcesses, endsProcess } from '../model/traits.ts'
 import type { TriggerEvent } from '../model/values.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
-import { type CrashPoint, crashAt, isUndecided } from './crash-points.ts'
 
 /** Most failures need at most three events (Yuan et al., OSDI 2014). */
 const FAULT_COUNTS = [1, 2, 2, 2, 3, 3, 3, 4, 5]
@@ -43,7 +41,9 @@ const seriesActions = {
   pause: () => ({ pause: {} }),
 } as const
 const MAX_SERIES = 16
-const CRASH_POINT_SHARE = 0.25
+/** The length of a stage that repeats one fault, in block intervals. A longer one would lengthen the time limit of every heal. */
+const REPEATED_BLOCKS = 26
+const LONG_REPEAT_SHARE = 0.5
 /** So many series of one node stay with that node. It falls behind, and ends again while it starts, recovers or catches up. */
 const LOOP_SHARE = 0.4
 /** A block takes some ten writes, so a node then spends much of its time in them, and the chain still moves. */
@@ -134,33 +134,39 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
   return [series, slowDisk]
 }
 
-/** Returns, for some of the stages, a crash at one of the points that earlier runs have shown. */
-export function drawCrash(
-  points: readonly CrashPoint[],
-  space: SearchSpace,
-  kinds: readonly SearchKind[],
-  chance: Chance,
-): WrittenFault[] | undefined {
-  const open = points.filter(isUndecided)
-  if (open.length === 0 || !kinds.includes('kill') || !chance.is(CRASH_POINT_SHARE)) return undefined
-  const point = chance.pick(open)
-  const choose = new FaultChoices(chance, space)
-  const node = chance.pick(choose.present.filter(({ group }) => group === point.group))?.name
-  if (!node) return undefined
-  // With all nodes down, no peer has a later step that could repair this one.
-  const targets = chance.is(0.3) ? choose.nodes('all') : [node]
-  return crashAt(point, { node, targets, mayLosePower: kinds.includes('powerLoss') }, space.testnet)
+/** Returns a stage with only this variant. */
+export const drawVariant = (variant: Variant, space: SearchSpace, chance: Chance): WrittenFault[] =>
+  schedule([variant], space, chance).map(({ fault }) => fault)
+
+/**
+ * Returns a stage in which one fault of this kind hits the victim again and again, with time to reconnect in between. With `isAlone`
+ * it hits no other node, so that the chain goes on. Some faults must not follow each other so closely, and those come `once`.
+ */
+export function drawRepeated(
+  kind: SearchKind,
+  { victim, isAlone, once }: { readonly victim: string; readonly isAlone: boolean; readonly once: boolean },
+  choose: FaultChoices,
+): WrittenFault[] {
+  const { chance } = choose
+  const variant = chance.pick(deckOf([kind]).filter(({ meets }) => !meets))
+  const { action, nodes, durationMs } = variant.draw(choose)
+  if (!nodes || !durationMs) return []
+  const names = isAlone ? [victim] : nodes.includes(victim) ? nodes : nodes.with(0, victim)
+  const draft = { action, nodes: names, durationMs }
+  if (once || variant.afterwards) return drawVariant({ ...variant, draw: () => draft }, choose.space, chance)
+  // After a short silence TCP delivers all that waited, and only a longer one makes a node connect again and sync.
+  const onceMs = chance.is(LONG_REPEAT_SHARE) ? 1.7 * durationMs : durationMs
+  const everyMs = onceMs + choose.blocks(chance.between(1.2, 2.2))
+  const times = Math.max(2, Math.min(MAX_SERIES, Math.round(choose.blocks(REPEATED_BLOCKS) / everyMs)))
+  const repeat = { times, every: tenthsText(everyMs), targets: 'same' } as const
+  return [
+    { name: `${nameOfKind(kind)}-1`, duration: tenthsText(onceMs), repeat, select: { names: [...names] }, ...action },
+  ]
 }
 
-/** Returns a last stage after which only the validators that the quorum needs are running. */
-export const drawBareQuorum = (space: SearchSpace, chance: Chance): WrittenFault[] =>
-  schedule([bareQuorum], space, chance).map(({ fault }) => fault)
-
-/** Returns one fault of this kind, to find out whether the testnet can have any. */
-export function drawOne(space: SearchSpace, kind: SearchKind, attempt: number): WrittenFault[] {
-  const chance = new Chance(`${kind}/${attempt}`)
-  return schedule([chance.pick(deckOf([kind]))], space, chance).map(({ fault }) => fault)
-}
+/** Returns a stage with only this kind of fault. */
+export const drawOne = (space: SearchSpace, kind: SearchKind, chance: Chance): WrittenFault[] =>
+  drawVariant(chance.pick(deckOf([kind])), space, chance)
 
 /** A time: after the end of a fault, or without one after the start of the injection. */
 interface Moment {
@@ -200,8 +206,8 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
     // Only the last fault may stay until the end of the run.
     const fits = ({ durationMs }: FaultDraft): boolean => durationMs !== undefined || index === chosen.length - 1
     if (!fits(draft)) continue
-    const start = drawStart(writtenTraits(draft.action), latest, choose, !meets)
-    add(kind, draft, start, !meets)
+    const start = draft.times && !latest ? { ms: 0 } : drawStart(writtenTraits(draft.action), latest, choose, !meets)
+    add(kind, draft, start, !meets && draft.times === undefined)
     const after = faults.at(-1)!.fault.name
     for (const other of meets ?? []) {
       const { offsetMs, event, ...next } = other.draw(choose, draft)
@@ -211,7 +217,7 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
       if (fits(next)) add(other.kind, next, otherStart, false)
     }
     const last = afterwards?.(choose, draft)
-    if (last) add(typesIn(last.action)[0]!.kind, last, afterEnd(latest, 1_000))
+    if (last) add(typesIn(last.action)[0]!.kind, last, afterEnd(latest, 1_000), last.times === undefined)
   }
   return faults
 }

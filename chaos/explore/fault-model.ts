@@ -10,6 +10,7 @@ import { stagesOf } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../model/timeline.ts'
 import { actsOnProcesses, endsProcess } from '../model/traits.ts'
+import { watchedNodes } from '../model/triggers.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
 
@@ -41,7 +42,9 @@ function whyBeyond(
   testnet: TestnetFacts,
   storage: StoragePromises,
 ): string | undefined {
-  const faulty = gone.union(new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : []))))
+  const faultyUnder = (some: readonly CompiledFault[]): Set<string> =>
+    gone.union(new Set(some.flatMap(fault => (makesFaulty(fault, testnet) ? mayHit(fault, testnet) : []))))
+  const faulty = faultyUnder(faults)
   if (testnet.finality !== 'none' && !isSafeWith(new Set(), testnet))
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
   for (const compiled of faults) {
@@ -52,7 +55,11 @@ function whyBeyond(
   const lack = whyBlocksMayLack(faults, testnet, storage)
   if (lack) return lack
   if (isLossBehindCut(faults, testnet, storage)) return undefined
-  if (!canSpare(faulty, testnet)) return whyNotSpared(faulty, faults, testnet)
+  // A node that is down tells no wrong time, and the chain has to go on only once all clocks are right again.
+  for (const isLeftOut of [isLasting, hasWrongClock]) {
+    const counted = faultyUnder(faults.filter(fault => !isLeftOut(fault)))
+    if (!canSpare(counted, testnet)) return whyNotSpared(counted, faults, testnet)
+  }
   const forgets = ({ traits, selected }: CompiledFault): boolean =>
     traits.loses === 'chain' &&
     !storage.signsSafelyAfterWipe &&
@@ -132,8 +139,14 @@ function makesFaulty(compiled: CompiledFault, { survivesCrash }: TestnetFacts): 
     traits.loses === 'chain' ||
     traits.loses === 'integrity' ||
     (survivesCrash === 'nothing' && endsProcess(traits))
-  return isLasting(compiled) || Boolean(forgets || compiled.twinNodes || traits.impairs === 'time')
+  return isLasting(compiled) || Boolean(forgets || compiled.twinNodes || hasWrongClock(compiled))
 }
+
+/** Only the run shows at which node an event comes first. */
+const mayHit = ({ fault, selected }: CompiledFault, { nodes }: TestnetFacts): string[] =>
+  fault.select.pick === 'event-node' ? watchedNodes(fault, nodes).map(({ name }) => name) : [...selected]
+
+const hasWrongClock = ({ traits }: CompiledFault): boolean => traits.impairs === 'time'
 
 const hasValidator = (names: ReadonlySet<string>, { nodes }: TestnetFacts): boolean =>
   nodes.some(({ name, weight }) => weight > 0 && names.has(name))

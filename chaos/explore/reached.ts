@@ -4,11 +4,15 @@ import { isFinalByVotes } from '../../api/promises.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { historyOf } from '../faults/history-of.ts'
 import type { RunHistory } from '../history/history.ts'
+import { heightAt } from '../history/rounds.ts'
 import { timelinesOf } from '../history/timeline.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { highestHead } from '../model/convergence.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { stagesOf } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { isSynced } from '../model/triggers.ts'
+import { writtenName } from '../model/values.ts'
 import { effectsOf } from '../verdict/effects.ts'
 import { isTestedBy } from '../verdict/gaps.ts'
 import { searchKindOf } from './candidate.ts'
@@ -27,6 +31,8 @@ const MAX_ASSERTIONS = 256
 const BEHIND_BLOCKS = 20
 /** Checkpoints that a stall of finality lasts at least. */
 const STALLED_CHECKPOINTS = 4
+
+const OPERATION_FINDINGS: readonly string[] = ['transactions', 'reads', 'lookups']
 
 const hasForks = ({ finality }: TestnetFacts): boolean => finality !== 'instant'
 
@@ -96,11 +102,23 @@ const states: Readonly<Record<string, NotableState>> = {
 export function noteTried(state: SearchState, record: RunRecord, verdict: Verdict): number {
   const [history, { tried }] = [historyOf(record), state]
   state.reached = Object.keys(states).filter(name => state.reached.includes(name) || states[name]!.isIn(history))
-  const kinds = effectsOf(history).flatMap(({ holds, window }) => (holds ? searchKindOf(window.compiled) : []))
+  const effective = effectsOf(history).flatMap(({ holds, window }) => (holds ? window.compiled : []))
+  const kinds = effective.map(searchKindOf)
   for (const kind of kinds) tried.faults[kind] = (tried.faults[kind] ?? 0) + 1
-  for (const { processes } of timelinesOf(history).values()) tried.restarts += Math.max(0, processes.length - 1)
+  tried.differentFaults += new Set(effective.map(({ fault }) => writtenName(fault))).size
+  tried.pairs = [...new Set([...tried.pairs, ...stagesOf(effective).flatMap(pairsIn)])].sort()
+  state.injected = [...new Set([...state.injected, ...history.windows.map(({ compiled }) => searchKindOf(compiled))])]
+  for (const { processes } of timelinesOf(history).values()) {
+    tried.restarts += Math.max(0, processes.length - 1)
+    const lives = processes.map(({ startedAt, answers }) => (answers.at(-1)?.at ?? startedAt) - startedAt)
+    tried.longestLife = Math.max(tried.longestLife, ...lives.map(ms => Math.floor(ms / 1_000)))
+  }
+  for (const { id, checked } of verdict.findings)
+    if (checked && OPERATION_FINDINGS.includes(id))
+      tried.operations[checked.unit] = (tried.operations[checked.unit] ?? 0) + checked.count
   const heights = history.rounds.flatMap(round => (round.views.length > 0 ? highestHead(round) : []))
   tried.blocks += Math.max(0, history.blocksBetween(heights[0] ?? 0, heights.at(-1) ?? 0))
+  tried.oldestChain = Math.max(tried.oldestChain, heightAt(history.rounds, Infinity))
   for (const { message, isReached } of verdict.assertions ?? []) {
     const known = tried.assertions.find(other => other.message === message)
     if (known) known.isReached ||= isReached
@@ -111,6 +129,11 @@ export function noteTried(state: SearchState, record: RunRecord, verdict: Verdic
   state.crashPoints ??= []
   noteCrashPoints(state.crashPoints, history, verdict)
   return kinds.length
+}
+
+function pairsIn(stage: readonly CompiledFault[]): string[] {
+  const kinds = [...new Set(stage.map(searchKindOf))].sort()
+  return kinds.flatMap((kind, index) => kinds.slice(index + 1).map(other => `${kind} + ${other}`))
 }
 
 function noteGaps(state: SearchState, history: RunHistory, { findings, gaps = [] }: Verdict): void {

@@ -12,11 +12,7 @@ import { reportOf } from './summary.ts'
 import type { SearchExecutor } from './trial.ts'
 
 /** Returns the finding that fails, or the one that is unknown with its doubt. */
-type Bug = (
-  checked: CheckedCandidate,
-  runs: number,
-  isInTimeLapse: boolean,
-) => Finding['id'] | [Finding['id'], Doubt] | false
+type Bug = (checked: CheckedCandidate, runs: number) => Finding['id'] | [Finding['id'], Doubt] | false
 
 async function explore(
   bug: Bug,
@@ -26,7 +22,6 @@ async function explore(
     from = undefined as SearchState | undefined,
     stopAt = Number.POSITIVE_INFINITY,
     timeLimitAt = Number.POSITIVE_INFINITY,
-    timeLapse = 0,
     leftMs = 0,
     finds = 10,
     quote = (_runs: number): string => '',
@@ -47,14 +42,15 @@ async function explore(
     check,
     hasTimeFor: () => count < timeLimitAt,
     hasTimeToDraw: () => count < timeLimitAt,
-    run: async (candidate, allowsTimeLapse = false) => {
+    run: async (candidate, isDrawn = false) => {
       if (++count >= stopAt) throw new Error('interrupted')
-      order.push(allowsTimeLapse)
-      const [id, doubt] = [
-        bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count, allowsTimeLapse),
-      ].flat() as [string | false, Doubt?]
+      order.push(isDrawn)
+      const [id, doubt] = [bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count)].flat() as [
+        string | false,
+        Doubt?,
+      ]
       const value = quote(count)
-      const ground = id === 'pace' || id === 'halt' ? 'promise' : 'proof'
+      const ground = id === 'pace' || id === 'halt' || id === 'healed' ? 'promise' : 'proof'
       const findings = [...new Set(['conditions', 'healed', id || 'healed'])].map(each =>
         each === id ? { id, value, passed: doubt ? null : false, cause: doubt ?? ground } : { id: each, passed: true },
       )
@@ -63,7 +59,7 @@ async function explore(
       return {
         candidate,
         tookMs: 1_000,
-        verdict: { result, reason: `${id}`, cause, findings, timeLapse: allowsTimeLapse ? timeLapse : 0 } as never,
+        verdict: { result, reason: `${id}`, cause, findings } as never,
       }
     },
   }
@@ -146,6 +142,55 @@ test('two bugs get two finds, and a bug that two kinds of faults show gets one',
   ])
 })
 
+test('a bug that two faults show in different ways gets one folder, which keeps both', async () => {
+  const { finds, state } = await explore(
+    checked => (kindsOf(checked).includes('pause') && 'halt') || (kindsOf(checked).includes('partition') && 'healed'),
+    { runs: 40 },
+  )
+  expect(finds).toMatchObject([{ isShrunk: true, related: [{ isShrunk: true, fails: 10 }] }])
+  expect(finds[0]!.related[0]!.folder).toMatch(new RegExp(`^${finds[0]!.folder}/\\d-`))
+  expect(state.finds.map(({ triggers }) => `${triggers.at(-1)}`).sort()).toEqual(['partition', 'pause'])
+})
+
+test('a rare find takes the form of a later failure that repeats', async () => {
+  const { finds } = await explore((checked, runs) => (runs === 1 || kindsOf(checked).includes('pause')) && 'state', {
+    jobs: 1,
+  })
+  expect(finds).toMatchObject([
+    { folder: '1-state', isRare: false, fails: 10, faults: [expect.stringMatching(/^pause/)], related: [] },
+  ])
+})
+
+test('a failure that repeats needs no control run once another run has passed on its testnet', async () => {
+  const hasPause = (checked: CheckedCandidate) => kindsOf(checked).includes('pause')
+  const sizes: number[] = []
+  const { finds } = await explore(
+    checked => {
+      if (checked.testnet.nodes.length === 6) sizes.push(checked.faults.length)
+      return hasPause(checked) && 'pace'
+    },
+    { jobs: 1 },
+  )
+  expect(finds).toMatchObject([{ finding: 'pace' }])
+  expect(sizes).not.toContain(0)
+})
+
+test('restarts alone earn no pass', () => {
+  const { state, goals } = searchOf(miners(4), { faults: ['kill', 'pause'] })
+  const placeOf = () => expect.fail()
+  const reason = () => reportOf(state, { testnet: 'net', goals, cutShort: undefined, placeOf }).reason
+  state.runs.passed = 9
+  Object.assign(state.tried, { faults: { kill: 900 }, differentFaults: 20 })
+  expect(reason()).toMatch(/a pass needs 50 different ones, not 20/)
+  Object.assign(state, { injected: ['kill'] }).tried.differentFaults = 90
+  expect(reason()).toMatch(/a pass needs a try of pause/)
+  state.injected.push('pause')
+  Object.assign(state.tried.themes, { mixed: 7, 'one kind': 1, 'no restart': 1 })
+  expect(reason()).toMatch(/a pass needs a whole run with the theme "old chain"/)
+  state.tried.themes['old chain'] = 1
+  expect(reason()).toBe('nothing found with 900 faults in 9 runs')
+})
+
 test('crashes with the same error are one find, whatever faults came before them', async () => {
   const value = 'miner-0 crashed: it ended with exit code 2: panic: the index is damaged'
   const { state } = await explore(() => 'crash', { jobs: 6, timeLimitAt: 6, quote: () => value })
@@ -185,7 +230,7 @@ test('a smaller form that fails once by chance does not replace a find', async (
 
 test('runs that are lost do not count against a find', async () => {
   const { finds } = await explore(
-    (checked, runs) => (runs % 3 === 0 ? ['conditions', 'aborted'] : longCut(checked, runs, false)),
+    (checked, runs) => (runs % 3 === 0 ? ['conditions', 'aborted'] : longCut(checked, runs)),
     { jobs: 1 },
   )
   expect(finds).toMatchObject([{ faults: { length: 1 }, fails: 10, of: 10 }])
@@ -240,7 +285,8 @@ test('shrinking does not slip to another finding', async () => {
   const { finds } = await explore(
     checked => checked.faults.length > 0 && (checked.faults.length > 1 ? 'state' : 'history'),
   )
-  expect(finds.find(({ finding }) => finding === 'state')!.faults.join()).toMatch(/times|,/)
+  const all = finds.flatMap(find => [find, ...find.related])
+  expect(all.find(({ finding }) => finding === 'state')!.faults.join()).toMatch(/times|,/)
 })
 
 test.each<[string, Bug, Result, RegExp]>([
@@ -252,15 +298,6 @@ test.each<[string, Bug, Result, RegExp]>([
   const { finds, result, reason, unconfirmed } = await explore(bug)
   expect({ finds, result }).toEqual({ finds: [], result: expected })
   expect(unconfirmed[0]?.why ?? reason).toMatch(text)
-})
-
-test('a halt that only the time lapse shows is listed, and is no find', async () => {
-  const { finds, result, unconfirmed } = await explore((_, __, isInTimeLapse) => isInTimeLapse && 'halt', {
-    runs: 1,
-    timeLapse: 5,
-  })
-  expect({ finds, result }).toEqual({ finds: [], result: 'inconclusive' })
-  expect(unconfirmed).toMatchObject([{ why: 'it failed only 1 of 4 runs', verdict: { timeLapse: 5 } }])
 })
 
 test.each([2, 5, 9, 14, 25])(

@@ -1,5 +1,6 @@
 // The search: it draws experiments, and beside them confirms, shrinks and repeats what has failed.
 
+import type { ThemeName } from '../../api/search.ts'
 import {
   type Candidate,
   type CheckedCandidate,
@@ -12,8 +13,8 @@ import {
 import { confirm, formsToTry, isCertain } from './confirm.ts'
 import { noteTried } from './reached.ts'
 import { adoptForm, REPETITIONS, repeatFind, shrinkOnce } from './shrink.ts'
-import { type Confirmed, countRun, type SearchState, type UnconfirmedFailure } from './state.ts'
-import { errorWords, failsLike, proofOf } from './symptom.ts'
+import { type Confirmed, countRun, distinctFinds, type SearchState, type UnconfirmedFailure } from './state.ts'
+import { errorWords, failsLike, isRelated, isSameSymptom, proofOf } from './symptom.ts'
 import { failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is not disturbed. */
@@ -21,20 +22,28 @@ const MAX_DISTURBED = 3
 /** Further ones are counted as runs, but get no folder. */
 const MAX_UNCONFIRMED = 20
 /** Only shrinking shows whether two failures of one finding are the same. While so many wait for that, a further one counts as the same. */
-const MAX_ALIKE = 3
-/** The share of the time that failures get while there is something new to draw. */
+const MAX_UNSHRUNK = 3
+/** So many finds with one symptom are kept, each with other faults. */
+const MAX_ALIKE = 12
 const FURTHER_SHARE = 1 / 3
 /** Runs, one after the other, that are kept in reserve to repeat the result of shrinking. */
 const RESERVED_RUNS = 2
+
+const MAX_PASSED_TESTNETS = 8
 
 export interface SearchPlan {
   /** Returns the experiment with this number; undefined when none was found that can run. */
   draw(
     number: number,
-  ): (CheckedCandidate & Pick<UnconfirmedFailure, 'values'> & { readonly isReduced?: boolean }) | undefined
+  ):
+    | (CheckedCandidate &
+        Pick<UnconfirmedFailure, 'values'> & { readonly isReduced?: boolean; readonly theme?: ThemeName })
+    | undefined
   /** The search ends after so many drawn experiments, or with so many finds. */
   readonly runs: number
   readonly finds: number
+  /** The share of the time that failures get while there is something to draw. Default: a third. */
+  readonly furtherShare?: number
 }
 
 /** Keeps what a search finds. Each call follows a change of the state. */
@@ -58,6 +67,8 @@ export async function search(
   executor: SearchExecutor,
   listener: SearchListener,
 ): Promise<void> {
+  const { furtherShare = FURTHER_SHARE } = plan
+  const hasEnoughFinds = (): boolean => distinctFinds(state).length >= plan.finds
   const resumed = [...state.unfinished]
   const running = { drawn: 0, further: 0, steps: 0 }
   const errors: unknown[] = []
@@ -77,23 +88,25 @@ export async function search(
     })
   }
   const mayDraw = (): boolean =>
-    state.finds.length < plan.finds && (resumed.length > 0 || state.next < plan.runs) && executor.hasTimeToDraw()
+    !hasEnoughFinds() && (resumed.length > 0 || state.next < plan.runs) && executor.hasTimeToDraw()
   const furtherJobs = (): number => {
     if (!executor.hasTimeFor(0)) return 0
     if (!mayDraw()) return executor.jobs()
-    const isDue = state.furtherMs <= FURTHER_SHARE * (state.drawnMs + state.furtherMs)
-    return isDue ? Math.ceil(FURTHER_SHARE * executor.jobs()) : 0
+    const isDue = state.furtherMs <= furtherShare * (state.drawnMs + state.furtherMs)
+    return isDue ? Math.ceil(furtherShare * executor.jobs()) : 0
   }
   const runFurther = async (candidate: Candidate): Promise<TrialRun> => {
     const run = await executor.run(candidate)
     state.furtherRuns++
     state.furtherMs += run.tookMs
-    if (state.finds.length < plan.finds) addNewProof(state, withBegunStages(run), {}, executor, listener)
+    if (!hasEnoughFinds())
+      addNewProof(state, withBegunStages(run), { values: {}, repeated: findInWork(state) }, executor, listener)
     return run
   }
   const further: SearchExecutor = {
     ...executor,
     jobs: () => Math.max(1, furtherJobs()),
+    hasPassedOn: testnet => hasPassedOn(state, testnet),
     run: async candidate => {
       for (let count = 1; ; count++) {
         while (running.further >= furtherJobs()) await change.promise
@@ -114,15 +127,15 @@ export async function search(
     if (step) counted('steps', step).catch(() => {})
     else if (mayDraw() && taken < executor.jobs())
       counted('drawn', draw(resumed.shift() ?? state.next++)).catch(() => {})
-    else if (
-      (running.steps === 0 || !executor.hasTimeFor(0)) &&
-      (running.drawn === 0 || state.finds.length >= plan.finds)
-    )
+    else if ((running.steps === 0 || !executor.hasTimeFor(0)) && (running.drawn === 0 || hasEnoughFinds()))
       return dropDuplicates(state, executor, listener)
     else await change.promise
   }
   throw errors[0]
 }
+
+const hasPassedOn = ({ passedOn }: SearchState, testnet: Candidate['testnet']): boolean =>
+  passedOn.some(other => JSON.stringify(other) === JSON.stringify(testnet))
 
 async function tryDrawn(
   state: SearchState,
@@ -137,21 +150,24 @@ async function tryDrawn(
   const { candidate, verdict, record, tookMs } = run
   state.drawnMs += tookMs
   if (drawn.isReduced) state.reducedRuns++
-  countRun(state, verdict, record ? noteTried(state, record, verdict) : 0)
+  const isWhole = stagesIn(candidate).length === stagesIn(drawn.candidate).length
+  countRun(state, verdict, record ? noteTried(state, record, verdict) : 0, isWhole ? drawn.theme : undefined)
+  if (verdict.result === 'passed' && !hasPassedOn(state, candidate.testnet))
+    state.passedOn = [...state.passedOn, candidate.testnet].slice(-MAX_PASSED_TESTNETS)
   const [finding] = failuresOf(verdict)
   if (finding === undefined) return
   const failure = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
-  if (isKnown(state, failure, executor)) return addNewProof(state, run, drawn.values, executor, listener)
+  if (isKnown(state, failure, executor)) return addNewProof(state, run, drawn, executor, listener)
   if (isCertain(run, finding)) return addFind(state, failure, { run, fails: 1, of: 1 }, executor, listener)
   if (failsWithoutFaults(state, failure)) return
-  if (state.toConfirm.filter(other => other.finding === finding).length >= MAX_ALIKE) return
+  if (state.toConfirm.filter(other => other.finding === finding).length >= MAX_UNSHRUNK) return
   state.toConfirm.push(failure)
   listener.onFailure(failure, run)
 }
 
-/** Whether each fails like the other. Unless they quote an error, the last stage of the failure must have all kinds of faults that the find needs. */
+/** Whether the failure is the find again. Unless they quote an error, the last stage of the failure must have all kinds of faults that the find needs. */
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
-  if (!failsLike(failure, find) || !failsLike(find, failure)) return false
+  if (!isSameSymptom(failure, find)) return false
   if (errorWords(find).size > 0) return true
   // A find that needs several stages is not in the last one alone.
   const form = stagesIn(find.candidate).length > 1 ? failure.candidate : lastStage(failure.candidate)
@@ -161,12 +177,12 @@ function explains(find: Confirmed, failure: UnconfirmedFailure, executor: Search
 
 /** Counts a failure that a find explains. One that is like a rare find is followed, because it may repeat better. */
 function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
-  const alike = state.finds.filter(
-    find =>
-      find.finding === failure.finding && failsLike(failure, find) && find.isRepeatable !== false && !find.isShrunk,
-  )
+  const alike = state.finds.filter(find => isSameSymptom(failure, find))
+  const unshrunk = alike.filter(({ isRepeatable, isShrunk }) => isRepeatable !== false && !isShrunk)
   const known =
-    state.finds.find(find => find.isRepeatable !== false && explains(find, failure, executor)) ?? alike[MAX_ALIKE - 1]
+    alike.find(find => find.isRepeatable !== false && explains(find, failure, executor)) ??
+    unshrunk[MAX_UNSHRUNK - 1] ??
+    alike[MAX_ALIKE - 1]
   if (known) known.seen++
   return known !== undefined
 }
@@ -174,32 +190,42 @@ function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: Sear
 const failsWithoutFaults = ({ unconfirmed }: SearchState, failure: UnconfirmedFailure): boolean =>
   unconfirmed.some(({ finding, failsAnyway }) => failsAnyway && finding === failure.finding)
 
-/** Makes a find of a proof that no find has. It may come beside a known failure, or in a run that repeats or shrinks one. */
+/**
+ * Makes a find of a proof that no find has. It may come beside a known failure, or in a run that repeats or shrinks the find `repeated`.
+ * One bug often breaks several rules, so a later proof in a run counts only if it quotes an error of its own.
+ */
 function addNewProof(
   state: SearchState,
   run: TrialRun,
-  values: UnconfirmedFailure['values'],
+  { values, repeated }: Pick<UnconfirmedFailure, 'values'> & { readonly repeated?: Confirmed | undefined },
   executor: SearchExecutor,
   listener: SearchListener,
 ): void {
   const symptom = failuresOf(run.verdict)
     .map(finding => ({ finding, verdict: run.verdict }))
-    .find(each => proofOf(each) && !state.finds.some(find => failsLike(find, each)))
-  if (symptom) addFind(state, { ...symptom, values }, { run, fails: 1, of: 1 }, executor, listener)
+    .filter((each, index) => proofOf(each) && (index === 0 || errorWords(each).size > 0))
+    .find(each => !state.finds.some(find => failsLike(find, each)))
+  if (!symptom) return
+  const parent =
+    errorWords(symptom).size === 0 && repeated && proofOf(repeated) ? (repeated.parent ?? repeated.name) : undefined
+  addFind(state, { ...symptom, values, ...(parent && { parent }) }, { run, fails: 1, of: 1 }, executor, listener)
 }
 
 function addFind(
   state: SearchState,
-  failure: Pick<UnconfirmedFailure, 'finding' | 'values'>,
+  failure: Pick<Confirmed, 'finding' | 'values' | 'parent'>,
   { run, ...counts }: Pick<Confirmed, 'fails' | 'of' | 'isRepeatable'> & { readonly run: TrialRun },
   executor: SearchExecutor,
   listener: SearchListener,
 ): void {
-  const number = 1 + Math.max(0, ...state.finds.map(({ name }) => Number.parseInt(name, 10)))
+  const related = state.finds.find(find => isRelated({ ...failure, verdict: run.verdict }, find))
+  const parent = failure.parent ?? related?.parent ?? related?.name
+  const siblings = state.finds.filter(find => find.parent === parent).map(({ name }) => name.split('/').at(-1)!)
+  const name = `${1 + Math.max(0, ...siblings.map(name => Number.parseInt(name, 10)))}-${failure.finding}`
   const find: Confirmed = {
     ...failure,
     ...counts,
-    name: `${number}-${failure.finding}`,
+    ...(parent ? { parent, name: `${parent}/${name}` } : { name }),
     candidate: run.candidate,
     verdict: run.verdict,
     triggers: [kindsOf(checkedOf(executor, run.candidate))],
@@ -220,13 +246,29 @@ function nextStep(state: SearchState, executor: SearchExecutor, listener: Search
     listener.onChange()
   }
   if (state.toConfirm.length > 0) return confirmNext(state, executor, listener)
-  for (const find of state.finds) {
-    if (find.isRepeatable === undefined) return refined(find, tryAgain(executor, find))
-    if (find.isRepeatable && !find.isShrunk && executor.hasTimeFor(RESERVED_RUNS))
-      return refined(find, shrinkOnce(executor, find))
+  const find = findInWork(state, executor.hasTimeFor(RESERVED_RUNS))
+  if (!find) return undefined
+  if (find.isRepeatable === undefined) {
+    // A rare find takes the form of a related one that repeats, which is then a duplicate.
+    const rare = state.finds.find(({ name, isRepeatable }) => name === find.parent && isRepeatable === false)
+    const adopted = async (): Promise<TrialRun | undefined> => {
+      const run = await tryAgain(executor, find)
+      if (!run || rare?.finding !== find.finding) return run
+      rare.isRepeatable = true
+      listener.onFind(rare, adoptForm(executor, rare, { ...find, run }), false)
+    }
+    return refined(find, adopted())
   }
-  const unrated = state.finds.find(({ isRepeatable, of }) => isRepeatable && of < REPETITIONS)
-  return unrated && repeatFind(executor, unrated).then(listener.onChange)
+  if (!find.isShrunk && executor.hasTimeFor(RESERVED_RUNS)) return refined(find, shrinkOnce(executor, find))
+  return repeatFind(executor, find).then(listener.onChange)
+}
+
+/** Returns the find whose turn it is: one to try again or to shrink, or else one to repeat. Related ones wait for all that have a folder. */
+function findInWork({ finds, toConfirm }: SearchState, mayShrink = true): Confirmed | undefined {
+  const turnAmong = (some: readonly Confirmed[]) =>
+    some.find(({ isRepeatable, isShrunk }) => isRepeatable === undefined || (isRepeatable && !isShrunk && mayShrink)) ??
+    some.find(({ isRepeatable, of }) => isRepeatable && of < REPETITIONS)
+  return toConfirm.length > 0 ? undefined : (turnAmong(distinctFinds({ finds })) ?? turnAmong(finds))
 }
 
 /** Looks for a form in which a certain find fails again. It stays a find without one. */
@@ -251,12 +293,12 @@ async function confirmNext(state: SearchState, executor: SearchExecutor, listene
   listener.onChange()
 }
 
-/** Removes the finds and the failures that an earlier find explains, as its smaller form has shown. A rare find makes way for one that repeats. */
+/** Removes the finds and the failures that an earlier find explains, as its smaller form has shown. */
 function dropDuplicates(state: SearchState, executor: SearchExecutor, listener: SearchListener): void {
   const kept: Confirmed[] = []
-  const isRare = ({ isRepeatable }: Confirmed): number => Number(isRepeatable === false)
-  for (const find of state.finds.toSorted((a, b) => isRare(a) - isRare(b))) {
-    const same = kept.find(other => explains(other, find, executor))
+  for (const find of [...state.finds]) {
+    const hasRelated = state.finds.some(({ parent }) => parent === find.name)
+    const same = !hasRelated && kept.find(other => other.isRepeatable !== false && explains(other, find, executor))
     if (!same) {
       kept.push(find)
       continue

@@ -161,14 +161,15 @@ function* rounderTimes(fault: WrittenFault): Generator<Change> {
     yield [`delay ${ms} ms`, { ...fault, when: { ...when, delay: tenthsText(ms) } }]
 }
 
-/** Returns a round time of at most half, and for a time that is not round the next round one: a failure rarely needs less. */
+/** Returns a round time of at most half, and the round time next to this one. */
 function shorterAndRounder(text: string | undefined, leastMs: number): number[] {
   if (text === undefined) return []
   const ms = milliseconds(text)
   const round = ROUND_SECONDS.map(seconds => seconds * 1_000).filter(each => each >= leastMs)
   const [half, next] = [round.findLast(each => each <= ms / 2), round.find(each => each >= ms)]
   const whole = ms > 1_000 ? Math.round(ms / 1_000) * 1_000 : undefined
-  return [half, next, whole].flatMap(each => (each === undefined || each === ms ? [] : each))
+  const previous = round.includes(ms) ? round.findLast(each => each < ms) : undefined
+  return [half, next, whole, previous].flatMap(each => (each === undefined || each === ms ? [] : each))
 }
 
 /** Leaves out the load, groups and nodes that no fault names. */

@@ -1,6 +1,6 @@
 // What a search has done so far. It is plain JSON of a bounded size, from which a later process continues.
 
-import type { SearchKind } from '../../api/search.ts'
+import type { SearchKind, ThemeName } from '../../api/search.ts'
 import type { VariedValue } from '../../api/variations.ts'
 import type { JudgedGap, Result, Verdict } from '../../api/verdict.ts'
 import type { Candidate } from './candidate.ts'
@@ -19,6 +19,8 @@ export interface UnconfirmedFailure {
 
 /** A failure that is certain or confirmed. Its candidate gets smaller. */
 export interface Confirmed extends UnconfirmedFailure {
+  /** The name of the find in whose folder it lies, because it is probably the same bug. */
+  readonly parent?: string
   candidate: Candidate
   verdict: Verdict
   /** The kinds of faults of each form that has failed. A later failure with all kinds of one of them counts as the same. */
@@ -48,10 +50,20 @@ export interface SearchState {
   /** Of the drawn runs. `assertions`: whether each was reached. */
   readonly tried: {
     readonly faults: Record<SearchKind, number>
+    differentFaults: number
+    pairs: string[]
+    readonly themes: Partial<Record<ThemeName, number>>
     restarts: number
     blocks: number
+    oldestChain: number
+    longestLife: number
+    readonly operations: Record<string, number>
     readonly assertions: { readonly message: string; isReached: boolean }[]
   }
+  /** The last testnets on which drawn runs have passed. */
+  passedOn: Candidate['testnet'][]
+  /** The kinds of faults that runs have injected, with or without an effect. */
+  injected: SearchKind[]
   /** Runs by their reason, without its numbers. */
   readonly inconclusive: Record<string, { readonly reason: string; runs: number }>
   /** The first gap of each promise and status, with the number of its runs. */
@@ -72,6 +84,10 @@ export interface SearchState {
   readonly unconfirmed: (UnconfirmedFailure & { readonly why: string; readonly failsAnyway: boolean })[]
 }
 
+/** Returns the finds that have a folder of their own. */
+export const distinctFinds = ({ finds }: Pick<SearchState, 'finds'>): Confirmed[] =>
+  finds.filter(({ parent }) => !parent)
+
 export const newSearch = (seed: string): SearchState => ({
   seed,
   seconds: 0,
@@ -82,7 +98,20 @@ export const newSearch = (seed: string): SearchState => ({
   furtherRuns: 0,
   drawnMs: 0,
   furtherMs: 0,
-  tried: { faults: {}, restarts: 0, blocks: 0, assertions: [] },
+  tried: {
+    faults: {},
+    differentFaults: 0,
+    pairs: [],
+    themes: {},
+    restarts: 0,
+    blocks: 0,
+    oldestChain: 0,
+    longestLife: 0,
+    operations: {},
+    assertions: [],
+  },
+  passedOn: [],
+  injected: [],
   inconclusive: {},
   reached: [],
   notDrawn: {},
@@ -94,13 +123,14 @@ export const newSearch = (seed: string): SearchState => ({
 /** Further reasons are counted, but not listed. */
 const MAX_REASONS = 64
 
-/** `effective`: the faults of the run that took effect. One that did not has tested nothing, and casts no doubt on the others. */
-export function countRun(state: SearchState, verdict: Verdict, effective: number): void {
+/** `effective`: the faults of the run that took effect. One that did not has tested nothing, and casts no doubt on the others. `theme`: absent if the run left out stages. */
+export function countRun(state: SearchState, verdict: Verdict, effective: number, theme?: ThemeName): void {
   const doubt = verdict.findings.find(({ id, passed }) => passed === null && id !== 'effect')
   const isTested = verdict.result === 'inconclusive' && effective > 0
   const result = isTested && !doubt ? 'passed' : verdict.result
   const reason = isTested && doubt ? doubt.value : verdict.reason
   state.runs[result]++
+  if (theme && result === 'passed') state.tried.themes[theme] = (state.tried.themes[theme] ?? 0) + 1
   if (result !== 'inconclusive') return
   const key = reason.replace(/\d+(\.\d+)?/g, '#').slice(0, 80)
   if (Object.keys(state.inconclusive).length < MAX_REASONS) state.inconclusive[key] ??= { reason, runs: 0 }

@@ -8,20 +8,20 @@ import {
   type SearchKind,
   type SearchReport,
   survivedText,
+  type ThemeName,
 } from '../../api/search.ts'
-import type { Verdict } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { acceptedClause, gapSentence } from '../verdict/gaps.ts'
 import { knownClause } from '../verdict/known-bugs.ts'
 import type { WrittenFault } from './candidate.ts'
 import { type CrashPoint, crashPointText, MAX_TRIES } from './crash-points.ts'
-import type { Confirmed, SearchState, UnconfirmedFailure } from './state.ts'
+import { type Confirmed, distinctFinds, type SearchState, type UnconfirmedFailure } from './state.ts'
 
 const LISTED_REASONS = 3
 
 /** Returns the folder of a failure and the command that repeats it. */
-export type PlaceOfFailure = (name: string, verdict: Verdict) => Pick<ReportedFailure, 'folder' | 'command'>
+export type PlaceOfFailure = (name: string) => Pick<ReportedFailure, 'folder' | 'command'>
 
 /** Returns `pause-2: on miner-0 for 5s at 3s`, or the like. */
 function faultText({ name, stage, at, when, duration, repeat, select, ...action }: WrittenFault): string {
@@ -39,12 +39,13 @@ function faultText({ name, stage, at, when, duration, repeat, select, ...action 
   ].join('')
 }
 
-export function findOf(find: Confirmed, placeOf: PlaceOfFailure): Find {
+/** `all`: the finds of the search, among which are the related ones. */
+export function findOf(find: Confirmed, all: readonly Confirmed[], placeOf: PlaceOfFailure): Find {
   const { name, finding, candidate, values, fails, of, isRepeatable, isShrunk, seen, verdict } = find
   const faults = candidate.experiment.spec.faults.map(faultText)
   const nodes = candidate.testnet.spec.groups.reduce((sum, { count = 1 }) => sum + count, 0)
   return {
-    ...placeOf(name, verdict),
+    ...placeOf(name),
     finding,
     faults,
     nodes,
@@ -54,6 +55,7 @@ export function findOf(find: Confirmed, placeOf: PlaceOfFailure): Find {
     isRare: isRepeatable === false,
     isShrunk,
     seen,
+    related: all.filter(({ parent }) => parent === name).map(other => findOf(other, [], placeOf)),
     verdict,
   }
 }
@@ -62,8 +64,10 @@ export function findOf(find: Confirmed, placeOf: PlaceOfFailure): Find {
 export interface SearchGoals {
   readonly states: readonly string[]
   readonly kinds: readonly SearchKind[]
-  /** With fewer faults that took effect, a search that finds nothing is inconclusive. */
+  /** With fewer different faults that took effect, a search that finds nothing is inconclusive. */
   readonly leastFaults: number
+  /** A pass needs a run of each. */
+  readonly themes?: readonly ThemeName[]
   /** With true, a pass needs every crash point. */
   readonly everyCrashPoint?: boolean | undefined
 }
@@ -80,7 +84,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
   const { seed, seconds, runs, reducedRuns, furtherRuns, tried } = state
   const missed = tried.assertions.filter(({ isReached }) => !isReached)
   const doubted = ({ name, finding, verdict }: UnconfirmedFailure, why: string) => ({
-    ...placeOf(name, verdict),
+    ...placeOf(name),
     finding,
     why,
     verdict,
@@ -103,7 +107,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
     runs,
     reducedRuns,
     furtherRuns,
-    finds: state.finds.map(find => findOf(find, placeOf)),
+    finds: distinctFinds(state).map(find => findOf(find, state.finds, placeOf)),
     unconfirmed,
     inconclusive: Object.values(state.inconclusive)
       .sort((a, b) => b.runs - a.runs)
@@ -130,22 +134,30 @@ function crashPointsOf(state: SearchState) {
 
 function conclude(
   state: SearchState,
-  { leastFaults, everyCrashPoint }: SearchGoals,
+  { leastFaults, everyCrashPoint, kinds, themes = [] }: SearchGoals,
   unconfirmed: number,
   cutShort: string | undefined,
 ): Pick<SearchReport, 'result' | 'reason'> {
   const {
     runs: { passed, failed, inconclusive },
-    finds,
     tried,
     gaps = [],
     tested = {},
     known = [],
   } = state
-  const points = crashPointsOf(state)
+  const [finds, points] = [distinctFinds(state), crashPointsOf(state)]
+  const untried = kinds.filter(kind => !state.injected.includes(kind) && !(kind in state.notDrawn))
+  const missing = themes.filter(theme => !tried.themes[theme]).map(theme => `"${theme}"`)
+  const lack =
+    (tried.differentFaults < leastFaults && `${leastFaults} different ones, not ${tried.differentFaults}`) ||
+    (untried.length > 0 && `a try of ${listed(untried)}`) ||
+    (missing.length > 0 &&
+      `a whole run with ${missing.length > 1 ? 'each of the themes' : 'the theme'} ${listed(missing)}`)
   const runs = plural(passed + failed + inconclusive, 'run')
   const effective = faultsTried(tried)
-  const nothing = everyCrashPoint ? survivedText(points) : `nothing found with ${plural(effective, 'fault')} in ${runs}`
+  const unreached = (state.crashPoints?.length ?? 0) - points.known
+  const survived = `${survivedText(points)}${unreached > 0 ? `, and ${unreached} more did not come when awaited` : ''}`
+  const nothing = everyCrashPoint ? survived : `nothing found with ${plural(effective, 'fault')} in ${runs}`
   if (finds.length > 0)
     return {
       result: 'failed',
@@ -167,7 +179,8 @@ function conclude(
     (everyCrashPoint &&
       points.survived < points.known &&
       `${nothing}, and the others are not tested; \`--resume\` continues the search`) ||
-    (effective < leastFaults && `${nothing}, and a pass needs ${leastFaults}; \`--resume\` continues the search`)
+    (everyCrashPoint && unreached > points.known && nothing) ||
+    (lack && `${nothing}, and a pass needs ${lack}; \`--resume\` continues the search`)
   return why
     ? { result: 'inconclusive', reason: why }
     : { result: 'passed', reason: nothing + closed + knownClause(known) + acceptedClause(gaps) }

@@ -1,4 +1,4 @@
-// Decides whether two runs failed in the same way. In doubt they did not, because a second folder costs less than a lost bug.
+// Decides whether two runs failed in the same way. In doubt they did not, and are at most related: both are kept, in one folder.
 
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { failuresOf, type TrialRun } from './trial.ts'
@@ -29,6 +29,23 @@ export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, symptom: Sympt
   const [fewer, more] = [errorWords(own), errorWords(symptom)].sort((a, b) => a.size - b.size)
   // A caller may have added words to the error.
   return fewer!.size === 0 ? more!.size === 0 : fewer!.isSubsetOf(more!)
+}
+
+/** A node or a chain that stands still fails one of these, depending on when that is noticed and whether the quorum needs the node. */
+const STANDSTILL: readonly string[] = ['halt', 'healed', 'responsive']
+
+/** Returns whether each of two runs fails like the other. */
+export const isSameSymptom = (a: Symptom, b: Symptom): boolean => failsLike(a, b) && failsLike(b, a)
+
+/**
+ * Returns whether a failure probably has the cause of an earlier one: the same error of a client, or with none, a finding of one that the
+ * other has too. A proof is too important to lie in the folder of a missed limit.
+ */
+export function isRelated(failure: Symptom, earlier: Symptom): boolean {
+  if (errorWords(failure).size + errorWords(earlier).size > 0) return isSameSymptom(failure, earlier)
+  if (proofOf(failure) && !proofOf(earlier)) return false
+  const isStandstill = [failure, earlier].every(each => STANDSTILL.includes(each.finding) && !proofOf(each))
+  return isStandstill || failsLike(failure, earlier) || failsLike(earlier, failure)
 }
 
 /** Returns the words and the source line of the error with which a client crashed or raised an alarm; none if it named no error. */

@@ -28,8 +28,10 @@ export interface SearchExecutor {
   /** Whether a run follows from its seed alone. */
   readonly isSimulated: boolean
   readonly check: CandidateCheck
-  /** Rejects only when the search must end. A drawn run may use a time lapse, and may leave out stages to end in time. */
+  /** Rejects only when the search must end. A drawn run may leave out stages to end in time. */
   run(candidate: Candidate, isDrawn?: boolean): Promise<TrialRun>
+  /** Whether a drawn run has passed on this very testnet. It then stands for a control run. */
+  hasPassedOn?(testnet: Candidate['testnet']): boolean
   /** Whether so many runs like the last one, one after the other, still fit into the time limit. */
   hasTimeFor(runs: number): boolean
   /** Whether a new drawn run would end within the time limit. */

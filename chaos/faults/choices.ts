@@ -29,7 +29,7 @@ export interface FaultDraft {
   readonly nodes?: readonly string[]
   /** Absent for a fault that lasts until the end of the run. */
   readonly durationMs?: number
-  /** How often it is injected. Default: drawn, and mostly once. */
+  /** How often it is injected. With this, the first fault of a stage begins with it. Default: drawn, and mostly once. */
   readonly times?: number
 }
 
@@ -56,7 +56,7 @@ export interface MeetingFault {
 }
 
 /** `spare`: as much weight as the chain can do without. `blocking`: just more than that. `most`: all but one validator. */
-type Size = 'one' | 'spare' | 'blocking' | 'half' | 'most' | 'all'
+export type TargetSize = 'one' | 'spare' | 'blocking' | 'half' | 'most' | 'all'
 
 /** Shorter faults are hardly seen in the samples. */
 export const SHORTEST_MS = 2_000
@@ -85,7 +85,7 @@ export class FaultChoices {
   }
 
   /** Returns nodes of one of these sizes. Often they are those of the fault before, because recovery is where the bugs are. */
-  nodes(...sizes: Size[]): string[] {
+  nodes(...sizes: TargetSize[]): string[] {
     const { chance, present } = this
     const before = this.#before
     const size = chance.pick(sizes)
@@ -108,7 +108,7 @@ export class FaultChoices {
     return this.#validatorsOfSize('spare', others).sort()
   }
 
-  #validatorsOfSize(size: Exclude<Size, 'one' | 'all'>, among: readonly RunNode[]): string[] {
+  #validatorsOfSize(size: Exclude<TargetSize, 'one' | 'all'>, among: readonly RunNode[]): string[] {
     const names = shuffled(among, this.chance.rng).map(({ name }) => name)
     if (size === 'most') return names.slice(0, Math.max(1, names.length - 1))
     const chosen: string[] = []
@@ -160,11 +160,11 @@ export class FaultChoices {
   }
 }
 
-export const anySize: Size[] = ['one', 'one', 'spare', 'blocking', 'half', 'all']
+export const anySize: TargetSize[] = ['one', 'one', 'spare', 'blocking', 'half', 'all']
 
 /** A fault with this action on nodes of these sizes, for a number of block intervals in this range. */
 export const faultOn =
-  (sizes: Size[], [fewest, most]: [number, number], action: (choose: FaultChoices) => WrittenAction) =>
+  (sizes: TargetSize[], [fewest, most]: [number, number], action: (choose: FaultChoices) => WrittenAction) =>
   (choose: FaultChoices): FaultDraft => ({
     action: action(choose),
     nodes: choose.nodes(...sizes),

@@ -21,11 +21,13 @@ export function searchJunit({ testnet, result, reason, seconds, finds }: SearchR
   const whole = { experiment: 'search', testnet, result, reason, targets: [], phases: [], findings: [], remarks: [] }
   return runsJunit([
     { verdict: whole, seconds },
-    ...finds.map(({ verdict, folder, values, fails, of, command }) => ({
-      verdict: { ...verdict, testnet, experiment: folder.split('/').at(-1)! },
-      seconds: 0,
-      values: { ...values, fails, of, command },
-    })),
+    ...finds
+      .flatMap(find => [find, ...find.related])
+      .map(({ verdict, folder, values, fails, of, command }) => ({
+        verdict: { ...verdict, testnet, experiment: folder.split('/').at(-1)! },
+        seconds: 0,
+        values: { ...values, fails, of, command },
+      })),
   ])
 }
 

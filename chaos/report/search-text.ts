@@ -30,20 +30,32 @@ function whyNotShrunk({ isRare, isShrunk }: Find): string[] {
     : ['The search ended before every smaller form was tried; the same command with `--resume` continues it.']
 }
 
+const relatedTexts = ({ related }: Find): string[] =>
+  related.map(
+    other => `Probably the same bug, in ${other.folder.split('/').at(-1)}/: ${other.verdict.reason} (${rateOf(other)})`,
+  )
+
 const lastFaults = ({ faults }: Find): readonly string[] =>
   faults.length > SHOWN_FAULTS
     ? [`${faults.length - SHOWN_FAULTS + 1} faults, and then:`, ...faults.slice(1 - SHOWN_FAULTS)]
     : faults
 
 /** Returns `41 faults that took effect: 20 kill, 21 partition`, and what else was tried. */
-function triedTexts({ faults, restarts, blocks, assertions, crashPoints }: SearchReport['tried']): string[] {
+function triedTexts(tried: SearchReport['tried']): string[] {
+  const { faults, differentFaults, pairs, restarts, blocks, oldestChain, longestLife, assertions, crashPoints } = tried
+  const themes = Object.entries(tried.themes).map(([theme, runs]) => `${runs} ${theme}`)
+  const operations = Object.entries(tried.operations).map(([unit, count]) => plural(count, unit))
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a)
   const kinds = counts.map(([kind, count]) => `${count} ${kind}`).join(', ')
   const untried = crashPoints ? crashPoints.known - crashPoints.survived - crashPoints.failed.length : 0
   const reached = assertions > 0 ? `, ${plural(assertions, 'assertion')} reached` : ''
   return [
-    `${plural(faultsTried({ faults }), 'fault')} that took effect${kinds && `: ${kinds}`}`,
+    `${plural(faultsTried({ faults }), 'fault')} that took effect, ${differentFaults} without repetitions${kinds && `: ${kinds}`}`,
+    `${pairs.length} of ${plural((counts.length * (counts.length - 1)) / 2, 'pair')} of these kinds in one stage`,
+    ...(themes.length > 0 ? [`whole runs that passed: ${themes.join(', ')}`] : []),
     `${plural(restarts, 'restart')}, ${plural(blocks, 'block')}${reached}`,
+    `the oldest chain had ${plural(oldestChain, 'block')}, and the oldest process ran for ${age(longestLife * 1_000)}`,
+    operations.length > 0 ? `checked: ${operations.join(', ')}` : 'no transaction was checked',
     ...(crashPoints ? [`${survivedText(crashPoints)}${untried > 0 ? `, ${untried} not tested` : ''}`] : []),
   ]
 }
@@ -64,7 +76,13 @@ export function searchText(report: SearchReport, verb: string, options: LineOpti
     ...section('Not survived:', report.tried.crashPoints?.failed.map(point => `a crash of ${point}`) ?? []),
     ...report.finds.flatMap(find => [
       `${paint('bad', '✘')} ${find.folder}: ${rateOf(find)}`,
-      ...[...lastFaults(find), ...settingsOf(find), find.verdict.reason, ...whyNotShrunk(find)].flatMap(indented),
+      ...[
+        ...lastFaults(find),
+        ...settingsOf(find),
+        find.verdict.reason,
+        ...whyNotShrunk(find),
+        ...relatedTexts(find),
+      ].flatMap(indented),
       // Not wrapped, so that it can be copied.
       `  ${find.command}`,
       '',
@@ -104,4 +122,5 @@ export const findSummary = (find: Find): string =>
     `    ${find.command}`,
     'verdict.txt and report.html show one run that failed. original/ has the experiment as it first failed.',
     ...whyNotShrunk(find),
+    ...relatedTexts(find),
   ].join('\n\n')}\n`

@@ -4,6 +4,7 @@ import type { FaultActuator } from '../faults/fault-run.ts'
 import { type CompiledFault, rowId } from '../model/link-rules.ts'
 import { endsProcess } from '../model/traits.ts'
 import { watchedNodes } from '../model/triggers.ts'
+import { NodeRefused } from '../target/node-client.ts'
 import { reasonOf } from '../target/reason.ts'
 import { leasedActuator } from './leases.ts'
 import type { Session } from './session.ts'
@@ -29,22 +30,28 @@ export class Failpoint {
       Object.entries(fault.when!).filter(([field]) => Object.hasOwn(failpointFields, field)),
     )
     const targets = watchedNodes(fault, session.testnet.nodes).map(({ name }) => name)
+    const silent = new Set<string>()
+    const isStopped = (node: string): boolean => silent.has(node) || session.isStopped(node)
     const lease = leasedActuator(
       {
         targets,
         store: session.target.machines,
         item: (_, endsAt) => ({ ...terms, kind: 'failpoint', id, endsAt }) as const,
       },
-      { ...session.nodeStates, id, now: session.now, target: session.target },
+      { ...session.nodeStates, isStopped, id, now: session.now, target: session.target },
     )
     this.#lease = lease
     session.renewals.set(id, async node => void (targets.includes(node) && (await lease.renew!(node, until))))
-    const refusals = targets.map(node =>
-      lease.inject(node, until).then(
-        () => undefined,
-        error => `${node} has refused the failpoint: ${reasonOf(error)}`,
-      ),
-    )
+    const refusals = targets.map(async node => {
+      try {
+        return void (await lease.inject(node, until))
+      } catch (error) {
+        if (error instanceof NodeRefused) return `${node} has refused the failpoint: ${reasonOf(error)}`
+        // It may just be starting after the fault before, and gets the failpoint as soon as it answers.
+        silent.add(node)
+        return void (await lease.inject(node, until))
+      }
+    })
     return (await Promise.all(refusals)).find(Boolean)
   }
 
@@ -61,6 +68,8 @@ export class Failpoint {
 export async function recordDiskCalls(session: Session): Promise<void> {
   const { compiled, testnet, clients, recorder, signal } = session
   const hit = new Set(compiled.flatMap(({ traits, targets }) => (endsProcess(traits) ? targets : [])))
+  // A wipe takes the counts with it.
+  for (const { traits, targets } of compiled) if (traits.loses === 'chain') for (const name of targets) hit.delete(name)
   const nodes = testnet.nodes.filter(({ name, processes }) => processes && hit.has(name) && !session.isStopped(name))
   const answers = [...Map.groupBy(nodes, ({ group }) => group).values()].map(async ([first]) => {
     const report = await clients

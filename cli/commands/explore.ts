@@ -15,7 +15,7 @@ import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { checkReports } from './chaos-reports.ts'
 import { attach, detach, reportSearch, type SearchFlags } from './explore-in-cluster.ts'
-import { numberFrom, timeLapseOption } from './numbers.ts'
+import { numberFrom } from './numbers.ts'
 import { addPlaceOptions, clusterOf } from './place.ts'
 
 /** The time between two lines of progress in a log. */
@@ -33,7 +33,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
       new Option(
         '--crash-points',
         'crash a node at each write, sync and rename of its client; for 2h at most by default',
-      ).conflicts(['faults', 'simulated', 'timeLapse', 'runs']),
+      ).conflicts(['faults', 'simulated', 'runs']),
     )
     .option('--as-written', 'vary only the fields whose values the Testnet lists, not its size, load or client')
     .option('--limits <file>', 'apply the limits and checks of this ChaosExperiment to every run')
@@ -42,7 +42,6 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
       'timeouts of your client, such as 20s,2m; some faults then last about that long',
       text => text.split(',').map(parseTime),
     )
-    .addOption(timeLapseOption('let the clients run faster, and repeat failures at normal speed'))
     .option('--runs <count>', 'end after this many random experiments', numberFrom(1))
     .option('--finds <count>', 'after this many different failures, only shrink them; 10 by default', numberFrom(1))
     .option('--seed <seed>', 'the same seed and options draw the same faults; a new one by default')
@@ -115,7 +114,7 @@ const addSearchOptions = (command: Command, time: string, folder: string): Comma
       .option('--simulated', 'run the nodes in virtual time')
       .option(
         '--jobs <count>',
-        'runs at a time; by default as many as the cores carry, or 2 in a cluster',
+        'runs at a time; by default as many as the cores carry, or 2 in a cluster, and one that is starting',
         numberFrom(1),
       )
       .option('--from <saved>', 'begin each run with the chain that `trellis save` wrote')

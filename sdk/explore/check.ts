@@ -111,7 +111,7 @@ export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefi
 export function withPromisedLimits(planned: PlannedCandidate, given: Partial<WrittenExperiment['spec']>): Candidate {
   const { candidate, documents, faults, testnet: facts } = planned
   const stages = stagesOf(faults)
-  const spanMs = Math.max(0, ...stages.map(stage => endOf(stage) - (stage[0]!.fault.stage?.atMs ?? 0)))
+  const spanMs = Math.max(0, ...stages.map(stage => endOf(stage) - Math.min(...stage.map(({ fault }) => fault.atMs))))
   const neededMs = (changes: Partial<ChaosExperiment['spec']>): number => {
     const { spec } = documents.experiment
     const unlimited = { ...spec, heal: { ...spec.heal, within: undefined }, ...changes }

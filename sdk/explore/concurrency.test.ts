@@ -9,7 +9,7 @@ function jobsAfterRounds({
   overloadedFrom = 99,
   freeBytes = 2 ** 35,
 }): number[] {
-  const concurrency = new Concurrency(4, 1, 2)
+  const concurrency = new Concurrency(4, 2)
   let reading = { atMs: 0, busyMs: 0, freeBytes }
   return Array.from({ length: rounds }, () => {
     const ends: ReturnType<Concurrency['begin']>[] = []

@@ -8,8 +8,10 @@ const BUSY_SHARE = 0.8
 const MAX_JOBS_PER_CORE = 4
 /** The time between two changes of the number, so that testnets do not start together. */
 const ADJUST_MS = 4_000
-/** What is left of the measurement so far after each of these intervals. It then spans about a minute, and so several stages. */
-const KEPT_SHARE = 0.93
+/** What is left of the measurement so far after each of these intervals. It then spans about half a minute, and so some stages. */
+const KEPT_SHARE = 0.85
+/** The first testnets start together, which says nothing about what a run needs afterwards. */
+const FIRST_START_MS = 10_000
 /** Runs without an overload after which one more at a time is tried again: another program may have caused the last. */
 const CALM_RUNS = 12
 /** What a further node may need with its sidecar. */
@@ -40,15 +42,16 @@ export class Concurrency {
   #busyMs = 0
   #countedAtMs = 0
   #reading: MachineReading | undefined
+  #firstAtMs: number | undefined
   readonly #nodes: number
   readonly #cores: number
   readonly #usual: number
 
   /** `nodes`: of one testnet. */
-  constructor(nodes: number, timeLapse = 1, cores = availableParallelism()) {
+  constructor(nodes: number, cores = availableParallelism()) {
     this.#nodes = nodes
     this.#cores = cores
-    this.#jobs = this.#usual = Math.min(cores, Math.max(1, Math.floor((cores * NODES_PER_CORE) / (nodes * timeLapse))))
+    this.#jobs = this.#usual = Math.min(cores, Math.max(1, Math.floor((cores * NODES_PER_CORE) / nodes)))
   }
 
   get jobs(): number {
@@ -71,7 +74,9 @@ export class Concurrency {
 
   /** Moves `jobs` by one at most towards the number of runs for which the CPU time suffices. Call it about once a second. */
   adjust(reading: MachineReading): void {
-    this.#reading ??= reading
+    this.#firstAtMs ??= reading.atMs
+    if (reading.atMs - this.#firstAtMs < FIRST_START_MS) return
+    if (!this.#reading) [this.#reading, this.#runMs, this.#countedAtMs] = [reading, 0, reading.atMs]
     const before = this.#reading
     if (reading.atMs - before.atMs < ADJUST_MS) return
     this.#reading = reading

@@ -1,6 +1,6 @@
 // `trellis explore --crash-points`: one run learns the crash points of the clients, and the others crash a node at each.
 import { inStages, type WrittenFault } from '../../chaos/explore/candidate.ts'
-import { crashAt, isUndecided, learningStages } from '../../chaos/explore/crash-points.ts'
+import { crashAt, learningStages, waitingPoints } from '../../chaos/explore/crash-points.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
@@ -23,23 +23,24 @@ export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runW
     ({ group }) => group,
   )
   const nodeOf = (group: string): string => groups.get(group)![0]!.name
-  const waiting = (number?: number) =>
-    state.crashPoints!.filter(
-      point => isUndecided(point) && (point.run === number || !state.unfinished.includes(point.run!)),
-    )
+  const waiting = (number?: number) => waitingPoints(state.crashPoints!, state.unfinished, number)
   const isLearning = (): boolean => !state.crashPoints?.length
 
   function stagesOf(number: number): WrittenFault[][] {
     if (isLearning()) return learningStages([...groups.keys()].map(nodeOf), testnet)
     const suspect = waiting(number).find(({ isSuspect }) => isSuspect)
-    return (suspect ? [suspect] : waiting(number).slice(0, POINTS_IN_RUN)).map(point => {
-      point.run = number
-      return crashAt(point, { node: nodeOf(point.group), targets: [nodeOf(point.group)], mayLosePower }, testnet)
-    })
+    const points = suspect ? [suspect] : waiting(number).slice(0, POINTS_IN_RUN)
+    for (const point of points) point.run = number
+    const stages = points.map(point => crashAt(point, nodeOf(point.group), mayLosePower, testnet))
+    // A node may start once from what a crash has left, and not a second time.
+    const names = [...new Set(points.map(({ group }) => nodeOf(group)))]
+    return points.length > 0 ? [...stages, [{ name: 'kill-1', duration: '0.5s', select: { names }, kill: {} }]] : []
   }
 
   return {
     finds,
+    // A point that has failed is as small as a find can be, so the others need not wait for its repetitions.
+    furtherShare: 0,
     /** There is one more run for as long as there is something for it to do. */
     get runs() {
       const hasWork = isLearning()

@@ -1,10 +1,12 @@
 // @module-tag gate
 
 import { describe, expect, test } from 'vitest'
+import type { ThemeName } from '../../api/search.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { WrittenFault } from '../../chaos/explore/candidate.ts'
 import { searchKindOf, stagesIn } from '../../chaos/explore/candidate.ts'
+import { themeOf } from '../../chaos/explore/themes.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { type CompiledFault, endOf, isLasting } from '../../chaos/model/link-rules.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
@@ -16,6 +18,26 @@ const drawn = (spec: object, options?: Parameters<typeof searchOf>[1], length = 
   const { plan } = searchOf(spec, options)
   return Array.from({ length }, (_, number) => plan.draw(number) ?? []).flat()
 }
+/** Returns the first whole runs with a theme. */
+function runsOf(theme: ThemeName, count: number, spec: object, options?: Parameters<typeof searchOf>[1]) {
+  const { plan } = searchOf(spec, options, 3_600_000)
+  const terms = {
+    seed: '',
+    kinds: options?.faults ?? searchKinds,
+    isSimulated: false,
+    timersMs: [1],
+    crashPoints: [],
+    unfinished: [],
+  }
+  const numbers = Array(200)
+    .keys()
+    .filter(number => themeOf(number, terms).name === theme)
+  return [...numbers.take(count)].map(number => plan.draw(number)!)
+}
+const mixedStages = (...given: [spec: object, options?: Parameters<typeof searchOf>[1]]) =>
+  runsOf('mixed', 4, ...given).flatMap(({ faults }) => stagesOf(faults))
+const mixedFaults = (...given: Parameters<typeof mixedStages>) =>
+  runsOf('mixed', 4, ...given).flatMap(({ candidate }) => candidate.experiment.spec.faults)
 const kindsIn = (all: ReturnType<typeof drawn>) => new Set(all.flatMap(({ faults }) => faults.map(searchKindOf)))
 const withTwins = <Spec extends { groups: object[] }>(spec: Spec, count = 1) => ({
   ...spec,
@@ -28,14 +50,65 @@ test('a seed draws the same experiments, and another seed others', () => {
   expect(second('a')).not.toEqual(second('b'))
 })
 
-test('sixty experiments have every kind of fault', () => {
-  const all = drawn({ ...withTwins(miners(4)), chaos: { kernel: true } })
-  expect(all).toHaveLength(60)
-  expect(new Set(searchKinds).difference(kindsIn(all))).toEqual(new Set(['attack']))
+test('the first three runs have every kind of fault, each in a stage of its own, on the testnet as it is written', () => {
+  const { plan } = searchOf({ ...withTwins(miners(4)), chaos: { kernel: true } }, {}, 600_000)
+  const first = [0, 1, 2].map(number => plan.draw(number)!)
+  const leading = first.flatMap(({ faults }) => stagesOf(faults).map(([fault]) => searchKindOf(fault!)))
+  expect(new Set(searchKinds).difference(new Set(leading))).toEqual(new Set(['attack']))
+  expect(first.map(({ values }) => values)).toEqual([{}, {}, {}])
+})
+
+test('a search begins with a kill, a power loss and a restart of all nodes', () => {
+  const { faults } = runsOf('plain', 1, cometbft(4))[0]!.candidate.experiment.spec
+  expect(faults.slice(0, 3)).toEqual([
+    { name: 'kill-1', duration: '1s', kill: {} },
+    { name: 'power-loss-1', stage: 2, duration: '1s', powerLoss: {} },
+    { name: 'restart-1', stage: 3, duration: '1s', restart: {} },
+  ])
+})
+
+test('some runs have one kind of fault, many times on one node', () => {
+  const runs = runsOf('one kind', 3, cometbft(4), { asWritten: true })
+  expect(runs.map(run => [...kindsIn([run])])).toEqual([['pause'], ['kill'], ['clock']])
+  for (const { faults } of runs) {
+    const hits = Map.groupBy(
+      faults.flatMap(({ selected }) => [...selected]),
+      node => node,
+    )
+    expect(Math.max(...hits.values().map(({ length }) => length))).toBeGreaterThanOrEqual(16)
+  }
+})
+
+test('some runs restart nothing', () => {
+  const faults = runsOf('no restart', 3, cometbft(4)).flatMap(({ faults }) => faults)
+  expect(faults.length).toBeGreaterThan(40)
+  expect(faults.filter(fault => endsProcess(fault.traits) && !isLasting(fault))).toEqual([])
+})
+
+test('some runs let the chain grow older and older before the first process ends', () => {
+  const ages = runsOf('old chain', 3, cometbft(4), { asWritten: true }).map(
+    ({ faults }) => faults.find(({ traits }) => endsProcess(traits))!.fault.atMs,
+  )
+  expect(ages[0]).toBeGreaterThan(200_000)
+  expect(ages).toEqual(ages.toSorted((a, b) => a - b))
+  expect(ages[2]).toBeGreaterThan(2 * ages[0]!)
+})
+
+test('once a run has shown crash points, the next one crashes nodes at them, also with a bare quorum and all at once', () => {
+  const { plan, state } = searchOf(cometbft(4), { asWritten: true }, 600_000)
+  expect(plan.draw(4)!.theme).toBe('mixed')
+  const point = { group: 'miner', during: 'run', call: 'sync', occurrence: 1, misses: 0, doubts: 0 } as const
+  state.crashPoints = ['wal', 'blocks'].map(file => ({ ...point, file }))
+  const { theme, faults } = plan.draw(5)!
+  expect(theme).toBe('crash points')
+  const crashes = faults.filter(({ fault }) => fault.when?.event === 'disk')
+  expect(new Set(crashes.map(({ fault }) => fault.when!.file))).toEqual(new Set(['wal', 'blocks']))
+  expect(crashes.some(({ fault, targets }) => !fault.select.pick && targets.length === 4)).toBe(true)
+  expect(stagesOf(faults).at(-1)!.map(isLasting)).toEqual([true, false, false])
 })
 
 test('faults begin in every way', () => {
-  const faults = drawn(miners(4), { faults: ['kill'] }).flatMap(({ candidate }) => candidate.experiment.spec.faults)
+  const faults = mixedFaults(miners(4), { faults: ['kill'] })
   const ways: ((fault: WrittenFault) => unknown)[] = [
     ({ at }) => at,
     ({ when }) => when?.after,
@@ -55,22 +128,22 @@ test('no fault waits for an event that the chain does not promise to report', ()
   expect(events.filter(event => event === 'signed' || event === 'finalized')).toEqual([])
 })
 
-test('real runs get more and more stages, as far as the time that is left has room', () => {
-  const [long, short] = [3_600_000, 130_000].map(leftMs => searchOf(cometbft(4), {}, leftMs).plan)
-  expect([0, 1, 2].map(number => stagesIn(long!.draw(number)!.candidate).length)).toEqual([3, 6, 9])
-  const lengths = [20, 21, 22].map(number => long!.draw(number)!.candidate.experiment.spec.faults.length)
-  expect(Math.max(...lengths)).toBeGreaterThan(MAX_FAULTS - 8)
-  expect(endOf(short!.draw(20)!.faults)).toBeLessThan(100_000)
+test('mixed runs get more and more stages, as far as an experiment and the time that is left have room', () => {
+  const runs = runsOf('mixed', 12, cometbft(4), { asWritten: true })
+  const longest = runs.toSorted((a, b) => b.faults.length - a.faults.length)[0]!.candidate
+  expect(stagesIn(runs[0]!.candidate).length).toBeLessThan(stagesIn(longest).length)
+  expect(longest.experiment.spec.faults.length).toBeGreaterThan(MAX_FAULTS - 16)
+  const short = searchOf(cometbft(4), {}, 130_000).plan.draw(1)!
+  expect(endOf(short.faults)).toBeLessThan(100_000)
+  expect(short.theme).toBeUndefined()
 })
 
 test('processes end in series beside other faults, on changing nodes, and a node that has joined is hit too', () => {
   const late = { name: 'late', role: 'full', joins: { height: 10 } }
-  const { plan } = searchOf(
-    { ...miners(4), groups: [...miners(4).groups, late] },
-    { faults: ['kill', 'restart', 'latency'] },
-    3_600_000,
+  const spec = { ...miners(4), groups: [...miners(4).groups, late] }
+  const runs = runsOf('mixed', 4, spec, { faults: ['kill', 'restart', 'latency'] }).map(({ faults }) =>
+    stagesOf(faults),
   )
-  const runs = [10, 11, 12].map(number => stagesOf(plan.draw(number)!.faults))
   const hasSeries = (stage: readonly CompiledFault[]): boolean => {
     const crashes = stage.filter(({ traits, fault }) => endsProcess(traits) && fault.repetition)
     return new Set(crashes.map(({ targets }) => `${targets}`)).size > 2 && stage.some(({ traits }) => traits.link)
@@ -86,14 +159,12 @@ test('processes end in series beside other faults, on changing nodes, and a node
 })
 
 test('some series are a crash loop of one node', () => {
-  const { plan } = searchOf(miners(4), { faults: ['kill'] }, 3_600_000)
-  const series = plan.draw(10)!.candidate.experiment.spec.faults.filter(({ select }) => select?.count === 1)
+  const series = mixedFaults(miners(4), { faults: ['kill'] }).filter(({ select }) => select?.count === 1)
   expect(new Set(series.map(({ repeat }) => repeat!.targets))).toEqual(new Set(['same', undefined]))
 })
 
 test.each([1, 4])('series of crashes meet a slow disk, with %i validators', count => {
-  const { plan } = searchOf(miners(count), { faults: ['kill', 'disk'] }, 3_600_000)
-  const crashesOnSlowDisks = stagesOf(plan.draw(10)!.faults).map(stage => {
+  const crashesOnSlowDisks = mixedStages(miners(count), { faults: ['kill', 'disk'] }).map(stage => {
     const slow = stage.filter(({ traits }) => traits.needs === 'disk' && traits.loses !== 'failed-writes')
     const isOnSlowDisk = (crash: CompiledFault): boolean =>
       slow.some(disk => crash.selected.isSubsetOf(disk.selected) && endOf([crash]) < endOf([disk]))
@@ -105,12 +176,10 @@ test.each([1, 4])('series of crashes meet a slow disk, with %i validators', coun
 
 test('a wiped full node of another project is restarted while it catches up on a slow disk, and no wiped validator is', () => {
   const spec = cometbft(4)
-  const { plan } = searchOf(
+  const stages = mixedStages(
     { ...spec, groups: [...spec.groups, { name: 'full', role: 'full' }] },
     { faults: ['wipe', 'disk', 'restart'], asWritten: true },
-    3_600_000,
   )
-  const stages = stagesOf(plan.draw(10)!.faults)
   const wiped = stages.flatMap(faults => {
     const [wipe, disk, restart] = faults.slice(-5)
     const isDuringSync = restart && endsProcess(restart.traits) && restart.fault.when?.event === 'syncing'
@@ -127,19 +196,21 @@ test.each([
     { ...cometbft(4).groups[0], overrides },
     { name: 'full', role: 'full' },
   ]
-  const { plan } = searchOf({ ...cometbft(4), groups }, { faults: ['kill'], asWritten: true }, 3_600_000)
-  const ends = [0, 1, 2, 3, 4, 5].flatMap(number => {
-    const [down, crash] = stagesOf(plan.draw(number)!.faults).at(-1)!
-    if (!crash || !isLasting(down!)) return []
-    return { running: 5 - down!.selected.size, hitsQuorum: crash.selected.isDisjointFrom(down!.selected) }
-  })
+  const ends = runsOf('mixed', 6, { ...cometbft(4), groups }, { faults: ['kill'], asWritten: true }).flatMap(
+    ({ faults }) => {
+      const [down, crash] = stagesOf(faults).at(-1)!
+      if (!crash || !isLasting(down!)) return []
+      return { running: 5 - down!.selected.size, hitsQuorum: crash.selected.isDisjointFrom(down!.selected) }
+    },
+  )
   expect(ends.length).toBeGreaterThanOrEqual(2)
   expect(ends).toEqual(ends.map(() => ({ running: size, hitsQuorum: true })))
 })
 
 test('a series of power losses tears writes, and has both models of folders', () => {
-  const { plan } = searchOf(cometbft(4), { faults: ['powerLoss'], asWritten: true }, 3_600_000)
-  const series = plan.draw(10)!.candidate.experiment.spec.faults.filter(({ select }) => select?.count)
+  const series = mixedFaults(cometbft(4), { faults: ['powerLoss'], asWritten: true }).filter(
+    ({ select }) => select?.count,
+  )
   expect(series.some(({ powerLoss }) => powerLoss?.torn)).toBe(true)
   expect(new Set(series.map(({ powerLoss }) => powerLoss?.folders))).toEqual(new Set([undefined, 'strict']))
 })
@@ -170,10 +241,12 @@ test('partitions cut off just under a third, just over it, and half of the weigh
 })
 
 test('some faults end just before and after the timers of the client and of the user', () => {
-  const { plan } = searchOf(cometbft(4), { faults: ['partition'], timers: ['200s'], asWritten: true }, 36_000_000)
-  const all = Array.from({ length: 30 }, (_, number) => plan.draw(number)!)
-  const durations = all.flatMap(({ faults }) => faults.map(({ fault }) => fault.durationMs))
-  expect(durations).toEqual(expect.arrayContaining([40_500, 49_500, 180_000, 220_000]))
+  const options = { faults: ['partition'], timers: ['200s'], asWritten: true }
+  const durationsIn = (runs: ReturnType<typeof runsOf>) =>
+    runs.flatMap(({ faults }) => faults.map(({ fault }) => fault.durationMs))
+  expect(new Set(durationsIn(runsOf('timers', 2, cometbft(4), options)))).toEqual(new Set([220_000, 49_500]))
+  const mixed = durationsIn(runsOf('mixed', 24, cometbft(4), options))
+  expect([40_500, 180_000].some(ms => mixed.includes(ms))).toBe(true)
 })
 
 test('each run gets one of the listed settings', () => {
@@ -188,7 +261,7 @@ test('each run gets one of the listed settings', () => {
 })
 
 test('a deck has a crash on a slow disk, a return behind a cut, and a quorum that needs a recovered validator', () => {
-  const all = drawn(miners(4), { faults: ['disk', 'powerLoss', 'partition', 'kill'] }, 90)
+  const all = runsOf('mixed', 20, miners(4), { faults: ['disk', 'powerLoss', 'partition', 'kill'] })
   const has = (first: string, second: string, holds: (a: CompiledFault, b: CompiledFault) => boolean) =>
     all.some(({ faults }) =>
       faults.some((b, index) => {
@@ -366,6 +439,16 @@ describe('what a chain must survive', () => {
       ],
       /may refuse to start/,
     ],
+    [
+      'a wrong clock beside a validator that stays down',
+      cometbft(4),
+      [
+        { select: on(0).select, kill: {} },
+        { ...on(1), clock: { ahead: '3h' } },
+      ],
+      undefined,
+    ],
+    ['two wrong clocks', cometbft(4), [{ ...on(0, 1), clock: { ahead: '3h' } }], /quorum/],
     ['twins of a third', withTwins(miners(3)), [{ ...on(0), twins: {} }], /a third of the weight or more/],
     ['twins of a quarter', withTwins(miners(4)), [{ ...on(0), twins: {} }], undefined],
     ['a full disk of our node', miners(4), [{ ...on(0), disk: { full: true } }], undefined],

@@ -1,5 +1,6 @@
 // What a search of one testnet draws: its kinds of faults, its settings and its limits.
-import type { SearchKind } from '../../api/search.ts'
+import { isFinalByVotes } from '../../api/promises.ts'
+import type { SearchKind, ThemeName } from '../../api/search.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
@@ -12,21 +13,21 @@ import {
   kindsOf,
   lastStage,
   nameOfKind,
-  stagesIn,
   type WrittenFault,
   type WrittenTestnet,
   withSeed,
 } from '../../chaos/explore/candidate.ts'
-import { drawBareQuorum, drawCrash, drawFaults, drawOne } from '../../chaos/explore/draw.ts'
+import { drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
-import type { SearchSpace } from '../../chaos/faults/choices.ts'
+import { owedThemes, type Theme, themeOf } from '../../chaos/explore/themes.ts'
+import { FaultChoices, type SearchSpace } from '../../chaos/faults/choices.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { endOf, isLasting } from '../../chaos/model/link-rules.ts'
+import { usualObserveMs } from '../../chaos/model/run-length.ts'
 import { MAX_RUN_FAULTS } from '../../chaos/model/values.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
-import { firstFactor } from '../chosen-lapse.ts'
 import { UsageError } from '../errors.ts'
 import { expandWritten, planCandidate, whyNotExpectedToPass, withPromisedLimits } from './check.ts'
 import { crashPointPlan } from './crash-points.ts'
@@ -36,10 +37,10 @@ import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 import { testnetsFor } from './testnets.ts'
 
 const USUAL_FINDS = 10
-/** Draws of one experiment, and of one kind of fault, before it is given up. */
+/** Draws of one stage, and of one kind of fault, before it is given up. */
 const MAX_ATTEMPTS = 30
-/** This many draws in a row have the same settings. */
-const SETTING_ATTEMPTS = 5
+/** Draws of the testnet of one run. */
+const SETTING_ATTEMPTS = 6
 /** Timeouts of dials, the backoff after a prune, the idle time of a sync, and the longest backoff of a dial. */
 const OWN_TIMERS_MS = [5_000, 15_000, 30_000, 60_000]
 /** Many clients drop a silent peer after about this time. */
@@ -48,29 +49,15 @@ const USUAL_TIMER_MS = 30_000
 const LONGEST_FAULT_SHARE = 0.1
 /** One of so many simulated runs has the whole testnet, and the others a reduced one. */
 const WHOLE_EVERY = 5
-/**
- * Only one of so many real runs has long faults, in this share of its stages. The longest stage sets the time limit of every heal in
- * its run, and a failure is known only when that is over.
- */
-const LONG_FAULTS = { everyRun: 3, share: 0.2 }
-/** The share of the real runs that end with a bare quorum. Nodes can stay down only in a last stage, so the deck alone would seldom bring one. */
-const BARE_QUORUM_SHARE = 0.6
-/** Block intervals that the heal between two stages usually takes. */
-const HEAL_BLOCKS = 6
 /** Nearly every stage adds so many blocks to the chain. */
 const STAGE_BLOCKS = 4
-/** Block intervals that the start and the end of a run usually take. */
+/** The start and the end of a run usually take so many block intervals, and this time more. */
 const START_AND_END_BLOCKS = 30
-/** A bug that 3 in 100 faults show stays hidden in fewer than 1 in 20 searches with so many. */
-const LEAST_FAULTS = 100
-
-/** The testnet of a run, and the kinds of faults that it may have. */
-interface DrawnRun {
-  readonly variant: WrittenTestnet
-  readonly allowed: readonly SearchKind[]
-  /** The share of its stages whose faults are not brief. */
-  readonly longShare: number
-}
+const START_AND_END_MS = 35_000
+/** A run is planned for this share of the time that is left. With more, a busy machine would cost it its closing stages. */
+const PLANNED_SHARE = 0.85
+/** A bug that 6 in 100 different faults show stays hidden in fewer than 1 in 20 searches with so many. */
+const LEAST_FAULTS = 50
 
 type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
 
@@ -84,9 +71,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const mayReduce = settings.simulated === true && settings.limits === undefined
   const timersMs = [
     ...timers.map(milliseconds),
-    ...timersOf(testnet).filter(
-      ms => settings.simulated || ms <= LONGEST_FAULT_SHARE * limitMs * (firstFactor(settings.timeLapse, testnet) ?? 1),
-    ),
+    ...timersOf(testnet).filter(ms => settings.simulated || ms <= LONGEST_FAULT_SHARE * limitMs),
   ]
   const spaceOf = (variant: WrittenTestnet): SearchSpace | undefined => {
     const expanded = expandWritten(variant)
@@ -113,7 +98,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       const { variant } = settingsOf(new Chance(`${attempt}`))
       const space = spaceOf(variant)
       if (!space) continue
-      const checked = check(candidateOf(variant, drawOne(space, kind, attempt)))
+      const checked = check(candidateOf(variant, drawOne(space, kind, new Chance(`${kind}/${attempt}`))))
       if (typeof checked !== 'string') return undefined
       why ??= checked
     }
@@ -126,6 +111,8 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       `no fault \`${first[0]}\` can be drawn for ${testnet.metadata.name}: ${first[1]}`,
       wanted ? 'leave it out of --faults, or change the testnet' : 'change the testnet or the limits',
     )
+
+  const drawnKinds = kinds.filter(kind => notDrawn.every(([other]) => other !== kind))
 
   const planOf: Drawing['planOf'] = (state, leftMs) => {
     Object.assign(state.notDrawn, Object.fromEntries(notDrawn))
@@ -148,84 +135,71 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       const others = kindsLeft().filter(kind => !avoided.includes(kind))
       return others.length > 0 ? others : kindsLeft()
     }
-    /** `position`: the number of stages before it in its run. */
-    const drawStage = (
-      { variant, allowed, longShare }: DrawnRun,
-      number: number,
-      attempt: number,
-      position = 0,
-    ): CheckedCandidate | undefined => {
+    /** Returns the run of the theme on this testnet, with as many stages as an experiment holds and the time that is left has room for. */
+    const drawRun = ({ name, stages, closing }: Theme, variant: WrittenTestnet, key: string) => {
       const space = spaceOf(variant)
       if (!space) return undefined
-      const isBrief = !new Chance(`${seed}/${number}/long`).is(longShare)
-      const height = STAGE_BLOCKS * position
-      const crash = drawCrash(state.crashPoints ?? [], space, allowed, new Chance(`${seed}/${number}/${attempt}/crash`))
-      const faults = crash ?? drawFaults({ ...space, isBrief, height }, allowed, { seed, number, attempt })
-      const checked = check(candidateOf(variant, faults))
-      return typeof checked === 'object' ? checked : undefined
-    }
-    /** Puts the stages with these numbers before the last one, as far as an experiment holds them and the time that is left has room. */
-    const withEarlierStages = (run: DrawnRun, last: CheckedCandidate, numbers: readonly number[]): CheckedCandidate => {
-      const needsTrueTime = ({ faults }: CheckedCandidate): boolean => faults.some(({ traits }) => traits.needsTrueTime)
-      // One such fault would take the time lapse from the whole run.
-      const fits = (stage: CheckedCandidate): boolean =>
-        !stage.faults.some(isLasting) && !(settings.timeLapse && needsTrueTime(stage) && !needsTrueTime(last))
-      const stages = [last]
       const faultsOf = (some: readonly CheckedCandidate[]) =>
         inStages(some.map(({ candidate }) => candidate.experiment.spec.faults))
-      for (const number of numbers) {
-        const stage = attempts()
-          .map(attempt => drawStage(run, number, attempt, stages.length - 1))
-          .find(each => each && fits(each))
-        if (!stage) continue
-        const more = [...stages, stage]
-        const otherMs = (START_AND_END_BLOCKS + HEAL_BLOCKS * more.length) * last.testnet.blockIntervalMs
-        const faults = more.flatMap(({ faults }) => faults)
-        const ms = more.reduce((sum, { faults }) => sum + endOf(faults), otherMs)
-        if (faultsOf(more).length > MAX_FAULTS || faults.length > MAX_RUN_FAULTS || ms > leftMs()) break
-        stages.splice(-1, 0, stage)
+      const hasRoom = (some: readonly CheckedCandidate[]): boolean => {
+        const healMs = usualObserveMs(isFinalByVotes(space.testnet.finality), space.testnet)
+        const otherMs = START_AND_END_BLOCKS * space.testnet.blockIntervalMs + START_AND_END_MS
+        const ms = some.reduce((sum, { faults }) => sum + endOf(faults) + healMs, otherMs)
+        const faults = some.flatMap(({ faults }) => faults)
+        return faultsOf(some).length <= MAX_FAULTS && faults.length <= MAX_RUN_FAULTS && ms <= PLANNED_SHARE * leftMs()
       }
+      const all = [...stages, ...closing]
+      const drawStage = (position: number): CheckedCandidate | undefined => {
+        for (const attempt of attempts()) {
+          const chance = new Chance(`${key}/${position}/${attempt}`)
+          const faults = all[position]!(
+            new FaultChoices(chance, { ...space, height: STAGE_BLOCKS * position }),
+            attempt,
+          )
+          const checked = faults.length > 0 ? check(candidateOf(variant, faults)) : ''
+          const mayLast = closing.length > 0 && position === all.length - 1
+          if (typeof checked === 'object' && (mayLast || !checked.faults.some(isLasting))) return checked
+        }
+      }
+      const kept = new Map<number, CheckedCandidate>()
+      let theme: ThemeName | undefined = name
+      // The first stage and the closing ones are what the run is about.
+      for (const position of new Set([0, ...[...all.keys()].slice(stages.length), ...all.keys()])) {
+        const stage = drawStage(position)
+        if (stage && kept.size > 0 && !hasRoom([...kept.values(), stage])) {
+          // With less than half of its stages, a run does not stand for its theme.
+          if (2 * kept.size < all.length) theme = undefined
+          break
+        }
+        if (stage) kept.set(position, stage)
+      }
+      const drawn = [...kept].sort(([a], [b]) => a - b).map(([, stage]) => stage)
+      const checkAll = (some: readonly CheckedCandidate[]) => check(candidateOf(variant, faultsOf(some)))
       // Some rules are about the whole experiment, such as that it has only one attack.
-      for (let count = stages.length; count > 1; count = Math.floor(count / 2)) {
-        const checked = check(candidateOf(run.variant, faultsOf(stages.slice(-count))))
-        if (typeof checked !== 'string') return checked
-      }
-      return last
-    }
-    /** Adds a last stage with a bare quorum, in place of the last one where the experiment is full. Returns `whole` if it cannot have one. */
-    const withBareQuorum = (
-      { variant, allowed }: DrawnRun,
-      whole: CheckedCandidate,
-      chance: Chance,
-    ): CheckedCandidate => {
-      const stages = stagesIn(whole.candidate)
-      if (stages.length === 1 || whole.faults.some(isLasting) || !allowed.includes('kill')) return whole
-      const ending = drawBareQuorum({ ...spaceOf(variant)!, isBrief: true }, chance)
-      const kept = stages.flat().length + ending.length > MAX_FAULTS ? stages.slice(0, -1) : stages
-      const checked = check(candidateOf(variant, inStages([...kept, ending])))
-      return typeof checked === 'string' ? whole : checked
+      const fitting = typeof checkAll(drawn) === 'object' ? drawn : []
+      for (const stage of drawn.slice(fitting.length))
+        if (typeof checkAll([...fitting, stage]) === 'object') fitting.push(stage)
+      const checked = fitting.length > 0 && checkAll(fitting)
+      return typeof checked === 'object' ? { ...checked, ...(theme && { theme }) } : undefined
     }
     let empty = 0
     const draw: SearchPlan['draw'] = number => {
       if (kindsLeft().length === 0)
         throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
-      const allowed = kindsOfRun(number)
-      const longShare = settings.simulated ? 1 : (number + 1) % LONG_FAULTS.everyRun === 0 ? LONG_FAULTS.share : 0
-      const [last, ...earlier] = settings.simulated ? [number] : stageNumbers(number)
-      for (const attempt of attempts()) {
-        // Not every combination of the settings is a valid testnet, or can have the fault that is due.
-        const { variant, values, isReduced } = settingsOf(
-          new Chance(`${seed}/${number}/settings/${Math.floor(attempt / SETTING_ATTEMPTS)}`),
-          mayReduce && number % WHOLE_EVERY !== 0 && attempt < SETTING_ATTEMPTS,
-        )
-        const own = settings.simulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
-        const run = { variant: own, allowed, longShare }
-        const checked = drawStage(run, last!, attempt)
+      const { crashPoints = [], unfinished } = state
+      const isSimulated = settings.simulated === true
+      const theme = themeOf(number, { seed, kinds: kindsOfRun(number), isSimulated, timersMs, crashPoints, unfinished })
+      // Not every combination of the settings is a valid testnet, or can have the faults that are due.
+      for (const attempt of Array(SETTING_ATTEMPTS).keys()) {
+        const { variant, values, isReduced } = settingsOf(new Chance(`${seed}/${number}/settings/${attempt}`), {
+          reduce: mayReduce && number % WHOLE_EVERY !== 0 && attempt === 0,
+          isAsWritten: theme.isAsWritten && attempt === 0,
+        })
+        const own = isSimulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
+        const checked = drawRun(theme, own, `${seed}/${number}/${attempt}`)
         if (!checked) continue
         empty = 0
-        const whole = withEarlierStages(run, checked, earlier)
-        const chance = new Chance(`${seed}/${number}/end`)
-        return { ...(chance.is(BARE_QUORUM_SHARE) ? withBareQuorum(run, whole, chance) : whole), values, isReduced }
+        return { ...checked, values, isReduced }
       }
       if (++empty < MAX_ATTEMPTS) return undefined
       throw new UsageError(
@@ -244,13 +218,17 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       '--crash-points': settings.crashPoints,
       '--as-written': settings.asWritten,
       '--timers': settings.timers,
-      '--time-lapse': settings.timeLapse,
       '--limits': settings.limits && limits.spec,
     },
     check,
     goals: settings.crashPoints
       ? { states: [], kinds: [], leastFaults: 0, everyCrashPoint: true }
-      : { states: possibleStates(spaceOf(written)!.testnet), kinds, leastFaults: LEAST_FAULTS },
+      : {
+          states: possibleStates(spaceOf(written)!.testnet),
+          kinds,
+          leastFaults: LEAST_FAULTS,
+          themes: owedThemes(drawnKinds),
+        },
     planOf,
     onRefusal: (state, reason) => {
       // Only the nodes know what their kernel allows.
@@ -264,17 +242,6 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
 }
 
 const attempts = () => Array(MAX_ATTEMPTS).keys()
-
-/**
- * Returns the numbers of the stages of a real run. The first runs have 3, 6 and 9, so that a plain bug is soon reported, and the search
- * learns how many runs the machine carries. A simulated run costs no start, and has one.
- */
-function stageNumbers(run: number): number[] {
-  const countOf = (number: number): number => Math.min(MAX_FAULTS / 2, 3 * (number + 1))
-  let first = 0
-  for (let before = 0; before < run; before++) first += countOf(before)
-  return Array.from({ length: countOf(run) }, (_, index) => first + index)
-}
 
 function timersOf(testnet: Testnet): number[] {
   const { spec } = testnet

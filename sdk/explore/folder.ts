@@ -2,7 +2,6 @@
 import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import type { Verdict } from '../../api/verdict.ts'
 import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
 import { findOf, type PlaceOfFailure } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
@@ -17,7 +16,7 @@ import { shellLine } from '../shell-line.ts'
 import type { CommonSettings } from './settings.ts'
 
 export const SEARCH_STATE_FILE = 'search.json'
-const STATE_VERSION = 3
+const STATE_VERSION = 4
 
 /** The names that a search gives to files and folders. */
 const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json)$/
@@ -100,8 +99,9 @@ export class SearchFolder {
 
   /** Writes the state in one step, and removes the folders of failures that it no longer has. */
   save(state: SearchState): void {
-    const inside: PlaceOfFailure = (folder, verdict) => ({ folder, command: this.#commandIn('.', verdict) })
-    for (const find of state.finds) this.#write(join(find.name, 'summary.md'), findSummary(findOf(find, inside)))
+    const inside: PlaceOfFailure = folder => ({ folder, command: this.#commandIn('.') })
+    for (const find of state.finds)
+      this.#write(join(find.name, 'summary.md'), findSummary(findOf(find, state.finds, inside)))
     const hidden = this.#secrets.hide({ subject: this.#subject, state })
     const stored: StoredSearch = { version: STATE_VERSION, checksum: hashOf(hidden.state), ...hidden }
     this.#write(`${SEARCH_STATE_FILE}.new`, JSON.stringify(stored))
@@ -139,17 +139,16 @@ export class SearchFolder {
     return this.#writing
   }
 
-  readonly placeOf: PlaceOfFailure = (name, verdict) => ({
+  readonly placeOf: PlaceOfFailure = name => ({
     folder: join(this.#path, name),
-    command: this.#commandIn(join(this.#path, name), verdict),
+    command: this.#commandIn(join(this.#path, name)),
   })
 
-  #commandIn(folder: string, { timeLapse }: Verdict): string {
+  #commandIn(folder: string): string {
     const [testnet, experiment] = [join(folder, runFiles.testnet), join(folder, runFiles.experiment)]
     const { cluster, simulated, from } = this.#settings
     const start = simulated ? ['--simulated'] : from ? ['--from', resolve(from)] : []
-    const lapse = timeLapse ? ['--time-lapse', `${timeLapse}`] : []
-    if (!cluster) return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...start, ...lapse)
+    if (!cluster) return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...start)
     const chosen = Object.entries(cluster).flatMap(([flag, value]) => (value ? [`--${flag}`, value] : []))
     const flags = chosen.length > 0 ? chosen : ['--context']
     return `${shellLine(PROGRAM, 'up', testnet, ...flags)} && ${shellLine(PROGRAM, 'chaos', 'run', experiment, ...flags)}`
@@ -169,7 +168,7 @@ export class SearchFolder {
 function readStored(file: string): StoredSearch | undefined {
   try {
     const stored = JSON.parse(readFileSync(file, 'utf8')) as StoredSearch
-    const isInside = (name: string): boolean => /^(unconfirmed\/)?[a-z0-9-]+$/.test(name)
+    const isInside = (name: string): boolean => /^([a-z0-9-]+\/)?[a-z0-9-]+$/.test(name)
     const isWhole = stored.version === STATE_VERSION && stored.checksum === hashOf(stored.state)
     return isWhole && failuresIn(stored.state).every(isInside) ? stored : undefined
   } catch {

@@ -10,7 +10,7 @@ import type { Testnet } from '../../api/testnet.ts'
 import type { Candidate, CandidateCheck } from '../../chaos/explore/candidate.ts'
 import { type SearchPlan, search } from '../../chaos/explore/search.ts'
 import { REPETITIONS } from '../../chaos/explore/shrink.ts'
-import type { SearchState } from '../../chaos/explore/state.ts'
+import { distinctFinds, type SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import { type TrialRun, wasOverloaded } from '../../chaos/explore/trial.ts'
 import { gapNames, gapWarnings } from '../../chaos/verdict/gaps.ts'
@@ -20,7 +20,6 @@ import { truncated } from '../../foundation/truncated.ts'
 import { whyOtherChain } from '../../local/saved/manifest.ts'
 import { expand, placements } from '../../testnet/expand.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
-import { fellBehind, firstFactor, loweredText, lowerFactor } from '../chosen-lapse.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
@@ -42,8 +41,6 @@ const SHORTEST_RUN_MS = 45_000
 const OVERTIME_MS = 180_000
 const PROGRESS_MS = 1_000
 const MAX_LINE_CHARS = 240
-const TRUE_TIME_RUNS =
-  'runs with a CPU limit, a power loss, or a slow, failing or full disk use true time, as do those that confirm and shrink a failure'
 
 export interface SearchRequest {
   readonly settings: CommonSettings & { readonly out: string }
@@ -94,9 +91,11 @@ async function searchInFolder(
   const fixedJobs = request.testnet.spec.compose?.subnets
     ? 1
     : (settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism()))
-  let factor = firstFactor(settings.timeLapse, request.testnet)
-  const concurrency = new Concurrency(placements(request.testnet).filter(node => !isTwin(node)).length, factor)
-  const jobs = (): number => fixedJobs || concurrency.jobs
+  const concurrency = new Concurrency(placements(request.testnet).filter(node => !isTwin(node)).length)
+  /** Drawn runs that have healed. The testnet of the next run starts while one of them is observed, and is then ready. */
+  const ending = new Set<object>()
+  const prepared = (): number => Number(ending.size > 0 && !settings.jobs && !request.testnet.spec.compose?.subnets)
+  const jobs = (): number => (fixedJobs || concurrency.jobs) + prepared()
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
   const plan = request.planOf(state, () => leftMs() * (settings.cluster ? CLUSTER_SHARE : 1))
@@ -112,11 +111,6 @@ async function searchInFolder(
   let cutShort: string | undefined
   const noteRun = ({ record, verdict, tookMs }: TrialRun): void => {
     if (verdict.result === 'failed') lastFailureMs = tookMs
-    // Runs that fell behind together count once.
-    if (settings.timeLapse === true && fellBehind(verdict) && verdict.timeLapse === factor) {
-      factor = lowerFactor(factor)
-      progress.line(loweredText(factor))
-    }
     const gap = verdict.cause?.kind === 'untested' ? verdict.cause.finding : undefined
     if (gap && !gapNames(state.gaps ?? [], 'blocking').includes(gap)) progress.line(verdict.reason)
     if (!record) request.onRefusal?.(state, verdict.reason)
@@ -131,11 +125,8 @@ async function searchInFolder(
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
       const [startedAt, end] = [performance.now(), concurrency.begin(performance.now())]
-      const untimed = await trials.run(
-        planned,
-        signal,
-        isDrawn ? { timeLapse: factor, endsBy: Date.now() + leftMs() } : {},
-      )
+      const terms = { endsBy: Date.now() + leftMs(), onHealed: () => void ending.add(planned) }
+      const untimed = await trials.run(planned, signal, isDrawn ? terms : {}).finally(() => ending.delete(planned))
       const result = { ...untimed, tookMs: Math.round(performance.now() - startedAt) }
       end(performance.now(), wasOverloaded(result.verdict))
       limit.concurrency = jobs()
@@ -162,7 +153,6 @@ async function searchInFolder(
   progress.line(
     `${which}: ${plural(jobs(), 'run')} at a time${fixedJobs ? '' : ' at first'}, for ${span(limitMs)} at most; seed ${state.seed}`,
   )
-  if (settings.timeLapse) progress.line(TRUE_TIME_RUNS)
   for (const warning of gapWarnings(testnetFacts(expand(request.testnet), () => '', 0))) progress.line(warning)
   try {
     save()
@@ -182,7 +172,12 @@ async function searchInFolder(
           folder.saveRun(find.name, failed)
           if (!isOriginal) return
           folder.saveRun(join(find.name, 'original'), failed)
-          progress.line(truncated(`found ${join(settings.out, find.name)}: ${find.verdict.reason}`, MAX_LINE_CHARS))
+          progress.line(
+            truncated(
+              `${find.parent ? 'related:' : 'found'} ${join(settings.out, find.name)}: ${find.verdict.reason}`,
+              MAX_LINE_CHARS,
+            ),
+          )
         },
         onDuplicate: (find, of) => progress.line(`${find.name} is the same failure as ${of.name}`),
       },
@@ -234,5 +229,5 @@ function progressText({ runs, furtherRuns, tried, finds, toConfirm }: SearchStat
     (unrated && `repeating ${unrated.name}: ${unrated.fails} of ${unrated.of} failed`)
   const done = runs.passed + runs.failed + runs.inconclusive + furtherRuns
   const faults = plural(faultsTried(tried), 'fault')
-  return `${plural(done, 'run')} done, ${faults}, ${plural(finds.length, 'find')}, ${leftMs > 0 ? `${age(leftMs)} left` : 'waiting for the last runs'}${doing ? ` | ${doing}` : ''}`
+  return `${plural(done, 'run')} done, ${faults}, ${plural(distinctFinds({ finds }).length, 'find')}, ${leftMs > 0 ? `${age(leftMs)} left` : 'waiting for the last runs'}${doing ? ` | ${doing}` : ''}`
 }

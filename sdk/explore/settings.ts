@@ -8,7 +8,6 @@ import { duration } from '../../api/units.ts'
 import type { Variations } from '../../api/variations.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
-import { checkTimeLapse } from '../../local/time-lapse.ts'
 import { assertNoNamespace, readTestnetFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput } from '../host/inputs.ts'
@@ -37,7 +36,6 @@ export const exploreSettingsSchema = shrinkSettingsSchema.extend({
     .array(duration({ min: '1s', max: '1h' }))
     .max(16)
     .optional(),
-  timeLapse: hostSettingsSchema.shape.timeLapse.or(z.literal(true)),
   /** The name of the Job in which the search runs. Its Testnets get it as a label. */
   job: z.string().optional(),
   runs: z.int().min(1).optional(),
@@ -45,7 +43,7 @@ export const exploreSettingsSchema = shrinkSettingsSchema.extend({
 })
 
 export type ExploreSettings = z.infer<typeof exploreSettingsSchema>
-export type CommonSettings = z.infer<typeof shrinkSettingsSchema> & Pick<ExploreSettings, 'timeLapse' | 'job'>
+export type CommonSettings = z.infer<typeof shrinkSettingsSchema> & Pick<ExploreSettings, 'job'>
 
 export interface SearchedTestnet {
   readonly testnet: Testnet
@@ -74,7 +72,6 @@ export function readSearch<Settings extends CommonSettings>(
       ...notStartedByTrellis(testnet.metadata.name, 'give each trial a new chain', 'use `trellis chaos run`'),
     )
   checkLocalSettings(settings)
-  if (settings.timeLapse) checkTimeLapse(testnet)
   if (settings.simulated) assertSimulated(testnet)
   if (!settings.cluster) assertNoNamespace(testnet)
   const { apiVersion, kind } = testnet

@@ -32,13 +32,13 @@ interface DrawnTestnet {
 
 /**
  * Returns a function that draws one value for each varied field, and then the other variations. With `reduce` it makes the testnet
- * small instead of drawing its size, in the fields that are not varied.
+ * small instead of drawing its size, in the fields that are not varied. With `isAsWritten` it draws only the varied fields.
  * @throws UsageError when a field, a value or a variation of the file is not valid
  */
 export function testnetsFor(
   searched: SearchedTestnet,
   { asWritten, limits, from }: ExploreSettings,
-): (chance: Chance, reduce?: boolean) => DrawnTestnet {
+): (chance: Chance, terms?: { readonly reduce?: boolean; readonly isAsWritten?: boolean | undefined }) => DrawnTestnet {
   const { written } = searched
   // A saved chain has its validators, and the user's limits may hold only for the testnet as it is written.
   const variations = asWritten || limits !== undefined || from !== undefined ? {} : variationsOf(searched)
@@ -53,14 +53,14 @@ export function testnetsFor(
     .filter(([name]) => !fields.flat().some(({ field }) => field === name))
     .map(([field, value]): Assignment => ({ field, value, path: [] }))
   const mustKeepBlocks = blockKeepers(searched.testnet.spec)?.length !== 0
-  return (chance, reduce = false) => {
+  return (chance, { reduce = false, isAsWritten = false } = {}) => {
     const isReduced = reduce && reduction.length > 0
     const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
     const varied = withValues(testnetKind, written, assignments)
     const hasSize = assignments.some(({ field }) => field.endsWith('.count'))
     const { testnet, values } = drawTestnet(
       'value' in varied ? varied.value : written,
-      { ...variations, ...(hasSize && { size: false }) },
+      isAsWritten ? {} : { ...variations, ...(hasSize && { size: false }) },
       chance,
       drawn => isValid(drawn, mustKeepBlocks),
     )

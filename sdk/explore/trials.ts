@@ -24,7 +24,10 @@ const BACKSTOP_TTL = '6h'
 
 type UntimedRun = Omit<TrialRun, 'tookMs'>
 
-type TrialTerms = Pick<RunRequest, 'endsBy'> & { readonly timeLapse?: number | undefined }
+type TrialTerms = Pick<RunRequest, 'endsBy'> & {
+  /** Called when a real network has healed from its last fault, and only the observation is left. */
+  readonly onHealed?: () => void
+}
 
 export interface Trials {
   /** A run that cannot begin or is lost is inconclusive. Rejects with the signal's reason, or when no run can work. */
@@ -68,8 +71,7 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
 export function realTrials({ cluster, from, job }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
   return {
-    async run({ candidate, faults }, signal, { timeLapse: factor, endsBy }) {
-      const timeLapse = faults.some(({ traits }) => traits.needsTrueTime) ? undefined : factor
+    async run({ candidate }, signal, { endsBy, onHealed }) {
       // The paths stay relative, because in a container an absolute one names a file of the image.
       const { testnet: drawn, experiment } = cluster
         ? candidate
@@ -83,9 +85,10 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
         }
         const request = cluster
           ? { testnet: { ...testnet, metadata, spec: { ttl: BACKSTOP_TTL, ...testnet.spec } }, options: { cluster } }
-          : { testnet, options: { from, timeLapse } }
+          : { testnet, options: { from } }
         await host.call('start', request, signal)
         hasStarted = true
+        if (onHealed) host.call('healed', null, signal).then(onHealed, () => {})
         const { record, journal, verdict, logs } = await host.call('trial', { experiment, endsBy }, signal)
         return { candidate, verdict, journal, ...(record && { record }), readLogs: async () => logs }
       } catch (error) {

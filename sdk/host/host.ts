@@ -1,6 +1,7 @@
 // The calls of the library, carried out with a driver.
 
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import type { LogLine } from '../../api/log-line.ts'
@@ -10,6 +11,7 @@ import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { recordTexts } from '../../chaos/journal/record-pieces.ts'
+import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { verdictJunit } from '../../chaos/report/junit.ts'
 import { verdictText } from '../../chaos/report/text.ts'
@@ -57,6 +59,7 @@ export class LibraryHost implements Handlers {
   #settings: HostSettings = {}
   /** The testnet that `stop` takes down; undefined when it was only attached, or is kept. */
   #owned: StartedTestnet | undefined
+  readonly #healed = new AbortController()
   readonly #scripts = new Map<number, ScriptedRun>()
   /** The latest runs by their folder, because the user's checks may still change their verdicts. */
   readonly #ended = new RecentMap<string, EndedRun>(MAX_ENDED_RUNS)
@@ -149,9 +152,16 @@ export class LibraryHost implements Handlers {
     { experiment: input, endsBy }: Request<'trial'>,
     signal: AbortSignal,
   ): Promise<ReturnType<HostCalls['trial']>> {
-    const request = { ...readSingleRun(input, this.#writtenName), needsFolder: () => false, endsBy }
+    const onProgress = ({ phase }: RunProgress): void => void (phase === 'observe' && this.#healed.abort())
+    const request = { ...readSingleRun(input, this.#writtenName), needsFolder: () => false, endsBy, onProgress }
     const { record, journal, verdict, readLogs } = await this.#run(request, signal)
     return { record, journal, verdict, logs: verdict.result === 'failed' ? await readLogs() : [] }
+  }
+
+  async healed(_: null, signal: AbortSignal): Promise<void> {
+    const either = AbortSignal.any([signal, this.#healed.signal])
+    if (!either.aborted) await once(either, 'abort')
+    signal.throwIfAborted()
   }
 
   async inject({ script, settings, fault, workload }: Request<'inject'>, signal: AbortSignal) {

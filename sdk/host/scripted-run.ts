@@ -29,7 +29,7 @@ const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limi
 type WrittenFault = Partial<FaultSpec> & { readonly name: string }
 
 export type SingleRun = ReturnType<typeof readSingleRun> &
-  Pick<RunRequest, 'script' | 'repeatedBy' | 'needsFolder' | 'endsBy'>
+  Pick<RunRequest, 'script' | 'repeatedBy' | 'needsFolder' | 'endsBy' | 'onProgress'>
 
 interface ScriptExecutor {
   readonly testnet: Testnet

@@ -55,6 +55,8 @@ export interface HostCalls {
   until(request: { goal: Goal; within: string | undefined }): void
   run(request: { experiment: HostInput; workload?: number | undefined }): JudgedRun
   exchange(request: WorkloadNews & { workload: number }): WorkloadState
+  /** Resolves when the network of a trial has healed from its last fault. */
+  healed(request: null): void
   /** A run of a search, which keeps the evidence itself. A failed one has its logs. */
   trial(request: {
     experiment: HostInput

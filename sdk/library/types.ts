@@ -91,8 +91,6 @@ export interface ExploreOptions extends SearchOptions {
     | Pick<WrittenSpec, 'steadyState' | 'limits' | 'checks' | 'workload' | 'heal' | 'injector'>
   /** Timeouts of your client, such as `90s`. Some faults end just before or after them. */
   readonly timers?: readonly string[]
-  /** Searches in a time lapse of this factor, or with `true` of one that it chooses. It repeats and shrinks failures in true time. */
-  readonly timeLapse?: number | true
   /** Ends after so many drawn experiments. Default: no limit. */
   readonly runs?: number
   /** Ends with so many finds. Default: 10. */

@@ -1,6 +1,6 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
-// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `real-BUG-broken`, `real-BUG-fixed`, `healthy-node`, `healthy-cometbft`, `speed`, `density` and `report-time`. Each bug gets one search, five with
-// `--long`, or `--trials`. A search takes up to ten minutes, that of a real release 20, or SEARCH_FOR. SEARCH_JOBS sets its `--jobs`. With FOUND=FOLDER the finds stay there.
+// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `held-out-BUG-now`, `held-out-BUG-older`, `real-BUG-broken`, `real-BUG-fixed`, `healthy-node`, `healthy-cometbft` and `speed`. Each bug gets one search, five with
+// `--long`, or `--trials`. A search takes up to ten minutes, that of a real release 15, or SEARCH_FOR. SEARCH_JOBS sets its `--jobs`. With FOUND=FOLDER the finds stay there.
 // Without `--long`, only the first search for a bug goes on after its first find, and only for SHRINK_FOR, to shrink it.
 import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -13,22 +13,21 @@ import { buildProgram } from '../../sdk/local/programs.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { bugs } from '../mutants/bugs.ts'
+import { heldOutBugs } from '../mutants/held-out.ts'
 import { type NodeBug, nodeBugs } from '../mutants/node-bugs.ts'
 import { races } from '../mutants/races.ts'
 import { testnetOf } from '../mutants/trial.ts'
 import { exampleWith, realBugs } from './real-bugs.ts'
 import { type Bench, type BenchOptions, median, type Row } from './row.ts'
-import { density, OLDER_COMMIT } from './search-density.ts'
 import { checkoutOf } from './versus/builds.ts'
 
 const root = join(import.meta.dirname, '../..')
 const example = (name: string): string => join(root, 'examples', name)
 const OLD_COMMIT = '0e89cae0'
 const SPEED_RUNS = 40
-/** Bugs of the BFT test chain: a fork, a halt, a wrong state, a damaged store and a double vote. */
-const TIMED_BUGS = ['commits-with-half', 'votes-sent-once', 'replays-twice', 'torn-write', 'forgets-its-vote']
-/** The older build does not know these fields of a Testnet. */
-const NEWER_FIELDS = ['prunes', 'keep']
+/** The build before runs had themes. */
+const OLDER_COMMIT = 'ee3a2048'
+const HELD_OUT_FOR = '6m'
 /** Shrinking drops faults first, so this is enough to show how many are left. */
 const SHRINK_FOR = { simulated: '15s', real: '150s' }
 const ownNode = [example('explore.yaml'), '--simulated']
@@ -67,13 +66,11 @@ export const explore: Bench = async options => {
     ...bugRows('chain', searches.chain, '>= 80 %'),
     ...bugRows('race', searches.race, '>= 80 %'),
   ]
-  rows.push(...(await realRows(options)))
+  rows.push(...(await heldOutRows(options)), ...(await realRows(options)))
   if (only.test('healthy-node')) rows.push(await healthy('healthy-node', ownNode, long ? 10_000 : 200, options))
   if (only.test('healthy-cometbft'))
     rows.push(await healthy('healthy-cometbft', [example('clients/cometbft-twins.yaml')], long ? 200 : 10, options))
   if (only.test('speed')) rows.push(await speed(options))
-  if (only.test('density')) rows.push(...(await density(searchFor, options)))
-  if (only.test('report-time')) rows.push(await reportTime(options))
   return rows
 }
 
@@ -183,7 +180,7 @@ function bugRows(family: string, searches: ReadonlyMap<string, readonly Searched
 
 /** An old release has several bugs, so the search goes on after a find. Only the logs of the nodes tell which bug it is. */
 async function realRows(options: BenchOptions): Promise<Row[]> {
-  const { SEARCH_FOR = '20m', SEARCH_JOBS } = process.env
+  const { SEARCH_FOR = '15m', SEARCH_JOBS } = process.env
   const limits = ['--for', SEARCH_FOR, ...(SEARCH_JOBS ? ['--jobs', SEARCH_JOBS] : [])]
   const rows: Row[] = []
   for (const [bug, [preset, broken, fixed]] of Object.entries(realBugs))
@@ -203,37 +200,52 @@ async function realRows(options: BenchOptions): Promise<Row[]> {
   return rows
 }
 
-/** Lets this build and an older one search for each bug, one after the other. A search without a find counts with its time limit. */
-async function reportTime(options: BenchOptions): Promise<Row> {
-  const launchers = { now: undefined, older: join(await checkoutOf(OLDER_COMMIT), 'bin/trellis') }
-  const seconds = { now: [] as number[], older: [] as number[] }
-  const limit = milliseconds(searchFor) / 1_000
-  for (const bug of TIMED_BUGS)
-    for (const build of ['now', 'older'] as const) {
-      const testnet = JSON.stringify(testnetOf({ style: bugs[bug]!.style, bug, isDirect: true }), (field, value) =>
-        build === 'older' && NEWER_FIELDS.includes(field) ? undefined : value,
+/**
+ * Lets this build, and then an older one, search for each of the held-out bugs with a fresh seed. A search that has not reported its
+ * bug in time counts with the whole time.
+ */
+async function heldOutRows(options: BenchOptions): Promise<Row[]> {
+  const limit = milliseconds(HELD_OUT_FOR) / 1_000
+  const seconds = { now: new Map<string, number>(), older: new Map<string, number>() }
+  const rows: Row[] = []
+  for (const build of ['now', 'older'] as const)
+    for (const bug of Object.keys(heldOutBugs).filter(bug => options.only.test(`held-out-${bug}-${build}`))) {
+      const launcher = build === 'older' ? join(await checkoutOf(OLDER_COMMIT), 'bin/trellis') : undefined
+      // The older build does not know this field.
+      const testnet = JSON.stringify(testnetOf({ style: 'rounds', bug, isDirect: true }), (field, value) =>
+        field === 'dials' ? undefined : value,
       )
       const { foundAfterSeconds = limit } = await withFile(testnet, file =>
-        search(`${build}-${bug}-${randomUUID().slice(0, 8)}`, [file, ...oneFind], options, {
-          launcher: launchers[build],
+        search(`${build}-${bug}-${randomUUID().slice(0, 8)}`, [file, '--finds', '1', '--for', HELD_OUT_FOR], options, {
+          launcher,
           shrinkMs: 0,
         }),
       )
-      seconds[build].push(Math.min(limit, foundAfterSeconds))
+      const value = Math.round(Math.min(limit, foundAfterSeconds))
+      seconds[build].set(bug, value)
+      rows.push({ name: bug, unit: 's', column: build, value, text: value < limit ? `${value} s` : 'not found' })
     }
-  const [value, before] = [median(seconds.now), median(seconds.older)]
-  const [found, foundBefore] = Object.values(seconds).map(all => all.filter(each => each < limit).length)
-  const note = `of ${TIMED_BUGS.length} bugs, this build reported ${found} and the older one ${foundBefore}`
-  const peer = { name: `commit ${OLDER_COMMIT}:`, value: before }
-  return {
-    name: 'median time to report a planted bug',
-    note,
-    value,
-    unit: 's',
-    peer,
+  if (seconds.now.size === 0) return rows
+  const found = [...seconds.now].flatMap(([bug, value]) => (value < limit ? heldOutBugs[bug]!.class : []))
+  const classes = new Set(Object.values(heldOutBugs).map(bug => bug.class))
+  const fewest = Math.min(...classes.values().map(name => found.filter(other => other === name).length))
+  const [value = 0, before = 0] = Object.values(seconds).map(all => all.values().reduce((sum, each) => sum + each, 0))
+  const compared = seconds.older.size === seconds.now.size && {
+    peer: { name: `commit ${OLDER_COMMIT}:`, value: before },
     ratio: value / before,
-    aim: '<= 0.3 x',
+    aim: '<= 0.4 x',
   }
+  return [
+    ...rows,
+    {
+      name: `held-out bugs that were reported within ${HELD_OUT_FOR}`,
+      value: found.length,
+      unit: 'bugs',
+      aim: '>= 10',
+    },
+    { name: 'the fewest of one class', value: fewest, unit: 'bugs', aim: '>= 2' },
+    { name: 'their total time until reported', value, unit: 's', ...compared },
+  ]
 }
 
 async function healthy(name: string, args: readonly string[], count: number, options: BenchOptions): Promise<Row> {

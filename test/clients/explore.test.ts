@@ -7,29 +7,25 @@ import { afterAll, expect, test } from 'vitest'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { SearchReport } from '../../api/search.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import { findNativeTracer } from '../../foundation/native-program.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { testnetOf } from '../mutants/trial.ts'
-import { hasNamespaces, skipped } from './testnet.ts'
 
-const tracer = findNativeTracer()
-const canRun = ('program' in tracer || skipped(tracer.problem)) && (await hasNamespaces())
 const cli = commandLine(realNodes)
 afterAll(() => cli.remove())
 
-test.skipIf(!canRun)('reports proof at once, also from a time lapse', { timeout: 600_000 }, async () => {
+test('reports proof at once', { timeout: 600_000 }, async () => {
   const chain = join(import.meta.dirname, '../mutants/chain')
   symlinkSync(chain, join(cli.folder, 'chain'))
-  const testnet = JSON.stringify(testnetOf({ style: 'turns', bug: 'replays-twice' })).replaceAll(chain, './chain')
-  const options = ['--faults', 'restart', '--seed', 'one', '--time-lapse', '2', '-o', 'json']
+  const testnet = JSON.stringify(testnetOf({ style: 'slots', bug: 'panics-at-shutdown' })).replaceAll(chain, './chain')
+  const options = ['--faults', 'restart', '--seed', 'one', '--jobs', '1', '-o', 'json']
   const { child, ended } = cli.start(['explore', cli.file('net.yaml', testnet), ...options])
   // The find is not shrunk.
   child.stderr!.on('data', text => /^found /m.test(String(text)) && child.kill('SIGINT'))
   const { finds, furtherRuns } = JSON.parse((await ended).stdout) as SearchReport
-  expect(finds[0]).toMatchObject({ finding: 'state', of: 1, command: expect.stringMatching(/ --time-lapse 2$/) })
+  expect(finds[0]).toMatchObject({ finding: 'crash', of: 1 })
   expect(furtherRuns).toBe(0)
-  expect(globSync('found/1-state/logs/*.log', { cwd: cli.folder })).toHaveLength(4)
-  expect(cli.read('found/1-state/testnet.yaml')).toContain('../../chain/main.ts')
+  expect(globSync('found/1-crash/logs/*.log', { cwd: cli.folder })).toHaveLength(4)
+  expect(cli.read('found/1-crash/testnet.yaml')).toContain('../../chain/main.ts')
   expect(JSON.parse((await cli.run('status', '-o', 'json')).stdout)).toEqual([])
 })
 
@@ -47,4 +43,24 @@ test('a fork ends the wait for the heal before the next stage', { timeout: 600_0
   const record = JSON.parse(cli.read('run.json')) as RunRecord
   expect(record.windows).toHaveLength(1)
   expect(record.phases.at(-1)!.at - record.windows[0]!.liftedAt!).toBeLessThan(record.experiment.heal.withinMs)
+})
+
+test('a restart in the next stage does not hide that a validator has stopped proposing', {
+  timeout: 600_000,
+}, async () => {
+  const select = { names: ['miner-2'] }
+  const faults = [
+    { name: 'cut', duration: '8s', select, partition: { shape: 'isolate' } },
+    { name: 'cure', stage: 2, duration: '1s', select, kill: {} },
+  ]
+  const spec = { testnet: 'mutant', faults, heal: { within: '10s' } }
+  const experiment = { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata: { name: 'stages' }, spec }
+  const file = cli.file('hidden.json', JSON.stringify(experiment))
+  const testnet = cli.file('slots.json', JSON.stringify(testnetOf({ style: 'slots', bug: 'stops-proposing' })))
+  const { stdout } = await cli.run('chaos', 'run', file, '--on', testnet, '-o', 'json')
+  expect(JSON.parse(stdout)).toMatchObject({
+    result: 'failed',
+    cause: { finding: 'validators' },
+    targets: [{ fault: 'cut' }],
+  })
 })

@@ -25,9 +25,12 @@ const explore = (...more: string[]) => ['explore', testnet, '--simulated', '--se
 test('a short search that finds nothing is no pass, and says what it has tried and what not', async () => {
   const { code, stdout, stderr } = await cli.run(...explore('--faults', 'wipe', '--runs', '1', '--junit', 'none.xml'))
   expect(code, stdout).toBe(2)
-  expect(stdout).toMatch(/^Tried:\n {2}\d faults? that took effect: \d wipe\n {2}[1-9] restarts?, \d\d+ blocks\n/)
+  expect(stdout).toMatch(/^Tried:\n {2}\d faults? that took effect, \d without repetitions: \d wipe\n/)
   expect(stdout).toMatch(
-    /No run reached:.*a\s+write\s+that\s+failed.*Inconclusive: explore on net: nothing found with \d faults? in 1 run,\s+and\s+a\s+pass\s+needs\s+100/s,
+    /[1-9] restarts?, \d\d+ blocks\n {2}the oldest chain had \d\d+ blocks, and the oldest process ran for \d+s\n/,
+  )
+  expect(stdout).toMatch(
+    /No run reached:.*a\s+write\s+that\s+failed.*Inconclusive: explore on net: nothing found with \d faults? in 1 run,\s+and\s+a\s+pass\s+needs\s+50\s+different/s,
   )
   expect(stdout).not.toMatch(/a\s+sync\s+from\s+scratch/)
   expect(stderr).toMatch(/\d runs? done, \d faults?, 0 finds, \w+ left/)

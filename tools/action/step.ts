@@ -38,7 +38,9 @@ export function actionArguments(env: NodeJS.ProcessEnv, folder: string): string[
 export function describeActionReport(report: Verdict | Comparison | SearchReport, folder: string): ActionOutcome {
   const { result } = report
   if ('finds' in report) {
-    const details = report.finds.map(find => `${relative(folder, find.folder)}: ${find.verdict.reason}`)
+    const details = report.finds
+      .flatMap(find => [find, ...find.related])
+      .map(find => `${relative(folder, find.folder)}: ${find.verdict.reason}`)
     return { result, sentence: report.reason, details }
   }
   if (!('combinations' in report)) return { result, sentence: report.reason, details: [] }

@@ -1,0 +1,260 @@
+// What each run of a search is about. Whole runs differ, because faults hide each other's bugs: a restart clears what has built up in a
+// process, and a chain that is halted all the time stays young (ADR 122).
+
+import type { SearchKind, ThemeName } from '../../api/search.ts'
+import { Chance } from '../../foundation/chance.ts'
+import { shuffled } from '../../foundation/random.ts'
+import { FaultChoices, type SearchSpace, type Variant } from '../faults/choices.ts'
+import { bareQuorum, onBareQuorum } from '../faults/pairs.ts'
+import { plainestForms } from '../faults/plainest.ts'
+import type { WrittenFault } from './candidate.ts'
+import { type CrashPoint, crashStages } from './crash-points.ts'
+import { drawFaults, drawOne, drawRepeated, drawVariant } from './draw.ts'
+
+/** Draws one stage. It is called with further attempts until the chain must survive the result. An empty stage is no result. */
+type StageDraw = (choose: FaultChoices, attempt: number) => WrittenFault[]
+
+export interface Theme {
+  readonly name: ThemeName
+  /** The run has as many of these as the time allows. */
+  readonly stages: readonly StageDraw[]
+  /** These follow, and get their time first. Only the last may leave nodes down. */
+  readonly closing: readonly StageDraw[]
+  /** Whether the testnet stays as the user wrote it, without the drawn variations. */
+  readonly isAsWritten?: boolean
+}
+
+export interface ThemeTerms {
+  readonly seed: string
+  /** The kinds of faults that the run may have. */
+  readonly kinds: readonly SearchKind[]
+  /** A simulated run costs no start, so a mixed one has a single stage. */
+  readonly isSimulated: boolean
+  /** Times after which the nodes behave differently, in milliseconds. */
+  readonly timersMs: readonly number[]
+  readonly crashPoints: readonly CrashPoint[]
+  /** The runs that have no result yet. */
+  readonly unfinished: readonly number[]
+}
+
+/** These end a process, or may need a restart after them. */
+const RESTARTING: readonly SearchKind[] = ['kill', 'powerLoss', 'restart', 'wipe', 'damage', 'disk']
+/** The order in which kinds get a run of their own. The others follow. */
+const REPEATED_FIRST: readonly SearchKind[] = ['pause', 'kill', 'clock', 'partition', 'latency', 'powerLoss', 'restart']
+/** The faults that wear one node down while the chain grows old, a stage each. */
+const WEAR: readonly SearchKind[] = ['partition', 'partition', 'partition', 'partition', 'partition', 'pause']
+/** The stages of a run with one kind. One has about five faults, or ten that only end a process for a moment. */
+const REPEATED_STAGES = { usual: 5, restarts: 3 }
+/** In so many stages that repeat a fault, it hits only its victim. */
+const ALONE_SHARE = 0.75
+/** The stages of a real mixed run, at first and at most. A longer run would delay the results of the others. */
+const MIXED_STAGES = { first: 6, most: 24 }
+/** Simulated mixed runs that take the place of one real one. */
+const SIMULATED_MIXED = 8
+/**
+ * Only one of so many real mixed runs has long faults, in this share of its stages. The longest stage sets the time limit of every heal
+ * in its run, and a failure is known only when that is over.
+ */
+const LONG_FAULTS = { everyRun: 2, share: 0.2 }
+/** The share of the mixed runs that end with a bare quorum. */
+const BARE_QUORUM_SHARE = 0.6
+/** A form that is refused so often does not suit the testnet, and a milder one takes its place. */
+const STRONG_ATTEMPTS = 4
+/** The calm before each stage of an old chain doubles with each such run, from and to so many block intervals. */
+const CALM_BLOCKS = { first: 8, most: 256 }
+
+/** A silence lasts so many times as long as the timer that it shall set off. */
+const PAST_TIMER = 1.1
+
+/** The runs after the first three. */
+const CYCLE: readonly ThemeName[] = [
+  'mixed',
+  'crash points',
+  'one kind',
+  'mixed',
+  'one kind',
+  'one kind',
+  'timers',
+  'no restart',
+  'crash points',
+  'mixed',
+  'one kind',
+  'mixed',
+  'old chain',
+  'one kind',
+  'mixed',
+]
+const OPENING: readonly ThemeName[] = ['plain', 'old chain', 'no restart']
+
+/** Returns the themes of which a run must pass before the search does. */
+export function owedThemes(kinds: readonly SearchKind[]): ThemeName[] {
+  const hasCalmKinds = kinds.some(kind => !RESTARTING.includes(kind))
+  return ['one kind', 'mixed', ...(hasCalmKinds ? (['no restart', 'old chain'] as const) : [])]
+}
+
+/** Returns the theme of the run with this number. One that the kinds or the crash points do not allow makes way for a mixed one. */
+export function themeOf(number: number, terms: ThemeTerms): Theme {
+  const cycle = terms.isSimulated
+    ? CYCLE.flatMap(name => (name === 'mixed' ? Array(SIMULATED_MIXED).fill(name) : name))
+    : CYCLE
+  const nameOf = (run: number): ThemeName => OPENING[run] ?? cycle[(run - OPENING.length) % cycle.length]
+  const name = nameOf(number)
+  const turn = Array.from({ length: number }, (_, run) => nameOf(run)).filter(other => other === name).length
+  // The first run shows the crash points, and may not have ended when their turn comes.
+  const isDue = number >= OPENING.length && terms.crashPoints.every(({ run }) => run === undefined || run === number)
+  const draws = new ThemeDraws(number, terms)
+  return (isDue && draws.crashPoints()) || draws.of(name, turn) || draws.mixed(Math.floor(number / cycle.length))
+}
+
+class ThemeDraws {
+  readonly #number: number
+  readonly #terms: ThemeTerms
+  readonly #calmKinds: readonly SearchKind[]
+
+  constructor(number: number, terms: ThemeTerms) {
+    this.#number = number
+    this.#terms = terms
+    this.#calmKinds = terms.kinds.filter(kind => !RESTARTING.includes(kind))
+  }
+
+  /** `turn`: the number of earlier runs with this theme. */
+  of(name: ThemeName, turn: number): Theme | undefined {
+    if (name === 'plain') return this.#plain()
+    if (name === 'crash points') return this.crashPoints()
+    if (name === 'timers') return this.#timers(turn)
+    if (name === 'one kind') return this.#oneKind(turn)
+    if (name === 'mixed') return this.mixed(turn)
+    if (this.#calmKinds.length === 0) return undefined
+    return name === 'old chain' ? this.#oldChain(turn) : this.#noRestart(turn)
+  }
+
+  #plain(): Theme | undefined {
+    const stages = this.#plainest(plainestForms.crashes, ['damage'])
+    return stages.length > 0 ? { name: 'plain', stages, closing: [], isAsWritten: true } : undefined
+  }
+
+  /** No process ends until the chain is old. Then the plain faults come again, and nodes start, catch up and sync with a long history. */
+  #oldChain(turn: number): Theme {
+    const wearing = WEAR.filter(kind => this.#calmKinds.includes(kind))
+    const wear = (wearing.length > 0 ? wearing : this.#calmKinds).map(kind => this.#repeated(kind))
+    const calmBlocks = Math.min(CALM_BLOCKS.most, CALM_BLOCKS.first * 2 ** turn)
+    const afterCalm =
+      (draw: StageDraw): StageDraw =>
+      (choose, attempt) =>
+        draw(choose, attempt).map(fault => (fault.when ? fault : { ...fault, at: `${choose.blocks(calmBlocks)}ms` }))
+    const { silences, crashes } = plainestForms
+    return {
+      name: 'old chain',
+      stages: turn === 0 ? [...this.#plainest(silences), ...wear] : [...wear, ...wear].map(afterCalm),
+      closing: this.#plainest([silences[0], crashes[3], crashes[4], crashes[1]]),
+      isAsWritten: turn === 0,
+    }
+  }
+
+  #noRestart(turn: number): Theme {
+    const planned = Object.values<readonly Variant[]>(plainestForms).flatMap(forms => forms.map(({ kind }) => kind))
+    const others = this.#calmKinds.filter(kind => !planned.includes(kind))
+    const first = this.#plainest(plainestForms.slowness, others)
+    return {
+      name: 'no restart',
+      stages: turn === 0 && first.length > 0 ? first : this.#dealt(this.#calmKinds, this.#mixedStages(turn), 0),
+      closing: this.#needingVictim([...plainestForms.slowness.slice(0, 2), ...plainestForms.silences.slice(1, 3)], 3),
+      isAsWritten: turn === 0,
+    }
+  }
+
+  /** Nodes are silent for a little longer than one of their timers. Such runs have a long time limit for each heal. */
+  #timers(turn: number): Theme | undefined {
+    const { timersMs } = this.#terms
+    const durationMs = PAST_TIMER * timersMs[turn % timersMs.length]!
+    const forms = [...plainestForms.silences.slice(0, 3), plainestForms.crashes[3]].map(
+      ({ kind, draw }): Variant => ({ kind, draw: choose => ({ ...draw(choose), durationMs }) }),
+    )
+    const stages = durationMs > 0 ? this.#plainest(forms) : []
+    return stages.length > 0 ? { name: 'timers', stages, closing: [] } : undefined
+  }
+
+  #oneKind(turn: number): Theme {
+    const { kinds } = this.#terms
+    const order = [...new Set([...REPEATED_FIRST.filter(kind => kinds.includes(kind)), ...kinds])]
+    const kind = order[turn % order.length]!
+    const count = REPEATED_STAGES[RESTARTING.includes(kind) ? 'restarts' : 'usual']
+    return { name: 'one kind', stages: Array(count).fill(this.#repeated(kind)), closing: [] }
+  }
+
+  crashPoints(): Theme | undefined {
+    const { kinds, crashPoints, unfinished } = this.#terms
+    const isTaken = crashPoints.some(({ run }) => run !== this.#number && unfinished.includes(run!))
+    if (crashPoints.length === 0 || isTaken || !kinds.includes('kill')) return undefined
+    const stages = crashStages(crashPoints, { run: this.#number, unfinished, kinds, chance: this.#chance('points') })
+    return { name: 'crash points', ...stages }
+  }
+
+  mixed(turn: number): Theme {
+    const { kinds, isSimulated } = this.#terms
+    if (isSimulated) return { name: 'mixed', stages: [], closing: this.#dealt(kinds, 1, 1) }
+    const longShare = (turn + 1) % LONG_FAULTS.everyRun === 0 ? LONG_FAULTS.share : 0
+    const [last, ...stages] = this.#dealt(kinds, this.#mixedStages(turn), longShare)
+    const bare: StageDraw = ({ space, chance }) => drawVariant(bareQuorum, { ...space, isBrief: true }, chance)
+    const isBare = kinds.includes('kill') && this.#chance('end').is(BARE_QUORUM_SHARE)
+    return { name: 'mixed', stages, closing: isBare ? [last!, bare] : [last!] }
+  }
+
+  #mixedStages(turn: number): number {
+    return Math.min(MIXED_STAGES.most, MIXED_STAGES.first + 2 * turn)
+  }
+
+  /** Returns stages of one to five faults. The stages of all runs are numbered, so that together they go through the deck. */
+  #dealt(kinds: readonly SearchKind[], count: number, longShare: number): StageDraw[] {
+    const { seed } = this.#terms
+    return Array.from({ length: count }, (_, index): StageDraw => {
+      const number = this.#number * (count > 1 ? MIXED_STAGES.most : 1) + index
+      const isBrief = !new Chance(`${seed}/${number}/long`).is(longShare)
+      return ({ space }, attempt) => drawFaults({ ...space, isBrief }, kinds, { seed, number, attempt })
+    })
+  }
+
+  /** Returns a stage for each form whose kind is allowed, and one with any form for each of the `others`. */
+  #plainest(forms: readonly Variant[], others: readonly SearchKind[] = []): StageDraw[] {
+    const allowed = [...forms, ...others.map(kind => ({ kind, draw: undefined }))].filter(({ kind }) =>
+      this.#terms.kinds.includes(kind),
+    )
+    return allowed.map(
+      form =>
+        ({ space, chance }, attempt) =>
+          form.draw && attempt < STRONG_ATTEMPTS
+            ? drawVariant(form, { ...space, isBrief: true }, chance)
+            : drawOne({ ...space, isBrief: true }, form.kind, chance),
+    )
+  }
+
+  #repeated(kind: SearchKind): StageDraw {
+    return ({ space, chance }, attempt) => {
+      if (attempt >= 4 * STRONG_ATTEMPTS) return drawOne({ ...space, isBrief: true }, kind, chance)
+      const terms = {
+        victim: this.#victim(space),
+        isAlone: chance.is(ALONE_SHARE),
+        once: attempt >= 2 * STRONG_ATTEMPTS,
+      }
+      return drawRepeated(kind, terms, new FaultChoices(chance, { ...space, isBrief: true }))
+    }
+  }
+
+  /** A validator that only seems to have recovered shows once the quorum depends on it. Some of the `forms` then hit it again. */
+  #needingVictim(forms: readonly Variant[], count: number): StageDraw[] {
+    const { kinds } = this.#terms
+    const draw: StageDraw = ({ space, chance }) => {
+      const some = shuffled(forms, chance.rng).filter(({ kind }) => kinds.includes(kind))
+      return drawVariant(onBareQuorum(this.#victim(space), some.slice(0, count)), { ...space, isBrief: true }, chance)
+    }
+    return kinds.includes('kill') ? [draw] : []
+  }
+
+  #victim(space: SearchSpace): string {
+    return new FaultChoices(this.#chance('victim'), space).validator()
+  }
+
+  #chance(purpose: string): Chance {
+    return new Chance(`${this.#terms.seed}/${this.#number}/${purpose}`)
+  }
+}
