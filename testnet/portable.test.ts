@@ -63,7 +63,10 @@ test.each<[Chain, string[]]>([
   ['bitcoin', onClients],
   ['two', [...onClients, ...needSpare, 'reorg-of-six', 'bridge', 'majorities-ring', 'minority-third']],
   ['raft', [...onClients, 'reorg-of-six', 'majorities-ring', 'minority-third']],
-  ['forgetful', [...onClients, ...stopAll, 'reorg-of-six', 'cut-while-syncing', 'slow-best-miner']],
+  [
+    'forgetful',
+    [...onClients, ...stopAll, 'crash-after-signing', 'reorg-of-six', 'cut-while-syncing', 'slow-best-miner'],
+  ],
 ])(
   'on %s only those are refused that need what it lacks, and the others ask for nothing impossible',
   (chain, refused) => {
