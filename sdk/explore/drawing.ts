@@ -176,10 +176,16 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       const drawn = [...kept].sort(([a], [b]) => a - b).map(([, stage]) => stage)
       const checkAll = (some: readonly CheckedCandidate[]) => check(candidateOf(variant, faultsOf(some)))
       // Some rules are about the whole experiment, such as that it has only one attack.
-      const fitting = typeof checkAll(drawn) === 'object' ? drawn : []
-      for (const stage of drawn.slice(fitting.length))
-        if (typeof checkAll([...fitting, stage]) === 'object') fitting.push(stage)
-      const checked = fitting.length > 0 && checkAll(fitting)
+      let checked = drawn.length > 0 && checkAll(drawn)
+      if (typeof checked === 'string') {
+        const fitting: CheckedCandidate[] = []
+        for (const stage of drawn) {
+          const longer = checkAll([...fitting, stage])
+          if (typeof longer === 'string') continue
+          fitting.push(stage)
+          checked = longer
+        }
+      }
       return typeof checked === 'object' ? { ...checked, ...(theme && { theme }) } : undefined
     }
     let empty = 0
