@@ -302,7 +302,7 @@ export class Rounds extends Replica {
     this.restoreLastSigned()
   }
 
-  /** Each heartbeat repeats what a peer needs to reach this round and to accept the valid block, whoever signed it. */
+  /** Each heartbeat repeats what a peer needs to reach this round and to accept the valid block, from all validators. */
   override votes(): readonly Signed[] {
     return this.tally.all().filter(({ round }) => round >= this.round - 1 || round === this.valid?.round)
   }
