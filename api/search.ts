@@ -6,7 +6,15 @@ import type { JudgedGap, Result, Verdict } from './verdict.ts'
 export type SearchKind = string
 
 /** What a run of a search is about (docs/guides/search.md). */
-export type ThemeName = 'plain' | 'one kind' | 'no restart' | 'old chain' | 'crash points' | 'timers' | 'mixed'
+export type ThemeName =
+  | 'plain'
+  | 'one kind'
+  | 'no restart'
+  | 'old chain'
+  | 'failed rounds'
+  | 'crash points'
+  | 'timers'
+  | 'mixed'
 
 /** A failure, and the folder with its testnet, experiment and report. */
 export interface ReportedFailure {

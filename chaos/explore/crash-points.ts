@@ -2,23 +2,22 @@
 // becomes a stage with a failpoint (ADR 121).
 
 import { type CountedCall, failpointText } from '../../api/failpoints.ts'
-import type { SearchKind } from '../../api/search.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import type { Chance } from '../../foundation/chance.ts'
-import { shuffled } from '../../foundation/random.ts'
-import { type FaultChoices, tenthsText } from '../faults/choices.ts'
-import { isolation } from '../faults/partition/partition.ts'
+import { tenthsText } from '../faults/choices.ts'
 import type { RunHistory } from '../history/history.ts'
 import { heightAt } from '../history/rounds.ts'
-import { canSpare } from '../model/quorum.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { endsProcess } from '../model/traits.ts'
+import { holdsNode } from '../model/triggers.ts'
 import { effectsOf } from '../verdict/effects.ts'
-import type { WrittenFault } from './candidate.ts'
+import type { CheckedCandidate, WrittenFault } from './candidate.ts'
 
 export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'> {
   readonly group: string
   readonly occurrence: number
+  /** A running node makes the call for only a few of its blocks, as in a compaction. */
+  readonly isRare?: true
   /** It has `survived` once a run with a crash at it has passed. It has `failed` once a run has failed that hit no other point and no other node. */
   outcome?: 'survived' | 'failed'
   /** The runs in which it was awaited in vain, and those that were inconclusive. */
@@ -43,11 +42,7 @@ const AWAITED = { blocks: 10, ms: 10_000 }
 /** The failpoint is armed meanwhile. */
 const LEAD = '0.3s'
 const DOWN_MS = 500
-/** The peers are then still in the same round. */
-const BRIEFLY_DOWN_MS = 200
-const POINTS_IN_STAGE = { bare: 8, needed: 3, together: 3, cut: 4, ahead: 1 }
-/** Block intervals in which a node reaches a point, crashes and is back. */
-const PAUSED_BLOCKS = 3
+const RARE_BELOW_SHARE = 1 / 8
 
 const keyOf = ({ group, during, call, file, occurrence = 1 }: Partial<Record<keyof CrashPoint, unknown>>): string =>
   JSON.stringify([group, during, call, file, occurrence])
@@ -73,12 +68,13 @@ export const waitingPoints = (
 ): CrashPoint[] => points.filter(point => isUndecided(point) && (point.run === run || !unfinished.includes(point.run!)))
 
 /** Before a sync, a power loss takes the most. Before another call a kill leaves the files half changed, which a power loss might undo. */
-const crashFor = ({ call }: CrashPoint, mayLosePower: boolean, number: number) =>
+export const crashFor = ({ call }: CrashPoint, mayLosePower: boolean, number: number) =>
   call === 'sync' && mayLosePower
     ? { name: `power-loss-${number}`, powerLoss: {} }
     : { name: `kill-${number}`, kill: {} }
 
-function failpointOf(point: CrashPoint, names: string[], { blockIntervalMs }: TestnetFacts, laterMs = 0) {
+/** Returns the `when` that holds the first of these nodes at the point. */
+export function failpointOf(point: CrashPoint, names: string[], { blockIntervalMs }: TestnetFacts, laterMs = 0) {
   const { during, call, file, occurrence } = point
   const within = tenthsText(laterMs + Math.max(AWAITED.ms, AWAITED.blocks * blockIntervalMs))
   return { event: 'disk', call, file, ...(occurrence > 1 && { occurrence }), during, nodes: { names }, within } as const
@@ -93,170 +89,42 @@ export function crashAt(point: CrashPoint, node: string, mayLosePower: boolean, 
   return downMs > 0 ? [{ name: 'kill-1', at: LEAD, duration: tenthsText(downMs), select, kill: {} }, crash] : [crash]
 }
 
-interface CrashRun {
-  readonly run: number
-  readonly unfinished: readonly number[]
-  readonly kinds: readonly SearchKind[]
-  readonly chance: Chance
-}
-
-/**
- * Returns the stages of a run of the ordinary search, and gives it its points: those that wait, or else any. Points of a running node
- * come first, because they decide what it has promised to its peers.
- */
-export function crashStages(points: readonly CrashPoint[], { run, unfinished, kinds, chance }: CrashRun) {
-  const order = [
-    ...new Set([...shuffled(waitingPoints(points, unfinished, run), chance.rng), ...shuffled(points, chance.rng)]),
-  ]
-  const isRunning = ({ during }: CrashPoint): boolean => during === 'run'
-  const [running, others] = [order.filter(isRunning), order.filter(point => !isRunning(point))]
-  const mayLosePower = kinds.includes('powerLoss')
-  const takeRunning = (count: number): CrashPoint[] => {
-    const taken = running.filter(({ group }) => group === running[0]!.group).slice(0, count)
-    for (const point of taken) running.push(...running.splice(running.indexOf(point), 1))
-    return taken
-  }
-  const stageOf = (form: 'alone' | keyof typeof crashForms) => {
-    if (form === 'cut' && !(kinds.includes('partition') && kinds.includes('latency'))) return []
-    const taken = form === 'alone' ? others.splice(0, 1) : takeRunning(POINTS_IN_STAGE[form])
-    if (taken.length === 0) return []
-    for (const point of taken) point.run = run
-    return (choose: FaultChoices, attempt: number): WrittenFault[] => {
-      const { chance, present, space } = choose
-      // A variation may have split the group, or left it out.
-      const group = present.filter(({ group }) => group === taken[0]!.group).map(({ name }) => name)
-      if (group.length === 0) return []
-      if (form === 'alone' || attempt > 1) return crashAt(taken[0]!, chance.pick(group), mayLosePower, space.testnet)
-      return crashForms[form](taken, { group, kinds, mayLosePower }, choose)
-    }
-  }
-  const closing = (['bare'] as const).flatMap(stageOf)
-  return { stages: CRASH_RUN.flatMap(stageOf), closing }
-}
-
-interface CrashTerms {
-  /** The nodes that have the points. */
-  readonly group: string[]
-  readonly kinds: readonly SearchKind[]
-  readonly mayLosePower: boolean
-}
-
-/** Returns one fault after the other, each at its point. A node is at a point of its `run` only after a new block, so it has recovered by then. */
-const atPoints = (
+/** Returns the point at which a fault of this testnet ends the node that it holds; undefined for any other fault. */
+function pointOf(
   points: readonly CrashPoint[],
-  faults: readonly WrittenFault[],
-  group: string[],
-  testnet: TestnetFacts,
-): WrittenFault[] =>
-  faults.map((fault, index) => ({
-    ...fault,
-    when: { ...(index > 0 && { after: faults[index - 1]!.name }), ...failpointOf(points[index]!, group, testnet) },
-  }))
-
-const crashesFor = (
-  points: readonly CrashPoint[],
-  { mayLosePower }: CrashTerms,
-  select?: WrittenFault['select'],
-): WrittenFault[] =>
-  points.map((point, index) => ({
-    ...crashFor(point, mayLosePower, index + 1),
-    duration: tenthsText(BRIEFLY_DOWN_MS),
-    ...(select && { select }),
-  }))
-
-/**
- * Crashes nodes while the spare validators are `absent`. A node then returns to the very round in which it crashed, and its peers
- * remember what it sent.
- */
-function whileNeeded(
-  points: readonly CrashPoint[],
-  terms: CrashTerms,
-  choose: FaultChoices,
-  absent: WrittenFault | undefined,
-): WrittenFault[] {
-  const { chance, space } = choose
-  const node = chance.pick(terms.group)
-  const spare = choose.spareBesides([node])
-  const names = absent && canSpare(spare, space.testnet) ? spare : []
-  // The first node at a point is mostly the proposer.
-  const group = chance.is(0.6) ? terms.group.filter(name => !names.includes(name)) : [node]
-  const crashes = atPoints(points, crashesFor(points, terms, { pick: 'event-node' }), group, space.testnet)
-  return absent && names.length > 0 ? [{ ...absent, select: { names } }, ...crashes] : crashes
+  compiled: CompiledFault,
+  { nodes }: TestnetFacts,
+): CrashPoint | undefined {
+  const { when } = compiled.fault
+  if (!holdsNode(compiled) || !endsProcess(compiled.traits)) return undefined
+  const key = keyOf({ ...when, group: nodes.find(({ name }) => name === when?.nodes?.names?.[0])?.group })
+  return points.find(point => keyOf(point) === key)
 }
 
-/** What happens to the other nodes while one is at its points. */
-const crashForms = {
-  /** The spare validators never return, so they cannot end a halt. */
-  bare: (points: readonly CrashPoint[], terms: CrashTerms, choose: FaultChoices): WrittenFault[] =>
-    whileNeeded(points, terms, choose, { name: 'kill-0', kill: {} }),
-  needed(points: readonly CrashPoint[], terms: CrashTerms, choose: FaultChoices): WrittenFault[] {
-    const pause = { name: 'pause-0', duration: tenthsText(choose.blocks(PAUSED_BLOCKS * points.length)), pause: {} }
-    return whileNeeded(points, terms, choose, terms.kinds.includes('pause') ? pause : undefined)
-  },
-  /** Over slow and uneven links, the first node at a point is cut off. The others go on without what only it has seen. */
-  cut(points: readonly CrashPoint[], { group }: CrashTerms, choose: FaultChoices): WrittenFault[] {
-    const delayMs = Math.round(choose.blocks(choose.chance.between(0.3, 0.9)))
-    const latency = { delay: `${delayMs}ms`, jitter: `${Math.round(delayMs / 2)}ms` }
-    const cut = { duration: tenthsText(choose.blocks(4)), select: { pick: 'event-node' }, ...isolation } as const
-    const cuts = points.map((_, index) => ({ name: `partition-${index + 1}`, ...cut }))
-    const slow = { name: 'latency-0', duration: tenthsText(choose.blocks(6 * points.length)), latency }
-    return [slow, ...atPoints(points, cuts, group, choose.space.testnet)]
-  },
-  /** With all nodes down, no peer has a later step that could repair this one. */
-  together: (points: readonly CrashPoint[], terms: CrashTerms, { space }: FaultChoices): WrittenFault[] =>
-    atPoints(points, crashesFor(points, terms), terms.group, space.testnet),
-  /** The others have slow disks and crash too, but come back sooner. They must not decide against what the node has already stored. */
-  ahead(
-    [point]: readonly CrashPoint[],
-    { group, kinds, mayLosePower }: CrashTerms,
-    choose: FaultChoices,
-  ): WrittenFault[] {
-    const { chance, present, space } = choose
-    const node = chance.pick(group)
-    const others = { names: present.flatMap(({ name }) => (name === node ? [] : name)) }
-    const when = { ...failpointOf(point!, [node], space.testnet), hold: 'after' } as const
-    const slow = { name: 'disk-3', duration: tenthsText(choose.blocks(4)), select: others, disk: { delay: '100ms' } }
-    return [
-      { name: 'kill-1', when, duration: tenthsText(choose.blocks(7)), select: { names: [node] }, kill: {} },
-      { ...crashFor(point!, mayLosePower, 2), when, duration: tenthsText(BRIEFLY_DOWN_MS), select: others },
-      ...(kinds.includes('disk') ? [slow] : []),
-    ]
-  },
+/** Notes that the run with this number crashes nodes at some of the points, so that runs beside it take others. */
+export function reservePoints(points: readonly CrashPoint[], { faults, testnet }: CheckedCandidate, run: number): void {
+  for (const point of faults.flatMap(fault => pointOf(points, fault, testnet) ?? [])) point.run = run
 }
-
-/** The stages of a run before its last one. `alone` is for the points of a start, a catch-up and a shutdown. */
-const CRASH_RUN = [
-  'needed',
-  'together',
-  'ahead',
-  'alone',
-  'cut',
-  'alone',
-  'together',
-  'alone',
-  'ahead',
-  'alone',
-] as const
 
 /** Adds the points that a run has shown, and notes how those went at which it crashed a node. */
 export function noteCrashPoints(points: CrashPoint[], history: RunHistory, verdict: Verdict): void {
   const { record, compiled, rounds } = history
   const groupOf = (node: string | undefined) => record.testnet.nodes.find(({ name }) => name === node)?.group
-  const known = new Map(points.map(point => [keyOf(point), point]))
+  const known = new Set(points.map(keyOf))
   const blocks = Math.max(1, heightAt(rounds, Infinity))
   for (const { node, calls } of record.diskCalls ?? [])
     for (const { count, visits, ...call } of calls.filter(({ visits }) => visits >= LEAST_VISITS)) {
       const times = call.during === 'run' ? Math.ceil(count / blocks) : Math.floor(count / visits)
+      const isRare = call.during === 'run' && count / blocks < RARE_BELOW_SHARE
       for (let occurrence = 1; occurrence <= Math.min(times, MAX_OCCURRENCES); occurrence++) {
-        const point = { ...call, group: groupOf(node)!, occurrence, misses: 0, doubts: 0 }
+        const point = { ...call, group: groupOf(node)!, occurrence, ...(isRare && { isRare }), misses: 0, doubts: 0 }
         if (!known.has(keyOf(point)) && points.length < MAX_CRASH_POINTS) points.push(point)
       }
     }
   const tried = (record.starts ?? []).flatMap(({ fault: name, cause, failure }) => {
-    const { traits, fault } = compiled.get(name)!
-    const point = known.get(keyOf({ ...fault.when, group: groupOf(fault.when?.nodes?.names?.[0]) }))
+    const point = pointOf(points, compiled.get(name)!, record.testnet)
     // One that waited for another fault may never have been armed.
-    if (!point || fault.when?.hold || !endsProcess(traits) || !(cause || failure)) return []
+    if (!point || !(cause || failure)) return []
     const isHit = effectsOf(history).some(({ window, holds }) => holds && window.record.fault === name)
     return { point, isHit, hasCome: cause !== undefined }
   })

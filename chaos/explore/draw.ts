@@ -20,6 +20,10 @@ import type { FaultTraits } from '../model/traits.ts'
 import { actsOnProcesses, endsProcess } from '../model/traits.ts'
 import type { TriggerEvent } from '../model/values.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
+import { atNextBlock } from './situations.ts'
+
+/** Draws one stage. It is called with further attempts until the chain must survive the result. An empty stage is no result. */
+export type StageDraw = (choose: FaultChoices, attempt: number) => WrittenFault[]
 
 /** Most failures need at most three events (Yuan et al., OSDI 2014). */
 const FAULT_COUNTS = [1, 2, 2, 2, 3, 3, 3, 4, 5]
@@ -159,8 +163,17 @@ export function drawRepeated(
   const everyMs = onceMs + choose.blocks(chance.between(1.2, 2.2))
   const times = Math.max(2, Math.min(MAX_SERIES, Math.round(choose.blocks(REPEATED_BLOCKS) / everyMs)))
   const repeat = { times, every: tenthsText(everyMs), targets: 'same' } as const
+  const block = endsProcess(writtenTraits(action)) && atNextBlock([victim], choose)
+  const when = block && { when: { ...block, delay: tenthsText(choose.blocks(chance.between(0, 1))) } }
   return [
-    { name: `${nameOfKind(kind)}-1`, duration: tenthsText(onceMs), repeat, select: { names: [...names] }, ...action },
+    {
+      name: `${nameOfKind(kind)}-1`,
+      ...when,
+      duration: tenthsText(onceMs),
+      repeat,
+      select: { names: [...names] },
+      ...action,
+    },
   ]
 }
 

@@ -74,6 +74,8 @@ export interface SearchState {
   tested?: Record<string, Record<SearchKind, boolean>>
   /** Those that runs have shown so far. */
   crashPoints?: CrashPoint[]
+  /** The number of the first run that was drawn for them. */
+  firstCrashRun?: number
   /** Notable states. */
   reached: string[]
   /** With the reason. */

@@ -3,16 +3,13 @@
 
 import type { SearchKind, ThemeName } from '../../api/search.ts'
 import { Chance } from '../../foundation/chance.ts'
-import { shuffled } from '../../foundation/random.ts'
 import { FaultChoices, type SearchSpace, type Variant } from '../faults/choices.ts'
-import { bareQuorum, onBareQuorum } from '../faults/pairs.ts'
-import { plainestForms } from '../faults/plainest.ts'
-import type { WrittenFault } from './candidate.ts'
-import { type CrashPoint, crashStages } from './crash-points.ts'
-import { drawFaults, drawOne, drawRepeated, drawVariant } from './draw.ts'
-
-/** Draws one stage. It is called with further attempts until the chain must survive the result. An empty stage is no result. */
-type StageDraw = (choose: FaultChoices, attempt: number) => WrittenFault[]
+import { bareQuorum } from '../faults/pairs.ts'
+import { crashes, impairments, longAbsence, silences } from '../faults/plainest.ts'
+import type { CrashPoint } from './crash-points.ts'
+import { crashRun } from './crash-runs.ts'
+import { drawFaults, drawOne, drawRepeated, drawVariant, type StageDraw } from './draw.ts'
+import { drawStrain, type Strain, series, situations } from './situations.ts'
 
 export interface Theme {
   readonly name: ThemeName
@@ -33,6 +30,8 @@ export interface ThemeTerms {
   /** Times after which the nodes behave differently, in milliseconds. */
   readonly timersMs: readonly number[]
   readonly crashPoints: readonly CrashPoint[]
+  /** The number of the first run that was drawn once there were crash points. */
+  readonly firstCrashRun?: number | undefined
   /** The runs that have no result yet. */
   readonly unfinished: readonly number[]
 }
@@ -40,9 +39,9 @@ export interface ThemeTerms {
 /** These end a process, or may need a restart after them. */
 const RESTARTING: readonly SearchKind[] = ['kill', 'powerLoss', 'restart', 'wipe', 'damage', 'disk']
 /** The order in which kinds get a run of their own. The others follow. */
-const REPEATED_FIRST: readonly SearchKind[] = ['pause', 'kill', 'clock', 'partition', 'latency', 'powerLoss', 'restart']
-/** The faults that wear one node down while the chain grows old, a stage each. */
-const WEAR: readonly SearchKind[] = ['partition', 'partition', 'partition', 'partition', 'partition', 'pause']
+const REPEATED_FIRST: readonly SearchKind[] = ['pause', 'clock', 'kill', 'powerLoss', 'partition', 'latency', 'restart']
+/** In so many stages one node is cut off again and again, while the chain grows old. */
+const WEAR_STAGES = 6
 /** The stages of a run with one kind. One has about five faults, or ten that only end a process for a moment. */
 const REPEATED_STAGES = { usual: 5, restarts: 3 }
 /** In so many stages that repeat a fault, it hits only its victim. */
@@ -66,25 +65,42 @@ const CALM_BLOCKS = { first: 8, most: 256 }
 /** A silence lasts so many times as long as the timer that it shall set off. */
 const PAST_TIMER = 1.1
 
-/** The runs after the first three. */
+/** A race of messages comes only about once in such a stage (ADR 123), so two of the first runs have them. They end no process. */
+const RACES: readonly Strain[] = [
+  { situation: situations.unevenLinks, series: [] },
+  { situation: situations.unevenLinks, series: [series.lags] },
+]
+/** The stages of the first run with failed rounds. Later runs combine the same parts by chance. */
+const STRAINS: readonly Strain[] = [
+  { situation: situations.noQuorum, series: [series.powerLosses, series.powerLossOfAll] },
+  { situation: situations.unevenLinks, series: [series.kills] },
+  { situation: situations.unevenLinks, series: [series.pauses] },
+  { situation: situations.slowLinks, series: [series.kills, series.killOfAll] },
+  { situation: situations.unevenLinks, series: [series.longCuts] },
+  ...RACES,
+]
+
+/** The first runs. */
+export const OPENING: readonly ThemeName[] = ['plain', 'old chain', 'no restart']
+/** The runs after them. */
 const CYCLE: readonly ThemeName[] = [
-  'mixed',
-  'crash points',
   'one kind',
-  'mixed',
-  'one kind',
+  'failed rounds',
   'one kind',
   'timers',
-  'no restart',
+  'mixed',
+  'one kind',
   'crash points',
   'mixed',
+  'one kind',
+  'no restart',
+  'mixed',
+  'crash points',
   'one kind',
   'mixed',
   'old chain',
-  'one kind',
   'mixed',
 ]
-const OPENING: readonly ThemeName[] = ['plain', 'old chain', 'no restart']
 
 /** Returns the themes of which a run must pass before the search does. */
 export function owedThemes(kinds: readonly SearchKind[]): ThemeName[] {
@@ -97,13 +113,17 @@ export function themeOf(number: number, terms: ThemeTerms): Theme {
   const cycle = terms.isSimulated
     ? CYCLE.flatMap(name => (name === 'mixed' ? Array(SIMULATED_MIXED).fill(name) : name))
     : CYCLE
-  const nameOf = (run: number): ThemeName => OPENING[run] ?? cycle[(run - OPENING.length) % cycle.length]
+  const { firstCrashRun = Infinity } = terms
+  // The crash points get a run as soon as they are known, and all later themes move back by one.
+  const nameOf = (run: number): ThemeName =>
+    run === firstCrashRun
+      ? 'crash points'
+      : (OPENING[run] ?? cycle[(run - OPENING.length - Number(run > firstCrashRun)) % cycle.length])
   const name = nameOf(number)
-  const turn = Array.from({ length: number }, (_, run) => nameOf(run)).filter(other => other === name).length
-  // The first run shows the crash points, and may not have ended when their turn comes.
-  const isDue = number >= OPENING.length && terms.crashPoints.every(({ run }) => run === undefined || run === number)
+  const earlier = Array.from({ length: number }, (_, run) => nameOf(run))
+  const turn = earlier.slice(name === 'crash points' ? firstCrashRun : 0).filter(other => other === name).length
   const draws = new ThemeDraws(number, terms)
-  return (isDue && draws.crashPoints()) || draws.of(name, turn) || draws.mixed(Math.floor(number / cycle.length))
+  return draws.of(name, turn) ?? draws.mixed(Math.floor(number / cycle.length))
 }
 
 class ThemeDraws {
@@ -120,7 +140,8 @@ class ThemeDraws {
   /** `turn`: the number of earlier runs with this theme. */
   of(name: ThemeName, turn: number): Theme | undefined {
     if (name === 'plain') return this.#plain()
-    if (name === 'crash points') return this.crashPoints()
+    if (name === 'crash points') return this.#crashPoints(turn)
+    if (name === 'failed rounds') return this.#failedRounds(turn)
     if (name === 'timers') return this.#timers(turn)
     if (name === 'one kind') return this.#oneKind(turn)
     if (name === 'mixed') return this.mixed(turn)
@@ -129,45 +150,57 @@ class ThemeDraws {
   }
 
   #plain(): Theme | undefined {
-    const stages = this.#plainest(plainestForms.crashes, ['damage'])
+    const stages = this.#plainest(Object.values(crashes), ['damage'])
     return stages.length > 0 ? { name: 'plain', stages, closing: [], isAsWritten: true } : undefined
   }
 
   /** No process ends until the chain is old. Then the plain faults come again, and nodes start, catch up and sync with a long history. */
   #oldChain(turn: number): Theme {
-    const wearing = WEAR.filter(kind => this.#calmKinds.includes(kind))
-    const wear = (wearing.length > 0 ? wearing : this.#calmKinds).map(kind => this.#repeated(kind))
+    const kind = this.#calmKinds.includes('partition') ? 'partition' : this.#chance('wear').pick(this.#calmKinds)
+    const wear: StageDraw[] = Array(WEAR_STAGES).fill(this.#repeated(kind))
     const calmBlocks = Math.min(CALM_BLOCKS.most, CALM_BLOCKS.first * 2 ** turn)
     const afterCalm =
       (draw: StageDraw): StageDraw =>
       (choose, attempt) =>
         draw(choose, attempt).map(fault => (fault.when ? fault : { ...fault, at: `${choose.blocks(calmBlocks)}ms` }))
-    const { silences, crashes } = plainestForms
     return {
       name: 'old chain',
-      stages: turn === 0 ? [...this.#plainest(silences), ...wear] : [...wear, ...wear].map(afterCalm),
-      closing: this.#plainest([silences[0], crashes[3], crashes[4], crashes[1]]),
+      stages: turn === 0 ? [...this.#plainest(Object.values(silences)), ...wear] : [...wear, ...wear].map(afterCalm),
+      closing: this.#plainest([longAbsence, crashes.wipeOne, crashes.powerLossOfAll]),
       isAsWritten: turn === 0,
     }
   }
 
   #noRestart(turn: number): Theme {
-    const planned = Object.values<readonly Variant[]>(plainestForms).flatMap(forms => forms.map(({ kind }) => kind))
+    const planned = Object.values({ ...silences, ...impairments }).map(({ kind }) => kind)
     const others = this.#calmKinds.filter(kind => !planned.includes(kind))
-    const first = this.#plainest(plainestForms.slowness, others)
+    const first = [...this.#plainest(Object.values(impairments), others), ...this.#strained(RACES)]
     return {
       name: 'no restart',
       stages: turn === 0 && first.length > 0 ? first : this.#dealt(this.#calmKinds, this.#mixedStages(turn), 0),
-      closing: this.#needingVictim([...plainestForms.slowness.slice(0, 2), ...plainestForms.silences.slice(1, 3)], 3),
+      closing: this.#strained([
+        { situation: situations.lastingBareQuorum, series: [series.pauses, series.longCuts, series.clockSteps] },
+      ]),
       isAsWritten: turn === 0,
     }
+  }
+
+  /** Heights take several rounds, or find no quorum, while nodes crash, freeze or lose their peers. */
+  #failedRounds(turn: number): Theme | undefined {
+    const chance = this.#chance('strains')
+    const { lastingBareQuorum, ...passing } = situations
+    const some = () => [chance.pick(Object.values(series))]
+    const drawn = STRAINS.map(() => ({ situation: chance.pick(Object.values(passing)), series: some() }))
+    const stages = this.#strained(turn === 0 ? STRAINS : drawn)
+    const closing = this.#strained([{ situation: lastingBareQuorum, series: [series.kills, series.powerLossOfAll] }])
+    return stages.length > 0 ? { name: 'failed rounds', stages, closing, isAsWritten: turn === 0 } : undefined
   }
 
   /** Nodes are silent for a little longer than one of their timers. Such runs have a long time limit for each heal. */
   #timers(turn: number): Theme | undefined {
     const { timersMs } = this.#terms
     const durationMs = PAST_TIMER * timersMs[turn % timersMs.length]!
-    const forms = [...plainestForms.silences.slice(0, 3), plainestForms.crashes[3]].map(
+    const forms = [silences.cutHalf, silences.pauseOne, silences.cutOne, crashes.killOne].map(
       ({ kind, draw }): Variant => ({ kind, draw: choose => ({ ...draw(choose), durationMs }) }),
     )
     const stages = durationMs > 0 ? this.#plainest(forms) : []
@@ -182,12 +215,11 @@ class ThemeDraws {
     return { name: 'one kind', stages: Array(count).fill(this.#repeated(kind)), closing: [] }
   }
 
-  crashPoints(): Theme | undefined {
+  #crashPoints(turn: number): Theme | undefined {
     const { kinds, crashPoints, unfinished } = this.#terms
-    const isTaken = crashPoints.some(({ run }) => run !== this.#number && unfinished.includes(run!))
-    if (crashPoints.length === 0 || isTaken || !kinds.includes('kill')) return undefined
-    const stages = crashStages(crashPoints, { run: this.#number, unfinished, kinds, chance: this.#chance('points') })
-    return { name: 'crash points', ...stages }
+    if (crashPoints.length === 0 || !kinds.includes('kill')) return undefined
+    const terms = { run: this.#number, turn, unfinished, kinds, chance: this.#chance('points') }
+    return { name: 'crash points', ...crashRun(crashPoints, terms), isAsWritten: turn === 0 }
   }
 
   mixed(turn: number): Theme {
@@ -240,14 +272,16 @@ class ThemeDraws {
     }
   }
 
-  /** A validator that only seems to have recovered shows once the quorum depends on it. Some of the `forms` then hit it again. */
-  #needingVictim(forms: readonly Variant[], count: number): StageDraw[] {
-    const { kinds } = this.#terms
-    const draw: StageDraw = ({ space, chance }) => {
-      const some = shuffled(forms, chance.rng).filter(({ kind }) => kinds.includes(kind))
-      return drawVariant(onBareQuorum(this.#victim(space), some.slice(0, count)), { ...space, isBrief: true }, chance)
-    }
-    return kinds.includes('kill') ? [draw] : []
+  /** Returns a stage for each strain whose situation is allowed, with those of its series that are. */
+  #strained(strains: readonly Strain[]): StageDraw[] {
+    const isAllowed = ({ kind }: { readonly kind: SearchKind }): boolean => this.#terms.kinds.includes(kind)
+    return strains
+      .filter(({ situation }) => isAllowed(situation))
+      .map(
+        ({ situation, series }) =>
+          (choose, attempt) =>
+            drawStrain({ situation, series: series.filter(isAllowed) }, choose, attempt),
+      )
   }
 
   #victim(space: SearchSpace): string {

@@ -108,6 +108,15 @@ export class FaultChoices {
     return this.#validatorsOfSize('spare', others).sort()
   }
 
+  /** Returns as many nodes as the quorum can do without, which may be none. Bootstrap nodes are not among them. */
+  unneeded(): string[] {
+    const some = this.spareBesides([])
+    const spare = canSpare(some, this.space.testnet) ? some : []
+    return this.present.flatMap(({ name, weight, role }) =>
+      (weight === 0 && role !== 'bootstrap') || spare.includes(name) ? name : [],
+    )
+  }
+
   #validatorsOfSize(size: Exclude<TargetSize, 'one' | 'all'>, among: readonly RunNode[]): string[] {
     const names = shuffled(among, this.chance.rng).map(({ name }) => name)
     if (size === 'most') return names.slice(0, Math.max(1, names.length - 1))

@@ -10,7 +10,7 @@ import type { CompiledFault } from '../model/link-rules.ts'
 import { plannedSpan } from '../model/timeline.ts'
 import { endsProcess, restartPromises, resyncPromises } from '../model/traits.ts'
 import type { FaultChoices, WrittenAction } from './choices.ts'
-import { anySize, faultOn, SHORTEST_MS } from './choices.ts'
+import { anySize, faultOn, SHORTEST_MS, type Variant } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
 import { byCounters, holdCounted } from './families/host.ts'
 import { holdDown, lostDataEffect, plainKill } from './families/processes.ts'
@@ -54,6 +54,13 @@ export const drawDamage = ({ chance, space }: FaultChoices): WrittenAction => ({
       at: `${chance.pick([0, chance.whole(1, 99), 100])}%`,
     },
   },
+})
+
+/** Returns a kill of the same nodes. One that ignored the errors has to read what it wrote, and one that gave up gets its restart. */
+export const restartAfterFailedWrites: NonNullable<Variant['afterwards']> = (_, first) => ({
+  ...first,
+  action: { kill: {} },
+  durationMs: SHORTEST_MS,
 })
 
 export const diskFault: FaultType<typeof schema, DiskAction> = {
@@ -138,10 +145,9 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
         draw: faultOn(['one'], [4, 12], ({ chance }) => ({
           disk: chance.is(0.6) ? { full: true } : { errors: `${chance.pick([20, 50, 100])}%` },
         })),
-        // A node that ignored the error has to read what it wrote, and one that gave up gets its restart.
-        afterwards: ({ space, chance }, first) =>
-          !space.recoversFromFailedWrites || chance.is(0.3)
-            ? { ...first, action: { kill: {} }, durationMs: SHORTEST_MS }
+        afterwards: (choose, first) =>
+          !choose.space.recoversFromFailedWrites || choose.chance.is(0.3)
+            ? restartAfterFailedWrites(choose, first)
             : undefined,
       },
       {

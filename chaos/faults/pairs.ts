@@ -75,13 +75,7 @@ const slowCatchUp: MeetingFault = {
  */
 export const bareQuorum: Variant = {
   kind: 'kill',
-  draw: choose => {
-    const spare = choose.spareBesides([])
-    const nodes = choose.present.flatMap(({ name, weight, role }) =>
-      (weight === 0 && role !== 'bootstrap') || spare.includes(name) ? name : [],
-    )
-    return { action: { kill: {} }, nodes }
-  },
+  draw: choose => ({ action: { kill: {} }, nodes: choose.unneeded() }),
   meets: [
     {
       kind: 'kill',
@@ -97,24 +91,6 @@ export const bareQuorum: Variant = {
     },
   ],
 }
-
-/**
- * As many other validators as the chain can spare stay down, and then this one has these faults in turn. Each block needs its vote, so it
- * must recover by itself: no later block of the others resets its round or its timers.
- */
-export const onBareQuorum = (validator: string, variants: readonly Variant[]): Variant => ({
-  kind: 'kill',
-  draw: choose => ({ action: { kill: {} }, nodes: choose.spareBesides([validator]), times: 1 }),
-  meets: variants.map(({ kind, draw }, index) => ({
-    kind,
-    draw: choose => ({
-      action: draw(choose).action,
-      nodes: [validator],
-      offsetMs: choose.blocks(2 + 6 * index),
-      durationMs: choose.blocks(3),
-    }),
-  })),
-})
 
 export const pairs: readonly Variant[] = [
   // A slow disk widens the time between two writes, and between an answer and the write that it depends on.

@@ -2,9 +2,10 @@
 
 import type { SearchKind } from '../../api/search.ts'
 import type { FaultChoices, TargetSize, Variant, WrittenAction } from './choices.ts'
+import { restartAfterFailedWrites } from './disk.ts'
 import { isolation } from './partition/partition.ts'
 
-/** One fault on nodes of this size, for so many block intervals. */
+/** Returns one fault on nodes of this size, for so many block intervals. */
 const plain = (
   kind: SearchKind,
   size: TargetSize,
@@ -20,36 +21,35 @@ const plain = (
   }),
 })
 
-/** A node that ignored the errors of its disk has to read what it wrote, and one that gave up gets its restart. */
-const withRestart = (variant: Variant): Variant => ({
-  ...variant,
-  afterwards: (choose, first) => ({ ...first, action: { kill: {} }, durationMs: choose.blocks(1) }),
-})
+/** These end processes. Here and below, the forms that find the most come first. */
+export const crashes = {
+  killAll: plain('kill', 'all', 1, { kill: {} }),
+  powerLossOfAll: plain('powerLoss', 'all', 1, { powerLoss: {} }),
+  restartAll: plain('restart', 'all', 1, { restart: {} }),
+  killOne: plain('kill', 'one', 12, { kill: {} }),
+  wipeOne: plain('wipe', 'one', 3, { kill: { wipe: true } }),
+  fullDisk: { ...plain('disk', 'one', 4, { disk: { full: true } }), afterwards: restartAfterFailedWrites },
+} satisfies Record<string, Variant>
 
-/** By what they do to a node. Within each list, those that find the most come first. */
-export const plainestForms = {
-  crashes: [
-    plain('kill', 'all', 1, { kill: {} }),
-    plain('powerLoss', 'all', 1, { powerLoss: {} }),
-    plain('restart', 'all', 1, { restart: {} }),
-    plain('kill', 'one', 12, { kill: {} }),
-    plain('wipe', 'one', 3, { kill: { wipe: true } }),
-    withRestart(plain('disk', 'one', 4, { disk: { full: true } })),
-  ],
-  silences: [
-    plain('partition', 'half', 16, isolation),
-    // Longer than the usual `blockWithin`, so the others must go on without the node.
-    plain('partition', 'one', 23, isolation),
-    plain('pause', 'one', 14, { pause: {} }),
-    plain('pause', 'all', 8, { pause: {} }),
-  ],
-  slowness: [
-    plain('clock', 'one', 8, { clock: { ahead: '1h' } }),
-    plain('clock', 'one', 8, { clock: { behind: '1h' } }),
-    // Slower than the first timeout of most clients.
-    plain('latency', 'all', 14, choose => ({ latency: { delay: `${choose.blocks(1.2)}ms` } })),
-    plain('disk', 'all', 6, { disk: { delay: '300ms' } }),
-    plain('loss', 'all', 8, { loss: { percent: '30%' } }),
-    plain('cpu', 'one', 8, { cpu: { limit: '10m' } }),
-  ],
-} as const satisfies Record<string, readonly Variant[]>
+/** The others keep what they could not send to this validator, and it has much to fetch when it returns. */
+export const longAbsence = plain('kill', 'one', 64, { kill: {} })
+
+/** Under these, some nodes hear nothing from the others. */
+export const silences = {
+  cutHalf: plain('partition', 'half', 16, isolation),
+  // This is longer than the usual `blockWithin`, so the others must go on without the node.
+  cutOne: plain('partition', 'one', 23, isolation),
+  pauseOne: plain('pause', 'one', 14, { pause: {} }),
+  pauseAll: plain('pause', 'all', 8, { pause: {} }),
+} satisfies Record<string, Variant>
+
+/** Under these, all nodes run and reach each other. */
+export const impairments = {
+  clockAhead: plain('clock', 'one', 6, { clock: { ahead: '1h' } }),
+  clockBehind: plain('clock', 'one', 6, { clock: { behind: '1h' } }),
+  // This is slower than the first timeout of most clients.
+  slowLinks: plain('latency', 'all', 14, choose => ({ latency: { delay: `${Math.round(choose.blocks(1.2))}ms` } })),
+  slowDisks: plain('disk', 'all', 6, { disk: { delay: '300ms' } }),
+  lossyLinks: plain('loss', 'all', 8, { loss: { percent: '30%' } }),
+  slowProcessor: plain('cpu', 'one', 8, { cpu: { limit: '10m' } }),
+} satisfies Record<string, Variant>

@@ -13,7 +13,7 @@ import { asChainMs } from './time.ts'
 
 /** The usual time of the heals before and after a last stage, and of the observation: block intervals, and true milliseconds more. */
 const ENDING_BLOCKS = 12
-const ENDING_MS = 30_000
+const ENDING_MS = 10_000
 
 /**
  * Resolves when every fault is over and lifted, early when the signal aborts, a stage has failed, or the next would not end by `endsBy`.

@@ -38,3 +38,12 @@ test.each<[string, Parameters<typeof jobsAfterRounds>[0], number[]]>([
 ])('%s', (_, machine, jobs) => {
   expect(jobsAfterRounds(machine)).toEqual(jobs)
 })
+
+test('a run with a larger testnet takes the room of two, and one with a single node leaves room', () => {
+  const jobsBeside = (nodes: number): number => {
+    const concurrency = new Concurrency(4, 2)
+    concurrency.begin(0, nodes)
+    return concurrency.jobs
+  }
+  expect([8, 4, 1].map(jobsBeside)).toEqual([1, 2, 3])
+})

@@ -3,6 +3,8 @@ import { availableParallelism, cpus } from 'node:os'
 
 /** Nodes of all testnets together for each core, until a run has shown what they need. */
 const NODES_PER_CORE = 6
+/** The runner and the supervisor of a testnet take about as much CPU time as so many nodes. */
+const OVERHEAD_NODES = 1
 /** The rest is for the moments at which testnets start. */
 const BUSY_SHARE = 0.8
 const MAX_JOBS_PER_CORE = 4
@@ -36,7 +38,9 @@ export class Concurrency {
   #tooMany = Number.POSITIVE_INFINITY
   #loweredAtMs = 0
   #calmRuns = 0
-  #running = 0
+  #runs = 0
+  /** The size of these runs together, where the testnet as it is written counts as 1. So it does in `#jobs` and `#runMs`. */
+  #size = 0
   /** The recent time of all runs together, up to `#countedAtMs`, and the CPU time of the machine meanwhile. */
   #runMs = 0
   #busyMs = 0
@@ -54,15 +58,19 @@ export class Concurrency {
     this.#jobs = this.#usual = Math.min(cores, Math.max(1, Math.floor((cores * NODES_PER_CORE) / nodes)))
   }
 
+  /** The number of runs that may go on now. It is lower while some have a larger testnet, and higher with a smaller one. */
   get jobs(): number {
-    return this.#jobs
+    return Math.max(1, this.#runs + Math.round(this.#jobs - this.#size))
   }
 
   /** Notes the start of a run. Returns the function to call at its end, which lowers `jobs` if the machine was overloaded. */
-  begin(atMs: number): (atMs: number, wasOverloaded: boolean) => void {
-    this.#count(atMs, 1)
+  begin(atMs: number, nodes = this.#nodes): (atMs: number, wasOverloaded: boolean) => void {
+    const size = (nodes + OVERHEAD_NODES) / (this.#nodes + OVERHEAD_NODES)
+    this.#runs++
+    this.#count(atMs, size)
     return (endMs, wasOverloaded) => {
-      this.#count(endMs, -1)
+      this.#runs--
+      this.#count(endMs, -size)
       // Runs that were overloaded together count once.
       if (wasOverloaded && atMs >= this.#loweredAtMs)
         [this.#tooMany, this.#loweredAtMs] = [Math.max(2, this.#jobs), endMs]
@@ -89,13 +97,13 @@ export class Concurrency {
     const fitting = Math.max(this.#usual, Math.round((BUSY_SHARE * this.#cores) / coresPerRun) || 0)
     const step = Math.sign(Math.min(fitting, this.#cores * MAX_JOBS_PER_CORE, this.#tooMany - 1) - this.#jobs)
     // A number that is not in use has not been tested.
-    const hasRoom = this.#running >= this.#jobs && reading.freeBytes >= 2 * this.#nodes * NODE_BYTES
+    const hasRoom = this.#runs >= this.jobs && reading.freeBytes >= 2 * this.#nodes * NODE_BYTES
     if (step < 0 || hasRoom) this.#jobs += step
   }
 
   #count(atMs: number, change: number): void {
-    this.#runMs += this.#running * (atMs - this.#countedAtMs)
+    this.#runMs += this.#size * (atMs - this.#countedAtMs)
     this.#countedAtMs = atMs
-    this.#running += change
+    this.#size += change
   }
 }

@@ -1,6 +1,6 @@
 // `trellis explore --crash-points`: one run learns the crash points of the clients, and the others crash a node at each.
 import { inStages, type WrittenFault } from '../../chaos/explore/candidate.ts'
-import { crashAt, learningStages, waitingPoints } from '../../chaos/explore/crash-points.ts'
+import { crashAt, learningStages, reservePoints, waitingPoints } from '../../chaos/explore/crash-points.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
@@ -30,7 +30,6 @@ export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runW
     if (isLearning()) return learningStages([...groups.keys()].map(nodeOf), testnet)
     const suspect = waiting(number).find(({ isSuspect }) => isSuspect)
     const points = suspect ? [suspect] : waiting(number).slice(0, POINTS_IN_RUN)
-    for (const point of points) point.run = number
     const stages = points.map(point => crashAt(point, nodeOf(point.group), mayLosePower, testnet))
     // A node may start once from what a crash has left, and not a second time.
     const names = [...new Set(points.map(({ group }) => nodeOf(group)))]
@@ -53,6 +52,7 @@ export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runW
       const run = stages.length > 0 ? runWith(inStages(stages)) : undefined
       if (typeof run === 'string')
         throw new UsageError(`the crash points cannot be tried: ${run}`, 'leave out --crash-points')
+      if (run) reservePoints(state.crashPoints ?? [], run, number)
       return run
     },
   }

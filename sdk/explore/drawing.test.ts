@@ -6,6 +6,7 @@ import { MAX_FAULTS } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { WrittenFault } from '../../chaos/explore/candidate.ts'
 import { searchKindOf, stagesIn } from '../../chaos/explore/candidate.ts'
+import type { CrashPoint } from '../../chaos/explore/crash-points.ts'
 import { themeOf } from '../../chaos/explore/themes.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { type CompiledFault, endOf, isLasting } from '../../chaos/model/link-rules.ts'
@@ -69,7 +70,7 @@ test('a search begins with a kill, a power loss and a restart of all nodes', () 
 
 test('some runs have one kind of fault, many times on one node', () => {
   const runs = runsOf('one kind', 3, cometbft(4), { asWritten: true })
-  expect(runs.map(run => [...kindsIn([run])])).toEqual([['pause'], ['kill'], ['clock']])
+  expect(runs.map(run => [...kindsIn([run])])).toEqual([['pause'], ['clock'], ['kill']])
   for (const { faults } of runs) {
     const hits = Map.groupBy(
       faults.flatMap(({ selected }) => [...selected]),
@@ -94,17 +95,64 @@ test('some runs let the chain grow older and older before the first process ends
   expect(ages[2]).toBeGreaterThan(2 * ages[0]!)
 })
 
-test('once a run has shown crash points, the next one crashes nodes at them, also with a bare quorum and all at once', () => {
-  const { plan, state } = searchOf(cometbft(4), { asWritten: true }, 600_000)
-  expect(plan.draw(4)!.theme).toBe('mixed')
+describe('once a run has shown crash points', () => {
   const point = { group: 'miner', during: 'run', call: 'sync', occurrence: 1, misses: 0, doubts: 0 } as const
-  state.crashPoints = ['wal', 'blocks'].map(file => ({ ...point, file }))
-  const { theme, faults } = plan.draw(5)!
-  expect(theme).toBe('crash points')
-  const crashes = faults.filter(({ fault }) => fault.when?.event === 'disk')
-  expect(new Set(crashes.map(({ fault }) => fault.when!.file))).toEqual(new Set(['wal', 'blocks']))
-  expect(crashes.some(({ fault, targets }) => !fault.select.pick && targets.length === 4)).toBe(true)
-  expect(stagesOf(faults).at(-1)!.map(isLasting)).toEqual([true, false, false])
+  function searchWithPoints(leftMs = 600_000) {
+    const search = searchOf(cometbft(4), { asWritten: true }, leftMs)
+    const points: CrashPoint[] = [
+      { ...point, file: 'wal' },
+      { ...point, file: 'wal', occurrence: 2 },
+      { ...point, file: 'blocks' },
+      { ...point, file: 'table', isRare: true },
+    ]
+    search.state.crashPoints = points
+    return { ...search, points }
+  }
+
+  test('they get the next run, and no other theme loses its turn', () => {
+    const themesOf = ({ plan }: ReturnType<typeof searchOf>, ...runs: number[]) =>
+      runs.map(run => plan.draw(run)!.theme)
+    const without = themesOf(searchOf(cometbft(4), { asWritten: true }, 600_000), 3, 4)
+    expect(themesOf(searchWithPoints(), 3, 4, 5)).toEqual(['crash points', ...without])
+  })
+
+  test('three nodes crash before the one write of a block, and the fourth only after it', () => {
+    const [others, ahead] = stagesIn(searchWithPoints().plan.draw(3)!.candidate)[0]!
+    expect(others).toMatchObject({ when: { file: 'blocks', nodes: others!.select }, select: { names: { length: 3 } } })
+    expect(ahead!.when).toEqual({ ...others!.when, delay: '0.3s' })
+    expect(others!.select!.names).not.toContain(ahead!.select!.names![0])
+  })
+
+  test('a bare quorum crashes at every step of a block, and does not wait for a rare call', () => {
+    const [down, ...crashes] = stagesOf(searchWithPoints().plan.draw(3)!.faults).at(-1)!
+    expect(isLasting(down!)).toBe(true)
+    const steps = crashes.map(({ fault: { when } }) => `${when!.file} ${when!.occurrence ?? 1}`)
+    expect(new Set(steps)).toEqual(new Set(['wal 1', 'wal 2', 'blocks 1']))
+  })
+
+  test('a run reserves only the points for which it has time', () => {
+    const { plan, points } = searchWithPoints(0)
+    plan.draw(3)
+    expect(points.filter(({ run }) => run === 3).map(({ file }) => file)).toEqual(['blocks'])
+  })
+})
+
+test('some runs crash, freeze and cut off nodes while links are uneven or no side has the quorum', () => {
+  const stages = stagesOf(runsOf('failed rounds', 1, cometbft(4))[0]!.faults)
+  const met = stages.flatMap(([long, ...short]) =>
+    short.flatMap(fault => (endOf([fault]) < endOf([long!]) ? `${searchKindOf(long!)} ${searchKindOf(fault)}` : [])),
+  )
+  expect(met).toEqual(
+    expect.arrayContaining(['partition powerLoss', 'latency kill', 'latency pause', 'latency partition']),
+  )
+})
+
+test('in a run of kills, each waits until the node has a new block, so that none cures it unseen', () => {
+  const [run] = runsOf('one kind', 1, cometbft(4), { faults: ['kill'], asWritten: true })
+  for (const { fault, targets } of run!.faults) {
+    expect(fault.when?.event).toBe('finalized')
+    expect(targets).toContain(fault.when!.nodes!.names![0])
+  }
 })
 
 test('faults begin in every way', () => {

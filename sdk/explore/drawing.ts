@@ -17,10 +17,11 @@ import {
   type WrittenTestnet,
   withSeed,
 } from '../../chaos/explore/candidate.ts'
+import { reservePoints } from '../../chaos/explore/crash-points.ts'
 import { drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
-import { owedThemes, type Theme, themeOf } from '../../chaos/explore/themes.ts'
+import { OPENING, owedThemes, type Theme, themeOf } from '../../chaos/explore/themes.ts'
 import { FaultChoices, type SearchSpace } from '../../chaos/faults/choices.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { endOf, isLasting } from '../../chaos/model/link-rules.ts'
@@ -52,8 +53,8 @@ const WHOLE_EVERY = 5
 /** Nearly every stage adds so many blocks to the chain. */
 const STAGE_BLOCKS = 4
 /** The start and the end of a run usually take so many block intervals, and this time more. */
-const START_AND_END_BLOCKS = 30
-const START_AND_END_MS = 35_000
+const START_AND_END_BLOCKS = 15
+const START_AND_END_MS = 15_000
 /** A run is planned for this share of the time that is left. With more, a busy machine would cost it its closing stages. */
 const PLANNED_SHARE = 0.85
 /** A bug that 6 in 100 different faults show stays hidden in fewer than 1 in 20 searches with so many. */
@@ -193,8 +194,18 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       if (kindsLeft().length === 0)
         throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
       const { crashPoints = [], unfinished } = state
+      if (crashPoints.length > 0 && number >= OPENING.length) state.firstCrashRun ??= number
       const isSimulated = settings.simulated === true
-      const theme = themeOf(number, { seed, kinds: kindsOfRun(number), isSimulated, timersMs, crashPoints, unfinished })
+      const { firstCrashRun } = state
+      const theme = themeOf(number, {
+        seed,
+        kinds: kindsOfRun(number),
+        isSimulated,
+        timersMs,
+        crashPoints,
+        firstCrashRun,
+        unfinished,
+      })
       // Not every combination of the settings is a valid testnet, or can have the faults that are due.
       for (const attempt of Array(SETTING_ATTEMPTS).keys()) {
         const { variant, values, isReduced } = settingsOf(new Chance(`${seed}/${number}/settings/${attempt}`), {
@@ -205,6 +216,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         const checked = drawRun(theme, own, `${seed}/${number}/${attempt}`)
         if (!checked) continue
         empty = 0
+        reservePoints(crashPoints, checked, number)
         return { ...checked, values, isReduced }
       }
       if (++empty < MAX_ATTEMPTS) return undefined

@@ -91,7 +91,7 @@ async function searchInFolder(
   const fixedJobs = request.testnet.spec.compose?.subnets
     ? 1
     : (settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism()))
-  const concurrency = new Concurrency(placements(request.testnet).filter(node => !isTwin(node)).length)
+  const concurrency = new Concurrency(runningNodes(request.testnet))
   /** Drawn runs that have healed. The testnet of the next run starts while one of them is observed, and is then ready. */
   const ending = new Set<object>()
   const prepared = (): number => Number(ending.size > 0 && !settings.jobs && !request.testnet.spec.compose?.subnets)
@@ -124,7 +124,10 @@ async function searchInFolder(
       signal.throwIfAborted()
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
-      const [startedAt, end] = [performance.now(), concurrency.begin(performance.now())]
+      const [startedAt, end] = [
+        performance.now(),
+        concurrency.begin(performance.now(), runningNodes(planned.documents.testnet)),
+      ]
       const terms = { endsBy: Date.now() + leftMs(), onHealed: () => void ending.add(planned) }
       const untimed = await trials.run(planned, signal, isDrawn ? terms : {}).finally(() => ending.delete(planned))
       const result = { ...untimed, tookMs: Math.round(performance.now() - startedAt) }
@@ -200,6 +203,8 @@ async function searchInFolder(
     placeOf: folder.placeOf,
   })
 }
+
+const runningNodes = (testnet: Testnet): number => placements(testnet).filter(node => !isTwin(node)).length
 
 /** Returns the check of the request, which also refuses a smaller testnet that the saved chain does not fit. @throws UsageError */
 async function withSavedChain(

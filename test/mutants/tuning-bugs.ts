@@ -15,11 +15,10 @@ export const tuningBugs: Readonly<Record<string, Planted>> = {
   },
   'replays-no-lock': {
     style: 'rounds',
-    what: 'a restart forgets the lock and the valid block',
+    what: 'a restart goes on in the next round, without the lock and the votes',
     plant({ node, patch }) {
-      patch('replay', (replay, entries) => {
-        replay(entries)
-        node.locked = node.valid = undefined
+      patch('replay', () => {
+        if (node.lastSigned?.height === node.height) node.round = node.lastSigned.round + 1
       })
     },
   },

@@ -1,0 +1,166 @@
+// The runs in which the ordinary search uses crash points. What a crash breaks depends on what the other nodes do in that moment.
+
+import type { SearchKind } from '../../api/search.ts'
+import type { Chance } from '../../foundation/chance.ts'
+import { shuffled } from '../../foundation/random.ts'
+import { type FaultChoices, tenthsText } from '../faults/choices.ts'
+import { nameOfKind, type WrittenFault } from './candidate.ts'
+import { type CrashPoint, crashAt, crashFor, failpointOf, waitingPoints } from './crash-points.ts'
+import type { StageDraw } from './draw.ts'
+import { drawSituation, type Situation, series, situations } from './situations.ts'
+
+/** The peers are then still in the same round. */
+const BRIEFLY_DOWN = '0.2s'
+/** A node reaches a point, has a short fault and is back in so many block intervals. */
+const POINT_BLOCKS = 4.5
+/** A node that is not held has stored its block by then, and the others are still down. */
+const HEAD_START_MS = 300
+/** The others can decide a height again in so many block intervals. */
+const AHEAD_BLOCKS = 8
+
+interface StageTerms {
+  readonly points: readonly CrashPoint[]
+  /** The nodes that have the points. */
+  readonly group: string[]
+  readonly mayLosePower: boolean
+  readonly choose: FaultChoices
+}
+
+interface CrashForm {
+  /** `steps` are the calls of a running node for each block, and `commits` those of them that it makes only once. */
+  readonly takes: readonly [count: number, of: 'steps' | 'commits' | 'others']
+  /** The kinds of faults that it has besides crashes. */
+  readonly kinds?: readonly SearchKind[]
+  draw(terms: StageTerms): WrittenFault[]
+}
+
+/** Gives each fault its point, after the end of the one before. A node is at a point of its `run` only once it has a new block. */
+const atPoints = ({ points, group, choose }: StageTerms, faults: readonly WrittenFault[]): WrittenFault[] =>
+  faults.map((fault, index) => ({
+    ...fault,
+    when: {
+      ...(index > 0 && { after: faults[index - 1]!.name }),
+      ...failpointOf(points[index]!, group, choose.space.testnet),
+    },
+  }))
+
+const crashesFor = ({ points, mayLosePower }: StageTerms): WrittenFault[] =>
+  points.map((point, index) => ({ ...crashFor(point, mayLosePower, index + 1), duration: BRIEFLY_DOWN }))
+
+/** Returns the form in which the first node at each point crashes, or has the `silence`, while the situation lasts. */
+const during = (situation: Situation, count: number, silence?: (typeof series)['pauses' | 'cuts']): CrashForm => ({
+  takes: [count, 'steps'],
+  kinds: [situation.kind, silence?.kind ?? 'kill'],
+  draw(terms) {
+    const { points, choose } = terms
+    const { running, faultsFor } = drawSituation(situation, choose)
+    const group = terms.group.filter(node => running.some(({ name }) => name === node))
+    const faults = silence
+      ? points.map((_, index) => ({
+          name: `${nameOfKind(silence.kind)}-${index + 1}`,
+          duration: tenthsText(choose.blocks(silence.lasts)),
+          ...silence.action(),
+        }))
+      : crashesFor(terms)
+    // The first hit comes while the nodes recover from the fault before. The second comes at a new height, mostly to its proposer.
+    const repeat = { times: 2, every: tenthsText(choose.blocks(POINT_BLOCKS)) }
+    const hits = atPoints(
+      { ...terms, group },
+      faults.map(fault => ({ ...fault, repeat, select: { pick: 'event-node' } })),
+    )
+    return group.length > 0 ? [...faultsFor(choose.blocks(POINT_BLOCKS * repeat.times * points.length)), ...hits] : []
+  },
+})
+
+/** One node crashes, and the others go on. */
+const alone: CrashForm = {
+  takes: [1, 'others'],
+  draw: ({ points, group, mayLosePower, choose }) =>
+    crashAt(points[0]!, choose.chance.pick(group), mayLosePower, choose.space.testnet),
+}
+
+/** With all nodes down, no peer has a later step that could repair this one. */
+const together: CrashForm = { takes: [3, 'commits'], draw: terms => atPoints(terms, crashesFor(terms)) }
+
+/** One node stores a block and stays away. The others crash before they store it, and must not decide on another. */
+const ahead: CrashForm = {
+  takes: [1, 'commits'],
+  draw({ points: [point], group, mayLosePower, choose }) {
+    const node = choose.chance.pick(group)
+    const others = choose.present.flatMap(({ name }) => (name === node ? [] : name))
+    const when = failpointOf(
+      point!,
+      group.filter(name => name !== node),
+      choose.space.testnet,
+    )
+    const away = { duration: tenthsText(choose.blocks(AHEAD_BLOCKS)), select: { names: [node] }, kill: {} }
+    return [
+      {
+        ...crashFor(point!, mayLosePower, 1),
+        when,
+        duration: tenthsText(3 * HEAD_START_MS),
+        select: { names: others },
+      },
+      { name: 'kill-2', when: { ...when, delay: tenthsText(HEAD_START_MS) }, ...away },
+    ]
+  },
+}
+
+/** Runs take turns. The points of a running node come first, because they decide what it has promised to its peers. */
+const RUNS: readonly Record<'stages' | 'closing', readonly CrashForm[]>[] = [
+  { stages: [ahead, together, ahead, alone, alone, ahead], closing: [during(situations.lastingBareQuorum, 14)] },
+  {
+    stages: [
+      during(situations.unevenLinks, 2, series.cuts),
+      during(situations.unevenLinks, 2),
+      during(situations.unevenLinks, 2, series.pauses),
+      during(situations.bareQuorum, 3),
+    ].flatMap(form => [alone, alone, alone, form]),
+    closing: [],
+  },
+]
+/** A form that is refused so often does not suit the testnet, and one node crashes alone. */
+const FORM_ATTEMPTS = 3
+
+interface RunTerms {
+  /** The number of the run, and that of the earlier ones with crash points. */
+  readonly run: number
+  readonly turn: number
+  readonly unfinished: readonly number[]
+  readonly kinds: readonly SearchKind[]
+  readonly chance: Chance
+}
+
+/** Returns the stages of a run. They take the points that wait before the others, and the first occurrence of a call before a later one. */
+export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, kinds, chance }: RunTerms) {
+  const waiting = shuffled(waitingPoints(all, unfinished, run), chance.rng).sort((a, b) => a.occurrence - b.occurrence)
+  const order = [...new Set([...waiting, ...shuffled(all, chance.rng)])]
+  const steps = order.filter(({ during, isRare }) => during === 'run' && !isRare)
+  const once = steps.filter(
+    ({ file, call }) => !steps.some(it => it.file === file && it.call === call && it.occurrence > 1),
+  )
+  const pools = {
+    steps,
+    commits: once.length > 0 ? once : [...steps],
+    others: order.filter(point => !steps.includes(point)),
+  }
+  const mayLosePower = kinds.includes('powerLoss')
+  const stageOf = (form: CrashForm): StageDraw | [] => {
+    const [count, from] = form.takes
+    const pool = pools[from].length > 0 ? pools[from] : form === alone ? steps : []
+    if (pool.length === 0 || form.kinds?.some(kind => !kinds.includes(kind))) return []
+    const own = pool.filter(({ group }) => group === pool[0]!.group)
+    // A point that comes again may find the node at another step of a round.
+    const points = Array.from({ length: count }, (_, index) => own[index % own.length]!)
+    for (const point of points) pool.push(...pool.splice(pool.indexOf(point), 1))
+    return (choose, attempt) => {
+      // A variation may have split the group, or left it out.
+      const group = choose.present.filter(({ group }) => group === points[0]!.group).map(({ name }) => name)
+      return group.length > 0
+        ? (attempt < FORM_ATTEMPTS ? form : alone).draw({ points, group, mayLosePower, choose })
+        : []
+    }
+  }
+  const { stages, closing } = RUNS[turn % RUNS.length]!
+  return { closing: closing.flatMap(stageOf), stages: stages.flatMap(stageOf) }
+}
