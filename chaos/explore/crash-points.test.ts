@@ -36,15 +36,17 @@ function pointsAfter(points: CrashPoint[], ...changes: RecordChange[]): CrashPoi
 
 test('a call is a point for each time that it comes in a block or a start, unless it came only once', () => {
   const calls: CountedCall[] = [
-    { ...wal, count: 60, visits: 2 },
+    { ...wal, count: 100, visits: 2 },
     { during: 'start', call: 'rename', file: 'CURRENT', count: 3, visits: 3 },
     { during: 'start', call: 'write', file: 'genesis', count: 9, visits: 1 },
+    { ...wal, file: 'tables/*', count: 2, visits: 2 },
   ]
   const counted: RecordChange = run => void Object.assign(run, { diskCalls: [{ node: 'a', calls }] })
   expect(pointsAfter(pointsAfter([], counted), counted).map(crashPointText)).toEqual([
     'miner before sync of wal',
     'miner before sync number 2 of wal',
     'miner before rename of CURRENT during its start',
+    'miner before sync of tables/*[0-9]*',
   ])
 })
 
@@ -85,4 +87,22 @@ test('one run learns the points, and the search passes only when each is survive
   state.crashPoints[1]!.outcome = 'survived'
   expect(report()).toMatchObject({ result: 'passed', reason: '2 of 2 crash points survived' })
   expect(plan.runs).toBe(state.next)
+})
+
+test('a group that has shown no point is tried again, and prevents a pass', () => {
+  const groups = [...cometbft(4).groups, { name: 'full', role: 'full' }]
+  const { plan, state, goals } = searchOf({ ...cometbft(4), groups }, { crashPoints: true })
+  state.crashPoints = [pointOf({ outcome: 'survived' })]
+  state.runs.passed = 2
+  expect(new Set(plan.draw(1)!.faults.flatMap(({ targets }) => targets))).toEqual(new Set(['full-0']))
+  expect(reportOf(state, { testnet: 'net', goals, cutShort: undefined, placeOf: () => expect.fail() })).toMatchObject({
+    result: 'inconclusive',
+    reason: expect.stringMatching(/^no run has shown a crash point of full;/),
+  })
+})
+
+test('a client that is slow to start gets that time to reach its point', () => {
+  const { plan, state } = searchOf(cometbft(4), { crashPoints: true })
+  state.crashPoints = [pointOf({ during: 'start', startMs: 30_000 })]
+  expect(plan.draw(1)!.faults[1]!.fault.when!.withinMs).toBeGreaterThan(30_000)
 })

@@ -5,11 +5,11 @@ import { type CountedCall, failpointText } from '../../api/failpoints.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { tenthsText } from '../faults/choices.ts'
 import type { RunHistory } from '../history/history.ts'
-import { heightAt } from '../history/rounds.ts'
+import { timelinesOf } from '../history/timeline.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { endsProcess } from '../model/traits.ts'
-import { holdsNode } from '../model/triggers.ts'
+import { holdsNode, isSynced } from '../model/triggers.ts'
 import { effectsOf } from '../verdict/effects.ts'
 import type { CheckedCandidate, WrittenFault } from './candidate.ts'
 
@@ -18,6 +18,8 @@ export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'
   readonly occurrence: number
   /** A running node makes the call for only a few of its blocks, as in a compaction. */
   readonly isRare?: true
+  /** The longest time from a start of the client to its first answer, in the run that showed the point. */
+  readonly startMs?: number
   /** It has `survived` once a run with a crash at it has passed. It has `failed` once a run has failed that hit no other point and no other node. */
   outcome?: 'survived' | 'failed'
   /** The runs in which it was awaited in vain, and those that were inconclusive. */
@@ -29,7 +31,7 @@ export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'
   run?: number
 }
 
-const MAX_CRASH_POINTS = 512
+export const MAX_CRASH_POINTS = 512
 /** A call that was made in only one start, say, may belong to the first one, or to a file with a random name. */
 const LEAST_VISITS = 2
 /** A file may be written several times for one block, as with a header and a body. */
@@ -37,11 +39,12 @@ const MAX_OCCURRENCES = 3
 export const MAX_TRIES = 2
 /** A node that was down for so many block intervals has to catch up. */
 const BEHIND_BLOCKS = 5
-/** The call must come within so many block intervals, or this time. */
+/** The call must come within so many block intervals, or this time, once the client has started. */
 const AWAITED = { blocks: 10, ms: 10_000 }
 /** The failpoint is armed meanwhile. */
 const LEAD = '0.3s'
 const DOWN_MS = 500
+/** A call, or a further occurrence of one, is no step of a block if it comes for fewer of them. */
 const RARE_BELOW_SHARE = 1 / 8
 
 const keyOf = ({ group, during, call, file, occurrence = 1 }: Partial<Record<keyof CrashPoint, unknown>>): string =>
@@ -75,8 +78,8 @@ export const crashFor = ({ call }: CrashPoint, mayLosePower: boolean, number: nu
 
 /** Returns the `when` that holds the first of these nodes at the point. */
 export function failpointOf(point: CrashPoint, names: string[], { blockIntervalMs }: TestnetFacts, laterMs = 0) {
-  const { during, call, file, occurrence } = point
-  const within = tenthsText(laterMs + Math.max(AWAITED.ms, AWAITED.blocks * blockIntervalMs))
+  const { during, call, file, occurrence, startMs = 0 } = point
+  const within = tenthsText(laterMs + 2 * startMs + Math.max(AWAITED.ms, AWAITED.blocks * blockIntervalMs))
   return { event: 'disk', call, file, ...(occurrence > 1 && { occurrence }), during, nodes: { names }, within } as const
 }
 
@@ -106,25 +109,42 @@ export function reservePoints(points: readonly CrashPoint[], { faults, testnet }
   for (const point of faults.flatMap(fault => pointOf(points, fault, testnet) ?? [])) point.run = run
 }
 
+/** Returns the points in the calls that a node has made during a run. */
+function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall[]): CrashPoint[] {
+  const { group } = history.record.testnet.nodes.find(({ name }) => name === node)!
+  // The node may have been down, and the chain may be older than the run.
+  const followed = history.events('block').flatMap(it => (it.node === node && !isSynced(it.event) ? it.event.hash : []))
+  const blocks = Math.max(1, new Set(followed).size)
+  const restarts = timelinesOf(history).get(node)?.processes.slice(1) ?? []
+  const startMs = Math.max(0, ...restarts.map(({ startedAt, answers }) => (answers[0]?.at ?? startedAt) - startedAt))
+  return calls.flatMap(({ count, visits, during, call, file }) => {
+    if (visits < LEAST_VISITS) return []
+    const times = during === 'run' ? Math.ceil(count / blocks - RARE_BELOW_SHARE) : Math.floor(count / visits)
+    // A name that is only a number must not match the other files of its folder.
+    const point = { group, during, call, file: file.replace(/(?<=^|\/)\*$/, '*[0-9]*'), startMs, misses: 0, doubts: 0 }
+    if (times < 1) return { ...point, occurrence: 1, isRare: true }
+    return Array.from(
+      { length: Math.min(times, MAX_OCCURRENCES) },
+      (_, index): CrashPoint => ({ ...point, occurrence: index + 1 }),
+    )
+  })
+}
+
+/** Returns those of the groups that have shown no point. */
+export const groupsWithoutPoints = (groups: readonly string[], points: readonly CrashPoint[] = []): string[] =>
+  groups.filter(name => points.every(({ group }) => group !== name))
+
 /** Adds the points that a run has shown, and notes how those went at which it crashed a node. */
 export function noteCrashPoints(points: CrashPoint[], history: RunHistory, verdict: Verdict): void {
-  const { record, compiled, rounds } = history
-  const groupOf = (node: string | undefined) => record.testnet.nodes.find(({ name }) => name === node)?.group
+  const { record, compiled } = history
   const known = new Set(points.map(keyOf))
-  const blocks = Math.max(1, heightAt(rounds, Infinity))
-  for (const { node, calls } of record.diskCalls ?? [])
-    for (const { count, visits, ...call } of calls.filter(({ visits }) => visits >= LEAST_VISITS)) {
-      const times = call.during === 'run' ? Math.ceil(count / blocks) : Math.floor(count / visits)
-      const isRare = call.during === 'run' && count / blocks < RARE_BELOW_SHARE
-      for (let occurrence = 1; occurrence <= Math.min(times, MAX_OCCURRENCES); occurrence++) {
-        const point = { ...call, group: groupOf(node)!, occurrence, ...(isRare && { isRare }), misses: 0, doubts: 0 }
-        if (!known.has(keyOf(point)) && points.length < MAX_CRASH_POINTS) points.push(point)
-      }
-    }
+  const shown = (record.diskCalls ?? []).flatMap(({ node, calls }) => pointsIn(history, node, calls))
+  points.push(...shown.filter(point => !known.has(keyOf(point))).slice(0, MAX_CRASH_POINTS - points.length))
   const tried = (record.starts ?? []).flatMap(({ fault: name, cause, failure }) => {
     const point = pointOf(points, compiled.get(name)!, record.testnet)
-    // One that waited for another fault may never have been armed.
-    if (!point || !(cause || failure)) return []
+    // After another fault, the failpoint may never have been armed, or the nodes may have needed its time to recover.
+    const isMissed = failure && !compiled.get(name)!.fault.when!.after
+    if (!point || !(cause || isMissed)) return []
     const isHit = effectsOf(history).some(({ window, holds }) => holds && window.record.fault === name)
     return { point, isHit, hasCome: cause !== undefined }
   })
@@ -137,6 +157,7 @@ export function noteCrashPoints(points: CrashPoint[], history: RunHistory, verdi
   const isPassed = verdict.findings.every(({ id, passed }) => passed || id === 'effect')
   for (const { point, isHit, hasCome } of tried)
     if (!hasCome) point.misses++
-    else if (isHit && isPassed) point.outcome ??= 'survived'
+    // Only a run of its own clears a suspect.
+    else if (isHit && isPassed && (isAlone || !point.isSuspect)) point.outcome ??= 'survived'
     else if (!isHit || verdict.result !== 'failed') point.doubts++
 }

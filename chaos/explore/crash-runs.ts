@@ -80,7 +80,7 @@ const alone: CrashForm = {
 }
 
 /** With all nodes down, no peer has a later step that could repair this one. */
-const together: CrashForm = { takes: [3, 'commits'], draw: terms => atPoints(terms, crashesFor(terms)) }
+const together: CrashForm = { takes: [1, 'commits'], draw: terms => atPoints(terms, crashesFor(terms)) }
 
 /** One node stores a block and stays away. The others crash before they store it, and must not decide on another. */
 const ahead: CrashForm = {
@@ -108,7 +108,10 @@ const ahead: CrashForm = {
 
 /** Runs take turns. The points of a running node come first, because they decide what it has promised to its peers. */
 const RUNS: readonly Record<'stages' | 'closing', readonly CrashForm[]>[] = [
-  { stages: [ahead, together, ahead, alone, alone, ahead], closing: [during(situations.lastingBareQuorum, 14)] },
+  {
+    stages: [ahead, ahead, together, together, alone, alone, ahead],
+    closing: [during(situations.lastingBareQuorum, 14)],
+  },
   {
     stages: [
       during(situations.unevenLinks, 2, series.cuts),

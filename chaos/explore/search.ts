@@ -150,7 +150,9 @@ async function tryDrawn(
   const { candidate, verdict, record, tookMs } = run
   state.drawnMs += tookMs
   if (drawn.isReduced) state.reducedRuns++
-  const isWhole = stagesIn(candidate).length === stagesIn(drawn.candidate).length
+  // When an awaited event does not come, the faults behind it in its stage do not begin.
+  const hasMostFaults = 2 * (record?.windows.length ?? 0) >= drawn.faults.length
+  const isWhole = hasMostFaults && stagesIn(candidate).length === stagesIn(drawn.candidate).length
   countRun(state, verdict, record ? noteTried(state, record, verdict) : 0, isWhole ? drawn.theme : undefined)
   if (verdict.result === 'passed' && !hasPassedOn(state, candidate.testnet))
     state.passedOn = [...state.passedOn, candidate.testnet].slice(-MAX_PASSED_TESTNETS)

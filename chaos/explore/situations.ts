@@ -32,7 +32,11 @@ export const situations = {
   /** A height takes several rounds, until the timeouts have grown. */
   slowLinks: { kind: 'latency', action: unevenDelay(1.4, 1.8), nodes: choose => choose.nodes('all') },
   /** No side has the quorum, so a validator returns to the very height at which it has signed. */
-  noQuorum: { kind: 'partition', action: () => isolation, nodes: choose => choose.nodes('half') },
+  noQuorum: {
+    kind: 'partition',
+    action: () => ({ partition: { shape: 'isolate', each: 'alone' } }),
+    nodes: choose => choose.nodes('blocking'),
+  },
   /** Each block needs every vote, and the rounds of the absent proposers fail. */
   bareQuorum: { kind: 'pause', action: () => ({ pause: {} }), nodes: choose => choose.unneeded(), stops: 'meanwhile' },
   /** The same, but no validator returns that could end a halt. Only the last stage of a run can have it. */

@@ -15,7 +15,7 @@ import { listed } from '../../foundation/listed.ts'
 import { acceptedClause, gapSentence } from '../verdict/gaps.ts'
 import { knownClause } from '../verdict/known-bugs.ts'
 import type { WrittenFault } from './candidate.ts'
-import { type CrashPoint, crashPointText, MAX_TRIES } from './crash-points.ts'
+import { type CrashPoint, crashPointText, groupsWithoutPoints, MAX_CRASH_POINTS, MAX_TRIES } from './crash-points.ts'
 import { type Confirmed, distinctFinds, type SearchState, type UnconfirmedFailure } from './state.ts'
 
 const LISTED_REASONS = 3
@@ -68,8 +68,8 @@ export interface SearchGoals {
   readonly leastFaults: number
   /** A pass needs a run of each. */
   readonly themes?: readonly ThemeName[]
-  /** With true, a pass needs every crash point. */
-  readonly everyCrashPoint?: boolean | undefined
+  /** A pass needs crash points of each of these groups, and all must be survived. */
+  readonly crashedGroups?: readonly string[]
 }
 
 interface Circumstances {
@@ -132,9 +132,22 @@ function crashPointsOf(state: SearchState) {
   return { known: reachable(state).length, survived: survived.length, failed: failed.map(crashPointText) }
 }
 
+/** Returns why the crash points of these groups are not all survived; undefined when they are. `survived`: the sentence that counts them. */
+function whyNotAllPoints(state: SearchState, groups: readonly string[], survived: string): string | undefined {
+  const [{ crashPoints = [] }, points] = [state, crashPointsOf(state)]
+  const unknown = groupsWithoutPoints(groups, reachable(state))
+  if (crashPoints.length >= MAX_CRASH_POINTS)
+    return `${survived}, but a search keeps only ${MAX_CRASH_POINTS}; use a testnet with fewer groups`
+  if (unknown.length > 0)
+    return `no run has shown a crash point of ${listed(unknown)}; the clients must write, sync or rename files in their data folders`
+  if (points.survived < points.known)
+    return `${survived}, and the others are not tested; \`--resume\` continues the search`
+  return crashPoints.length > 2 * points.known ? survived : undefined
+}
+
 function conclude(
   state: SearchState,
-  { leastFaults, everyCrashPoint, kinds, themes = [] }: SearchGoals,
+  { leastFaults, crashedGroups, kinds, themes = [] }: SearchGoals,
   unconfirmed: number,
   cutShort: string | undefined,
 ): Pick<SearchReport, 'result' | 'reason'> {
@@ -157,7 +170,7 @@ function conclude(
   const effective = faultsTried(tried)
   const unreached = (state.crashPoints?.length ?? 0) - points.known
   const survived = `${survivedText(points)}${unreached > 0 ? `, and ${unreached} more did not come when awaited` : ''}`
-  const nothing = everyCrashPoint ? survived : `nothing found with ${plural(effective, 'fault')} in ${runs}`
+  const nothing = crashedGroups ? survived : `nothing found with ${plural(effective, 'fault')} in ${runs}`
   if (finds.length > 0)
     return {
       result: 'failed',
@@ -173,13 +186,7 @@ function conclude(
     (passed + failed + inconclusive === 0 && 'no run ended in time') ||
     (open && `${nothing}, but ${gapSentence(open)}`) ||
     (inconclusive > passed && `${inconclusive} of ${runs} were inconclusive`) ||
-    (everyCrashPoint &&
-      points.known === 0 &&
-      'no run has shown a crash point; the clients must write, sync or rename files in their data folders') ||
-    (everyCrashPoint &&
-      points.survived < points.known &&
-      `${nothing}, and the others are not tested; \`--resume\` continues the search`) ||
-    (everyCrashPoint && unreached > points.known && nothing) ||
+    (crashedGroups && whyNotAllPoints(state, crashedGroups, survived)) ||
     (lack && `${nothing}, and a pass needs ${lack}; \`--resume\` continues the search`)
   return why
     ? { result: 'inconclusive', reason: why }

@@ -237,7 +237,7 @@ export class ClientLife {
     this.host.setPhase('start')
     await this.#client.start()
     if (signal.aborted) return
-    void hold.then(() => this.#followCatchUp())
+    void hold.then(() => this.#setPhaseUntilNewBlock('catch-up'))
     log.info('client started', launchFields({ ...config, dataDir: this.#client.home }))
     void forwardLoopback(config, this.#parts.node, signal)
     const { trusted } = this.#stateSync ?? {}
@@ -272,11 +272,11 @@ export class ClientLife {
     if (!signal.aborted) await this.#parts.node.askTracer('preparing 0')
   }
 
-  /** Tells the tracer that the client catches up from now on, until it has a block that is new. */
-  #followCatchUp(): void {
+  /** Tells the tracer that the client is in this phase, and that it runs once it has a block that is new. */
+  #setPhaseUntilNewBlock(phase: 'start' | 'catch-up'): void {
     const { signal } = this.#stopped
     if (signal.aborted) return
-    this.host.setPhase('catch-up')
+    this.host.setPhase(phase)
     const unsubscribe = this.#events.subscribe(({ event }) => {
       if (event.kind !== 'block' || event.from.startsWith('sync:')) return
       unsubscribe()
@@ -293,7 +293,7 @@ export class ClientLife {
     return this.#client.restart(({ at: _, ...exit }) => {
       // A kill at a failpoint may have cut the shutdown short, and the next start uses the same events.
       if (this.#parts.node.gone?.aborted) return
-      this.host.setPhase('run')
+      this.#setPhaseUntilNewBlock('start')
       this.#events.emit({ kind: 'exit', ...exit })
     })
   }

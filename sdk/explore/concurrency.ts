@@ -6,7 +6,7 @@ const NODES_PER_CORE = 6
 /** The runner and the supervisor of a testnet take about as much CPU time as so many nodes. */
 const OVERHEAD_NODES = 1
 /** The rest is for the moments at which testnets start. */
-const BUSY_SHARE = 0.8
+const BUSY_SHARE = 0.85
 const MAX_JOBS_PER_CORE = 4
 /** The time between two changes of the number, so that testnets do not start together. */
 const ADJUST_MS = 4_000
@@ -96,8 +96,8 @@ export class Concurrency {
     // Other programs count as busy time too, so only an overloaded run leads below the usual number.
     const fitting = Math.max(this.#usual, Math.round((BUSY_SHARE * this.#cores) / coresPerRun) || 0)
     const step = Math.sign(Math.min(fitting, this.#cores * MAX_JOBS_PER_CORE, this.#tooMany - 1) - this.#jobs)
-    // A number that is not in use has not been tested.
-    const hasRoom = this.#runs >= this.jobs && reading.freeBytes >= 2 * this.#nodes * NODE_BYTES
+    // A number that is not in use has not been tested. With more runs than that, the next one has started already.
+    const hasRoom = this.#runs === this.jobs && reading.freeBytes >= 2 * this.#nodes * NODE_BYTES
     if (step < 0 || hasRoom) this.#jobs += step
   }
 

@@ -1,6 +1,12 @@
 // `trellis explore --crash-points`: one run learns the crash points of the clients, and the others crash a node at each.
 import { inStages, type WrittenFault } from '../../chaos/explore/candidate.ts'
-import { crashAt, learningStages, reservePoints, waitingPoints } from '../../chaos/explore/crash-points.ts'
+import {
+  crashAt,
+  groupsWithoutPoints,
+  learningStages,
+  reservePoints,
+  waitingPoints,
+} from '../../chaos/explore/crash-points.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
@@ -17,17 +23,22 @@ interface CrashTerms extends Pick<SearchPlan, 'finds'> {
   runWith(faults: WrittenFault[]): Exclude<ReturnType<SearchPlan['draw']>, undefined> | string
 }
 
-export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runWith, finds }: CrashTerms): SearchPlan {
-  const groups = Map.groupBy(
-    testnet.nodes.filter(({ joins }) => !joins),
+/** Returns the nodes that run from the start, by their group. */
+export const crashedGroupsOf = ({ nodes }: TestnetFacts) =>
+  Map.groupBy(
+    nodes.filter(({ joins }) => !joins),
     ({ group }) => group,
   )
+
+export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runWith, finds }: CrashTerms): SearchPlan {
+  const groups = crashedGroupsOf(testnet)
   const nodeOf = (group: string): string => groups.get(group)![0]!.name
-  const waiting = (number?: number) => waitingPoints(state.crashPoints!, state.unfinished, number)
-  const isLearning = (): boolean => !state.crashPoints?.length
+  const waiting = (number?: number) => waitingPoints(state.crashPoints ?? [], state.unfinished, number)
+  const unknown = (): string[] => groupsWithoutPoints([...groups.keys()], state.crashPoints)
+  const isLearning = (number: number): boolean => number < MAX_LEARNING_RUNS && unknown().length > 0
 
   function stagesOf(number: number): WrittenFault[][] {
-    if (isLearning()) return learningStages([...groups.keys()].map(nodeOf), testnet)
+    if (isLearning(number)) return learningStages(unknown().map(nodeOf), testnet)
     const suspect = waiting(number).find(({ isSuspect }) => isSuspect)
     const points = suspect ? [suspect] : waiting(number).slice(0, POINTS_IN_RUN)
     const stages = points.map(point => crashAt(point, nodeOf(point.group), mayLosePower, testnet))
@@ -42,9 +53,7 @@ export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runW
     furtherShare: 0,
     /** There is one more run for as long as there is something for it to do. */
     get runs() {
-      const hasWork = isLearning()
-        ? state.unfinished.length === 0 && state.next < MAX_LEARNING_RUNS
-        : waiting().length > 0
+      const hasWork = isLearning(state.next) ? state.unfinished.length === 0 : waiting().length > 0
       return state.next + Number(hasWork)
     },
     draw(number) {

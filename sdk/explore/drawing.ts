@@ -31,7 +31,7 @@ import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 import { expandWritten, planCandidate, whyNotExpectedToPass, withPromisedLimits } from './check.ts'
-import { crashPointPlan } from './crash-points.ts'
+import { crashedGroupsOf, crashPointPlan } from './crash-points.ts'
 import { readLimits } from './limits.ts'
 import type { SearchRequest } from './run-search.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
@@ -57,6 +57,8 @@ const START_AND_END_BLOCKS = 15
 const START_AND_END_MS = 15_000
 /** A run is planned for this share of the time that is left. With more, a busy machine would cost it its closing stages. */
 const PLANNED_SHARE = 0.85
+/** A run stands for its theme if it has room for its closing stages, and for this share of the others. */
+const WHOLE_SHARE = 2 / 3
 /** A bug that 6 in 100 different faults show stays hidden in fewer than 1 in 20 searches with so many. */
 const LEAST_FAULTS = 50
 
@@ -168,11 +170,10 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       for (const position of new Set([0, ...[...all.keys()].slice(stages.length), ...all.keys()])) {
         const stage = drawStage(position)
         if (stage && kept.size > 0 && !hasRoom([...kept.values(), stage])) {
-          // With less than half of its stages, a run does not stand for its theme.
-          if (2 * kept.size < all.length) theme = undefined
-          break
-        }
-        if (stage) kept.set(position, stage)
+          const isClosing = position >= stages.length
+          if (isClosing || position < WHOLE_SHARE * stages.length) theme = undefined
+          if (!isClosing) break
+        } else if (stage) kept.set(position, stage)
       }
       const drawn = [...kept].sort(([a], [b]) => a - b).map(([, stage]) => stage)
       const checkAll = (some: readonly CheckedCandidate[]) => check(candidateOf(variant, faultsOf(some)))
@@ -240,7 +241,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     },
     check,
     goals: settings.crashPoints
-      ? { states: [], kinds: [], leastFaults: 0, everyCrashPoint: true }
+      ? { states: [], kinds: [], leastFaults: 0, crashedGroups: [...crashedGroupsOf(spaceOf(written)!.testnet).keys()] }
       : {
           states: possibleStates(spaceOf(written)!.testnet),
           kinds,
