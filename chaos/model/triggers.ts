@@ -105,6 +105,8 @@ export function whyNeverBegins(fault: ExperimentFault, testnet: TestnetFacts): s
   if (when?.event) {
     const watched = watchedNodes(fault, testnet.nodes)
     if (watched.length === 0) return 'no node matches both `when.nodes` and `select`: remove some of their criteria'
+    if (when.during === 'stop' && watched.length > 1)
+      return '`during: stop` shuts down every node at which it waits, also one that the fault then misses: name one node in `when.nodes`'
     const why = eventTypes[when.event].whyNever?.(testnet, watched)
     if (why) return `the event \`${when.event}\` never comes, because ${why}: wait for something else`
   }

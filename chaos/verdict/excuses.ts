@@ -1,6 +1,7 @@
 // Decides which failures are not the client's, because Trellis, Kubernetes or a person may have caused them. Each
 // excuse reaches only some nodes, some time and some kinds of failure (ADR 99).
 
+import { shutdownOf } from '../../api/node-exit.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Doubt } from '../../api/verdict.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -19,6 +20,7 @@ import { isLasting } from '../model/link-rules.ts'
 import { isSafeWith } from '../model/quorum.ts'
 import { actsByCommands } from '../model/testnet-facts.ts'
 import { losesData } from '../model/traits.ts'
+import { watchedNodes } from '../model/triggers.ts'
 import { effectsOf } from './effects.ts'
 import { followsAgainAt, holdsQuorum } from './health.ts'
 
@@ -50,6 +52,7 @@ const listExcuses = oncePerHistory((history): Excuse[] => [
   ...recordedExcuses(history),
   ...unknownCommands(history),
   ...endedWrappers(history),
+  ...failpointRestarts(history),
   ...missingServices(history),
 ])
 
@@ -123,6 +126,30 @@ function unprovenHeal({ blocks, lastRoundAt, stopped }: RunHistory, { compiled, 
   return sides
     .flat()
     .map(node => ({ node, from: to, to: Infinity, harm: 'disturbance', doubt: 'failed-command', text }))
+}
+
+/** Returns the restarts that Trellis made for a failpoint in a shutdown, where the fault then did not hit that node. No window shows them. */
+function failpointRestarts(history: RunHistory): Excuse[] {
+  const { starts = [], exits = [], windows, testnet, timeLapse } = history.record
+  return starts.flatMap(({ fault: name }) => {
+    const fault = history.compiled.get(name)?.fault
+    if (fault?.when?.during !== 'stop') return []
+    const hit = windows.find(window => window.fault === name)?.targets ?? []
+    const missed = watchedNodes(fault, testnet.nodes).flatMap(node => (hit.includes(node.name) ? [] : node.name))
+    return exits
+      .filter(({ node, askedBy }) => askedBy === 'trellis' && missed.includes(node))
+      .map((exit): Excuse => {
+        const { node } = exit
+        const time = { from: shutdownOf(exit, timeLapse).from, to: followsAgainAt(history, node, exit.at) }
+        return {
+          node,
+          ...time,
+          harm: 'disturbance',
+          doubt: 'interrupted',
+          text: `Trellis restarted ${node} for the failpoint of ${name}`,
+        }
+      })
+  })
 }
 
 /** Returns the ends of wrappers whose client may have run on, so that the next one finds its ports and data taken. */
