@@ -24,7 +24,10 @@ const lettersIn = (text: string): string => text.toLowerCase().replace(/[^a-z\d]
 
 /** Returns the end of the sentence of a failure that followed a power loss of real processes; otherwise it is empty. */
 export function powerLossClause({ windows }: RunHistory, { at = Infinity, nodes = [], value }: Finding): string {
+  // All rules held again after each earlier stage.
+  const stage = windows.findLast(({ record }) => record.plannedStart <= at)?.compiled.fault.stage?.number
   const earlier = windows
+    .filter(({ compiled }) => compiled.fault.stage?.number === stage)
     .flatMap(({ record }) => record.hits ?? [])
     .filter(hit => hit.lost?.folders && hit.at <= at)
     .sort((one, other) => other.at - one.at)
