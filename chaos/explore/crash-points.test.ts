@@ -106,3 +106,24 @@ test('a client that is slow to start gets that time to reach its point', () => {
   state.crashPoints = [pointOf({ during: 'start', startMs: 30_000 })]
   expect(plan.draw(1)!.faults[1]!.fault.when!.withinMs).toBeGreaterThan(30_000)
 })
+
+test.each([
+  ['run', 'failed'],
+  ['stop', 'inconclusive'],
+] as const)('a node stays silent after a missed point of its %s, and the run is %s', (during, result) => {
+  const run = runWith(crashed(), silent(30_000, Infinity, ['c']), run => {
+    const [first] = run.experiment.faults
+    const when = { ...first!.when!, during, nodes: { names: ['c'] } }
+    run.experiment = { ...run.experiment, faults: [first!, { ...first!, name: 'missed', when }] }
+    run.starts!.push({ fault: 'missed', failure: 'c never reached the failpoint' })
+    run.exits = [{ node: 'c', at: 30_000, code: 0, reason: 'exited with code 0', askedBy: 'trellis' }]
+  })
+  const verdict = judge(run)
+  expect(verdict.result, verdict.reason).toBe(result)
+})
+
+test('a failpoint in a shutdown may wait at only one node', () => {
+  const { check, candidateWith } = searchOf(cometbft(4))
+  const when = { event: 'disk', ...wal, during: 'stop' } as const
+  expect(check(candidateWith([{ when, duration: '1s', kill: {} }]))).toMatch(/name one node in `when.nodes`/)
+})

@@ -18,6 +18,8 @@ export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'
   readonly occurrence: number
   /** A running node makes the call for only a few of its blocks, as in a compaction. */
   readonly isRare?: true
+  /** The nodes of the group do not vote, so no quorum needs them. */
+  readonly isOfFollower?: true
   /** The longest time from a start of the client to its first answer, in the run that showed the point. */
   readonly startMs?: number
   /** It has `survived` once a run with a crash at it has passed. It has `failed` once a run has failed that hit no other point and no other node. */
@@ -111,7 +113,7 @@ export function reservePoints(points: readonly CrashPoint[], { faults, testnet }
 
 /** Returns the points in the calls that a node has made during a run. */
 function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall[]): CrashPoint[] {
-  const { group } = history.record.testnet.nodes.find(({ name }) => name === node)!
+  const { group, weight } = history.record.testnet.nodes.find(({ name }) => name === node)!
   // The node may have been down, and the chain may be older than the run.
   const followed = history.events('block').flatMap(it => (it.node === node && !isSynced(it.event) ? it.event.hash : []))
   const blocks = Math.max(1, new Set(followed).size)
@@ -121,7 +123,16 @@ function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall
     if (visits < LEAST_VISITS) return []
     const times = during === 'run' ? Math.ceil(count / blocks - RARE_BELOW_SHARE) : Math.floor(count / visits)
     // A name that is only a number must not match the other files of its folder.
-    const point = { group, during, call, file: file.replace(/(?<=^|\/)\*$/, '*[0-9]*'), startMs, misses: 0, doubts: 0 }
+    const point = {
+      group,
+      during,
+      call,
+      file: file.replace(/(?<=^|\/)\*$/, '*[0-9]*'),
+      startMs,
+      misses: 0,
+      doubts: 0,
+      ...(weight === 0 && { isOfFollower: true as const }),
+    }
     if (times < 1) return { ...point, occurrence: 1, isRare: true }
     return Array.from(
       { length: Math.min(times, MAX_OCCURRENCES) },

@@ -27,7 +27,7 @@ interface StageTerms {
 }
 
 interface CrashForm {
-  /** `steps` are the calls of a running node for each block, and `commits` those of them that it makes only once. */
+  /** `steps` are the calls of a running validator for each block, and `commits` those of them that it makes only once. */
   readonly takes: readonly [count: number, of: 'steps' | 'commits' | 'others']
   /** The kinds of faults that it has besides crashes. */
   readonly kinds?: readonly SearchKind[]
@@ -138,7 +138,7 @@ interface RunTerms {
 export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, kinds, chance }: RunTerms) {
   const waiting = shuffled(waitingPoints(all, unfinished, run), chance.rng).sort((a, b) => a.occurrence - b.occurrence)
   const order = [...new Set([...waiting, ...shuffled(all, chance.rng)])]
-  const steps = order.filter(({ during, isRare }) => during === 'run' && !isRare)
+  const steps = order.filter(({ during, isRare, isOfFollower }) => during === 'run' && !isRare && !isOfFollower)
   const once = steps.filter(
     ({ file, call }) => !steps.some(it => it.file === file && it.call === call && it.occurrence > 1),
   )

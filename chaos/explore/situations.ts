@@ -4,7 +4,6 @@
 import type { SearchKind } from '../../api/search.ts'
 import { type FaultChoices, tenthsText, type WrittenAction } from '../faults/choices.ts'
 import { isolation } from '../faults/partition/partition.ts'
-import { drawPowerLoss } from '../faults/power-loss.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 
 /** The long fault of a stage. */
@@ -73,11 +72,19 @@ interface Series {
 const crash = { targets: 'each', lasts: 0.3, every: 4, times: 4 } as const
 const silence = { targets: 'each', lasts: 3, every: 4.5, times: 4 } as const
 
+/** Each has its plain form. A harsher one that fails without the situation would only end the run early. */
 export const series = {
   kills: { ...crash, kind: 'kill', action: () => ({ kill: {} }) },
-  powerLosses: { ...crash, kind: 'powerLoss', action: drawPowerLoss, times: 2 },
+  powerLosses: { ...crash, kind: 'powerLoss', action: () => ({ powerLoss: {} }), times: 2 },
   killOfAll: { ...crash, kind: 'kill', action: () => ({ kill: {} }), targets: 'all', every: 6, times: 1 },
-  powerLossOfAll: { ...crash, kind: 'powerLoss', action: drawPowerLoss, targets: 'all', every: 6, times: 1 },
+  powerLossOfAll: {
+    ...crash,
+    kind: 'powerLoss',
+    action: () => ({ powerLoss: {} }),
+    targets: 'all',
+    every: 6,
+    times: 1,
+  },
   pauses: { ...silence, kind: 'pause', action: () => ({ pause: {} }) },
   cuts: { ...silence, kind: 'partition', action: () => isolation },
   /** These outlast the connections, so the messages that were on their way are lost. */

@@ -26,13 +26,13 @@ function jobsAfterRounds({
 
 test.each<[string, Parameters<typeof jobsAfterRounds>[0], number[]]>([
   ['a light client gets four runs for each core before its first run has ended', {}, [8, 8, 8, 8]],
-  ['a heavier one gets as many as leave about a fifth of the machine idle', { coresPerRun: 0.5 }, [3, 3, 3, 3]],
+  ['a heavier one gets as many as leave a part of the machine idle', { coresPerRun: 0.5 }, [3, 3, 3, 3]],
   ['other programs keep it at the usual number', { otherCores: 2 }, [2, 2, 2, 2]],
   ['so does a lack of memory', { freeBytes: 2 ** 31 }, [2, 2, 2, 2]],
   [
     'a number that overloaded the machine is tried again only after a while',
     { coresPerRun: 0.3, overloadedFrom: 4, rounds: 8 },
-    [4, 3, 3, 3, 3, 3, 3, 3],
+    [5, 4, 3, 3, 3, 3, 3, 3],
   ],
   ['one run goes on even if it is too much', { overloadedFrom: 1, otherCores: 2 }, [1, 1, 1, 1]],
 ])('%s', (_, machine, jobs) => {

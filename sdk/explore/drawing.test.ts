@@ -104,6 +104,7 @@ describe('once a run has shown crash points', () => {
       { ...point, file: 'wal', occurrence: 2 },
       { ...point, file: 'blocks' },
       { ...point, file: 'table', isRare: true },
+      ...['a', 'b', 'c', 'd', 'e', 'f'].map(file => ({ ...point, file, group: 'full', isOfFollower: true }) as const),
     ]
     search.state.crashPoints = points
     return { ...search, points }

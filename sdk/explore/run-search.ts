@@ -94,7 +94,9 @@ async function searchInFolder(
   const concurrency = new Concurrency(runningNodes(request.testnet))
   /** Drawn runs that have healed. The testnet of the next run starts while one of them is observed, and is then ready. */
   const ending = new Set<object>()
-  const prepared = (): number => Number(ending.size > 0 && !settings.jobs && !request.testnet.spec.compose?.subnets)
+  const mayPrepare = !settings.jobs && !request.testnet.spec.compose?.subnets
+  // The first run shows the crash points only at its end, and the run that takes its place is for them.
+  const prepared = (): number => Number(mayPrepare && ending.size > 0 && state.crashPoints !== undefined)
   const jobs = (): number => (fixedJobs || concurrency.jobs) + prepared()
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
@@ -145,7 +147,7 @@ async function searchInFolder(
     if (leftMs() <= -OVERTIME_MS) ended.abort()
     concurrency.adjust(readMachine())
     limit.concurrency = jobs()
-    progress.update(progressText(state, leftMs()))
+    progress.update(progressText(state, request.goals, leftMs()))
     onTick()
   }
   const watch = (listener: () => void): void => {
@@ -225,7 +227,11 @@ async function withSavedChain(
 }
 
 /** `12 runs done, 80 faults, 1 find, 7m left | shrinking 1-end: 2 faults` */
-function progressText({ runs, furtherRuns, tried, finds, toConfirm }: SearchState, leftMs: number): string {
+function progressText(
+  { runs, furtherRuns, tried, finds, toConfirm, crashPoints = [] }: SearchState,
+  { crashedGroups }: SearchGoals,
+  leftMs: number,
+): string {
   const open = finds.filter(({ isRepeatable }) => isRepeatable !== false)
   const [large, unrated] = [open.find(({ isShrunk }) => !isShrunk), open.find(({ of }) => of < REPETITIONS)]
   const doing =
@@ -233,6 +239,7 @@ function progressText({ runs, furtherRuns, tried, finds, toConfirm }: SearchStat
     (large && `shrinking ${large.name}: ${plural(large.candidate.experiment.spec.faults.length, 'fault')}`) ||
     (unrated && `repeating ${unrated.name}: ${unrated.fails} of ${unrated.of} failed`)
   const done = runs.passed + runs.failed + runs.inconclusive + furtherRuns
-  const faults = plural(faultsTried(tried), 'fault')
-  return `${plural(done, 'run')} done, ${faults}, ${plural(distinctFinds({ finds }).length, 'find')}, ${leftMs > 0 ? `${age(leftMs)} left` : 'waiting for the last runs'}${doing ? ` | ${doing}` : ''}`
+  const points = `${crashPoints.filter(({ outcome }) => outcome).length} of ${plural(crashPoints.length, 'crash point')} tested`
+  const work = crashedGroups && crashPoints.length > 0 ? points : plural(faultsTried(tried), 'fault')
+  return `${plural(done, 'run')} done, ${work}, ${plural(distinctFinds({ finds }).length, 'find')}, ${leftMs > 0 ? `${age(leftMs)} left` : 'waiting for the last runs'}${doing ? ` | ${doing}` : ''}`
 }
