@@ -7,7 +7,7 @@ import { type FaultChoices, tenthsText } from '../faults/choices.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 import { type CrashPoint, crashAt, crashFor, failpointOf, waitingPoints } from './crash-points.ts'
 import type { StageDraw } from './draw.ts'
-import { drawSituation, type Situation, series, situations } from './situations.ts'
+import { drawSituation, type StageSituation, shortFaults, situations } from './situations.ts'
 
 /** The peers are then still in the same round. */
 const BRIEFLY_DOWN = '0.2s'
@@ -48,7 +48,11 @@ const crashesFor = ({ points, mayLosePower }: StageTerms): WrittenFault[] =>
   points.map((point, index) => ({ ...crashFor(point, mayLosePower, index + 1), duration: BRIEFLY_DOWN }))
 
 /** Returns the form in which the first node at each point crashes, or has the `silence`, while the situation lasts. */
-const during = (situation: Situation, count: number, silence?: (typeof series)['pauses' | 'cuts']): CrashForm => ({
+const during = (
+  situation: StageSituation,
+  count: number,
+  silence?: (typeof shortFaults)['pauses' | 'cuts'],
+): CrashForm => ({
   takes: [count, 'steps'],
   kinds: [situation.kind, silence?.kind ?? 'kill'],
   draw(terms) {
@@ -114,9 +118,9 @@ const RUNS: readonly Record<'stages' | 'closing', readonly CrashForm[]>[] = [
   },
   {
     stages: [
-      during(situations.unevenLinks, 2, series.cuts),
+      during(situations.unevenLinks, 2, shortFaults.cuts),
       during(situations.unevenLinks, 2),
-      during(situations.unevenLinks, 2, series.pauses),
+      during(situations.unevenLinks, 2, shortFaults.pauses),
       during(situations.bareQuorum, 3),
     ].flatMap(form => [alone, alone, alone, form]),
     closing: [],

@@ -7,7 +7,7 @@ import { isolation } from '../faults/partition/partition.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 
 /** The long fault of a stage. */
-export interface Situation {
+export interface StageSituation {
   readonly kind: SearchKind
   action(choose: FaultChoices): WrittenAction
   nodes(choose: FaultChoices): string[]
@@ -45,10 +45,10 @@ export const situations = {
     nodes: choose => choose.unneeded(),
     stops: 'for-good',
   },
-} as const satisfies Record<string, Situation>
+} as const satisfies Record<string, StageSituation>
 
 /** Returns the nodes that run in the situation, and a function that gives its fault. That is none if it would have no nodes. */
-export function drawSituation({ kind, action, nodes, stops }: Situation, choose: FaultChoices) {
+export function drawSituation({ kind, action, nodes, stops }: StageSituation, choose: FaultChoices) {
   const names = nodes(choose)
   const fault = { name: `${nameOfKind(kind)}-0`, select: { names }, ...action(choose) }
   return {
@@ -73,7 +73,7 @@ const crash = { targets: 'each', lasts: 0.3, every: 4, times: 4 } as const
 const silence = { targets: 'each', lasts: 3, every: 4.5, times: 4 } as const
 
 /** Each has its plain form. A harsher one that fails without the situation would only end the run early. */
-export const series = {
+export const shortFaults = {
   kills: { ...crash, kind: 'kill', action: () => ({ kill: {} }) },
   powerLosses: { ...crash, kind: 'powerLoss', action: () => ({ powerLoss: {} }), times: 2 },
   killOfAll: { ...crash, kind: 'kill', action: () => ({ kill: {} }), targets: 'all', every: 6, times: 1 },
@@ -96,7 +96,7 @@ export const series = {
 } as const satisfies Record<string, Series>
 
 export interface Strain {
-  readonly situation: Situation
+  readonly situation: StageSituation
   readonly series: readonly Series[]
 }
 

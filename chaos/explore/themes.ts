@@ -9,7 +9,7 @@ import { crashes, impairments, longAbsence, silences } from '../faults/plainest.
 import type { CrashPoint } from './crash-points.ts'
 import { crashRun } from './crash-runs.ts'
 import { drawFaults, drawOne, drawRepeated, drawVariant, type StageDraw } from './draw.ts'
-import { drawStrain, type Strain, series, situations } from './situations.ts'
+import { drawStrain, type Strain, shortFaults, situations } from './situations.ts'
 
 export interface Theme {
   readonly name: ThemeName
@@ -68,15 +68,15 @@ const PAST_TIMER = 1.1
 /** A race of messages comes only about once in such a stage (ADR 123), so two of the first runs have them. They end no process. */
 const RACES: readonly Strain[] = [
   { situation: situations.unevenLinks, series: [] },
-  { situation: situations.unevenLinks, series: [series.lags] },
+  { situation: situations.unevenLinks, series: [shortFaults.lags] },
 ]
 /** The stages of the first run with failed rounds. Later runs combine the same parts by chance. */
 const STRAINS: readonly Strain[] = [
-  { situation: situations.noQuorum, series: [series.powerLosses, series.powerLossOfAll] },
-  { situation: situations.unevenLinks, series: [series.kills] },
-  { situation: situations.unevenLinks, series: [series.pauses] },
-  { situation: situations.slowLinks, series: [series.kills, series.killOfAll] },
-  { situation: situations.unevenLinks, series: [series.longCuts] },
+  { situation: situations.noQuorum, series: [shortFaults.powerLosses, shortFaults.powerLossOfAll] },
+  { situation: situations.unevenLinks, series: [shortFaults.kills] },
+  { situation: situations.unevenLinks, series: [shortFaults.pauses] },
+  { situation: situations.slowLinks, series: [shortFaults.kills, shortFaults.killOfAll] },
+  { situation: situations.unevenLinks, series: [shortFaults.longCuts] },
   ...RACES,
 ]
 
@@ -86,9 +86,9 @@ export const OPENING: readonly ThemeName[] = ['plain', 'old chain', 'no restart'
 const CYCLE: readonly ThemeName[] = [
   'one kind',
   'failed rounds',
+  'mixed',
   'one kind',
   'timers',
-  'mixed',
   'one kind',
   'crash points',
   'mixed',
@@ -179,7 +179,10 @@ class ThemeDraws {
       name: 'no restart',
       stages: turn === 0 && first.length > 0 ? first : this.#dealt(this.#calmKinds, this.#mixedStages(turn), 0),
       closing: this.#strained([
-        { situation: situations.lastingBareQuorum, series: [series.pauses, series.longCuts, series.clockSteps] },
+        {
+          situation: situations.lastingBareQuorum,
+          series: [shortFaults.pauses, shortFaults.longCuts, shortFaults.clockSteps],
+        },
       ]),
       isAsWritten: turn === 0,
     }
@@ -189,10 +192,12 @@ class ThemeDraws {
   #failedRounds(turn: number): Theme | undefined {
     const chance = this.#chance('strains')
     const { lastingBareQuorum, ...passing } = situations
-    const some = () => [chance.pick(Object.values(series))]
+    const some = () => [chance.pick(Object.values(shortFaults))]
     const drawn = STRAINS.map(() => ({ situation: chance.pick(Object.values(passing)), series: some() }))
     const stages = this.#strained(turn === 0 ? STRAINS : drawn)
-    const closing = this.#strained([{ situation: lastingBareQuorum, series: [series.kills, series.powerLossOfAll] }])
+    const closing = this.#strained([
+      { situation: lastingBareQuorum, series: [shortFaults.kills, shortFaults.powerLossOfAll] },
+    ])
     return stages.length > 0 ? { name: 'failed rounds', stages, closing, isAsWritten: turn === 0 } : undefined
   }
 
