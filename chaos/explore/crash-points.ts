@@ -154,7 +154,7 @@ export function noteCrashPoints(points: CrashPoint[], history: RunHistory, verdi
   const tried = (record.starts ?? []).flatMap(({ fault: name, cause, failure }) => {
     const point = pointOf(points, compiled.get(name)!, record.testnet)
     // After another fault, the failpoint may never have been armed, or the nodes may have needed its time to recover.
-    const isMissed = failure && !compiled.get(name)!.fault.when!.after
+    const isMissed = failure && !compiled.get(name)!.fault.when?.after
     if (!point || !(cause || isMissed)) return []
     const isHit = effectsOf(history).some(({ window, holds }) => holds && window.record.fault === name)
     return { point, isHit, hasCome: cause !== undefined }
