@@ -12,6 +12,7 @@ const symptoms = {
   'changed-result': 'two readings of a block have different results',
   'index-lost-at-crash':
     'a node finds no transaction of a block that it got just before it crashed, was killed or lost power',
+  'confirmed-in-mempool': 'it says that a transaction of its blocks is still in its mempool',
   'not-indexed': 'it does not find any other transaction of its blocks',
   'wrong-lookup': 'it names a wrong block or result for one',
   'stale-read': 'a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node',

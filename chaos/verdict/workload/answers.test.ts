@@ -230,6 +230,11 @@ const downFrom = (at: number) =>
 test.each([
   ['the last block before a long absence', ['index-lost-at-crash'], downFrom(30_600)],
   ['a block that was made during it', ['not-indexed'], downFrom(22_600)],
+  [
+    'a block that is also in the mempool',
+    ['not-indexed', 'confirmed-in-mempool'],
+    lookup(51, 't30', { found: 'pool' }),
+  ],
   ['the last block before a kill', ['index-lost-at-crash'], killed(30)],
   ['an older block', ['not-indexed'], killed(38)],
   ['a block that was indexed before', ['not-indexed'], all(killed(31), lookup(30, 't30', { height: 30 }))],

@@ -69,13 +69,13 @@ export function checkLookups(history: RunHistory): CheckResult {
     for (const [node, { foundAt, misses }] of byNode) {
       const block = tree.find(hash)!
       const overdue = misses.filter(miss => owesIndex(history, miss, block))
-      const last = overdue.at(-1)
-      if (last) {
-        const count = new Set(overdue.map(({ id }) => id)).size
+      for (const [found, alike] of Map.groupBy(overdue, ({ found }) => found)) {
+        const [last, count] = [alike.at(-1)!, new Set(alike.map(({ id }) => id)).size]
         const crashedAt = foundAt === -Infinity ? findCrashAt(history, node, block) : undefined
         const describe = () => notFound(history, last, block, count, crashedAt)
-        tally.wrong(last, `missing ${crashedAt} ${foundAt > last.end}`, describe, count)
-      } else if (onChain.has(hash) && hasIndex && misses.some(({ end }) => end >= foundAt))
+        tally.wrong(last, `${found} ${crashedAt} ${foundAt > last.end}`, describe, count)
+      }
+      if (overdue.length === 0 && onChain.has(hash) && hasIndex && misses.some(({ end }) => end >= foundAt))
         tally.suspect(firstSinceFaults(history, misses), 2 * indexWithinMs(testnet))
     }
   const limit = `found within ${span(indexWithinMs(testnet))} (\`promises.indexWithin\`, \`promises.indexDepth\`)`
@@ -162,7 +162,7 @@ function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: nu
     text: `${node} did not find ${what}${cause}, ${moment(history, end)}`,
     evidence: [`expected ${id} in block ${block.height}, seen ${last.found === 'pool' ? 'in the mempool' : 'nowhere'}`],
     operations: withSend(history, last),
-    symptom: 'not-indexed',
+    symptom: last.found === 'pool' ? 'confirmed-in-mempool' : 'not-indexed',
     ...(crashedAt !== undefined && { symptom: 'index-lost-at-crash', causedAt: crashedAt }),
   })
 }

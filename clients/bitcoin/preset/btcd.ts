@@ -46,6 +46,12 @@ export const btcd: GoPreset = {
   api: 'btcd',
   isTriggered: true,
   program: 'btcd',
+  promises: () => ({
+    // The report is that of a fork. findings/btcd-keeps-synced-transactions-in-its-mempool.sh shows the bug in btcd itself.
+    knownBugs: [
+      { symptom: 'confirmed-in-mempool', versions: ['v0.26'], issue: 'https://github.com/utreexo/utreexod/pull/405' },
+    ],
+  }),
   module: { path: 'github.com/btcsuite/btcd', version: 'v0.26.2', takes: '1 minute' },
   ports: btcdPorts,
   starter: { blockInterval: '2s' },

@@ -490,12 +490,13 @@ spec:
                                   - wrong-receipt
                                   - changed-result
                                   - index-lost-at-crash
+                                  - confirmed-in-mempool
                                   - not-indexed
                                   - wrong-lookup
                                   - stale-read
                                   - wrong-read
                                   - wrong-events
-                                description: "The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `changed-result`: two readings of a block have different results. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `not-indexed`: it does not find any other transaction of its blocks. `wrong-lookup`: it names a wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks."
+                                description: "The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `changed-result`: two readings of a block have different results. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `confirmed-in-mempool`: it says that a transaction of its blocks is still in its mempool. `not-indexed`: it does not find any other transaction of its blocks. `wrong-lookup`: it names a wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks."
                               versions:
                                 minItems: 1
                                 maxItems: 32
