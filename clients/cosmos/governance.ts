@@ -44,11 +44,13 @@ export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts:
   const { client, dataDir, genesis } = parts.config
   const governance = new GovernanceQueries(queryTransport(target))
   const upgrades = new UpgradeQueries(queryTransport(target))
+  /** A refusal may name another fee. It is kept, because each try starts the program, and votes have a deadline. */
+  let fee = facts.gasPrice ? ['--gas-prices', facts.gasPrice] : []
 
   /** Runs `tx gov` with the key of a validator's operator, and returns the id of the transaction once the pool has it. */
   async function send(from: string, words: readonly string[]): Promise<string> {
-    const { chainId, gasPrice, denoms } = facts
-    const attempt = async (fee: readonly string[]) => {
+    const { chainId, denoms } = facts
+    const attempt = async () => {
       const printed = await commandRunner(
         parts,
         COMMAND_WITHIN_MS,
@@ -61,9 +63,10 @@ export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts:
       if (!sent) throw new Error(`\`tx gov ${words[0]}\` printed no result: ${printed.slice(0, 200)}`)
       return sent
     }
-    const first = await attempt(gasPrice ? ['--gas-prices', gasPrice] : [])
-    const fee = first.code === 0 ? undefined : requiredFee(first.raw_log, denoms)
-    const { code, txhash, raw_log } = fee ? await attempt(['--fees', `${fee.amount}${fee.denom}`]) : first
+    const first = await attempt()
+    const required = first.code === 0 ? undefined : requiredFee(first.raw_log, denoms)
+    if (required) fee = ['--fees', `${required.amount}${required.denom}`]
+    const { code, txhash, raw_log } = required ? await attempt() : first
     if (code === 0) return txhash
     const refusal = `the application answered code ${code}: ${raw_log}`
     throw new Error(PASSING_REFUSALS.includes(code) ? `${REFUSED_FOR_NOW}: ${refusal}` : refusal)
