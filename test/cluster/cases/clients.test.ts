@@ -80,6 +80,7 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
         faultOn('full-0', 'wipe', { kill: { wipe: true } }),
       ],
     })
+    expect(record.windows.flatMap(({ failures }) => failures)).toEqual([])
     const evidence = judge(record)
       .findings.find(({ id }) => id === 'effect')!
       .evidence.join('\n')
