@@ -9,6 +9,7 @@ export type SearchKind = string
 export type ThemeName =
   | 'plain'
   | 'one kind'
+  | 'one validator'
   | 'no restart'
   | 'old chain'
   | 'failed rounds'

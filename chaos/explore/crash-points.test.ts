@@ -68,6 +68,11 @@ test.each<[string, Partial<CrashPoint>, ...RecordChange[]]>([
   expect(pointsAfter([pointOf()], ...changes)).toEqual([pointOf(fields)])
 })
 
+test('a fault without a trigger that did not begin says nothing about a point', () => {
+  const failed: RecordChange = run => void Object.assign(run, { starts: [{ fault: 'cut', failure: 'no target' }] })
+  expect(pointsAfter([pointOf()], failed)).toEqual([pointOf()])
+})
+
 test('one run learns the points, and the search passes only when each is survived', () => {
   const { plan, state, goals } = searchOf(cometbft(4), { crashPoints: true })
   const faultsOf = (number: number) => plan.draw(number)!.candidate.experiment.spec.faults
@@ -84,6 +89,7 @@ test('one run learns the points, and the search passes only when each is survive
   const report = () => reportOf(state, { testnet: 'net', goals, cutShort: undefined, placeOf: () => expect.fail() })
   state.crashPoints[0]!.outcome = 'survived'
   expect(report()).toMatchObject({ result: 'inconclusive', reason: expect.stringMatching(/^1 of 2 crash points/) })
+  expect(report().unreached).toEqual(['the crash point of miner before write of wal during its start'])
   state.crashPoints[1]!.outcome = 'survived'
   expect(report()).toMatchObject({ result: 'passed', reason: '2 of 2 crash points survived' })
   expect(plan.runs).toBe(state.next)

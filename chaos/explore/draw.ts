@@ -163,12 +163,11 @@ export function drawRepeated(
   const everyMs = onceMs + choose.blocks(chance.between(1.2, 2.2))
   const times = Math.max(2, Math.min(MAX_SERIES, Math.round(choose.blocks(REPEATED_BLOCKS) / everyMs)))
   const repeat = { times, every: tenthsText(everyMs), targets: 'same' } as const
-  const block = endsProcess(writtenTraits(action)) && atNextBlock([victim], choose)
-  const when = block && { when: { ...block, delay: tenthsText(choose.blocks(chance.between(0, 1))) } }
+  const when = endsProcess(writtenTraits(action)) && atNextBlock([victim], choose)
   return [
     {
       name: `${nameOfKind(kind)}-1`,
-      ...when,
+      ...(when && { when }),
       duration: tenthsText(onceMs),
       repeat,
       select: { names: [...names] },

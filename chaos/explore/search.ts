@@ -95,26 +95,26 @@ export async function search(
     const isDue = state.furtherMs <= furtherShare * (state.drawnMs + state.furtherMs)
     return isDue ? Math.ceil(furtherShare * executor.jobs()) : 0
   }
-  const runFurther = async (candidate: Candidate): Promise<TrialRun> => {
+  const runFurther = async (candidate: Candidate, repeated?: Confirmed): Promise<TrialRun> => {
     const run = await executor.run(candidate)
     state.furtherRuns++
     state.furtherMs += run.tookMs
-    if (!hasEnoughFinds())
-      addNewProof(state, withBegunStages(run), { values: {}, repeated: findInWork(state) }, executor, listener)
+    if (!hasEnoughFinds()) addNewProof(state, withBegunStages(run), { values: {}, repeated }, executor, listener)
     return run
   }
-  const further: SearchExecutor = {
+  /** Returns the executor for the runs that repeat or shrink this find, or without one confirm a failure. */
+  const furtherFor = (find?: Confirmed): SearchExecutor => ({
     ...executor,
     jobs: () => Math.max(1, furtherJobs()),
     hasPassedOn: testnet => hasPassedOn(state, testnet),
     run: async candidate => {
       for (let count = 1; ; count++) {
         while (running.further >= furtherJobs()) await change.promise
-        const run = await counted('further', runFurther(candidate))
+        const run = await counted('further', runFurther(candidate, find))
         if (count === MAX_DISTURBED || executor.isSimulated || !wasDisturbed(run.verdict)) return run
       }
     },
-  }
+  })
   const draw = async (number: number): Promise<void> => {
     state.unfinished = [...new Set([...state.unfinished, number])]
     await tryDrawn(state, number, plan, executor, listener)
@@ -122,7 +122,8 @@ export async function search(
     listener.onChange()
   }
   while (errors.length === 0) {
-    const step = running.steps === 0 ? nextStep(state, further, listener) : undefined
+    const find = nextFind(state, executor.hasTimeFor(RESERVED_RUNS))
+    const step = running.steps === 0 ? nextStep(state, find, furtherFor(find), listener) : undefined
     const taken = running.drawn + Math.max(running.further, running.steps > 0 ? furtherJobs() : 0)
     if (step) counted('steps', step).catch(() => {})
     else if (mayDraw() && taken < executor.jobs())
@@ -240,7 +241,12 @@ function addFind(
 }
 
 /** Begins the most urgent work on the failures so far; undefined when there is none. */
-function nextStep(state: SearchState, executor: SearchExecutor, listener: SearchListener): Promise<void> | undefined {
+function nextStep(
+  state: SearchState,
+  find: Confirmed | undefined,
+  executor: SearchExecutor,
+  listener: SearchListener,
+): Promise<void> | undefined {
   const refined = async (find: Confirmed, work: Promise<TrialRun | undefined>): Promise<void> => {
     const run = await work
     if (run) listener.onFind(find, run, false)
@@ -248,7 +254,6 @@ function nextStep(state: SearchState, executor: SearchExecutor, listener: Search
     listener.onChange()
   }
   if (state.toConfirm.length > 0) return confirmNext(state, executor, listener)
-  const find = findInWork(state, executor.hasTimeFor(RESERVED_RUNS))
   if (!find) return undefined
   if (find.isRepeatable === undefined) {
     // A rare find takes the form of a related one that repeats, which is then a duplicate.
@@ -266,7 +271,7 @@ function nextStep(state: SearchState, executor: SearchExecutor, listener: Search
 }
 
 /** Returns the find whose turn it is: one to try again or to shrink, or else one to repeat. Related ones wait for all that have a folder. */
-function findInWork({ finds, toConfirm }: SearchState, mayShrink = true): Confirmed | undefined {
+function nextFind({ finds, toConfirm }: SearchState, mayShrink: boolean): Confirmed | undefined {
   const turnAmong = (some: readonly Confirmed[]) =>
     some.find(({ isRepeatable, isShrunk }) => isRepeatable === undefined || (isRepeatable && !isShrunk && mayShrink)) ??
     some.find(({ isRepeatable, of }) => isRepeatable && of < REPETITIONS)

@@ -30,6 +30,12 @@ export const situations = {
   unevenLinks: { kind: 'latency', action: unevenDelay(0.4, 0.9), nodes: choose => choose.nodes('all') },
   /** A height takes several rounds, until the timeouts have grown. */
   slowLinks: { kind: 'latency', action: unevenDelay(1.4, 1.8), nodes: choose => choose.nodes('all') },
+  /** A block takes some ten writes, so most crashes fall between two of them. */
+  slowDisks: {
+    kind: 'disk',
+    action: choose => ({ disk: { delay: `${Math.round(choose.blocks(0.1))}ms` } }),
+    nodes: choose => choose.nodes('all'),
+  },
   /** No side has the quorum, so a validator returns to the very height at which it has signed. */
   noQuorum: {
     kind: 'partition',
@@ -72,10 +78,15 @@ interface Series {
 const crash = { targets: 'each', lasts: 0.3, every: 4, times: 4 } as const
 const silence = { targets: 'each', lasts: 3, every: 4.5, times: 4 } as const
 
-/** Each has its plain form. A harsher one that fails without the situation would only end the run early. */
+/** Most have their plain form. A harsher one that fails without the situation would only end the run early. */
 export const shortFaults = {
   kills: { ...crash, kind: 'kill', action: () => ({ kill: {} }) },
   powerLosses: { ...crash, kind: 'powerLoss', action: () => ({ powerLoss: {} }), times: 2 },
+  tornWrites: {
+    ...crash,
+    kind: 'powerLoss',
+    action: ({ space }) => ({ powerLoss: space.repairsTornLogs ? { torn: true } : {} }),
+  },
   killOfAll: { ...crash, kind: 'kill', action: () => ({ kill: {} }), targets: 'all', every: 6, times: 1 },
   powerLossOfAll: {
     ...crash,
@@ -114,7 +125,9 @@ const RECOVERY_BLOCKS = 20
  */
 export function atNextBlock(names: readonly string[], choose: FaultChoices): WrittenFault['when'] {
   if (choose.space.testnet.finality !== 'instant') return undefined
-  return { event: 'finalized', nodes: { names: [...names] }, within: tenthsText(choose.blocks(RECOVERY_BLOCKS)) }
+  const within = tenthsText(choose.blocks(RECOVERY_BLOCKS) + 2 * (choose.space.startMs ?? 0))
+  const delay = tenthsText(choose.blocks(choose.chance.between(0, 1)))
+  return { event: 'finalized', nodes: { names: [...names] }, within, delay }
 }
 
 /** Returns a stage with the situation, in which its series follow each other. */
@@ -122,18 +135,16 @@ export function drawStrain(strain: Strain, choose: FaultChoices, attempt: number
   const { chance } = choose
   const { running, faultsFor } = drawSituation(strain.situation, choose)
   const validators = running.flatMap(({ name, weight }) => (weight > 0 ? name : []))
-  const block = strain.situation.stops === 'for-good' && atNextBlock(validators, choose)
   const text = (blocks: number): string => tenthsText(choose.blocks(blocks))
   const faults: WrittenFault[] = []
   let blocks = LEAD_BLOCKS
   for (const { kind, action, targets, lasts, every, times } of strain.series) {
     if (attempt >= WHOLE_ATTEMPTS && chance.is(0.3)) continue
     const after = faults.at(-1)?.name
+    const block = strain.situation.stops === 'for-good' && atNextBlock(validators, choose)
     faults.push({
       name: `${nameOfKind(kind)}-${faults.length + 1}`,
-      ...(block
-        ? { when: { ...(after && { after }), ...block, delay: text(chance.between(0, 1)) } }
-        : { at: text(blocks) }),
+      ...(block ? { when: { ...(after && { after }), ...block } } : { at: text(blocks) }),
       duration: text(lasts),
       ...(times > 1 && { repeat: { times, every: text(every) } }),
       select: {

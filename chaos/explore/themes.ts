@@ -4,7 +4,7 @@
 import type { SearchKind, ThemeName } from '../../api/search.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { FaultChoices, type SearchSpace, type Variant } from '../faults/choices.ts'
-import { bareQuorum } from '../faults/pairs.ts'
+import { restartsWhileSyncing } from '../faults/pairs.ts'
 import { crashes, impairments, longAbsence, silences } from '../faults/plainest.ts'
 import type { CrashPoint } from './crash-points.ts'
 import { crashRun } from './crash-runs.ts'
@@ -19,6 +19,8 @@ export interface Theme {
   readonly closing: readonly StageDraw[]
   /** Whether the testnet stays as the user wrote it, without the drawn variations. */
   readonly isAsWritten?: boolean
+  /** Whether it has only one validator, whatever else is drawn. */
+  readonly hasOneValidator?: boolean
 }
 
 export interface ThemeTerms {
@@ -27,6 +29,8 @@ export interface ThemeTerms {
   readonly kinds: readonly SearchKind[]
   /** A simulated run costs no start, so a mixed one has a single stage. */
   readonly isSimulated: boolean
+  /** Whether the testnet has one validator, or may be drawn so. */
+  readonly mayHaveOneValidator?: boolean
   /** Times after which the nodes behave differently, in milliseconds. */
   readonly timersMs: readonly number[]
   readonly crashPoints: readonly CrashPoint[]
@@ -80,10 +84,16 @@ const STRAINS: readonly Strain[] = [
   ...RACES,
 ]
 
+/** No spare node reminds a validator of what it has missed. */
+const NEEDED_CRASH: Strain = { situation: situations.lastingBareQuorum, series: [shortFaults.kills] }
+/** A sole validator starts quickly, and few of its crashes fall between two writes. */
+const SOLE_CRASHES = 6
+
 /** The first runs. */
 export const OPENING: readonly ThemeName[] = ['plain', 'old chain', 'no restart']
 /** The runs after them. */
 const CYCLE: readonly ThemeName[] = [
+  'one validator',
   'one kind',
   'failed rounds',
   'mixed',
@@ -110,9 +120,9 @@ export function owedThemes(kinds: readonly SearchKind[]): ThemeName[] {
 
 /** Returns the theme of the run with this number. One that the kinds or the crash points do not allow makes way for a mixed one. */
 export function themeOf(number: number, terms: ThemeTerms): Theme {
-  const cycle = terms.isSimulated
-    ? CYCLE.flatMap(name => (name === 'mixed' ? Array(SIMULATED_MIXED).fill(name) : name))
-    : CYCLE
+  const cycle = CYCLE.filter(name => name !== 'one validator' || terms.mayHaveOneValidator).flatMap(name =>
+    name === 'mixed' && terms.isSimulated ? Array(SIMULATED_MIXED).fill(name) : name,
+  )
   const { firstCrashRun = Infinity } = terms
   // The crash points get a run as soon as they are known, and all later themes move back by one.
   const nameOf = (run: number): ThemeName =>
@@ -142,6 +152,7 @@ class ThemeDraws {
     if (name === 'plain') return this.#plain()
     if (name === 'crash points') return this.#crashPoints(turn)
     if (name === 'failed rounds') return this.#failedRounds(turn)
+    if (name === 'one validator') return this.#oneValidator(turn)
     if (name === 'timers') return this.#timers(turn)
     if (name === 'one kind') return this.#oneKind(turn)
     if (name === 'mixed') return this.mixed(turn)
@@ -201,6 +212,19 @@ class ThemeDraws {
     return stages.length > 0 ? { name: 'failed rounds', stages, closing, isAsWritten: turn === 0 } : undefined
   }
 
+  /** No peer has what a sole validator loses, or slows its answers down. Most clients also have code paths for this case alone. */
+  #oneValidator(turn: number): Theme | undefined {
+    const onSlowDisks = (...series: Strain['series']) => this.#strained([{ situation: situations.slowDisks, series }])
+    const stages = [
+      ...onSlowDisks({ ...shortFaults.kills, times: SOLE_CRASHES }),
+      ...this.#plainest([restartsWhileSyncing]),
+      ...onSlowDisks({ ...shortFaults.tornWrites, times: SOLE_CRASHES }),
+    ]
+    const closing = this.#strained([NEEDED_CRASH])
+    if (stages.length + closing.length === 0) return undefined
+    return { name: 'one validator', stages, closing, isAsWritten: turn === 0, hasOneValidator: true }
+  }
+
   /** Nodes are silent for a little longer than one of their timers. Such runs have a long time limit for each heal. */
   #timers(turn: number): Theme | undefined {
     const { timersMs } = this.#terms
@@ -232,9 +256,8 @@ class ThemeDraws {
     if (isSimulated) return { name: 'mixed', stages: [], closing: this.#dealt(kinds, 1, 1) }
     const longShare = (turn + 1) % LONG_FAULTS.everyRun === 0 ? LONG_FAULTS.share : 0
     const [last, ...stages] = this.#dealt(kinds, this.#mixedStages(turn), longShare)
-    const bare: StageDraw = ({ space, chance }) => drawVariant(bareQuorum, { ...space, isBrief: true }, chance)
-    const isBare = kinds.includes('kill') && this.#chance('end').is(BARE_QUORUM_SHARE)
-    return { name: 'mixed', stages, closing: isBare ? [last!, bare] : [last!] }
+    const bare = this.#chance('end').is(BARE_QUORUM_SHARE) ? this.#strained([NEEDED_CRASH]) : []
+    return { name: 'mixed', stages, closing: [last!, ...bare] }
   }
 
   #mixedStages(turn: number): number {
@@ -251,10 +274,10 @@ class ThemeDraws {
     })
   }
 
-  /** Returns a stage for each form whose kind is allowed, and one with any form for each of the `others`. */
+  /** Returns a stage for each form whose kinds are allowed, and one with any form for each of the `others`. */
   #plainest(forms: readonly Variant[], others: readonly SearchKind[] = []): StageDraw[] {
-    const allowed = [...forms, ...others.map(kind => ({ kind, draw: undefined }))].filter(({ kind }) =>
-      this.#terms.kinds.includes(kind),
+    const allowed = [...forms, ...others.map(kind => ({ kind, draw: undefined, meets: [] }))].filter(form =>
+      [form, ...(form.meets ?? [])].every(({ kind }) => this.#terms.kinds.includes(kind)),
     )
     return allowed.map(
       form =>

@@ -34,16 +34,20 @@ const shares: Readonly<Record<BuiltInVariation, number>> = { size: 0.4, weights:
 
 const countOf = (groups: readonly Group[]): number => groups.reduce((sum, { count = 1 }) => sum + count, 0)
 
+/** Returns the testnet with so many nodes in its first group of validators. The value counts all validators. */
+export function resized(spec: Spec, count: number): NonNullable<Change> {
+  const first = spec.groups.find(isProducer)
+  const groups = spec.groups.map(group => (group === first ? { ...group, count } : group))
+  return { value: countOf(groups.filter(isProducer)), spec: { ...spec, groups } }
+}
+
 /** Each leaves alone what the file has chosen already, apart from the size. */
 const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) => Change>> = {
   size(spec, chance) {
-    const [first, ...others] = spec.groups.filter(isProducer)
-    const most = MOST_VALIDATORS - countOf(others)
+    const most = MOST_VALIDATORS - countOf(spec.groups.filter(isProducer).slice(1))
     if (most < 1) return undefined
     // A sole validator has code paths of its own in most clients, so a third of the sizes are one, as in CometBFT's generator.
-    const count = most === 1 || chance.is(1 / 3) ? 1 : chance.whole(2, most)
-    const groups = spec.groups.map(group => (group === first ? { ...group, count } : group))
-    return { value: count + countOf(others), spec: { ...spec, groups } }
+    return resized(spec, most === 1 || chance.is(1 / 3) ? 1 : chance.whole(2, most))
   },
   lateNode(spec, chance) {
     if (spec.groups.some(({ joins }) => joins)) return undefined

@@ -15,6 +15,8 @@ export interface SearchSpace extends StoragePromises {
   readonly timersMs: readonly number[]
   /** Whether faults last only a few blocks. Most bugs of recovery need a certain moment and not a long wait, so many tries find more. */
   readonly isBrief?: boolean
+  /** The longest time that a client has needed from its start to its first answer, as far as runs have shown it. */
+  readonly startMs?: number
   /** A height that the chain has most likely passed when the stage begins. */
   readonly height?: number
 }

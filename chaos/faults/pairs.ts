@@ -73,7 +73,7 @@ const slowCatchUp: MeetingFault = {
  * The nodes that the quorum does not need stay down, apart from bootstrap nodes and late ones. Then one of the others crashes, or all do.
  * The chain now depends on each vote, and no spare node reminds a validator of what it has missed.
  */
-export const bareQuorum: Variant = {
+const bareQuorum: Variant = {
   kind: 'kill',
   draw: choose => ({ action: { kill: {} }, nodes: choose.unneeded() }),
   meets: [
@@ -90,6 +90,13 @@ export const bareQuorum: Variant = {
       },
     },
   ],
+}
+
+/** A node syncs from nothing, and is shut down in the middle of that. */
+export const restartsWhileSyncing: Variant = {
+  kind: 'wipe',
+  draw: wipeOne,
+  meets: [slowCatchUp, duringCatchUp('restart', 'itself', 3)],
 }
 
 export const pairs: readonly Variant[] = [
@@ -162,9 +169,8 @@ export const pairs: readonly Variant[] = [
   // A node ends again while it catches up, also from nothing, or the peers from which it fetches blocks do.
   { kind: 'kill', draw: fallBehind({ kill: {} }), meets: [duringCatchUp('restart', 'itself')] },
   { kind: 'kill', weight: 2, draw: fallBehind({ kill: {} }), meets: [duringCatchUp('kill', 'itself')] },
-  ...(['kill', 'restart'] as const).map(
-    (kind): Variant => ({ kind: 'wipe', draw: wipeOne, meets: [slowCatchUp, duringCatchUp(kind, 'itself', 3)] }),
-  ),
+  { kind: 'wipe', draw: wipeOne, meets: [slowCatchUp, duringCatchUp('kill', 'itself', 3)] },
+  restartsWhileSyncing,
   { kind: 'partition', draw: fallBehind(isolation), meets: [duringCatchUp('kill', 'itself')] },
   { kind: 'kill', draw: fallBehind({ kill: {} }), meets: [duringCatchUp('kill', 'peers')] },
   bareQuorum,

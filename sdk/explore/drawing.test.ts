@@ -7,7 +7,7 @@ import { milliseconds } from '../../api/units.ts'
 import type { WrittenFault } from '../../chaos/explore/candidate.ts'
 import { searchKindOf, stagesIn } from '../../chaos/explore/candidate.ts'
 import type { CrashPoint } from '../../chaos/explore/crash-points.ts'
-import { themeOf } from '../../chaos/explore/themes.ts'
+import { OPENING, themeOf } from '../../chaos/explore/themes.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { type CompiledFault, endOf, isLasting } from '../../chaos/model/link-rules.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
@@ -26,6 +26,7 @@ function runsOf(theme: ThemeName, count: number, spec: object, options?: Paramet
     seed: '',
     kinds: options?.faults ?? searchKinds,
     isSimulated: false,
+    mayHaveOneValidator: plan.draw(OPENING.length)?.theme === 'one validator',
     timersMs: [1],
     crashPoints: [],
     unfinished: [],
@@ -80,6 +81,18 @@ test('some runs have one kind of fault, many times on one node', () => {
   }
 })
 
+test('an early run has one validator, unless the size must not vary', () => {
+  const spec = { ...cometbft(4), groups: [...cometbft(4).groups, { name: 'full', role: 'full' }] }
+  const fourth = (asWritten: boolean) => searchOf(spec, { asWritten }, 600_000).plan.draw(3)!
+  expect(fourth(false)).toMatchObject({
+    theme: 'one validator',
+    values: { size: 1 },
+    testnet: { nodes: { length: 2 } },
+  })
+  expect([...kindsIn([fourth(false)])]).toEqual(['disk', 'kill', 'wipe', 'restart', 'powerLoss'])
+  expect(fourth(true).theme).toBe('one kind')
+})
+
 test('some runs restart nothing', () => {
   const faults = runsOf('no restart', 3, cometbft(4)).flatMap(({ faults }) => faults)
   expect(faults.length).toBeGreaterThan(40)
@@ -122,6 +135,21 @@ describe('once a run has shown crash points', () => {
     expect(others).toMatchObject({ when: { file: 'blocks', nodes: others!.select }, select: { names: { length: 3 } } })
     expect(ahead!.when).toEqual({ ...others!.when, delay: '0.3s' })
     expect(others!.select!.names).not.toContain(ahead!.select!.names![0])
+  })
+
+  test('all nodes crash together at a point', () => {
+    const { faults } = searchWithPoints().plan.draw(3)!
+    expect(faults.some(({ fault, targets }) => fault.when?.file && !fault.select.pick && targets.length === 4)).toBe(
+      true,
+    )
+  })
+
+  test('a series of kills waits for a client that is slow to start', () => {
+    const { plan, state } = searchOf(cometbft(4), { faults: ['kill'], asWritten: true }, 600_000)
+    state.crashPoints = [{ ...point, file: 'wal', startMs: 60_000 }]
+    const [, { theme, faults }] = [plan.draw(3), plan.draw(4)!]
+    expect(theme).toBe('one kind')
+    for (const { fault } of faults) expect(fault.when!.withinMs).toBeGreaterThan(60_000)
   })
 
   test('a bare quorum crashes at every step of a block, and does not wait for a rare call', () => {

@@ -80,6 +80,8 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     const expanded = expandWritten(variant)
     if (typeof expanded !== 'string') return { testnet: expanded.facts, timersMs, ...expanded.storage }
   }
+  const smallest = spaceOf(settingsOf(new Chance(''), { isAsWritten: true, hasOneValidator: true }).variant)
+  const mayHaveOneValidator = smallest?.testnet.nodes.filter(({ weight }) => weight > 0).length === 1
   const candidateOf = (variant: WrittenTestnet, faults: WrittenFault[]): Candidate => {
     const spec = { testnet: testnet.metadata.name, faults, ...limits.spec }
     const { apiVersion } = written
@@ -152,11 +154,12 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         return faultsOf(some).length <= MAX_FAULTS && faults.length <= MAX_RUN_FAULTS && ms <= PLANNED_SHARE * leftMs()
       }
       const all = [...stages, ...closing]
+      const startMs = Math.max(0, ...(state.crashPoints ?? []).map(({ startMs = 0 }) => startMs))
       const drawStage = (position: number): CheckedCandidate | undefined => {
         for (const attempt of attempts()) {
           const chance = new Chance(`${key}/${position}/${attempt}`)
           const faults = all[position]!(
-            new FaultChoices(chance, { ...space, height: STAGE_BLOCKS * position }),
+            new FaultChoices(chance, { ...space, startMs, height: STAGE_BLOCKS * position }),
             attempt,
           )
           const checked = faults.length > 0 ? check(candidateOf(variant, faults)) : ''
@@ -202,6 +205,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         seed,
         kinds: kindsOfRun(number),
         isSimulated,
+        mayHaveOneValidator,
         timersMs,
         crashPoints,
         firstCrashRun,
@@ -212,6 +216,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         const { variant, values, isReduced } = settingsOf(new Chance(`${seed}/${number}/settings/${attempt}`), {
           reduce: mayReduce && number % WHOLE_EVERY !== 0 && attempt === 0,
           isAsWritten: theme.isAsWritten && attempt === 0,
+          hasOneValidator: theme.hasOneValidator,
         })
         const own = isSimulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
         const checked = drawRun(theme, own, `${seed}/${number}/${attempt}`)

@@ -15,7 +15,7 @@ import {
 import { type Assignment, valuesOf, variedFields, withValues } from '../../api/vary.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
-import { drawTestnet, withAlternative } from '../../chaos/explore/variations.ts'
+import { drawTestnet, resized, withAlternative } from '../../chaos/explore/variations.ts'
 import { clients } from '../../clients/families/presets.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { UsageError } from '../errors.ts'
@@ -24,6 +24,15 @@ import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 /** A value may be valid only with certain others, so it is refused after so many draws. */
 const ATTEMPTS = 30
 
+interface TestnetTerms {
+  /** Makes the testnet small instead of drawing its size, in the fields that are not varied. */
+  readonly reduce?: boolean
+  /** Draws only the varied fields. */
+  readonly isAsWritten?: boolean | undefined
+  /** Leaves one validator in the first group, if the size may vary. */
+  readonly hasOneValidator?: boolean | undefined
+}
+
 interface DrawnTestnet {
   readonly variant: WrittenTestnet
   readonly values: Record<string, VariedValue>
@@ -31,14 +40,13 @@ interface DrawnTestnet {
 }
 
 /**
- * Returns a function that draws one value for each varied field, and then the other variations. With `reduce` it makes the testnet
- * small instead of drawing its size, in the fields that are not varied. With `isAsWritten` it draws only the varied fields.
+ * Returns a function that draws one value for each varied field, and then the other variations.
  * @throws UsageError when a field, a value or a variation of the file is not valid
  */
 export function testnetsFor(
   searched: SearchedTestnet,
   { asWritten, limits, from }: ExploreSettings,
-): (chance: Chance, terms?: { readonly reduce?: boolean; readonly isAsWritten?: boolean | undefined }) => DrawnTestnet {
+): (chance: Chance, terms?: TestnetTerms) => DrawnTestnet {
   const { written } = searched
   // A saved chain has its validators, and the user's limits may hold only for the testnet as it is written.
   const variations = asWritten || limits !== undefined || from !== undefined ? {} : variationsOf(searched)
@@ -53,18 +61,24 @@ export function testnetsFor(
     .filter(([name]) => !fields.flat().some(({ field }) => field === name))
     .map(([field, value]): Assignment => ({ field, value, path: [] }))
   const mustKeepBlocks = blockKeepers(searched.testnet.spec)?.length !== 0
-  return (chance, { reduce = false, isAsWritten = false } = {}) => {
-    const isReduced = reduce && reduction.length > 0
+  return (chance, { reduce = false, isAsWritten = false, hasOneValidator = false } = {}) => {
+    const isReduced = reduce && !hasOneValidator && reduction.length > 0
     const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
     const varied = withValues(testnetKind, written, assignments)
     const hasSize = assignments.some(({ field }) => field.endsWith('.count'))
+    const given = 'value' in varied ? varied.value : written
+    const sole = hasOneValidator && variations.size && !hasSize ? resized(given.spec, 1) : undefined
     const { testnet, values } = drawTestnet(
-      'value' in varied ? varied.value : written,
-      isAsWritten ? {} : { ...variations, ...(hasSize && { size: false }) },
+      sole ? { ...given, spec: sole.spec } : given,
+      isAsWritten ? {} : { ...variations, ...((hasSize || sole) && { size: false }) },
       chance,
       drawn => isValid(drawn, mustKeepBlocks),
     )
-    return { variant: testnet, values: { ...values, ...valuesOf(assignments) }, isReduced }
+    return {
+      variant: testnet,
+      values: { ...(sole && { size: sole.value }), ...values, ...valuesOf(assignments) },
+      isReduced,
+    }
   }
 }
 
