@@ -35,6 +35,13 @@ test.each([
   ['no recovered panic', 1, '12:00:41 http: panic serving 10.0.0.1:80: nil\nError: no space\n', ': Error: no space'],
   ['an error above the usage', 1, 'Error: unknown flag\nUsage:\n  chaind start\n', ': Error: unknown flag'],
   ['an error without a mark above the usage', 1, 'no home\nUsage:\n  chaind\n\nFlags:\n  -h  help\n', ': no home'],
+  [
+    'the error before an orderly shutdown',
+    1,
+    '[ERR] no key\n[INF] closing\n[INF] done\n',
+    ': [ERR] no key; then [INF] done',
+  ],
+  ['no logged error before a plain line', 1, '[ERR] a peer left\nno space left\n', ': no space left'],
   ['a line in colours', 1, '\u001b[31mERR\u001b[0m no space left\n', ': ERR no space left'],
   ['the last line without an error', 1, 'started\nno space left\n', ': no space left'],
   ['the last line after a clean end', 0, 'error: a peer left\nhalting\n', ': halting'],

@@ -1,9 +1,12 @@
 import { alarmPatterns, headlineOf, LOG_ENTRY } from './alarm-patterns.ts'
+import { isErrorLevel, readLogMessage } from './log-message.ts'
 import { abridged } from './truncated.ts'
 
 const MAX_WORDS_CHARS = 300
 /** An error further from the end is probably not why the process ended. */
 const MAX_LINES_AFTER_ERROR = 60
+/** A running client logs errors too, so a logged one must be closer. */
+const MAX_SHUTDOWN_LINES = 10
 
 const COLOUR = /\p{Cc}\[[\d;]*m/gu
 /** These write the reason above the stack. A panic in an entry of the log was recovered. */
@@ -33,6 +36,14 @@ export function endText(code: number | null, signal: string | null, output: stri
   const reportAt = lines.findIndex(line => !LOG_ENTRY.test(line) && FATAL_REPORTS.some(report => report.test(line)))
   const report = reportAt < 0 ? undefined : headlineOf(lines.slice(reportAt))
   const error = report ?? lines.slice(-MAX_LINES_AFTER_ERROR).findLast(line => ERROR.test(line))
-  const words = ((code === 0 ? undefined : error) ?? lines.at(-1))?.trim()
+  const words = ((code === 0 ? undefined : error) ?? (code ? lastWords(lines) : lines.at(-1)))?.trim()
   return `${how}${words ? `: ${abridged(words, MAX_WORDS_CHARS)}` : ''}`
+}
+
+/** Returns the last line. If that only informs, as when a client shuts down in order after an error, the last logged error comes before it. */
+function lastWords(lines: readonly string[]): string | undefined {
+  const entries = lines.slice(-MAX_SHUTDOWN_LINES).map(line => ({ line, ...readLogMessage(line) }))
+  const last = entries.at(-1)
+  const error = entries.findLast(({ hasLevel, level }) => hasLevel && isErrorLevel(level))
+  return error && last?.hasLevel && last !== error ? `${error.line}; then ${last.line}` : last?.line
 }

@@ -4,7 +4,7 @@ import type { Finding, Verdict } from '../../api/verdict.ts'
 import { failuresOf, type TrialRun } from './trial.ts'
 
 /** The last line of a process that has none of these may be any line of its log. */
-const ERROR_MARK = /panic|error|fatal|assert|exception|fail/i
+const ERROR_MARK = /panic|error|\berr\b|fatal|assert|exception|fail/i
 /** Programs put these before an error, depending on who reports it. */
 const LABEL = /^(?:panic|error|fatal)$/
 /** A line of source code, outside Go's runtime. */

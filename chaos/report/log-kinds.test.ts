@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../api/log-line.ts'
+import { readLogMessage } from '../../foundation/log-message.ts'
 import { entriesOfNewKinds, logEntriesOf, newKindOf } from './log-kinds.ts'
-import { readLogMessage } from './log-message.ts'
 
 const linesOf = (at: number, text: string, node = 'a'): LogLine[] =>
   text.split('\n').map((line, index) => ({ at: at + index, node, source: 'client', text: line }))

@@ -2,7 +2,14 @@
 
 import { stripVTControlCharacters } from 'node:util'
 import type { LogLine } from '../../api/log-line.ts'
-import { cachingLogReader, type LogMessage, readLogMessage, type Severity, severities } from './log-message.ts'
+import {
+  cachingLogReader,
+  isErrorLevel,
+  type LogMessage,
+  readLogMessage,
+  type Severity,
+  severities,
+} from '../../foundation/log-message.ts'
 
 /** A line with those that continue it. Its `text` has them all. */
 export interface LogEntry extends LogLine, Pick<LogMessage, 'level' | 'kind'> {
@@ -55,12 +62,10 @@ function continued(entry: LogEntry, at: number, line: string): LogEntry | undefi
   const text = `${entry.text}\n${line}`
   if (/^(?:\s|$)/.test(line) || TRACE_LINE.test(line)) return { ...entry, text }
   // Python names the exception after its frames, and Rust the reason of a panic after its place.
-  if (!entry.headline.endsWith(':') || !isError(entry.level)) return undefined
+  if (!entry.headline.endsWith(':') || !isErrorLevel(entry.level)) return undefined
   const headline = `${entry.headline} ${line}`
   return { ...entry, text, headline, kind: readLogMessage(headline).kind }
 }
-
-const isError = (level: Severity): boolean => level === 'fatal' || level === 'error'
 
 /**
  * Returns the entries of each kind that no client had written before the first fault. The worst level comes first, and within a

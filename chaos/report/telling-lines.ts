@@ -2,9 +2,9 @@
 
 import type { LogLine } from '../../api/log-line.ts'
 import type { Finding } from '../../api/verdict.ts'
+import { severities } from '../../foundation/log-message.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { entriesOfNewKinds, type LogEntry, type NewKind, newKindOf } from './log-kinds.ts'
-import { severities } from './log-message.ts'
 
 /**
  * Returns a line of each kind that is new since the first fault. Those of the finding's nodes come first, then the worse level, and

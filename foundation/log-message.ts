@@ -1,10 +1,12 @@
 // Reads the severity and the kind of a log line of any program: JSON, logfmt, a header with a level, or a plain print. Pure.
 
-import { tryParseJson } from '../../foundation/json.ts'
+import { tryParseJson } from './json.ts'
 
 /** The worst first. `info` includes all that is lower. */
 export const severities = ['fatal', 'error', 'warn', 'info'] as const
 export type Severity = (typeof severities)[number]
+
+export const isErrorLevel = (level: Severity): boolean => level === 'fatal' || level === 'error'
 
 export interface LogMessage {
   /** As the line declares it, or else as its words suggest. */
