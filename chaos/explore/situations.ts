@@ -13,6 +13,8 @@ export interface StageSituation {
   nodes(choose: FaultChoices): string[]
   /** Whether its nodes are stopped, so that no short fault can hit them. */
   readonly stops?: 'meanwhile' | 'for-good'
+  /** Whether each short fault waits for a new block. At a fixed time it might cure a node, or hit one that is still starting. */
+  readonly awaitsBlocks?: true
 }
 
 const JITTER_SHARE = 0.7
@@ -35,6 +37,7 @@ export const situations = {
     kind: 'disk',
     action: choose => ({ disk: { delay: `${Math.round(choose.blocks(0.1))}ms` } }),
     nodes: choose => choose.nodes('all'),
+    awaitsBlocks: true,
   },
   /** No side has the quorum, so a validator returns to the very height at which it has signed. */
   noQuorum: {
@@ -50,6 +53,7 @@ export const situations = {
     action: () => ({ kill: {} }),
     nodes: choose => choose.unneeded(),
     stops: 'for-good',
+    awaitsBlocks: true,
   },
 } as const satisfies Record<string, StageSituation>
 
@@ -141,7 +145,7 @@ export function drawStrain(strain: Strain, choose: FaultChoices, attempt: number
   for (const { kind, action, targets, lasts, every, times } of strain.series) {
     if (attempt >= WHOLE_ATTEMPTS && chance.is(0.3)) continue
     const after = faults.at(-1)?.name
-    const block = strain.situation.stops === 'for-good' && atNextBlock(validators, choose)
+    const block = strain.situation.awaitsBlocks && atNextBlock(validators, choose)
     faults.push({
       name: `${nameOfKind(kind)}-${faults.length + 1}`,
       ...(block ? { when: { ...(after && { after }), ...block } } : { at: text(blocks) }),

@@ -86,8 +86,8 @@ const STRAINS: readonly Strain[] = [
 
 /** No spare node reminds a validator of what it has missed. */
 const NEEDED_CRASH: Strain = { situation: situations.lastingBareQuorum, series: [shortFaults.kills] }
-/** A sole validator starts quickly, and few of its crashes fall between two writes. */
-const SOLE_CRASHES = 6
+/** Only some crashes fall between two writes, and a start on a slow disk takes this many block intervals. */
+const SOLE_CRASHES = { times: 6, every: 8 }
 
 /** The first runs. */
 export const OPENING: readonly ThemeName[] = ['plain', 'old chain', 'no restart']
@@ -216,9 +216,9 @@ class ThemeDraws {
   #oneValidator(turn: number): Theme | undefined {
     const onSlowDisks = (...series: Strain['series']) => this.#strained([{ situation: situations.slowDisks, series }])
     const stages = [
-      ...onSlowDisks({ ...shortFaults.kills, times: SOLE_CRASHES }),
+      ...onSlowDisks({ ...shortFaults.kills, ...SOLE_CRASHES }),
       ...this.#plainest([restartsWhileSyncing]),
-      ...onSlowDisks({ ...shortFaults.tornWrites, times: SOLE_CRASHES }),
+      ...onSlowDisks({ ...shortFaults.tornWrites, ...SOLE_CRASHES }),
     ]
     const closing = this.#strained([NEEDED_CRASH])
     if (stages.length + closing.length === 0) return undefined
