@@ -50,6 +50,15 @@ test('a call is a point for each time that it comes in a block or a start, unles
   ])
 })
 
+test('calls that come in bursts, in only some processes of a node, are no step of a block', () => {
+  const calls: CountedCall[] = [
+    { ...wal, count: 30, visits: 4 },
+    { ...wal, file: 'table', count: 30, visits: 2 },
+  ]
+  const points = pointsAfter([], run => void Object.assign(run, { diskCalls: [{ node: 'a', calls }] }))
+  expect(points.map(({ isRare }) => isRare)).toEqual([undefined, true])
+})
+
 /** Kills `b` this long after it has reached the point. */
 const crashed = (laterMs = 20) =>
   all(action('kill', ['b']), silent(times.injected, times.lifted, ['b']), restarted(['b'], times.lifted), run => {
