@@ -47,3 +47,10 @@ test('a run with a larger testnet takes the room of two, and one with a single n
   }
   expect([8, 4, 1].map(jobsBeside)).toEqual([1, 2, 3])
 })
+
+test('a run of half the size leaves no room for a whole one', () => {
+  const concurrency = new Concurrency(5, 2)
+  concurrency.begin(0)
+  concurrency.begin(0, 2)
+  expect(concurrency.jobs).toBe(2)
+})

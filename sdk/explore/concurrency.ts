@@ -60,7 +60,8 @@ export class Concurrency {
 
   /** The number of runs that may go on now. It is lower while some have a larger testnet, and higher with a smaller one. */
   get jobs(): number {
-    return Math.max(1, this.#runs + Math.round(this.#jobs - this.#size))
+    // A half is rounded down, or a run of half the size would bring a whole one with it.
+    return Math.max(1, this.#runs - Math.round(this.#size - this.#jobs))
   }
 
   /** Notes the start of a run. Returns the function to call at its end, which lowers `jobs` if the machine was overloaded. */
