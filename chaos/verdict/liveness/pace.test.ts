@@ -84,6 +84,12 @@ describe('without events, the heights count against `chain.blockInterval`', () =
   ])
 })
 
+test('a doubt keeps the next stage waiting, unless a late machine explains the rate', () => {
+  const answerWith = (...late: RecordChange[]) => checkPace(historyWith(stalling, turns, ...late)).answers[0]
+  expect(answerWith()).toMatchObject({ cause: 'too-short', delaysStage: true })
+  expect(answerWith(lateBy(0.3, 40_000))).toMatchObject({ cause: 'too-short', delaysStage: false })
+})
+
 test('the runner observes until the blocks rule out half of the rate', () => {
   const gapAfter = (made: number): number => (made % 2_000 === 0 ? 100 : 1_900)
   const isOpenAt = (end: number) => checkPace(historyWith(grows({ gapAfter, end }))).answers[0]!.isOpen

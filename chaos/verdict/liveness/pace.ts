@@ -75,17 +75,20 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   const hasPace = (gaps: readonly number[]): boolean => meanOf(gaps) * USUAL_PACE <= usualMs
   const isDoubted = (tests: readonly { readonly p: number }[]): boolean => tests.some(({ p }) => p < DOUBTED_BELOW)
   const slower = `the chain is slower since the heal: ${text}`
+  // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin of the test counts.
+  const part = Math.min(1, partOf(time) / Math.max(partOf(steady), USUAL_PACE))
+  // The next stage waits only for a rate that would fail if it stayed. A search keeps its machine late for minutes.
+  const gapMs = Math.max(meanOf(after) || 0, (time.to - time.from) / (pace.made + 1))
+  const delaysStage = gapMs * part * USUAL_PACE > usualIntervalMs(history, pace, record.testnet.blockIntervalMs, 1)
+  const mayBeChance = { ...doubts('too-short', `${slower}, which may be chance`), delaysStage }
   // A chain that was slow at first and has its pace again has recovered.
   const recent = after.slice(Math.floor(after.length / 2))
   if (!isDoubted(testsOf(history, pace, 1, scale)) || (recent.length >= REPEATS && hasPace(recent))) {
     // A few fast blocks between two slow ones are no recovery, so the runner waits for the later half of the time.
     const good = [after, blockGaps(history, { from: (time.from + time.to) / 2, to: Infinity })].filter(hasPace)
-    if (good.length === 0 && after.length >= SETTLED_BLOCKS)
-      return doubts('too-short', `${slower}, which may be chance`)
+    if (good.length === 0 && after.length >= SETTLED_BLOCKS) return mayBeChance
     return passes(text, !good.some(gaps => ratioTest(usualMs / RULED_OUT_PACE / meanOf(gaps), gaps) < DOUBTED_BELOW))
   }
-  // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin of the test counts.
-  const part = Math.min(1, partOf(time) / Math.max(partOf(steady), USUAL_PACE))
   const tests = testsOf(history, pace, part, 1)
   const failed = tests.find(({ p }) => p < FAILS_BELOW)
   const evidence = [`that is no chance (${failed?.name}, p < ${FAILS_BELOW})`]
@@ -96,7 +99,7 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   if (failed && excused && (left <= 0 || testsOf(history, pace, left, 1).every(({ p }) => p >= FAILS_BELOW)))
     return excusedBy(excused.by, { text: slower }, true)
   if (failed) return fails(failed.ground, { text: slower, at: time.from, evidence, premises: [] }, isOpen)
-  if (isDoubted(tests) || part * speedUp === 1) return doubts('too-short', `${slower}, which may be chance`)
+  if (isDoubted(tests) || part * speedUp === 1) return mayBeChance
   const lateness = latenessText(history, lateMs(history, { ...time, from: began }))
   return doubts('late-machine', `${slower}, but ${lateness}`, true)
 }
