@@ -42,7 +42,7 @@ export const failpointFields = {
 }
 export type FailpointTerms = Readonly<z.infer<z.ZodObject<typeof failpointFields>>>
 
-/** How often a client has made one call to files of one pattern, and in how many of its `during` phases. */
+/** How often a client has made one call to files of one pattern, and in how many of its `during` phases. Each block begins a new `run`. */
 const countedCallSchema = z.object({
   during: z.enum(lifePhases),
   call: z.enum(diskCalls),

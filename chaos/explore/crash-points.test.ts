@@ -36,7 +36,7 @@ function pointsAfter(points: CrashPoint[], ...changes: RecordChange[]): CrashPoi
 
 test('a call is a point for each time that it comes in a block or a start, unless it came only once', () => {
   const calls: CountedCall[] = [
-    { ...wal, count: 100, visits: 2 },
+    { ...wal, count: 100, visits: 50 },
     { during: 'start', call: 'rename', file: 'CURRENT', count: 3, visits: 3 },
     { during: 'start', call: 'write', file: 'genesis', count: 9, visits: 1 },
     { ...wal, file: 'tables/*', count: 2, visits: 2 },
@@ -50,9 +50,9 @@ test('a call is a point for each time that it comes in a block or a start, unles
   ])
 })
 
-test('calls that come in bursts, in only some processes of a node, are no step of a block', () => {
+test('calls that come in a few bursts are no step of a block', () => {
   const calls: CountedCall[] = [
-    { ...wal, count: 30, visits: 4 },
+    { ...wal, count: 30, visits: 30 },
     { ...wal, file: 'table', count: 30, visits: 2 },
   ]
   const points = pointsAfter([], run => void Object.assign(run, { diskCalls: [{ node: 'a', calls }] }))

@@ -119,7 +119,7 @@ function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall
   const blocks = Math.max(1, new Set(followed).size)
   const restarts = timelinesOf(history).get(node)?.processes.slice(1) ?? []
   const startMs = Math.max(0, ...restarts.map(({ startedAt, answers }) => (answers[0]?.at ?? startedAt) - startedAt))
-  const lives = Math.max(...calls.map(({ during, visits }) => (during === 'run' ? visits : 0)))
+  const mostVisits = Math.max(...calls.map(({ visits }) => visits))
   return calls.flatMap(({ count, visits, during, call, file }) => {
     if (visits < LEAST_VISITS) return []
     const times = during === 'run' ? Math.ceil(count / blocks - RARE_BELOW_SHARE) : Math.floor(count / visits)
@@ -134,8 +134,9 @@ function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall
       doubts: 0,
       ...(weight === 0 && { isOfFollower: true as const }),
     }
-    // One compaction makes as many calls as dozens of blocks, but most processes end without one.
-    if (times < 1 || (during === 'run' && visits <= lives / 2)) return { ...point, occurrence: 1, isRare: true }
+    // One compaction makes as many calls as dozens of blocks.
+    if (times < 1 || (during === 'run' && visits < RARE_BELOW_SHARE * mostVisits))
+      return { ...point, occurrence: 1, isRare: true }
     return Array.from(
       { length: Math.min(times, MAX_OCCURRENCES) },
       (_, index): CrashPoint => ({ ...point, occurrence: index + 1 }),

@@ -1,5 +1,6 @@
 // One start of a client: its processes, connections and faults, and what the node's ports serve until it ends.
 
+import type { LifePhase } from '../../api/failpoints.ts'
 import { type HostFault, mayProduce } from '../../api/host-faults.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
@@ -82,6 +83,7 @@ export class ClientLife {
   readonly #events: Events
   readonly #ports: EndpointPorts
   readonly #stopped = new AbortController()
+  #ignoreBlocks = (): void => {}
   #exits: Promise<ProcessExit[]> | undefined
   #hasOldData = false
   #stored: ClientStart['stored']
@@ -132,7 +134,7 @@ export class ClientLife {
         onHold: (id, where) =>
           this.#events.emit({ kind: 'failpoint', id, where, height: this.#observer.watch.head?.height ?? 0 }),
         shutDown: () => {
-          this.host.setPhase('stop')
+          this.#setPhase('stop')
           void this.restartClient()
         },
       },
@@ -234,7 +236,7 @@ export class ClientLife {
       signal,
     )
     if (config.client.entrypoint) await this.#parts.node.askTracer('preparing 1')
-    this.host.setPhase('start')
+    this.#setPhase('start')
     await this.#client.start()
     if (signal.aborted) return
     void hold.then(() => this.#setPhaseUntilNewBlock('catch-up'))
@@ -272,17 +274,18 @@ export class ClientLife {
     if (!signal.aborted) await this.#parts.node.askTracer('preparing 0')
   }
 
-  /** Tells the tracer that the client is in this phase, and that it runs once it has a block that is new. */
+  /** Tells the tracer that the client is in this phase, and with each new block that it runs. The tracer counts the blocks that have a call. */
   #setPhaseUntilNewBlock(phase: 'start' | 'catch-up'): void {
-    const { signal } = this.#stopped
-    if (signal.aborted) return
-    this.host.setPhase(phase)
-    const unsubscribe = this.#events.subscribe(({ event }) => {
-      if (event.kind !== 'block' || event.from.startsWith('sync:')) return
-      unsubscribe()
-      this.host.setPhase('run')
+    if (this.#stopped.signal.aborted) return
+    this.#setPhase(phase)
+    this.#ignoreBlocks = this.#events.subscribe(({ event }) => {
+      if (event.kind === 'block' && !event.from.startsWith('sync:')) this.host.setPhase('run')
     })
-    signal.addEventListener('abort', unsubscribe)
+  }
+
+  #setPhase(phase: LifePhase): void {
+    this.#ignoreBlocks()
+    this.host.setPhase(phase)
   }
 
   reportEnds(): void {
@@ -323,7 +326,7 @@ export class ClientLife {
     if (this.#exits) return this.#exits
     this.#stopped.abort()
     this.#observer.endReading()
-    this.host.setPhase('stop')
+    this.#setPhase('stop')
     this.#exits = this.#client.stop()
     return this.#exits
   }
