@@ -26,7 +26,7 @@ import {
   withWorkload,
 } from '../../../test/fixtures/chaos/transaction-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { judge, openFindings } from '../judge.ts'
+import { judge, judgeStage, openFindings } from '../judge.ts'
 
 const refusal = { outcome: 'failed', reason: 'pool full' } as const
 const timeout = { outcome: 'unknown' } as const
@@ -404,3 +404,11 @@ test.each<[string, boolean, RecordChange]>([
 ])('for a transaction that is %s, the runner waits: %s', (_, isOpen, change) =>
   expect(openFindings(historyWith(change)).includes('transactions')).toBe(isOpen),
 )
+
+test.each([
+  ['waits for a new block that is read after its successor', 48, 1],
+  ['does not wait for a block that was skipped long ago', 35, 0],
+])('with a missing transaction, the next stage %s', (_, height, count) => {
+  const { open } = judgeStage(historyWith(lost, unread(height)), ['transactions'])
+  expect(open).toEqual(Array(count).fill(expect.stringContaining('has an unclear fate')))
+})

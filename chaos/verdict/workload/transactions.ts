@@ -10,7 +10,7 @@ import { moment } from '../../history/wording.ts'
 import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proofsOf } from '../answer.ts'
 import { forbiddenExecutions, transactionName } from './executions.ts'
-import { type Fate, findFate, type MissingTransaction, unreadPart } from './fates.ts'
+import { type Fate, findFate, isAboutToBeRead, type MissingTransaction, unreadPart } from './fates.ts'
 import { isDraining, mayStayFull } from './waiting.ts'
 
 type Send = OperationOf<'send'>
@@ -188,10 +188,13 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
     const text = `${transactionName(history, send)} ${what}${others}`
     return { text, at: send.start, nodes: [send.node], operations }
   }
+  // The workload goes on between two stages, so some transactions always wait.
+  const healedAt = healOf(history)?.at ?? Infinity
   if (fate === 'unclear') {
     const why = replacement ? 'it was replaced before it was overdue' : 'it may be in a block that was not read'
     const text = `has an unclear fate: ${send.id === undefined ? (send.reason ?? 'it cannot be looked for') : why}`
-    return doubts('missing-data', say(text), send.id !== undefined && !replacement)
+    const delaysStage = group.some(({ send }) => send.start < healedAt && isAboutToBeRead(history, send.start))
+    return { ...doubts('missing-data', say(text), send.id !== undefined && !replacement), delaysStage }
   }
   const height = transaction.executions[0]?.block.height ?? send.height
   const where = fate === 'lost' ? 'is lost' : isPooled ? 'still waits in a pool' : 'is in no block'
@@ -199,8 +202,7 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
   const to = unreadPart(history).readUntil
   if (fate === 'waiting') {
     const said = say(isDraining(history, to) ? `${state}, and a backlog is still draining` : state)
-    // The workload goes on between two stages, so some transactions always wait.
-    return { ...doubts('too-short', said), delaysStage: send.start < (healOf(history)?.at ?? Infinity) }
+    return { ...doubts('too-short', said), delaysStage: send.start < healedAt }
   }
   const { includedWithinMs } = record.experiment.heal
   if (fate === 'overdue' && includedWithinMs !== undefined) {
