@@ -235,6 +235,11 @@ test.each([
     ['not-indexed', 'confirmed-in-mempool'],
     lookup(51, 't30', { found: 'pool' }),
   ],
+  [
+    'such a block before a kill',
+    ['index-lost-at-crash', 'confirmed-in-mempool'],
+    all(killed(30), lookup(51, 't30', { found: 'pool' })),
+  ],
   ['the last block before a kill', ['index-lost-at-crash'], killed(30)],
   ['an older block', ['not-indexed'], killed(38)],
   ['a block that was indexed before', ['not-indexed'], all(killed(31), lookup(30, 't30', { height: 30 }))],

@@ -77,9 +77,8 @@ export const unreadPart = oncePerHistory(history => {
 
 /** Tells whether the unread blocks since this time are only the newest. Their results may arrive in any order. */
 export function isAboutToBeRead(history: RunHistory, since: number): boolean {
-  const { holes, readUntil } = unreadPart(history)
-  const isSkipped = holes.some(({ seenAt }) => seenAt + CLOCK_MS >= since && seenAt < readUntil - RESPONDS_WITHIN_MS)
-  return workloadOf(history).log.blocks.size > 0 && !isSkipped
+  const oldest = workloadOf(history).chain.find(({ results, seenAt }) => !results && seenAt + CLOCK_MS >= since)
+  return oldest !== undefined && oldest.seenAt >= history.lastRoundAt - RESPONDS_WITHIN_MS
 }
 
 /** Returns the blocks that a node has shown as final, and that the chain has dropped all the same. */

@@ -12,12 +12,13 @@ import { workloadOf } from '../../history/workload.ts'
 import type { ReadBlock, TransactionFacts } from '../../history/workload-log.ts'
 import type { Statement } from '../answer.ts'
 import { unreadPart } from './fates.ts'
-import { indexWasLate, owesIndex } from './owed-index.ts'
+import { indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'
 import type { AnswerTally } from './tally.ts'
 
 export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally): void {
   const [{ holes }, { log }, tree] = [unreadPart(history), workloadOf(history), blockTreeOf(history)]
   if (holes.length === 0) return
+  const mayLoseIndex = history.record.testnet.knownBugs?.some(({ symptom }) => symptom === 'index-lost-at-crash')
   for (const [{ sends, absences }, later] of findSuccessors(history)) {
     const [send] = sends
     if (send?.spends === undefined || log.conflicts.has(send.spends)) continue
@@ -27,10 +28,10 @@ export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally):
     for (const [node, lookup] of absences ?? []) {
       if (!owesIndex(history, lookup, first) || !owesIndex(history, lookup, last)) continue
       // Without its block, the miss looks like a known loss in a crash.
-      if (history.record.testnet.knownBugs?.length && timelineOf(history, node).processes.length > 1) continue
+      if (mayLoseIndex && timelineOf(history, node).processes.length > 1) continue
       const missed = `${node} found ${shortHash(lookup.id)} in no block ${moment(history, lookup.end)}`
       const text = `${missed}, although its block ${last.height} has a transaction that follows it`
-      const said: Statement = { text, operations: [send, lookup], symptom: 'not-indexed' }
+      const said: Statement = { text, operations: [send, lookup], symptom: symptomOfMiss(lookup) }
       tally.wrong(lookup, 'implied', () => indexWasLate(history, lookup, last, said))
     }
   }

@@ -17,7 +17,7 @@ import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts
 import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
 import { judgeImpliedExecutions } from './implied-executions.ts'
-import { indexWasLate, owesIndex } from './owed-index.ts'
+import { indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 
 type Lookup = OperationOf<'lookup'>
@@ -71,7 +71,7 @@ export function checkLookups(history: RunHistory): CheckResult {
       const overdue = misses.filter(miss => owesIndex(history, miss, block))
       for (const [found, alike] of Map.groupBy(overdue, ({ found }) => found)) {
         const [last, count] = [alike.at(-1)!, new Set(alike.map(({ id }) => id)).size]
-        const crashedAt = foundAt === -Infinity ? findCrashAt(history, node, block) : undefined
+        const crashedAt = found === 'nowhere' && foundAt === -Infinity ? findCrashAt(history, node, block) : undefined
         const describe = () => notFound(history, last, block, count, crashedAt)
         tally.wrong(last, `${found} ${crashedAt} ${foundAt > last.end}`, describe, count)
       }
@@ -162,7 +162,7 @@ function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: nu
     text: `${node} did not find ${what}${cause}, ${moment(history, end)}`,
     evidence: [`expected ${id} in block ${block.height}, seen ${last.found === 'pool' ? 'in the mempool' : 'nowhere'}`],
     operations: withSend(history, last),
-    symptom: last.found === 'pool' ? 'confirmed-in-mempool' : 'not-indexed',
+    symptom: symptomOfMiss(last),
     ...(crashedAt !== undefined && { symptom: 'index-lost-at-crash', causedAt: crashedAt }),
   })
 }

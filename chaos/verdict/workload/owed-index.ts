@@ -1,6 +1,6 @@
 // Decides for which blocks a node must serve lookups and events.
 
-import type { Operation } from '../../../api/operations.ts'
+import type { Operation, OperationOf } from '../../../api/operations.ts'
 import { buildsOn, type TreeBlock } from '../../history/block-tree.ts'
 import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -78,3 +78,7 @@ function findHoldings(history: RunHistory, node: string) {
   }
   return { excused, served, wipes }
 }
+
+/** Returns the symptom of a lookup that did not name the block of an executed transaction. */
+export const symptomOfMiss = ({ found }: OperationOf<'lookup'>) =>
+  found === 'pool' ? 'confirmed-in-mempool' : 'not-indexed'

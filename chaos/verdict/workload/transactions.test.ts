@@ -406,9 +406,10 @@ test.each<[string, boolean, RecordChange]>([
 )
 
 test.each([
-  ['waits for a new block that is read after its successor', 48, 1],
-  ['does not wait for a block that was skipped long ago', 35, 0],
-])('with a missing transaction, the next stage %s', (_, height, count) => {
-  const { open } = judgeStage(historyWith(lost, unread(height)), ['transactions'])
+  ['waits for a new block that is read after its successor', unread(48), 1],
+  ['does not wait for a block that was skipped long ago', unread(35), 0],
+  ['does not wait for blocks that can no longer be read', unread(35, 50), 0],
+])('with a missing transaction, the next stage %s', (_, change, count) => {
+  const { open } = judgeStage(historyWith(lost, change), ['transactions'])
   expect(open).toEqual(Array(count).fill(expect.stringContaining('has an unclear fate')))
 })

@@ -193,8 +193,9 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
   if (fate === 'unclear') {
     const why = replacement ? 'it was replaced before it was overdue' : 'it may be in a block that was not read'
     const text = `has an unclear fate: ${send.id === undefined ? (send.reason ?? 'it cannot be looked for') : why}`
-    const delaysStage = group.some(({ send }) => send.start < healedAt && isAboutToBeRead(history, send.start))
-    return { ...doubts('missing-data', say(text), send.id !== undefined && !replacement), delaysStage }
+    const sought = group.filter(({ send, replacement }) => send.id !== undefined && !replacement)
+    const delaysStage = sought.some(({ send }) => send.start < healedAt && isAboutToBeRead(history, send.start))
+    return { ...doubts('missing-data', say(text), sought.length > 0), delaysStage }
   }
   const height = transaction.executions[0]?.block.height ?? send.height
   const where = fate === 'lost' ? 'is lost' : isPooled ? 'still waits in a pool' : 'is in no block'

@@ -473,7 +473,7 @@ spec:
                           minLength: 1
                           maxLength: 200
                         knownBugs:
-                          description: "Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known: its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` of the releases that report 0.38 or 0.39; otherwise none. At most 32 items."
+                          description: "Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known: its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` of the releases that report 0.38 or 0.39; for btcd, `confirmed-in-mempool` of 0.26; otherwise none. At most 32 items."
                           maxItems: 32
                           type: array
                           items:
