@@ -40,7 +40,7 @@ export function endText(code: number | null, signal: string | null, output: stri
   return `${how}${words ? `: ${abridged(words, MAX_WORDS_CHARS)}` : ''}`
 }
 
-/** Returns the last line. If that only informs, as when a client shuts down in order after an error, the last logged error comes before it. */
+/** Returns the last line. A client may log an error and then shut down in order, so that error is quoted first. */
 function lastWords(lines: readonly string[]): string | undefined {
   const entries = lines.slice(-MAX_SHUTDOWN_LINES).map(line => ({ line, ...readLogMessage(line) }))
   const last = entries.at(-1)

@@ -98,7 +98,6 @@ test('one run learns the points, and the search passes only when each is survive
   const report = () => reportOf(state, { testnet: 'net', goals, cutShort: undefined, placeOf: () => expect.fail() })
   state.crashPoints[0]!.outcome = 'survived'
   expect(report()).toMatchObject({ result: 'inconclusive', reason: expect.stringMatching(/^1 of 2 crash points/) })
-  expect(report().unreached).toEqual(['the crash point of miner before write of wal during its start'])
   state.crashPoints[1]!.outcome = 'survived'
   expect(report()).toMatchObject({ result: 'passed', reason: '2 of 2 crash points survived' })
   expect(plan.runs).toBe(state.next)

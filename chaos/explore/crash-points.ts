@@ -34,7 +34,7 @@ export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'
 }
 
 export const MAX_CRASH_POINTS = 512
-/** A call that was made in only one start, say, may belong to the first one, or to a file with a random name. */
+/** A call that was made in only one start or block may belong to the first one, or to a file with a random name. */
 const LEAST_VISITS = 2
 /** A file may be written several times for one block, as with a header and a body. */
 const MAX_OCCURRENCES = 3

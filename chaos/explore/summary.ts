@@ -116,9 +116,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
     unreached: [
       ...goals.states.filter(name => !state.reached.includes(name)),
       ...missed.map(({ message }) => `the assertion "${message}"`),
-      ...(state.crashPoints ?? [])
-        .filter(point => (goals.crashedGroups ? !point.outcome : isUnreached(point)))
-        .map(point => `the crash point of ${crashPointText(point)}`),
+      ...(state.crashPoints ?? []).filter(isUnreached).map(point => `the crash point of ${crashPointText(point)}`),
       ...(idle.length > 0 ? [`an effect of these faults: ${idle.join(', ')}`] : []),
     ],
     notDrawn: Object.entries(state.notDrawn).map(([kind, why]) => ({ kind, why })),

@@ -4,13 +4,13 @@ import type { Finding, Verdict } from '../../api/verdict.ts'
 import { failuresOf, type TrialRun } from './trial.ts'
 
 /** The last line of a process that has none of these may be any line of its log. */
-const ERROR_MARK = /panic|error|\berr\b|fatal|assert|exception|fail/i
+const ERROR_MARK = /panic|error|\berr\b(?!=)|fatal|assert|exception|fail/i
 /** Programs put these before an error, depending on who reports it. */
 const LABEL = /^(?:panic|error|fatal)$/
 /** A line of source code, outside Go's runtime. */
 const SOURCE_LINE = /(?<!runtime\/(?:\w+\/)?|[\w-])[\w-]+\.(?:go|rs|java|[jt]s|c|cc|cpp|h):\d+/
-/** What changes from run to run: the thread, folders, anything with a digit, and the words at which a long text is cut. */
-const VARYING = /thread (['"]).*?\1|\S*\/|[\w+-]*[\d…][\w+…-]*/g
+/** What changes from run to run: the line after an error, the thread, folders, anything with a digit, and the words at which a long text is cut. */
+const VARYING = /; then .*|thread (['"]).*?\1|\S*\/|[\w+-]*[\d…][\w+…-]*/g
 
 /** A finding that has failed, with the verdict in which it did. */
 export interface Symptom {

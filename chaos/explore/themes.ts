@@ -202,7 +202,7 @@ class ThemeDraws {
   /** Heights take several rounds, or find no quorum, while nodes crash, freeze or lose their peers. */
   #failedRounds(turn: number): Theme | undefined {
     const chance = this.#chance('strains')
-    const { lastingBareQuorum, ...passing } = situations
+    const { lastingBareQuorum, slowDisks: _, ...passing } = situations
     const some = () => [chance.pick(Object.values(shortFaults))]
     const drawn = STRAINS.map(() => ({ situation: chance.pick(Object.values(passing)), series: some() }))
     const stages = this.#strained(turn === 0 ? STRAINS : drawn)
@@ -212,13 +212,19 @@ class ThemeDraws {
     return stages.length > 0 ? { name: 'failed rounds', stages, closing, isAsWritten: turn === 0 } : undefined
   }
 
-  /** No peer has what a sole validator loses, or slows its answers down. Most clients also have code paths for this case alone. */
+  /** A sole validator waits for no votes, and no peer can give back what it loses. Most clients have separate code for this case. */
   #oneValidator(turn: number): Theme | undefined {
-    const onSlowDisks = (...series: Strain['series']) => this.#strained([{ situation: situations.slowDisks, series }])
+    const { kinds } = this.#terms
+    const onSlowDisks = (crash: Strain['series'][number]): StageDraw[] => {
+      if (!kinds.includes(crash.kind)) return []
+      const strain = { situation: situations.slowDisks, series: [{ ...crash, ...SOLE_CRASHES }] }
+      // A later attempt would leave the crashes out, and the slow disk alone is not worth a stage.
+      return [kinds.includes('disk') ? choose => drawStrain(strain, choose, 0) : this.#repeated(crash.kind)]
+    }
     const stages = [
-      ...onSlowDisks({ ...shortFaults.kills, ...SOLE_CRASHES }),
+      ...onSlowDisks(shortFaults.kills),
       ...this.#plainest([restartsWhileSyncing]),
-      ...onSlowDisks({ ...shortFaults.tornWrites, ...SOLE_CRASHES }),
+      ...onSlowDisks(shortFaults.tornWrites),
     ]
     const closing = this.#strained([NEEDED_CRASH])
     if (stages.length + closing.length === 0) return undefined

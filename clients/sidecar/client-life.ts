@@ -274,7 +274,7 @@ export class ClientLife {
     if (!signal.aborted) await this.#parts.node.askTracer('preparing 0')
   }
 
-  /** Tells the tracer that the client is in this phase, and with each new block that it runs. The tracer counts the blocks that have a call. */
+  /** Sets the phase in the tracer. Each new block then sets `run` anew, so that the tracer counts the blocks in which a call comes. */
   #setPhaseUntilNewBlock(phase: 'start' | 'catch-up'): void {
     if (this.#stopped.signal.aborted) return
     this.#setPhase(phase)

@@ -93,6 +93,12 @@ test('an early run has one validator, unless the size must not vary', () => {
   expect(fourth(true).theme).toBe('one kind')
 })
 
+test('a sole validator gets its crashes without a slow disk, but no slow disk without crashes', () => {
+  const fourth = (...faults: string[]) => searchOf(cometbft(4), { faults }, 600_000).plan.draw(3)!
+  expect([...kindsIn([fourth('kill', 'powerLoss')])]).toEqual(['kill', 'powerLoss'])
+  expect(fourth('disk').theme).toBe('mixed')
+})
+
 test('some runs restart nothing', () => {
   const faults = runsOf('no restart', 3, cometbft(4)).flatMap(({ faults }) => faults)
   expect(faults.length).toBeGreaterThan(40)
