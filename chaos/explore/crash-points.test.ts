@@ -59,6 +59,15 @@ test('calls that come in a few bursts are no step of a block', () => {
   expect(points.map(({ isRare }) => isRare)).toEqual([undefined, true])
 })
 
+test('a running node also crashes right after a rename', () => {
+  const calls: CountedCall[] = [{ during: 'run', call: 'rename', file: 'vote', count: 30, visits: 30 }]
+  const { plan, state } = searchOf(cometbft(4), { crashPoints: true })
+  state.crashPoints = pointsAfter([], run => void Object.assign(run, { diskCalls: [{ node: 'a', calls }] }))
+  expect(state.crashPoints.map(crashPointText)).toEqual(['miner before rename of vote', 'miner after rename of vote'])
+  expect(plan.draw(1)!.faults[1]!.fault.when).toMatchObject({ file: 'vote', hold: 'after' })
+  expect(state.crashPoints.map(({ run }) => run)).toEqual([1, 1])
+})
+
 /** Kills `b` this long after it has reached the point. */
 const crashed = (laterMs = 20) =>
   all(action('kill', ['b']), silent(times.injected, times.lifted, ['b']), restarted(['b'], times.lifted), run => {

@@ -16,6 +16,8 @@ import type { CheckedCandidate, WrittenFault } from './candidate.ts'
 export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'> {
   readonly group: string
   readonly occurrence: number
+  /** By default the node crashes before the call. */
+  readonly hold?: 'after'
   /** A running node makes the call for only a few of its blocks, as in a compaction. */
   readonly isRare?: true
   /** The nodes of the group do not vote, so no quorum needs them. */
@@ -49,8 +51,14 @@ const DOWN_MS = 500
 /** A call, or a further occurrence of one, is no step of a block if it comes for fewer of them. */
 const RARE_BELOW_SHARE = 1 / 8
 
-const keyOf = ({ group, during, call, file, occurrence = 1 }: Partial<Record<keyof CrashPoint, unknown>>): string =>
-  JSON.stringify([group, during, call, file, occurrence])
+const keyOf = ({
+  group,
+  during,
+  call,
+  file,
+  occurrence = 1,
+  hold = 'before',
+}: Partial<Record<keyof CrashPoint, unknown>>): string => JSON.stringify([group, during, call, file, occurrence, hold])
 
 export const crashPointText = (point: CrashPoint): string => `${point.group} ${failpointText(point)}`
 
@@ -80,9 +88,10 @@ export const crashFor = ({ call }: CrashPoint, mayLosePower: boolean, number: nu
 
 /** Returns the `when` that holds the first of these nodes at the point. */
 export function failpointOf(point: CrashPoint, names: string[], { blockIntervalMs }: TestnetFacts, laterMs = 0) {
-  const { during, call, file, occurrence, startMs = 0 } = point
+  const { during, call, file, occurrence, hold, startMs = 0 } = point
   const within = tenthsText(laterMs + 2 * startMs + Math.max(AWAITED.ms, AWAITED.blocks * blockIntervalMs))
-  return { event: 'disk', call, file, ...(occurrence > 1 && { occurrence }), during, nodes: { names }, within } as const
+  const place = { call, file, ...(occurrence > 1 && { occurrence }), ...(hold && { hold }) }
+  return { event: 'disk', ...place, during, nodes: { names }, within } as const
 }
 
 /** Returns a stage that crashes the node at the point. */
@@ -137,10 +146,13 @@ function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall
     // One compaction makes as many calls as dozens of blocks.
     if (times < 1 || (during === 'run' && visits < RARE_BELOW_SHARE * mostVisits))
       return { ...point, occurrence: 1, isRare: true }
-    return Array.from(
+    const before = Array.from(
       { length: Math.min(times, MAX_OCCURRENCES) },
       (_, index): CrashPoint => ({ ...point, occurrence: index + 1 }),
     )
+    // The next call is mostly one of many writes to a log, among which no occurrence finds the moment after this rename.
+    const after = during === 'run' && call === 'rename' ? before : []
+    return [...before, ...after.map((each): CrashPoint => ({ ...each, hold: 'after' }))]
   })
 }
 
