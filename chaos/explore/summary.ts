@@ -91,7 +91,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
   })
   const unconfirmed = [
     ...state.unconfirmed.map(failure => doubted(failure, failure.why)),
-    ...state.toConfirm.map(failure => doubted(failure, 'the search ended before it had failed again')),
+    ...state.toConfirm.map(failure => doubted(failure, 'the search ended before it was confirmed')),
   ]
   const idle = goals.kinds.filter(kind => !(kind in tried.faults) && !(kind in state.notDrawn))
   return {
