@@ -18,11 +18,11 @@ const tracer = sanitizedTracer()
 if ('problem' in tracer) console.log(`skipped: ${tracer.problem}`)
 const soon = { timeout: 20_000, interval: 20 }
 
-/** Another process spins meanwhile, and never makes a system call. */
+/** Another process spins meanwhile, and never makes a system call. No program starts after the line, because a shell that is held in vfork has the state `D`. */
 const STORE = `
   (while :; do :; done) &
   mkdir db; for n in 1 2 3; do printf $n >> db/007.log; sync db/007.log; printf $n > tmp; mv tmp head; done
-  echo stored; sleep 600`
+  echo stored; wait`
 
 const failpoint = (terms: FailpointTerms): HostFault => ({
   kind: 'failpoint',
