@@ -53,13 +53,15 @@ const LOOP_SHARE = 0.4
 /** A block takes some ten writes, so a node then spends much of its time in them, and the chain still moves. */
 const SERIES_DISK_DELAY_MS = [20, 300] as const
 
-const faultsOf = (variant: Variant) => [variant, ...(variant.meets ?? [])]
+const faultsOf = (variant: Pick<Variant, 'kind' | 'meets'>) => [variant, ...(variant.meets ?? [])]
+
+/** Tells whether the variant, and every fault that it meets, is of one of these kinds. */
+export const isOfKinds = (variant: Pick<Variant, 'kind' | 'meets'>, kinds: readonly SearchKind[]): boolean =>
+  faultsOf(variant).every(({ kind }) => kinds.includes(kind))
 
 /** The variants of these kinds, each as often as its weight says. */
 const deckOf = (kinds: readonly SearchKind[]): Variant[] =>
-  allVariants
-    .filter(variant => faultsOf(variant).every(({ kind }) => kinds.includes(kind)))
-    .flatMap(variant => Array(variant.weight ?? 1).fill(variant))
+  allVariants.filter(variant => isOfKinds(variant, kinds)).flatMap(variant => Array(variant.weight ?? 1).fill(variant))
 
 const faultsIn = (chosen: readonly Variant[]): number => chosen.flatMap(faultsOf).length
 

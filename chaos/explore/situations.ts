@@ -113,6 +113,8 @@ export const shortFaults = {
 export interface Strain {
   readonly situation: StageSituation
   readonly series: readonly Series[]
+  /** Whether the situation alone is not worth a stage, so that no attempt leaves a series out. */
+  readonly needsSeries?: boolean
 }
 
 /** The situation has so many block intervals to take effect before the first series, and lasts at least so many. */
@@ -143,7 +145,7 @@ export function drawStrain(strain: Strain, choose: FaultChoices, attempt: number
   const faults: WrittenFault[] = []
   let blocks = LEAD_BLOCKS
   for (const { kind, action, targets, lasts, every, times } of strain.series) {
-    if (attempt >= WHOLE_ATTEMPTS && chance.is(0.3)) continue
+    if (attempt >= WHOLE_ATTEMPTS && !strain.needsSeries && chance.is(0.3)) continue
     const after = faults.at(-1)?.name
     const block = strain.situation.awaitsBlocks && atNextBlock(validators, choose)
     faults.push({

@@ -8,7 +8,7 @@ import { restartsWhileSyncing } from '../faults/pairs.ts'
 import { crashes, impairments, longAbsence, silences } from '../faults/plainest.ts'
 import type { CrashPoint } from './crash-points.ts'
 import { crashRun } from './crash-runs.ts'
-import { drawFaults, drawOne, drawRepeated, drawVariant, type StageDraw } from './draw.ts'
+import { drawFaults, drawOne, drawRepeated, drawVariant, isOfKinds, type StageDraw } from './draw.ts'
 import { drawStrain, type Strain, shortFaults, situations } from './situations.ts'
 
 export interface Theme {
@@ -217,9 +217,8 @@ class ThemeDraws {
     const { kinds } = this.#terms
     const onSlowDisks = (crash: Strain['series'][number]): StageDraw[] => {
       if (!kinds.includes(crash.kind)) return []
-      const strain = { situation: situations.slowDisks, series: [{ ...crash, ...SOLE_CRASHES }] }
-      // A later attempt would leave the crashes out, and the slow disk alone is not worth a stage.
-      return [kinds.includes('disk') ? choose => drawStrain(strain, choose, 0) : this.#repeated(crash.kind)]
+      const strain = { situation: situations.slowDisks, series: [{ ...crash, ...SOLE_CRASHES }], needsSeries: true }
+      return kinds.includes('disk') ? this.#strained([strain]) : [this.#repeated(crash.kind)]
     }
     const stages = [
       ...onSlowDisks(shortFaults.kills),
@@ -282,8 +281,8 @@ class ThemeDraws {
 
   /** Returns a stage for each form whose kinds are allowed, and one with any form for each of the `others`. */
   #plainest(forms: readonly Variant[], others: readonly SearchKind[] = []): StageDraw[] {
-    const allowed = [...forms, ...others.map(kind => ({ kind, draw: undefined, meets: [] }))].filter(form =>
-      [form, ...(form.meets ?? [])].every(({ kind }) => this.#terms.kinds.includes(kind)),
+    const allowed = [...forms, ...others.map(kind => ({ kind, draw: undefined }))].filter(form =>
+      isOfKinds(form, this.#terms.kinds),
     )
     return allowed.map(
       form =>
@@ -312,9 +311,8 @@ class ThemeDraws {
     return strains
       .filter(({ situation }) => isAllowed(situation))
       .map(
-        ({ situation, series }) =>
-          (choose, attempt) =>
-            drawStrain({ situation, series: series.filter(isAllowed) }, choose, attempt),
+        strain => (choose, attempt) =>
+          drawStrain({ ...strain, series: strain.series.filter(isAllowed) }, choose, attempt),
       )
   }
 

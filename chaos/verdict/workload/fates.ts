@@ -68,6 +68,7 @@ export const unreadPart = oncePerHistory(history => {
   // The newest blocks are always still to be read.
   const isBehind = (unread[holes.length]?.seenAt ?? Infinity) < history.lastRoundAt - RESPONDS_WITHIN_MS
   return {
+    unread,
     holes,
     /** A transaction that was sent until then may be in an unread block. */
     unclearUntil: isBehind || !last ? Infinity : (holes.at(-1)?.seenAt ?? -Infinity) + CLOCK_MS,
@@ -77,7 +78,7 @@ export const unreadPart = oncePerHistory(history => {
 
 /** Tells whether the unread blocks since this time are only the newest. Their results may arrive in any order. */
 export function isAboutToBeRead(history: RunHistory, since: number): boolean {
-  const oldest = workloadOf(history).chain.find(({ results, seenAt }) => !results && seenAt + CLOCK_MS >= since)
+  const oldest = unreadPart(history).unread.find(({ seenAt }) => seenAt + CLOCK_MS >= since)
   return oldest !== undefined && oldest.seenAt >= history.lastRoundAt - RESPONDS_WITHIN_MS
 }
 
