@@ -40,12 +40,14 @@ export async function probeProject(
       )
       progress.update(`a standard API answers in ${nodes.length} of ${plural(services.length, 'container')}`)
       const text = JSON.stringify(services)
-      if (text !== last.text) last = { text, at: Date.now() }
+      // A node that has just started may miss one request, and so seem to have another role.
+      const isConfirmed = text === last.text
+      if (!isConfirmed) last = { text, at: Date.now() }
       const mayBeStarting = others.some(({ image, ports }) =>
         nodes.length > 0 ? nodes.some(node => node.image === image) : !ports.some(({ scheme }) => scheme),
       )
       const isQuiet = waitMs === undefined && Date.now() - last.at >= QUIET_MS[mayBeStarting ? 'starting' : 'settled']
-      if (others.length === 0 || isQuiet || Date.now() >= deadline) return services
+      if ((others.length === 0 && isConfirmed) || isQuiet || Date.now() >= deadline) return services
     }
   } finally {
     await close()
