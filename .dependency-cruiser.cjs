@@ -65,7 +65,7 @@ const layers = {
   ],
   operator: [...world, 'clients/(setup|checks)'],
   sim: [...base, 'testnet', 'runtime', 'node', 'chaos'],
-  sdk: [...world, 'clients/(checks|families/probes)', 'local', 'operator'],
+  sdk: [...world, 'clients/(checks|families/(bridges|probes))', 'local', 'operator'],
   tui: [...base, 'sdk'],
   web: [...base, 'runtime', 'node', 'chaos', 'sdk'],
   cli: [...base, ...presets, 'testnet', 'chaos', 'sdk', 'tui'],

@@ -4,7 +4,7 @@ import type { FamilyAccount } from '../clients/families/specs.ts'
 /** The words that test tools of many chains use. */
 export const DEVELOPER_MNEMONIC = 'test test test test test test test test test test test junk'
 
-/** An account that has funds from the start, and that Trellis itself never spends from. */
+/** An account that has funds from the start, and from which Trellis itself spends only for IBC transfers. */
 export interface ApplicationAccount extends FamilyAccount {
   readonly address: string
   /** The key as the chain's own tools import it: hex, or WIF for Bitcoin. */
@@ -41,9 +41,20 @@ export const toVariables = (prefix: string, values: object, suffix = ''): Record
     ]),
   )
 
-/** Returns the URLs of single nodes, such as TRELLIS_VALIDATOR_0_RPC_URL. */
-export const nodeVariables = (nodes: readonly { name: string; endpoints: Endpoints }[]): Record<string, string> =>
-  Object.assign({}, ...nodes.map(({ name, endpoints }) => toVariables(`${name} `, endpoints, ' url')))
+/** `outputs` are those of a service. */
+interface ServedBy {
+  readonly name: string
+  readonly endpoints: Endpoints
+  readonly outputs?: ChainParameters | undefined
+}
+
+/** Returns the URLs of single nodes, such as TRELLIS_VALIDATOR_0_RPC_URL, and the outputs of services. */
+export const nodeVariables = (nodes: readonly ServedBy[]): Record<string, string> =>
+  Object.assign(
+    {},
+    ...nodes.map(({ name, outputs = {} }) => toVariables(`${name} `, outputs)),
+    ...nodes.map(({ name, endpoints }) => toVariables(`${name} `, endpoints, ' url')),
+  )
 
 /** Returns the environment of an application that uses these endpoints. */
 export const accessVariables = (chain: ChainAccess, endpoints: Endpoints): Record<string, string> => ({

@@ -81,3 +81,11 @@ export function fill<T>(
   }
   return inAny(document) as T
 }
+
+/** Replaces only these placeholders, and leaves all others and every `{{name}}` for `fill`. */
+export const fillFirst = <T>(document: T, values: Readonly<Record<string, string>>): T =>
+  JSON.parse(JSON.stringify(document), (_, part) =>
+    typeof part === 'string'
+      ? part.replace(PLACEHOLDER, (whole, _escaped, name) => (Object.hasOwn(values, name) ? values[name]! : whole))
+      : part,
+  )

@@ -14,7 +14,8 @@ const presetSchema = z.strictObject({
   ...documentHeader('Preset', objectName(63, 'besu')),
   spec: z.strictObject({
     chain: z.looseObject({}).default({}),
-    client: z.looseObject({}),
+    client: z.looseObject({}).default({}),
+    service: z.looseObject({}).optional(),
     variations: z.looseObject({}).default({}),
   }),
 })
@@ -23,6 +24,7 @@ export const presetKind: Kind<z.infer<typeof presetSchema>> = { kind: 'Preset', 
 export interface PresetLayer {
   readonly chain: Fields
   readonly client: Fields
+  readonly service?: Fields | undefined
   readonly variations: Fields
   /** Returns the violation with its place in the preset's file. */
   problem(violation: RuleViolation): Problem
@@ -41,6 +43,36 @@ export function splitClient(client: unknown): { from: string; field: Path; rest:
 
 /** Returns a Testnet as it is written, with the fields of its presets below its own. */
 export function resolvePresets(written: object, read: PresetReader): Resolution {
+  const ofClients = resolveClients(written, read)
+  const spec = valueAt(ofClients.plain, ['spec'])
+  if (!isFields(spec) || !Array.isArray(spec.services)) return ofClients
+  const violations = [...ofClients.violations]
+  const uses = new Map<unknown, { readonly service: Fields; readonly layers: PresetLayer[] }>()
+  const services = spec.services.map((whole: unknown, index) => {
+    if (!isFields(whole) || typeof whole.from !== 'string') return whole
+    const { from, ...service } = whole
+    const layers = read(from)
+    const preset = Array.isArray(layers) ? layers.at(-1)!.service : undefined
+    if (Array.isArray(layers)) uses.set(index, { service, layers })
+    const why = Array.isArray(layers)
+      ? { message: 'describes no `service`', fix: 'name the preset of a service' }
+      : layers
+    if (!preset) violations.push({ path: ['spec', 'services', index, 'from'], ...why })
+    return override(preset ?? {}, service)
+  })
+  return {
+    plain: { ...(ofClients.plain as object), spec: { ...spec, services } },
+    violations,
+    problem(violation) {
+      const [, part, index, ...path] = violation.path
+      const use = part === 'services' ? uses.get(index) : undefined
+      if (!use) return ofClients.problem(violation)
+      return inPreset({ ...violation, path: ['spec', 'service', ...path] }, 1, { service: use.service }, use.layers)
+    },
+  }
+}
+
+function resolveClients(written: object, read: PresetReader): Resolution {
   const testnet = withAttachedDefaults(written)
   const [ownChain = {}, groups] = ['chain', 'groups'].map(field => valueAt(testnet, ['spec', field]))
   const unchanged = { plain: testnet, violations: [], problem: () => undefined }

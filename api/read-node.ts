@@ -17,7 +17,9 @@ import {
 export const MAX_STATUS_BLOCKS = 1_024
 /** Topics of a mesh that are kept. */
 const MAX_TOPICS = 16
-const MAX_PARAMETERS = 16
+export const MAX_PARAMETERS = 16
+/** A status with a longer one is refused. */
+export const MAX_PARAMETER_CHARS = 256
 const MAX_PEERS = 2_000
 
 const text = z.string().max(256)

@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { ANY_VALUE } from '../foundation/any-value.ts'
+import { OWN_NODE } from '../foundation/own-node-word.ts'
 import { clientPath, clientText, environment, execSettings, shortName } from './exec.ts'
 import { MAX_HASH_CHARS } from './hash.ts'
 import { leadingName } from './metadata.ts'
@@ -11,7 +12,9 @@ import { duration } from './units.ts'
 import { userRequestSchema } from './user-request.ts'
 
 export const MAX_SERVICES = 16
-const MAX_USED_NODES = 16
+export const MAX_USED_NODES = 16
+/** The file in a service's folder in which its `prepare` leaves values for others. */
+export const OUTPUTS_FILE = 'outputs.json'
 /** The most differences between two answers that a reading lists, and the length of each text in it. */
 export const MAX_DIFFERENCES = 8
 export const MAX_READING_CHARS = 400
@@ -42,22 +45,23 @@ export const compareSchema = z.strictObject({
 export const isPinned = (compare: Partial<z.infer<typeof compareSchema>> | undefined): boolean =>
   /\$height\b|\{height\}/.test(JSON.stringify(compare ?? {}))
 
-const nodeName = z.string().min(1).max(63)
+const nodeName = z.string().min(1).max(127)
 
 export const serviceSchema = z.strictObject({
   name: leadingName(20, 'indexer').describe(
     'Name of the service, by which faults and `trellis logs` refer to it. It must not end with a dash and a number.',
   ),
-  command: command
-    .unwrap()
-    .describe(
-      "The program and its arguments. It runs in the service's folder, with the variables of `trellis env`, and must stay in the foreground. A word that begins with `./` or `../` is a path relative to this file. All texts of a service may contain `{name}`, `{home}`, `{host}`, `{port.NAME}`, and those variables, as in `{TRELLIS_RPC_URL}`.",
-    ),
+  from: clientText
+    .optional()
+    .describe('A file of `kind: Preset` whose `service` gives the other fields, named as in `client.from`.'),
+  command: command.describe(
+    "The program and its arguments. It runs in the service's folder, with the variables of `trellis env`, and must stay in the foreground. A word that begins with `./` or `../` is a path relative to this file. All texts of a service may contain `{name}`, `{home}`, `{host}`, `{port.NAME}`, and those variables, as in `{TRELLIS_RPC_URL}`. A service without a command only runs `prepare`.",
+  ),
   uses: z
     .union([nodeName, z.array(nodeName).min(1).max(MAX_USED_NODES)], { error: 'expected a node, or a list of nodes' })
     .meta({
       description:
-        'The node that it uses, such as `rpc-0`, or a list of nodes. TRELLIS_RPC_URL leads to the first. The service starts when they are ready.',
+        'The node that it uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready.',
       [ANY_VALUE]: true,
     }),
   image: image
@@ -74,7 +78,9 @@ export const serviceSchema = z.strictObject({
     .describe(
       'Its TCP ports by name, outside of 17400 to 17999. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.',
     ),
-  prepare: prepare.describe('Commands that run in order before its first start, and again after a wipe.'),
+  prepare: prepare.describe(
+    'Commands that run in order before its first start, and again after a wipe. The fields of an `outputs.json` that they write become variables for others: `address` of the service `deploy` is TRELLIS_DEPLOY_ADDRESS.',
+  ),
   progress: progressSchema
     .optional()
     .describe(
@@ -102,7 +108,19 @@ export const serviceSchema = z.strictObject({
 })
 export type ServiceSettings = z.infer<typeof serviceSchema>
 
-export const usedNodesOf = ({ uses }: Pick<ServiceSettings, 'uses'>): string[] => [uses].flat()
+const usedInOwnTestnet = ({ uses }: Pick<ServiceSettings, 'uses'>) => [uses].flat().filter(name => !name.includes('/'))
+
+/** Returns the nodes of its own testnet that a service uses. One of a Compose project uses only nodes, which may have any name. */
+export const usedNodesOf = (service: Pick<ServiceSettings, 'uses'>): string[] =>
+  usedInOwnTestnet(service).filter(name => isNodeName(name) || 'neededBy' in service)
+
+/** Returns the other services of its testnet that a service uses. */
+export const usedServicesOf = (service: Pick<ServiceSettings, 'uses'>): string[] =>
+  usedInOwnTestnet(service).filter(name => !usedNodesOf(service).includes(name))
+
+/** Returns the command of a service. Without one it idles, so that its outputs are served like those of any other. */
+export const serviceCommand = ({ command }: Pick<ServiceSettings, 'command'>): string[] =>
+  command ?? [OWN_NODE, '-e', 'setInterval(Date.now, 1e9)']
 
 /** Returns the name of the port to which the requests of `progress` and `compare` go; undefined when that is not clear. */
 export function requestPortOf({ ports = {} }: Pick<ServiceSettings, 'ports'>): string | undefined {

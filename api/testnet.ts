@@ -5,6 +5,7 @@ import { z } from 'zod'
 import { familyFields } from '../clients/families/specs.ts'
 import { listedNodesSchema, nodeCommandsSchema } from './attached.ts'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
+import { bridgeSchema, MAX_BRIDGES } from './bridge.ts'
 import { exposeSchema } from './expose.ts'
 import { RATE_MEANING } from './link.ts'
 import { API_VERSION, documentHeader, leadingName, objectName } from './metadata.ts'
@@ -16,7 +17,7 @@ import { client, executionClients, type Protocol, protocols } from './protocols.
 import { roleNames } from './roles.ts'
 import { scriptsSchema } from './scripts.ts'
 import { composeSchema, containerSelectionSchema, podSelectionSchema } from './selection.ts'
-import { MAX_SERVICES, serviceSchema } from './service.ts'
+import { MAX_SERVICES, MAX_USED_NODES, serviceSchema } from './service.ts'
 import { discovery, gossipsub, limitsSchema, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
 import { bytes, duration, fraction, milliseconds, percent, rate } from './units.ts'
@@ -384,6 +385,26 @@ export const testnetSpecSchema = z.strictObject({
     .describe(
       'Programs that run beside the chain and use its nodes, such as indexers. Faults can hit them, and the verdict has a finding for each (docs/guides/services.md).',
     ),
+  dependsOn: z
+    .array(
+      z
+        .string()
+        .max(127)
+        .regex(/^[^/]+\/[^/]+$/, 'expected a testnet and one of its nodes or services, such as ethereum/validator-0'),
+    )
+    .min(1)
+    .max(MAX_USED_NODES)
+    .optional()
+    .describe(
+      'The nodes or services of other Testnets in this file that the clients use, such as `ethereum/validator-0`. The clients and their setup get variables such as TRELLIS_ETHEREUM_RPC_URL. This chain may wait or reorganise when that one does, and must recover after it (docs/guides/several-chains.md).',
+    ),
+  bridges: z
+    .array(bridgeSchema)
+    .max(MAX_BRIDGES)
+    .optional()
+    .describe(
+      'The ways on which money moves between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md).',
+    ),
   scripts: scriptsSchema
     .optional()
     .describe(
@@ -439,7 +460,8 @@ export const testnetSchema = z
     spec: testnetSpecSchema.describe('The chain, the network and the nodes to run.'),
   })
   .describe('A blockchain test network, which runs on one machine or on Kubernetes.')
-export type Testnet = z.infer<typeof testnetSchema>
+/** `others` are the further Testnets of its file, which start and stop with it (several-testnets.ts). No document has that field. */
+export type Testnet = z.infer<typeof testnetSchema> & { readonly others?: readonly Testnet[] }
 export type TestnetGroup = Testnet['spec']['groups'][number]
 export type TestnetNetwork = Testnet['spec']['network']
 

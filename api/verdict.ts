@@ -60,8 +60,8 @@ export const causeKinds = [...grounds, ...doubtKinds] as const
 export type FindingCause = Ground | Doubt
 
 export interface Finding {
-  /** `own-1`, `own-2`... for the checks that a user of the library added; `step-NAME` and `check-NAME` for commands; `service-NAME`. */
-  readonly id: FindingId | 'workload' | `own-${number}` | `${'step' | 'check' | 'service'}-${string}`
+  /** `own-1`, `own-2`... for the checks that a user of the library added; `step-NAME` and `check-NAME` for commands; `service-NAME`; `bridge-NAME`. */
+  readonly id: FindingId | 'workload' | `own-${number}` | `${'step' | 'check' | 'service' | 'bridge'}-${string}`
   readonly group: FindingGroup
   readonly title: string
   /** What was measured, for people. Of a finding that has not passed, it is one sentence, and `evidence` has the rest. */

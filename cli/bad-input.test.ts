@@ -138,10 +138,10 @@ const cases: Case[] = [
     says: /a\.yaml contains no ChaosExperiment, only Testnet; .*`trellis up`/,
   },
   {
-    name: 'two testnets in a file',
+    name: 'two testnets with one name',
     files: { 'a.yaml': `${good}---\n${good}` },
     args: ['up', 'a.yaml'],
-    says: /a\.yaml:12:\d+: kind: is the second Testnet of this file; put each/,
+    says: /a\.yaml:\d+:\d+: metadata\.name: is the name of another Testnet in this file/,
   },
   {
     name: 'fault longer than the run',

@@ -14,15 +14,22 @@ export interface AskNodesOptions {
   readonly states?: readonly NodeState[]
   /** The time limit for all nodes together; no limit by default. */
   readonly withinMs?: number
+  /** Chooses other processes than the nodes that follow the chain. */
+  readonly among?: typeof followsChain
   readonly watcher?: NodeWatcher
 }
 
 /** The status of every node that has joined, except twins and services; null when it did not answer in time or was not asked. */
 export async function askNodes(
   { name: testnet, nodes }: Pick<TestnetRecord, 'name' | 'nodes'>,
-  { states = ['ready', 'unable'], withinMs = Infinity, watcher = new NodeWatcher() }: AskNodesOptions = {},
+  {
+    states = ['ready', 'unable'],
+    withinMs = Infinity,
+    among = followsChain,
+    watcher = new NodeWatcher(),
+  }: AskNodesOptions = {},
 ): Promise<Observation> {
-  const joined = nodes.filter(node => node.state !== 'not-joined' && followsChain(node))
+  const joined = nodes.filter(node => node.state !== 'not-joined' && among(node))
   const deadline = Date.now() + withinMs
   const targets = joined
     .filter(({ state }) => states.includes(state))

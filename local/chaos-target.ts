@@ -15,7 +15,7 @@ import { testnetFacts } from '../testnet/facts.ts'
 import { longestStartMs, longestStopMs } from '../testnet/start-timeout.ts'
 import { walletsOf } from '../testnet/wallets.ts'
 import { commandFaults } from './attached/faults.ts'
-import { controlNode } from './control-client.ts'
+import { controlNode, relayRows } from './control-client.ts'
 import { ordersInFiles } from './maintenance-orders.ts'
 import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
@@ -86,6 +86,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
       return hit.map(({ refusals }) => refusals?.[process === 'pause' ? 'pause' : 'end']).find(Boolean)
     },
     ...nodeFaultStores(nodes),
+    linksToOthers: record.relays && relayRows(folder),
     ...(!hasNamespaces(record) && !record.engine && { maintenance: ordersInFiles(folder) }),
     testnet: testnetFacts(
       expanded,

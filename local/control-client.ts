@@ -2,8 +2,10 @@
 
 import { connect } from 'node:net'
 import { z } from 'zod'
+import type { LinkRow } from '../api/link.ts'
 import { USUAL_STOP_TIMEOUT_MS } from '../api/node-exit.ts'
-import type { ProcessAct } from '../chaos/target/target.ts'
+import type { FaultStatus } from '../api/observation.ts'
+import type { ChaosTarget, ProcessAct } from '../chaos/target/target.ts'
 import { socketChannel } from '../foundation/rpc/channels.ts'
 import { ConnectionLost, connectRpc, type RemoteCalls } from '../foundation/rpc/connection.ts'
 import type { ActionOptions, NodeAction } from '../runtime/supervisor/supervised-process.ts'
@@ -22,6 +24,8 @@ export interface ControlCalls {
   stop(): void
   act(node: string, action: NodeAction, options: ActionOptions): Promise<ProcessAct>
   links(call: keyof LinkCalls, request: unknown): Promise<unknown>
+  putRelayRow(row: LinkRow): void
+  endRelayRow(id: string): FaultStatus | undefined
 }
 
 /**
@@ -62,6 +66,12 @@ export async function askNetwork<Call extends keyof LinkCalls>(
 ): Promise<Awaited<ReturnType<LinkCalls[Call]>>> {
   return (await ask(folder, calls => calls.links(call, request))) as Awaited<ReturnType<LinkCalls[Call]>>
 }
+
+/** Returns the rows of the supervisor's relays to other testnets. */
+export const relayRows = (folder: string): NonNullable<ChaosTarget['linksToOthers']> => ({
+  put: async (_, row) => void (await ask(folder, calls => calls.putRelayRow(row))),
+  end: (_, id) => ask(folder, calls => calls.endRelayRow(id)),
+})
 
 /** `workMs`: how long the supervisor may wait for a node before it answers. */
 async function ask<T>(folder: string, use: (calls: RemoteCalls<ControlCalls>) => Promise<T>, workMs = 0): Promise<T> {

@@ -1,8 +1,11 @@
 // The arguments that `replace.args` gives each client: those it would have if the testnet's file named them.
+
 import { presetAlone } from '../api/protocols.ts'
+import { serviceCommand } from '../api/service.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { expand } from '../testnet/expand.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
+import { relayedTestnet } from './other-testnets/plan.ts'
 import { placesOf } from './places.ts'
 import type { TestnetRecord } from './record.ts'
 import { absoluteWord } from './relative-words.ts'
@@ -12,7 +15,7 @@ export function withClientArguments(testnet: Testnet, args: readonly string[]): 
     ...group,
     client: { ...client, args: [...args] },
   }))
-  const services = testnet.spec.services?.map(each => ({ ...each, command: [each.command[0]!, ...args] }))
+  const services = testnet.spec.services?.map(each => ({ ...each, command: [serviceCommand(each)[0]!, ...args] }))
   return { ...testnet, spec: { ...testnet.spec, groups, services } }
 }
 
@@ -22,7 +25,8 @@ export function otherArguments(
   record: TestnetRecord,
   args: readonly string[],
 ): Map<string, readonly string[]> {
-  const configs = processConfigs(expand(withClientArguments(record.testnet as Testnet, args)), {
+  const testnet = withClientArguments(record.testnet as Testnet, args)
+  const configs = processConfigs(expand(relayedTestnet({ ...record, testnet })), {
     ...placesOf(folder, record),
     commandOf: (_, command) => command.map(word => absoluteWord(word, record.file)),
   })

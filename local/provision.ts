@@ -8,6 +8,7 @@ import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { milliCores } from '../api/quantity.ts'
 import { isService } from '../api/roles.ts'
+import { testnetsIn } from '../api/several-testnets.ts'
 import { type Testnet, testnetSchema } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { findGenesisFile } from '../clients/families/specs.ts'
@@ -23,16 +24,18 @@ import { chainDifference, GENESIS_FILE_ANNOTATION } from '../testnet/same-chain.
 import { processesIn } from '../testnet/services.ts'
 import { clientPorts } from '../testnet/sidecar-config.ts'
 import type { ExpandedTestnet, ProcessSpec } from '../testnet/spec.ts'
+import { type UsedProcess, withUsedTestnets } from '../testnet/used-testnets.ts'
 import { planAddresses } from './addresses.ts'
 import { downAdvice } from './advice.ts'
 import { fromSystemError, LocalError } from './errors.ts'
 import { checkResourceLimits, limitsOf } from './limits.ts'
 import { chooseNetwork } from './network/choice.ts'
+import { assertKnownVariables, planRelays, RELAYS, relayedTestnet, relayPorts } from './other-testnets/plan.ts'
 import { placesOf } from './places.ts'
 import { identityOf } from './process-identity.ts'
 import { nodeProgram } from './program.ts'
 import { hasAttachedNodes, type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
-import type { SavedFile } from './saved/archive.ts'
+import type { SavedFile } from './saved/manifest.ts'
 import { continuing, whyOtherChain } from './saved/manifest.ts'
 import { setUp } from './setup.ts'
 import { claimFolder, discardUnused, keepFromNowOn, makeRoot, nodeConfigFile, testnetFolder } from './state-folder.ts'
@@ -54,6 +57,8 @@ export interface ProvisionOptions {
   readonly clientCommand: (node: ProcessSpec, command: readonly string[]) => string[]
   /** The saved testnet whose data the nodes begin with. */
   readonly from?: SavedFile | undefined
+  /** What it uses of other testnets, which run. */
+  readonly used?: readonly UsedProcess[] | undefined
   /** The factor by which the clients' clocks run faster. */
   readonly timeLapse?: number | undefined
   /** It chooses the container engine. */
@@ -74,7 +79,7 @@ export interface ProvisionedTestnet {
  * run left, and reports that to `progress`.
  */
 export async function provision(
-  { root, testnet: given, file, program, clientCommand, from, timeLapse, signal, env }: ProvisionOptions,
+  { root, testnet: given, file, program, clientCommand, from, used = [], timeLapse, signal, env }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
   const stopped = findTestnet(root, given.metadata.name)?.record?.testnet as Testnet | undefined
@@ -98,6 +103,7 @@ export async function provision(
   const images = namesImages(testnet.spec) ? await import('./containers/images/prepare.ts') : undefined
   if (!images) checkResourceLimits(testnet)
   if (timeLapse) checkTimeLapse(testnet)
+  assertKnownVariables(testnet, used)
   const expanded = expand(testnet)
   images?.checkForContainers(testnet, expanded, from !== undefined)
   for (const node of images || attaching ? [] : processesIn(expanded))
@@ -119,14 +125,16 @@ export async function provision(
     if (resumed) keepFromNowOn(folder)
     const record = await orAsBefore(folder, kept, async () => {
       const names = processesIn(expanded).map(node => node.name)
-      const addresses = await planAddresses(names, folder, usedHosts(root, name), {
-        portsOf: attaching
-          ? name => selectedPorts(expanded.nodes.find(node => node.name === name))
-          : clientPorts(expanded, direct),
+      const portsOf = attaching
+        ? (name: string) => selectedPorts(expanded.nodes.find(node => node.name === name))
+        : clientPorts(expanded, direct)
+      const addresses = await planAddresses(used[0] ? [...names, RELAYS] : names, folder, usedHosts(root, name), {
+        portsOf: name => (name === RELAYS ? relayPorts(used) : portsOf(name)),
       })
       const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
       const owner = kept?.engine?.owner ?? randomBytes(6).toString('hex')
       if (engine) chosen.engine = { host: engine.host, owner, appliesLinks: direct || attaching !== undefined }
+      if (used[0]) Object.assign(chosen, planRelays(chosen, used, addresses.get(RELAYS)!))
       if (timeLapse) chosen.timeLapse = { factor: timeLapse, origin: chosen.createdAt }
       if (from) {
         const { nodes, block } = from.manifest
@@ -146,7 +154,12 @@ export async function provision(
   return await orAsBefore(folder, kept, async () => {
     if (from) await (await import('./saved/restore.ts')).restoreData(from, folder, record)
     if (attaching) attaching.writeObserverConfigs(folder, expanded, record, clientCommand)
-    else if (!images) await setUp(writeConfigs(folder, expanded, record, clientCommand), signal)
+    else if (!images) {
+      // The setup runs outside of the testnet's network, before there are relays.
+      const forSetup = used[0] ? expand(withUsedTestnets(testnet, used)) : expanded
+      await setUp(writeConfigs(folder, forSetup, record, clientCommand), signal)
+      if (used[0]) writeConfigs(folder, expand(relayedTestnet(record)), record, clientCommand)
+    }
     return { folder, record, resumed: resumed && !attaching }
   })
 }
@@ -230,7 +243,7 @@ function usable(root: string, testnet: Testnet, engine: string | undefined): Loc
     )
   }
   if (!record) return found
-  const kept = testnetSchema.safeParse(record.testnet).data
+  const kept = testnetSchema.safeParse(testnetsIn(record.testnet as Testnet)[0]).data
   // Such a folder keeps no chain.
   if (kept && hasListedNodes(kept.spec) && hasListedNodes(testnet.spec)) return found
   if (record.engine?.host !== engine)

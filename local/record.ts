@@ -117,13 +117,21 @@ export const stopGraceMs = (nodes: readonly NodeRecord[] = []): number =>
 export const pendingJoins = (nodes: readonly NodeRecord[]): ReadonlyMap<string, JoinTime> =>
   new Map(nodes.flatMap(({ group, joins }) => (joins ? [[group, joins] as const] : [])))
 
+const texts = z.record(z.string(), z.string())
+const socketAddress = z.object({ host: z.string(), port: z.int() })
+export type SocketAddress = z.infer<typeof socketAddress>
+
 const record = z.object({
   version: z.literal(1),
   name: z.string(),
   /** Absolute path of the file it was read from. */
   file: z.string(),
-  /** The Testnet object as parsed. */
+  /** The Testnet object as parsed, with the others of its file. */
   testnet: z.unknown(),
+  /** What its programs use of other testnets, with the URLs of this machine. */
+  used: z.array(z.object({ testnet: z.string(), name: z.string(), variables: texts, endpoints: texts })).optional(),
+  /** The supervisor carries each connection from `at`, where the programs dial, to a port of another testnet. */
+  relays: z.array(z.object({ testnet: z.string(), at: socketAddress, to: socketAddress })).optional(),
   /** Milliseconds since the epoch. */
   createdAt: z.number(),
   /** End of its ttl; absent when it has none. */

@@ -2,6 +2,9 @@
 // and the commands are the same for both, because every site serves the ports of a node at the `address` of its record, and
 // writes its output to its log file.
 
+import { once } from 'node:events'
+import { createServer, type Server } from 'node:net'
+import type { Duplex } from 'node:stream'
 import type { ExpandedTestnet } from '../testnet/spec.ts'
 import type { AttachedNode, AttachedNodeOptions } from './attached/node.ts'
 import { Namespaces } from './network/namespaces.ts'
@@ -9,7 +12,7 @@ import type { LinkCalls } from './network/protocol.ts'
 import { childHandle, type NodeReports, type SupervisedHandle } from './node-handle.ts'
 import { hasSidecar } from './program.ts'
 import { reportingPrograms } from './ran-programs.ts'
-import { hasNamespaces, type NodeRecord, type TestnetRecord } from './record.ts'
+import { hasNamespaces, type NodeRecord, type SocketAddress, type TestnetRecord } from './record.ts'
 import { Sidecars } from './sidecars.ts'
 
 export interface NodeSite {
@@ -23,6 +26,8 @@ export interface NodeSite {
   attach?(options: AttachedNodeOptions): AttachedNode
   /** Passes on a call of a run about link rows. @throws Error with the reason */
   links(call: keyof LinkCalls, request: unknown): Promise<unknown>
+  /** Takes the connections that the programs open to this address, until `close`. Absent where Trellis does not configure them. */
+  accept?(at: SocketAddress, take: (connection: Duplex) => void): Promise<void>
   /** Notes that nobody waits for the testnet to be ready any more. */
   markReady(): void
   /** Ends all that `open` has begun, also if that failed. The nodes were stopped before. */
@@ -43,6 +48,7 @@ export interface SiteOptions {
 export function processSite({ folder, record, warn, onLost }: SiteOptions): NodeSite {
   const network = hasNamespaces(record) ? new Namespaces(folder, warn) : undefined
   const sidecars = new Sidecars(folder, network)
+  const servers: Server[] = []
   let isStarting = true
   return {
     async open() {
@@ -58,11 +64,17 @@ export function processSite({ folder, record, warn, onLost }: SiteOptions): Node
         : childHandle(node, reports, { folder, record, network, isStarting: () => isStarting })
     },
     links: (call, request) => network!.call(call, request),
+    async accept(at, take) {
+      const server = (await network?.listen(at)) ?? createServer().listen(at)
+      servers.push(server.on('connection', socket => take(socket.setNoDelay())))
+      if (!server.listening) await once(server, 'listening')
+    },
     markReady() {
       isStarting = false
       sidecars.markReady()
     },
     async close() {
+      for (const server of servers) server.close()
       await sidecars.stop()
       await network?.stop()
     },

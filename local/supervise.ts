@@ -66,6 +66,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     ...(options.onChange && { onChange: options.onChange }),
   })
   const requested = new AbortController()
+  const relays = record.relays && new (await import('./other-testnets/relays.ts')).TestnetRelays()
   let control: Server | undefined
   let metrics: LocalMetrics | undefined
   options.force?.addEventListener('abort', () => void supervisor.stop(true))
@@ -78,6 +79,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   const isListed = hasListedNodes((record.testnet as Partial<Testnet>).spec ?? { groups: [] })
   try {
     await site.open(ended)
+    for (const relay of record.relays ?? []) await site.accept!(relay.at, inner => void relays!.carry(inner, relay))
     if (isListed) {
       const { identifyNodes } = await import('./attached/configs.ts')
       const { testnet, expanded } = await identifyNodes(folder, record.testnet as Testnet, ended)
@@ -91,6 +93,8 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
       stop: () => requested.abort(),
       act: (node, action, terms) => supervisor.act(node, action, terms),
       links: (call, request) => site.links(call, request),
+      putRelayRow: row => void relays!.rows.apply(row),
+      endRelayRow: id => relays!.rows.remove(id) ?? relays!.rows.find(id),
     })
     const { serveMetrics } = await import('./metrics.ts')
     metrics = await serveMetrics(folder, supervisor)
@@ -112,6 +116,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   await supervisor.stop(isInVain || options.force?.aborted)
   control?.close()
   await metrics?.close()
+  await relays?.stop()
   await site.close()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
   const keepsNothing = isUnproven || isListed

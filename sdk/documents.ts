@@ -1,8 +1,11 @@
 // Reads the one document that a command works on from its file.
+
 import { existsSync, globSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { checkAmong } from '../api/check/several-testnets.ts'
 import { InputError, type RuleViolation } from '../api/errors.ts'
 import type { ParsedDocument } from '../api/parse.ts'
+import { joinTestnets } from '../api/several-testnets.ts'
 import { type Testnet, testnetSchema } from '../api/testnet.ts'
 import { parseResources, type Resource } from '../chaos/experiment/resources.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
@@ -32,14 +35,19 @@ export function readTestnetFile(
   name: string | undefined,
   documents: readonly ParsedDocument<Resource>[] = readDocuments(file),
 ): TestnetFile {
-  const { value: testnet, plain } = onlyKind<Testnet>(documents, file, 'Testnet', 'trellis chaos run')
-  const { metadata, spec } = plain as TestnetFile['written']
+  const all = allOfKind<Testnet>(documents, file, 'Testnet', 'trellis chaos run')
+  const values = all.map(({ value }) => value)
+  const problems = all.flatMap(({ value, problem }) => checkAmong(value, values).map(problem))
+  if (problems.length > 0) throw new InputError(problems)
+  const testnet = joinTestnets(values)
+  const { metadata, spec } = all[0]!.plain as TestnetFile['written']
   return { testnet: renamed(testnet, name), written: { metadata: { ...metadata, ...(name && { name }) }, spec } }
 }
 
 /** Returns the testnet under this name, if one is given. @throws UsageError when it is not valid */
 export function renamed(testnet: Testnet, name: string | undefined): Testnet {
   if (name === undefined) return testnet
+  assertAlone(testnet, 'another name')
   if (!testnetSchema.shape.metadata.shape.name.safeParse(name).success) {
     throw new UsageError(
       `--name ${JSON.stringify(name)} is not a valid testnet name`,
@@ -47,6 +55,16 @@ export function renamed(testnet: Testnet, name: string | undefined): Testnet {
     )
   }
   return { ...testnet, metadata: { ...testnet.metadata, name } }
+}
+
+/** @throws UsageError when the testnet's file has others. `what` does not work for several, and begins the sentence. */
+export function assertAlone({ metadata, others }: Testnet, what: string): void {
+  if (!others) return
+  const names = [metadata.name, ...others.map(other => other.metadata.name)].join(', ')
+  throw new UsageError(
+    `${what} works only for a file with one Testnet, and this one has ${names}`,
+    'see docs/guides/several-chains.md for what works with several',
+  )
 }
 
 /** Throws UsageError when a document has a namespace, because testnets on this machine have none. */
@@ -64,7 +82,10 @@ export function readExperiment(
   file: string,
   documents: readonly ParsedDocument<Resource>[] = readDocuments(file),
 ): ParsedDocument<ChaosExperiment> {
-  return onlyKind<ChaosExperiment>(documents, file, 'ChaosExperiment', 'trellis up')
+  const [only, second] = allOfKind<ChaosExperiment>(documents, file, 'ChaosExperiment', 'trellis up')
+  const message = 'is the second ChaosExperiment of this file'
+  if (second) refuse(second, [{ path: ['kind'], message, fix: 'put each into a separate file' }])
+  return only!
 }
 
 /** A ChaosExperiment, and the same as written, without defaults. */
@@ -122,22 +143,18 @@ export function refuse(document: ParsedDocument<Resource>, violations: readonly 
 export const readDocuments = (file: string): ParsedDocument<Resource>[] =>
   parseResources(readInput(file), file, testnetKindIn(file))
 
-function onlyKind<T extends Resource>(
+function allOfKind<T extends Resource>(
   all: readonly ParsedDocument<Resource>[],
   file: string,
   kind: T['kind'],
   otherCommand: string,
-): ParsedDocument<T> {
-  const [only, second] = all.filter((document): document is ParsedDocument<T> => document.kind === kind)
-  if (only === undefined) {
+): ParsedDocument<T>[] {
+  const found = all.filter((document): document is ParsedDocument<T> => document.kind === kind)
+  if (found.length === 0) {
     throw new UsageError(
       `${file} contains no ${kind}, only ${all.map(document => document.kind).join(', ')}`,
       `name a file with a ${kind}, or use \`${otherCommand}\` for this one`,
     )
   }
-  if (second !== undefined) {
-    const fix = 'put each into a separate file'
-    throw new InputError([second.problem({ path: ['kind'], message: `is the second ${kind} of this file`, fix })])
-  }
-  return only
+  return found
 }

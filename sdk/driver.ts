@@ -237,6 +237,8 @@ interface DownRequest {
 
 interface EndedTestnet {
   readonly name: string
+  /** The other testnets of its file, which have ended with it. */
+  readonly others?: readonly string[]
   /** The folder in which its data is kept. */
   readonly keptIn?: string
   /** Whether its nodes run on, because Trellis did not start them. */

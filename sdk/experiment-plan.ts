@@ -1,6 +1,7 @@
 // The testnet of an experiment, and what each of its runs will do to it, computed before the first begins.
 
 import type { ParsedDocument } from '../api/parse.ts'
+import { joinTestnets, testnetsIn } from '../api/several-testnets.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { isOfTestnet } from '../api/vary.ts'
@@ -17,11 +18,12 @@ import { gapWarnings } from '../chaos/verdict/gaps.ts'
 import { listed } from '../foundation/listed.ts'
 import { unsupportedHere } from '../local/program.ts'
 import { expand, placements } from '../testnet/expand.ts'
+import { experimentParts } from '../testnet/experiment-parts.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
 import { checkLossLimit } from '../testnet/load.ts'
 import { whyUnfit } from '../testnet/portable.ts'
-import { refuse } from './documents.ts'
+import { assertAlone, refuse } from './documents.ts'
 import { UnfitError, UsageError } from './errors.ts'
 import { unusedFieldsText } from './model/unused-fields.ts'
 
@@ -76,6 +78,43 @@ export function planRuns(
   place: TestnetUnderTest,
   now: number,
 ): PlannedRun[] {
+  if (!place.testnet.others) return planOnOne(document, place, now)
+  const { value } = document
+  const testnet = joinTestnets(testnetsIn(place.testnet), value.spec.testnet)
+  if (place.world !== 'local') assertAlone(testnet, place.world === 'cluster' ? 'a cluster' : 'the simulator')
+  if (value.spec.variations) assertAlone(testnet, 'an experiment with `variations`')
+  const parts = experimentParts(value, testnet)
+  const names = parts.map(({ testnet }) => testnet.metadata.name)
+  if (!names.includes(value.spec.testnet))
+    refuse(document, [
+      {
+        path: ['spec', 'testnet'],
+        message: 'is none of the testnets of the run',
+        fix: `write one of ${names.join(', ')}`,
+      },
+    ])
+  const runs = parts.map(
+    ({ testnet, experiment }, index) =>
+      planOnOne({ ...document, value: experiment }, { ...place, testnet }, now, names.toSpliced(index, 1))[0]!,
+  )
+  const [first, plans] = [runs[0]!, runs.map(({ plan }) => plan)]
+  const faults = first.experiment.spec.faults.map(({ select }, index) => {
+    const own = plans.find(plan => plan.testnet === select!.testnet)!
+    return { ...own.faults[index]!, testnet: own.testnet, finality: own.finality }
+  })
+  const warnings = plans.flatMap(plan =>
+    plan.warnings.map(each => ({ ...each, text: `${plan.testnet}: ${each.text}` })),
+  )
+  const longestMs = Math.max(...plans.map(plan => plan.longestMs))
+  return [{ ...first, testnet, plan: { ...first.plan, testnet: names.join(', '), faults, warnings, longestMs } }]
+}
+
+function planOnOne(
+  document: ParsedDocument<ChaosExperiment>,
+  place: TestnetUnderTest,
+  now: number,
+  others: readonly string[] = [],
+): PlannedRun[] {
   const { value } = document
   const experiment = { ...value, spec: { ...value.spec, testnet: place.testnet.metadata.name } }
   if (place.running) refuse(document, checkShared(experiment))
@@ -88,7 +127,7 @@ export function planRuns(
     const testnet = varied.value
     const facts = testnetFacts(expand(testnet), () => '', now)
     const violations = [
-      ...checkAgainst(run.experiment, facts.name, placements(testnet)),
+      ...checkAgainst(run.experiment, facts.name, placements(testnet), others),
       ...checkLossLimit(run.experiment, expand(testnet)),
     ]
     const refuseIfPortable = (reason: string | undefined): void => {

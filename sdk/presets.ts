@@ -29,6 +29,7 @@ const commandFields = new Set([
   'stored',
   'submit',
   'produce',
+  'progress',
 ])
 
 /** Returns the kind Testnet for this file, to which the paths of presets are relative. */
@@ -58,7 +59,8 @@ function readPreset(from: string, base: string, home: string, depth: number): Re
   const next = splitClient(value.spec.client)
   const client = withPathsFrom(next?.rest ?? value.spec.client, dirname(file), home) as PresetLayer['client']
   const variations = withClientPaths(value.spec.variations, dirname(file), home) as PresetLayer['variations']
-  const layer = { chain: value.spec.chain, client, variations, problem }
+  const service = withPathsFrom(value.spec.service, dirname(file), home) as PresetLayer['service']
+  const layer = { chain: value.spec.chain, client, service, variations, problem }
   if (!next) return [layer]
   const below = readPreset(next.from, dirname(file), home, depth + 1)
   if (Array.isArray(below)) return [...below, layer]

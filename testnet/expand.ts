@@ -8,6 +8,7 @@ import { regionLink } from '../api/regions.ts'
 import { isProducer, isTwin, type Role } from '../api/roles.ts'
 import { usedNodesOf } from '../api/service.ts'
 import { builtInSettingsOf, mergeSettings, type Settings } from '../api/settings.ts'
+import { foreignUses } from '../api/several-testnets.ts'
 import { firstSnapshotHeight } from '../api/state-sync.ts'
 import {
   blockIntervalOf,
@@ -147,6 +148,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     links: linksBetween(regions, spec.network),
     nodes,
     ...(services.length > 0 && { services }),
+    ...(foreignUses(testnet).length > 0 && { uses: foreignUses(testnet) }),
     joinedAfterGenesis: nodes
       .filter(
         ({ role, weight, load }) => (isProducer({ role }) && weight === 0) || (role === 'load' && load === undefined),

@@ -39,7 +39,19 @@ const unreportedBy = (nodes: readonly NodeSpec[]) =>
  * since the epoch. `portsOf` returns the ports of a node's client, where they may have been moved.
  */
 export function testnetFacts(
-  { name, seed, protocol, promises, blockIntervalFrom, genesis, nodes, services = [], links, load }: ExpandedTestnet,
+  {
+    name,
+    seed,
+    protocol,
+    promises,
+    blockIntervalFrom,
+    genesis,
+    nodes,
+    services = [],
+    links,
+    load,
+    uses,
+  }: ExpandedTestnet,
   hostOf: (node: string) => string,
   startedAt: number,
   portsOf?: (node: string) => Readonly<Record<string, number>> | undefined,
@@ -79,6 +91,7 @@ export function testnetFacts(
       protocol !== 'trellis' && 2 * quorum.numerator === quorum.denominator ? { ...quorum, isMajority: true } : quorum,
     ...promises,
     load,
+    ...(uses && { uses: [...uses] }),
     triggersBlocks:
       protocol === 'trellis' ||
       (promises.blocks === 'lottery' &&

@@ -1,11 +1,12 @@
 // Makes the configurations of the sidecars of a testnet's services. Pure.
+
 import { timeoutsOf } from '../api/exec.ts'
 import { fill, placeholdersIn } from '../api/placeholders.ts'
-import { isVariableName, requestPortOf } from '../api/service.ts'
+import { isVariableName, requestPortOf, serviceCommand } from '../api/service.ts'
 import { type ServiceConfig, type SidecarConfig, sidecarConfigSchema } from '../api/sidecar-config.ts'
 import { APPLICATION_ACCOUNTS } from '../api/testnet.ts'
 import { apiPassword } from '../clients/presets/endpoints.ts'
-import { usedEndpoints, usedNodes, usedPorts } from './services.ts'
+import { usedEndpoints, usedPorts, usedProcesses } from './services.ts'
 import type { SidecarPlaces } from './sidecar-config.ts'
 import type { ExpandedTestnet, ServiceSpec } from './spec.ts'
 
@@ -35,7 +36,7 @@ function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: S
     listen: { host: outer, p2p, http, admin },
     client: {
       name: 'exec',
-      command: absolute(command),
+      command: absolute(serviceCommand({ command })),
       prepare: prepare.map(absolute),
       ...{ env, files, processes: [], initial: {}, keep: [], dials: [] },
       ...timeoutsOf(settings),
@@ -72,7 +73,7 @@ function linksOf(
     return { name, node: node.name, to, port: direct ? to.port : own.client![relay]! }
   })
   return {
-    uses: usedNodes(testnet, service).map(node => {
+    uses: usedProcesses(testnet, service).map(node => {
       const { host, statusHost = host, http } = addresses.get(node.name)!
       const ports = links.flatMap(({ name, port, ...link }) => (link.node === node.name ? [[name, port]] : []))
       const values = {

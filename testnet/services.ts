@@ -1,13 +1,14 @@
 // A service as a process: a client of any program, in a group of its own that is not among the groups of the chain. Pure.
+
 import { SERVICE_ROLE } from '../api/roles.ts'
-import { type ServiceSettings, usedNodesOf } from '../api/service.ts'
+import { type ServiceSettings, serviceCommand, usedNodesOf, usedServicesOf } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
 import type { Testnet, TestnetGroup } from '../api/testnet.ts'
 import { withExec } from '../clients/families/with-exec.ts'
 import type { ClientPorts } from '../clients/presets/client.ts'
 import { portsIn, usualEndpoint } from '../clients/presets/endpoints.ts'
 import { anyProgram } from '../clients/presets/exec.ts'
-import type { ExpandedTestnet, NodeSpec, ProcessSpec, ServiceSpec } from './spec.ts'
+import type { ExpandedTestnet, ProcessSpec, ServiceSpec } from './spec.ts'
 
 /** A group of nodes, or the group of one service. `role` means nothing for a service. */
 export type ProcessGroup = TestnetGroup & { readonly service?: ServiceSettings }
@@ -38,8 +39,8 @@ export const processGroupsOf = ({ groups, services = [] }: Testnet['spec']): Pro
 
 /** Returns the service as the client of a sidecar. It has no port for peers, and each of its ports is an endpoint. */
 export function serviceClient(service: ServiceSettings): ServiceSpec['client'] {
-  const { command, prepare, startTimeout, stopTimeout, progress, ports = {} } = service
-  const exec = { command, prepare, startTimeout, stopTimeout, status: progress?.command }
+  const { prepare, startTimeout, stopTimeout, progress, ports = {} } = service
+  const exec = { command: serviceCommand(service), prepare, startTimeout, stopTimeout, status: progress?.command }
   const endpoints = Object.fromEntries(Object.keys(ports).map(name => [name, usualEndpoint(name)]))
   return {
     client: { ...withExec(anyProgram({}), exec), ports: ports as ClientPorts, endpoints },
@@ -69,15 +70,18 @@ export function servicesUsing<Service extends { readonly uses: readonly string[]
 }
 
 /** Returns the URLs of a node that a service gets, as templates. Trellis' own node has the port `http`. */
-export const usedEndpoints = ({ client }: NodeSpec): Readonly<Record<string, string>> =>
+export const usedEndpoints = ({ client }: ProcessSpec): Readonly<Record<string, string>> =>
   client?.client.endpoints ?? { rpc: 'http://{host}:{port.http}' }
 
-export const usedNodes = ({ nodes }: Pick<ExpandedTestnet, 'nodes'>, { settings }: ServiceSpec): NodeSpec[] =>
-  usedNodesOf(settings).map(name => nodes.find(node => node.name === name)!)
+/** Returns the nodes of its testnet that a service uses, and then the services. */
+export const usedProcesses = (testnet: NodesAndServices, { settings }: ServiceSpec): ProcessSpec[] =>
+  [...usedNodesOf(settings), ...usedServicesOf(settings)].map(
+    name => processesIn(testnet).find(it => it.name === name)!,
+  )
 
 /** Returns the ports in those URLs, each with the name of the service's relay to it. */
-export const usedPorts = (testnet: Pick<ExpandedTestnet, 'nodes'>, service: ServiceSpec) =>
-  usedNodes(testnet, service).flatMap(node =>
+export const usedPorts = (testnet: NodesAndServices, service: ServiceSpec) =>
+  usedProcesses(testnet, service).flatMap(node =>
     [...new Set(Object.values(usedEndpoints(node)).flatMap(portsIn))].map(port => ({
       node,
       port,

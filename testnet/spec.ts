@@ -10,6 +10,7 @@ import type { Role, SERVICE_ROLE } from '../api/roles.ts'
 import type { OtherService } from '../api/selection.ts'
 import type { ServiceSettings } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
+import type { ForeignUse } from '../api/several-testnets.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
 import type { LoadFacts } from '../chaos/model/load.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
@@ -114,6 +115,8 @@ export interface ExpandedTestnet extends FamilySettings {
   readonly nodes: readonly NodeSpec[]
   /** Absent without any. */
   readonly services?: readonly ServiceSpec[]
+  /** What it uses of other testnets; absent without any. */
+  readonly uses?: readonly ForeignUse[]
   /**
    * Nodes that were added after the given genesis and are not in it: miners without weight, which follow the chain like
    * full nodes, and load nodes without funds, which send nothing. Empty without a given genesis.

@@ -5,8 +5,15 @@ import { isOlder } from '../../foundation/versions.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { type ExecSettings, hasOwnQuery, MAIN_PROCESS, parsePort, sendsTransactions } from '../exec.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
-import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from '../placeholders.ts'
+import {
+  listPlaceholders,
+  nodePlaceholders,
+  peerPlaceholders,
+  placeholdersIn,
+  setupPlaceholders,
+} from '../placeholders.ts'
 import { type ClientSettings, clientNameOf, isReleased, knownClients } from '../protocols.ts'
+import { isOfDependency } from '../several-testnets.ts'
 import type { Testnet } from '../testnet.ts'
 import { checkAlarmSettings } from './alarms.ts'
 import { checkClientApi } from './client-api.ts'
@@ -192,11 +199,16 @@ function checkProcesses(client: ClientSettings, spec: Spec): RuleViolation[] {
 const portPlaceholders = (client: ClientSettings, spec: Spec): string[] =>
   portsOf(client, spec).map(([name]) => `port.${name}`)
 
+/** Which variables another testnet has is known only once it runs. */
+const foreignPlaceholders = (client: ClientSettings, spec: Spec): string[] =>
+  placeholdersIn(client).filter(name => isOfDependency(name, spec))
+
 /** Returns the placeholders that the commands of a group's client may contain. */
 export const placeholdersOf = (client: ClientSettings, spec: Spec): string[] => [
   ...nodePlaceholders,
   ...listPlaceholders.flatMap(list => [list, ...spec.groups.map(({ name }) => `${list}.${name}`)]),
   ...portPlaceholders(client, spec),
+  ...foreignPlaceholders(client, spec),
 ]
 
 function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] {
@@ -209,7 +221,7 @@ function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] 
   return [
     ...checkTexts([], { args, env, files }, ofNode),
     ...check('command'),
-    ...check('setup', setupPlaceholders),
+    ...check('setup', [...setupPlaceholders, ...foreignPlaceholders(client, spec)]),
     ...check('prepare'),
     ...check('status', [...ofNode, 'from']),
     ...check('watch'),

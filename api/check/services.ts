@@ -1,4 +1,5 @@
 // Rules of `spec.services`.
+import { dependencyOrder } from '../../foundation/dependency-order.ts'
 import { needsImage } from '../commands.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { didYouMean } from '../explain.ts'
@@ -12,6 +13,7 @@ import {
   requestPortOf,
   type ServiceSettings,
   usedNodesOf,
+  usedServicesOf,
 } from '../service.ts'
 import type { Testnet } from '../testnet.ts'
 import { checkAlarmSettings } from './alarms.ts'
@@ -31,6 +33,8 @@ export const checkServiceSettings = ({ spec }: Testnet): RuleViolation[] =>
   (spec.services ?? []).flatMap((service, index) =>
     [
       ...checkName(service, index, spec),
+      ...when(service.from, ['from'], 'names a preset, which only `trellis` can read', 'see `trellis plan --resolved`'),
+      ...when(!service.command && !service.prepare, [], 'has nothing to run', 'add `command`, or `prepare`'),
       ...checkUses(service, spec),
       ...checkPorts(service),
       ...checkRequests(service),
@@ -54,19 +58,36 @@ function checkName({ name }: ServiceSettings, index: number, { groups, services 
   ]
 }
 
-function checkUses(service: ServiceSettings, { groups }: Spec): RuleViolation[] {
-  const usable = groups.filter(({ role, joins }) => role !== 'twin' && role !== 'attacker' && !joins)
-  const namesIn = (some: Spec['groups']): string[] =>
-    some.flatMap(({ name, count }) => Array.from({ length: count }, (_, index) => `${name}-${index}`))
-  const [all, names] = [namesIn(groups), namesIn(usable)]
-  return usedNodesOf(service).flatMap((node, position, used) => {
+const namesIn = (groups: Spec['groups']): string[] =>
+  groups.flatMap(({ name, count }) => Array.from({ length: count }, (_, index) => `${name}-${index}`))
+
+/** Returns the names of the nodes that run from the start, and serve applications. */
+export const usableNodeNames = ({ groups }: Spec): string[] =>
+  namesIn(groups.filter(({ role, joins }) => role !== 'twin' && role !== 'attacker' && !joins))
+
+function checkUses(service: ServiceSettings, spec: Spec): RuleViolation[] {
+  const needs = new Map(spec.services!.map(each => [each.name, usedServicesOf(each)]))
+  const [all, names] = [namesIn(spec.groups), [...usableNodeNames(spec), ...needs.keys()]]
+  const other = `name a node such as \`${names[0]}\``
+  const ofNames = [service.uses].flat().flatMap((node, position, used) => {
     const path = Array.isArray(service.uses) ? ['uses', position] : ['uses']
-    if (names.includes(node)) return when(used.indexOf(node) < position, path, `names ${node} twice`, 'remove one')
-    const other = `name a node such as \`${names[0]}\``
+    if (names.includes(node) || node.includes('/'))
+      return when(used.indexOf(node) < position, path, `names ${node} twice`, 'remove one')
     return all.includes(node)
       ? when(true, path, `${node} is a twin or an attacker, or joins later`, other)
       : when(true, path, `the testnet has no node \`${node}\``, didYouMean(node, names) ?? other)
   })
+  if (ofNames.length > 0) return ofNames
+  const { cycle = [] } = dependencyOrder(needs)
+  return [
+    ...when(usedNodesOf(service).length === 0, ['uses'], 'has no node of this testnet', other),
+    ...when(
+      cycle[0] === service.name,
+      ['uses'],
+      `it cannot start: ${cycle.join(' needs ')}`,
+      'remove one of these uses',
+    ),
+  ]
 }
 
 function checkPorts({ ports = {} }: ServiceSettings): RuleViolation[] {

@@ -21,6 +21,7 @@ import { checkReachable } from './reachable.ts'
 import { checkResolved } from './resolved.ts'
 import { checkScripts } from './scripts.ts'
 import { checkServiceSettings } from './services.ts'
+import { checkForeignFields } from './several-testnets.ts'
 import { checkStack } from './stack.ts'
 import { checkSync } from './sync.ts'
 import { checkTwins } from './twins.ts'
@@ -54,6 +55,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkExec(testnet),
     ...checkExecution(testnet),
     ...checkServiceSettings(testnet),
+    ...checkForeignFields(testnet),
     ...checkScripts(testnet),
     ...checkPlatform(testnet),
     ...checkVariations(testnet),

@@ -10,6 +10,7 @@ import { plural, secondsText } from '../../foundation/format.ts'
 import { seededRng } from '../../foundation/random.ts'
 import { compile, servicesNamedBy, whyOnlyKernel } from '../faults/compile.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
+import { testnetLinkOf } from '../faults/link.ts'
 import { faultTypeOf, resolveAction } from '../faults/table.ts'
 import { actsOnLinks, type CompiledFault, endOf, lengthOf, staggerOf } from '../model/link-rules.ts'
 import { MAX_FAULT_MS } from '../model/run-length.ts'
@@ -23,12 +24,13 @@ import { violationsInRuns } from './document.ts'
 import { resolveExperiment } from './resolve.ts'
 import type { ChaosExperiment } from './schema.ts'
 
-/** Violations of any run of the experiment on these nodes. The document must have passed `experimentKind`. */
+/** Violations of any run of the experiment on these nodes. The document must have passed `experimentKind`. `others`: the further testnets of the run. */
 export const checkAgainst = (
   experiment: ChaosExperiment,
   testnet: string,
   nodes: readonly SelectableNode[],
-): RuleViolation[] => violationsInRuns(experiment, run => checkRun(run.experiment, testnet, nodes))
+  others: readonly string[] = [],
+): RuleViolation[] => violationsInRuns(experiment, run => checkRun(run.experiment, testnet, nodes, others))
 
 /** Undefined when the record of a run can hold these nodes. */
 export function checkNodeCount({ length }: readonly SelectableNode[]): RuleViolation | undefined {
@@ -37,7 +39,12 @@ export function checkNodeCount({ length }: readonly SelectableNode[]): RuleViola
   return { path: ['spec', 'testnet'], message, fix: 'use a smaller one' }
 }
 
-function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly SelectableNode[]): RuleViolation[] {
+function checkRun(
+  experiment: ChaosExperiment,
+  testnet: string,
+  nodes: readonly SelectableNode[],
+  others: readonly string[],
+): RuleViolation[] {
   const { spec } = experiment
   const tooLarge = checkNodeCount(nodes)
   if (tooLarge) return [tooLarge]
@@ -99,6 +106,14 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
   const compiled = all.filter(({ fault }) => isFirst(fault))
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
+    const [{ elsewhere }, linkTo] = [compiled[index]!.fault, testnetLinkOf(compiled[index])?.to]
+    if (elsewhere && !others.includes(elsewhere))
+      violations.push({
+        path: [...path, 'select', 'testnet'],
+        message: `the run has no testnet \`${elsewhere}\``,
+        fix: didYouMean(elsewhere, [testnet, ...others]) ?? `it has ${[testnet, ...others].join(', ')}`,
+      })
+    if (elsewhere) continue
     const before = violations.length
     violations.push(...unknownIn(compiled[index]!.fault.select, [...path, 'select'], services))
     violations.push(...unknownIn(fault.when?.nodes ?? {}, [...path, 'when', 'nodes']))
@@ -116,9 +131,9 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     violations.push(...brokenRules(rules, index).slice(0, 1))
     if (violations.length > before) continue
     const { selected, targets } = compiled[index]!
-    if (selected.size === 0) {
+    if (selected.size === 0 && !linkTo) {
       violations.push(noMatch(path))
-    } else if (targets.length === 0) {
+    } else if (targets.length === 0 && !linkTo) {
       violations.push({
         path,
         message: `cuts no link in a testnet of ${plural(selectable.length, 'node')}`,

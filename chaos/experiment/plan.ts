@@ -8,6 +8,7 @@ import { listed } from '../../foundation/listed.ts'
 import { whyNoCommand } from '../faults/by-commands.ts'
 import { compile } from '../faults/compile.ts'
 import type { FaultOutlook, TestnetOutlook } from '../faults/fault-type.ts'
+import { testnetLinkOf } from '../faults/link.ts'
 import { meetingOf } from '../faults/partition/effect.ts'
 import type { FaultKind } from '../faults/table.ts'
 import { faultTypeOf } from '../faults/table.ts'
@@ -48,6 +49,11 @@ export interface PlannedSide {
 export interface PlannedFault {
   readonly name: string
   readonly kind: FaultKind
+  /** These two are present when the run has several testnets. */
+  readonly testnet?: string
+  readonly finality?: TestnetFacts['finality']
+  /** Present when it acts on the connections to this other testnet. */
+  readonly linkTo?: string
   /** Present when it hits only this process of each target. */
   readonly process?: string
   /** Milliseconds after the injection begins; null where only the run shows it. */
@@ -103,16 +109,18 @@ export function planExperiment(
     faults: asWritten(faults, compiled, testnet),
     workload: experiment.workload ? `your program${testnet.load?.whyNoSending ? '' : `, and ${load}`}` : load,
     warnings: withoutRepeats(compiled, [
-      ...compiled.flatMap(fault => [
-        ...unsupportedWarnings(fault, around),
-        ...startWarnings(fault, compiled, testnet),
-        ...meetingWarnings(fault, testnet),
-        ...briefWarnings(fault, testnet),
-        ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
-        ...lagWarnings(fault, experiment),
-        // Those of a module are about blocks and votes.
-        ...(fault.isOnServices ? [] : ownWarnings(fault, { ...around, testnet, all: compiled })),
-      ]),
+      ...compiled
+        .filter(({ fault }) => !fault.elsewhere)
+        .flatMap(fault => [
+          ...unsupportedWarnings(fault, around),
+          ...startWarnings(fault, compiled, testnet),
+          ...meetingWarnings(fault, testnet),
+          ...briefWarnings(fault, testnet),
+          ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
+          ...lagWarnings(fault, experiment),
+          // Those of a module are about blocks and votes.
+          ...(fault.isOnServices ? [] : ownWarnings(fault, { ...around, testnet, all: compiled })),
+        ]),
       ...finalityWarnings(experiment, faults, compiled, testnet),
       ...promiseWarnings(experiment, testnet),
       ...chanceWarnings(experiment, faults, testnet),
@@ -146,6 +154,7 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
   return {
     name,
     kind: action.kind as FaultKind,
+    ...(testnetLinkOf(fault) && { linkTo: testnetLinkOf(fault)!.to }),
     ...(fault.traits.oneProcess && { process: fault.traits.oneProcess.name }),
     fromMs: clocksOf(all).get(name) === START ? from : null,
     toMs: isLasting(fault) ? null : to,

@@ -33,6 +33,8 @@ export const harmlessFields = [
     ['groups', 'roles', 'regions', 'names'].map(field => `${criteria}.${field}`),
   ),
   'faults[].select.process',
+  'faults[].select.testnet',
+  'faults[].link.to',
   'faults[].partition.groups',
   'faults[].twins.with',
   'limits[].name',

@@ -3,6 +3,7 @@
 import { resolveCommand, type UserCommand } from '../../api/commands.ts'
 import { milliseconds, percentage } from '../../api/units.ts'
 import { resolveUserCheck } from '../../api/user-checks.ts'
+import type { ElsewhereAction } from '../faults/elsewhere.ts'
 import { isStep } from '../faults/run.ts'
 import { faultTypeOf, resolveAction } from '../faults/table.ts'
 import { resolveLimit } from '../model/limits.ts'
@@ -32,7 +33,7 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
     testnet: spec.testnet,
     seed: spec.seed ?? metadata.name,
     steadyState: { withinMs: milliseconds(steadyWithin), samples: steadySamples, finalizing },
-    faults: resolveFaults(spec.faults),
+    faults: resolveFaults(spec.faults).map(fault => seenFrom(spec, fault)),
     ...(spec.limits && { limits: spec.limits.map(resolveLimit) }),
     ...(spec.checks?.length && { checks: spec.checks.map(resolveUserCheck) }),
     ...(spec.workload && { workload: resolveCommand(spec.workload) }),
@@ -47,6 +48,22 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
       ...(observe !== undefined && { observeMs: milliseconds(observe) }),
     },
     injector: spec.injector,
+  }
+}
+
+/** Returns the fault as the testnet of the experiment sees it. Of one on another testnet, only the times remain. */
+function seenFrom(spec: ChaosExperiment['spec'], fault: ExperimentFault): ExperimentFault {
+  const { testnet = spec.testnet } = spec.faults.find(({ name }) => name === writtenName(fault))!.select ?? {}
+  if (testnet === spec.testnet) return fault
+  const { after, delayMs = 0, height, event, withinMs } = fault.when ?? {}
+  const awaits = (height ?? event) !== undefined && { awaits: { withinMs } }
+  const action: ElsewhereAction = { kind: 'elsewhere', does: fault.action, ...awaits }
+  return {
+    ...fault,
+    elsewhere: testnet,
+    action,
+    select: { names: [] },
+    ...(fault.when && { when: { after, delayMs } }),
   }
 }
 
@@ -110,7 +127,7 @@ function resolveTrigger(spec: NonNullable<FaultSpec['when']>, all: readonly Faul
 }
 
 function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault {
-  const { percent: share, process: _, ...criteria } = spec.select ?? {}
+  const { percent: share, process: _, testnet: __, ...criteria } = spec.select ?? {}
   if (criteria.names) criteria.names = criteria.names.map(nodeIn)
   const duration = durationOf(spec)
   const [atMs, action] = [milliseconds(spec.at ?? '0s'), resolveAction(spec)]

@@ -34,6 +34,12 @@ const name = z
   .meta({ examples: ['halves'] })
 
 const select = z.strictObject({
+  testnet: name
+    .meta({ examples: ['hub'] })
+    .optional()
+    .describe(
+      'The testnet that the fault hits, if its file has several. `when` refers to that one too. Default: `spec.testnet`.',
+    ),
   ...criteriaFields,
   names: criteriaFields.names.describe('Only the nodes with these names, such as `miner-0`, or these services.'),
   process: name

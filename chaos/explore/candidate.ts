@@ -9,7 +9,8 @@ import type { CompiledFault } from '../model/link-rules.ts'
 import { writtenStages } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 
-export type WrittenTestnet = z.input<typeof testnetSchema>
+/** `others`: the further Testnets of its file. The faults of a candidate hit only the first. */
+export type WrittenTestnet = z.input<typeof testnetSchema> & { readonly others?: readonly WrittenTestnet[] }
 export type WrittenExperiment = z.input<typeof experimentSchema>
 export type WrittenFault = WrittenExperiment['spec']['faults'][number]
 

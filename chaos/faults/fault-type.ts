@@ -114,7 +114,7 @@ type FaultPage = {
   readonly notes: readonly string[]
   /** Values of its field that work in different places, each under a label. Default: that of the example. */
   readonly forms?: Readonly<Record<string, object>>
-  readonly onlyOn?: 'built-in node' | 'clients'
+  readonly onlyOn?: 'built-in node' | 'clients' | 'several testnets'
   /** What it needs of a chain, if not every client has that. */
   readonly requires?: string
 }

@@ -11,9 +11,11 @@ import { clockFault } from './clock/clock.ts'
 import { corruptionFault } from './corruption.ts'
 import { cpuFault } from './cpu.ts'
 import { diskFault } from './disk.ts'
+import { elsewhereFault, isElsewhere } from './elsewhere.ts'
 import type { FaultType } from './fault-type.ts'
 import { killFault } from './kill.ts'
 import { latencyFault } from './latency.ts'
+import { linkFault } from './link.ts'
 import { lossFault } from './loss.ts'
 import { oneProcessFault, type ProcessNaming, processAimOf } from './one-process.ts'
 import { pairs } from './pairs.ts'
@@ -46,6 +48,7 @@ const faultTypes = {
   attack: attackFault,
   replace: replaceFault,
   upgrade: upgradeFault,
+  link: linkFault,
   run: runStepFault,
 }
 type FaultTypes = typeof faultTypes
@@ -57,7 +60,9 @@ export type FaultAction = ReturnType<FaultTypes[FaultKind]['resolve']> & { reado
 export const faultKinds = Object.keys(faultTypes) as [FaultKind, ...FaultKind[]]
 
 /** Returns the module of a fault. Throws for an unknown kind, which only a record can have. */
-export function faultTypeOf({ kind, process }: ActionValues): FaultType {
+export function faultTypeOf(action: ActionValues): FaultType {
+  if (isElsewhere(action)) return elsewhereFault(faultTypeOf(action.does)) as FaultType
+  const { kind, process } = action
   if (!Object.hasOwn(faultTypes, kind))
     throw new Error(`the fault \`${kind}\` is unknown; use the version of Trellis that recorded it`)
   const type = faultTypes[kind as FaultKind]

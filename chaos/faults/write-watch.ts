@@ -5,10 +5,14 @@ import type { Testnet } from '../../api/testnet.ts'
 type Experiments = readonly { readonly spec: { readonly faults?: readonly object[] | undefined } }[]
 
 /** Returns the testnet with `chaos.watchWrites` if one of the experiments has a power loss, unless it sets that. */
-export function withWriteWatch<Document extends { readonly spec: Pick<Testnet['spec'], 'chaos'> }>(
-  testnet: Document,
-  experiments: Experiments,
-): Document {
+export function withWriteWatch<
+  Document extends { readonly spec: Pick<Testnet['spec'], 'chaos'>; readonly others?: readonly Document[] },
+>(testnet: Document, experiments: Experiments): Document {
   if (!experiments.some(({ spec }) => spec.faults?.some(fault => 'powerLoss' in fault))) return testnet
-  return { ...testnet, spec: { ...testnet.spec, chaos: { watchWrites: true, ...testnet.spec.chaos } } }
+  const others = testnet.others?.map(other => withWriteWatch(other, experiments))
+  return {
+    ...testnet,
+    ...(others && { others }),
+    spec: { ...testnet.spec, chaos: { watchWrites: true, ...testnet.spec.chaos } },
+  }
 }

@@ -72,3 +72,8 @@ export const FEWEST_DELIVERIES = 20
 export const STALL_MEDIANS = 10
 /** Nodes that run this many times slower than a time lapse have seen another network than they would in true time. */
 export const LAPSE_SLOWDOWN = 3
+
+// Bridges.
+
+/** A relayer may leave a light client alone for two thirds of its trusting period, so the loss of this share can let it expire. */
+export const EXPIRY_SHARE = 1 / 3

@@ -127,7 +127,12 @@ export function historyUnder(
   )
   // A fault is over only when the programs of its targets run again.
   const launchedAt = launches.flatMap(({ from, to }) => (injected && from <= injected.to && to < Infinity ? to : []))
-  const faults = injected && { ...injected, to: launchedAt.reduce((a, b) => Math.max(a, b), injected.to) }
+  // Nor is it over for a chain that still waits for another one.
+  const servedAt = (record.upstream?.waits ?? []).flatMap(({ from, to }) => (injected && from <= injected.to ? to : []))
+  const faults = injected && {
+    ...injected,
+    to: [...launchedAt, ...servedAt].reduce((a, b) => Math.max(a, b), injected.to),
+  }
   const halts = haltsOf(record, [...compiled.values()])
   const stopped = new Set([
     ...neverUpgraded({ halts }),

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { consensusRoundSchema, validatorSetSchema } from '../../api/read-node.ts'
 import { trafficSchema } from '../../api/traffic.ts'
 import { checkRunSchema } from '../../api/user-checks.ts'
-import { digestSchema, type FaultStart, type FaultWindow, runRecordSchema } from './record.ts'
+import { digestSchema, type FaultStart, type FaultWindow, routeRecordSchema, runRecordSchema } from './record.ts'
 
 const { shape } = runRecordSchema
 const position = z.int().min(0)
@@ -32,6 +32,7 @@ const factsSchema = runRecordSchema
     historyBefore: true,
     workload: true,
     ownWorkload: true,
+    upstream: true,
   })
   .partial()
 
@@ -40,7 +41,7 @@ const packedSampleSchema = shape.samples.element.omit({ round: true }).extend({
   lists: z.object({ recent: position, members: position, missing: position }).partial().optional(),
 })
 
-export const entrySchema = z.discriminatedUnion('kind', [
+const chainEntrySchema = z.discriminatedUnion('kind', [
   /** The first entry, with the record from which the fold starts. A time lapse shows true time at its origin. */
   entry('run', { record: runRecordSchema, lapseOrigin: z.number().optional() }),
   entry('facts', { facts: factsSchema }),
@@ -89,6 +90,16 @@ export const entrySchema = z.discriminatedUnion('kind', [
     /** Whether the caller has aborted the run. */
     isRequested: z.boolean().optional(),
   }),
+])
+
+export const entrySchema = z.discriminatedUnion('kind', [
+  ...chainEntrySchema.options,
+  /** An entry of another testnet of the run. */
+  entry('other', { testnet: shape.testnet.shape.name, entry: chainEntrySchema }),
+  /** Routes are numbered from 0. */
+  entry('route', { route: routeRecordSchema }),
+  entry('route-send', { route: position, send: routeRecordSchema.shape.sends.element }),
+  entry('route-reading', { route: position, reading: routeRecordSchema.shape.readings.element }),
 ])
 
 export type JournalEntry = z.infer<typeof entrySchema>

@@ -25,6 +25,7 @@ export class RecordFold {
   readonly #recent: string[][] = []
   readonly #members: EntryOf<'members'>['members'][] = []
   readonly #missing: EntryOf<'missing'>['missing'][] = []
+  readonly #others = new Map<string, RecordFold>()
   readonly #texts = new Map<string, string>()
   readonly #previous = new Map<string, StatusDigest>()
 
@@ -132,6 +133,22 @@ export class RecordFold {
         break
       case 'usage':
         observed.usage.push(entry.usage)
+        break
+      case 'other':
+        if (this.#others.has(entry.testnet)) this.#others.get(entry.testnet)!.apply(entry.entry)
+        else
+          record.others = [...this.#others.set(entry.testnet, new RecordFold(entry.entry)).values()].map(
+            it => it.record,
+          )
+        break
+      case 'route':
+        record.routes = [...(record.routes ?? []), structuredClone(entry.route)]
+        break
+      case 'route-send':
+        existing(record.routes?.[entry.route], 'route').sends.push(entry.send)
+        break
+      case 'route-reading':
+        existing(record.routes?.[entry.route], 'route').readings.push(entry.reading)
         break
       case 'end':
         this.isEnded = true

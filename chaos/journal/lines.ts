@@ -41,7 +41,7 @@ export function parseJournal(text: string): RunRecord {
 
 /** The lines with what the nodes have shown, which are nearly all of a journal. */
 const OBSERVED =
-  /^\{"line":\d+,"kind":"(round|recent|members|missing|event|usage|contention|reading|operations|block-reading)"/
+  /^\{"line":\d+,"kind":"(round|recent|members|missing|event|usage|contention|reading|operations|block-reading|other|route-reading)"/
 const OF_WORKLOAD = /^\{"line":\d+,"kind":"(operations|block-reading)"/
 
 interface ReaderOptions {
@@ -132,5 +132,6 @@ export function cutOff(record: RunRecord): RunRecord {
   ])
   const times = [...ofFaults, ...[...phases, ...samples].map(({ at }) => at)]
   const last = times.reduce((latest: number, at) => Math.max(latest, at ?? 0), 0)
-  return { ...record, aborted: aborted ?? RUNNER_LOST, cutOffAt: last + 1 }
+  const others = record.others?.map(cutOff)
+  return { ...record, ...(others && { others }), aborted: aborted ?? RUNNER_LOST, cutOffAt: last + 1 }
 }

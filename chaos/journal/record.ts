@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { attackReportSchema } from '../../api/attack.ts'
+import { bridgeStateSchema, MAX_BRIDGES, MAX_TESTNETS, MAX_TRANSFERS } from '../../api/bridge.ts'
 import { commandRunSchema } from '../../api/commands.ts'
 import { countedCallsSchema } from '../../api/failpoints.ts'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
@@ -338,7 +339,11 @@ const observedSchema = nodeRecordSchema.pick({
   usage: true,
 })
 
-export const runRecordSchema = nodeRecordSchema.extend({
+const chainRecordSchema = nodeRecordSchema.extend({
+  /** When this chain may have waited for those on which it depends, and whether one of them reverted blocks from before the faults (verdict/chains/upstream.ts). */
+  upstream: z
+    .object({ waits: z.array(z.object({ from: millis, to: millis })).max(MAX_NOTES), hasReorged: z.boolean() })
+    .optional(),
   /** What was seen of the services. It is apart from the rest, so that no check of the nodes can meet a service. */
   services: observedSchema
     .extend({
@@ -347,6 +352,29 @@ export const runRecordSchema = nodeRecordSchema.extend({
         .array(readingSchema.extend({ at: millis, service: node, node, silence: message.optional() }))
         .max(2 * MAX_SERVICES * MAX_READINGS),
     })
+    .optional(),
+})
+
+/** One direction of a bridge. */
+export const routeRecordSchema = z.object({
+  bridge: node,
+  from: node,
+  to: node,
+  withinMs: millis,
+  hasTotals: z.boolean(),
+  /** `at`: when it began. */
+  sends: z.array(z.object({ at: millis, failure: message.optional() })).max(MAX_TRANSFERS),
+  /** `at`: when it was requested. `transfers` has only those that have changed. */
+  readings: z.array(bridgeStateSchema.extend({ at: millis, failure: message.optional() })).max(MAX_TRANSFERS),
+})
+export type RouteRecord = z.infer<typeof routeRecordSchema>
+
+export const runRecordSchema = chainRecordSchema.extend({
+  /** The records of the other testnets of its file, on the same clock. */
+  others: z.array(chainRecordSchema).max(MAX_TESTNETS).optional(),
+  routes: z
+    .array(routeRecordSchema)
+    .max(2 * MAX_BRIDGES * MAX_TESTNETS)
     .optional(),
 })
 

@@ -90,7 +90,7 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
 
 /** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
 export function latestStarts(
-  experiment: Pick<Experiment, 'heal' | 'steadyState'>,
+  experiment: Pick<Experiment, 'heal' | 'steadyState' | 'othersMs'>,
   all: readonly CompiledFault[],
   pace: Pace,
 ): ReadonlyMap<string, number> {
@@ -109,7 +109,11 @@ export function latestStarts(
     return starts.get(name)!
   }
   for (const stage of stagesOf(all))
-    stageAtMs = Math.max(...stage.map(endMs)) + healLimitMs(experiment, pace) + settleMs(experiment, pace)
+    stageAtMs =
+      Math.max(...stage.map(endMs)) +
+      healLimitMs(experiment, pace) +
+      settleMs(experiment, pace) +
+      (experiment.othersMs ?? 0)
   return starts
 }
 
@@ -120,7 +124,7 @@ export interface RunLength {
 }
 
 export function runLength(
-  experiment: Pick<Experiment, 'steadyState' | 'heal' | 'checks' | 'workload'>,
+  experiment: Pick<Experiment, 'steadyState' | 'heal' | 'checks' | 'workload' | 'othersMs'>,
   compiled: readonly CompiledFault[],
   pace: Pace,
 ): RunLength {
@@ -128,7 +132,13 @@ export function runLength(
   const waits = Math.max(0, ...compiled.map(({ fault }) => latest.get(fault.name)! - fault.atMs))
   return {
     steadyMs: experiment.steadyState.withinMs,
-    restMs: endOf(compiled) + waits + healLimitMs(experiment, pace) + settleMs(experiment, pace) + checksMs(experiment),
+    restMs:
+      endOf(compiled) +
+      waits +
+      healLimitMs(experiment, pace) +
+      settleMs(experiment, pace) +
+      checksMs(experiment) +
+      (experiment.othersMs ?? 0),
   }
 }
 

@@ -88,6 +88,11 @@ export const testnetFactsSchema = z.object({
   takesProposals: z.literal(true).optional(),
   /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
   latencyMs: millis.optional(),
+  /** The nodes and services of other testnets that it uses. `by`: the service that does; absent where the chain depends on it. */
+  uses: z
+    .array(z.object({ testnet: node, name: node, by: node.optional() }))
+    .max(MAX_RUN_NODES)
+    .optional(),
   nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),
   /** Names of the attackers. They are not among `nodes`, so they are neither sampled nor judged. */
   attackers: z.array(node).max(MAX_RUN_NODES).optional(),

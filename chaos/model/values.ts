@@ -47,6 +47,8 @@ export interface ExperimentFault<Action = ActionValues> {
   readonly repetition?: Repetition | undefined
   /** null: until the end of the run. Of a step, its timeout. */
   readonly durationMs: number | null
+  /** Present when it hits this other testnet of the run. Its action then does nothing here. */
+  readonly elsewhere?: string
   readonly select: Select
   readonly action: Action
 }
@@ -76,6 +78,8 @@ export interface Experiment {
     readonly validators?: Record<'leave' | 'join' | 'loseWeight', (typeof setChangeRules)[number]>
     readonly observeMs?: number | undefined
   }
+  /** The longest wait after a stage for the other testnets of the run, and for the transfers between them. */
+  readonly othersMs?: number | undefined
   readonly injector: 'auto' | 'kernel' | 'userspace'
 }
 

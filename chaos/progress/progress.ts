@@ -37,6 +37,8 @@ export interface RunProgress {
   readonly faults: readonly FaultProgress[]
   /** Notes so far, the oldest first. */
   readonly notes: readonly string[]
+  /** In a run on several testnets, the state of each. */
+  readonly chains?: readonly (RunProgress & { readonly testnet: string })[]
 }
 
 /** What the journal says of a run, also to a reader that has not followed it from its start. */

@@ -6,12 +6,13 @@ import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Severity } from '../../foundation/log-message.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
+import { testnetLinkOf } from '../faults/link.ts'
 import { commandEndText, commandRunOf } from '../history/command-runs.ts'
 import type { RunHistory } from '../history/history.ts'
 import { interruptionText, isAddressChange, platformReasonText } from '../history/interruptions.ts'
 import { processEntries } from '../history/process-lines.ts'
 import { sentenceOf } from '../history/wording.ts'
-import type { FaultWindow, Interruption, PhaseName } from '../journal/record.ts'
+import type { FaultWindow, Interruption, PhaseName, RouteRecord } from '../journal/record.ts'
 import { healSteps } from '../verdict/liveness/heal-steps.ts'
 import { eventTexts } from './event-text.ts'
 import { entriesOfNewKinds, type LogEntry } from './log-kinds.ts'
@@ -41,23 +42,23 @@ const phases: Readonly<Record<PhaseName, string>> = {
   done: 'the record ends',
 }
 
-/** Returns the entries in the order of time. */
-export function runTimelineOf(history: RunHistory, verdict: Verdict, log: readonly LogEntry[]): RunEntry[] {
+/** Returns the entries in the order of time. `others`: the histories of the further testnets of the run. */
+export function runTimelineOf(
+  history: RunHistory,
+  verdict: Verdict,
+  log: readonly LogEntry[],
+  others: readonly RunHistory[] = [],
+): RunEntry[] {
   const { record, injecting } = history
   const ofNewKinds = new Set(entriesOfNewKinds(log, injecting).flat())
-  const textOf = eventTexts(record.testnet)
   const entries: RunEntry[] = [
     ...record.phases.map(({ phase, at }) => ({ at, kind: 'phase', text: phases[phase] })),
     ...record.windows.flatMap(window => faultEntries(history, window)),
-    ...healEntries(history, verdict),
-    ...history.interruptions.flatMap(interruptionEntries),
-    ...lifeEntries(history),
-    ...(record.services ? lifeEntries(serviceHistoryOf(history)) : []),
-    ...statusEntries(history),
-    ...record.events.flatMap(({ node, event }) => {
-      const level = event.kind === 'alarm' && { level: 'error' as const }
-      return event.kind === 'start' ? [] : { at: event.at, node, kind: event.kind, text: textOf(event), ...level }
-    }),
+    // The figures of a verdict on several chains are not those of this one.
+    ...healEntries(history, record.others ? { ...verdict, findings: [] } : verdict),
+    ...nodeEntries(history),
+    ...others.flatMap(entriesOfOther),
+    ...(record.routes ?? []).flatMap(transferEntries),
     ...log.map(entry => ({
       at: entry.at,
       node: entry.node,
@@ -74,8 +75,48 @@ export function runTimelineOf(history: RunHistory, verdict: Verdict, log: readon
   return entries.sort((a, b) => a.at - b.at)
 }
 
-function faultEntries({ record, windows, ended }: RunHistory, window: FaultWindow): RunEntry[] {
+function nodeEntries(history: RunHistory): RunEntry[] {
+  const { record } = history
+  const textOf = eventTexts(record.testnet)
+  return [
+    ...history.interruptions.flatMap(interruptionEntries),
+    ...lifeEntries(history),
+    ...(record.services ? lifeEntries(serviceHistoryOf(history)) : []),
+    ...statusEntries(history),
+    ...record.events.flatMap(({ node, event }) => {
+      const level = event.kind === 'alarm' && { level: 'error' as const }
+      return event.kind === 'start' ? [] : { at: event.at, node, kind: event.kind, text: textOf(event), ...level }
+    }),
+  ]
+}
+
+function entriesOfOther(history: RunHistory): RunEntry[] {
+  const { windows, testnet } = history.record
+  return [...windows.flatMap(window => faultEntries(history, window)), ...nodeEntries(history)].map(entry =>
+    entry.node
+      ? { ...entry, node: `${testnet.name}/${entry.node}` }
+      : { ...entry, text: `on ${testnet.name}, ${entry.text}` },
+  )
+}
+
+/** Returns each change of a transfer, at the time of the reading that showed it. */
+const transferEntries = ({ from, to, readings }: RouteRecord): RunEntry[] =>
+  readings.flatMap(({ at, transfers }) =>
+    transfers.map(({ id, sent, arrived, refunded, isPending }) => {
+      const facts = [
+        sent !== undefined ? `sent ${sent}` : !isPending && `not on ${from}`,
+        ...arrived.map(amount => `credited ${amount}`),
+        ...refunded.map(amount => `refunded ${amount}`),
+        isPending && 'pending',
+      ]
+      return { at, kind: 'transfer', text: `${id} from ${from} to ${to}: ${facts.filter(Boolean).join(', ')}` }
+    }),
+  )
+
+function faultEntries({ record, windows, ended, compiled }: RunHistory, window: FaultWindow): RunEntry[] {
   const { fault, injectedAt, endedAt, targets, sides, failures } = window
+  if (compiled.get(fault)?.fault.elsewhere) return []
+  const linkTo = testnetLinkOf(compiled.get(fault))?.to
   const entry = (at: number | null | undefined, text: string): RunEntry[] =>
     typeof at === 'number' ? [{ at, kind: 'fault', text }] : []
   const step = commandRunOf(record, fault)
@@ -87,7 +128,10 @@ function faultEntries({ record, windows, ended }: RunHistory, window: FaultWindo
   const nodes = (sides.length > 1 ? sides : [targets]).map(names => listed(names)).join(' | ')
   const from = windows.find(other => other.record === window)?.from ?? injectedAt
   return [
-    ...entry(from, `${fault} begins at ${plural(targets.length, 'node')}: ${nodes}`),
+    ...entry(
+      from,
+      `${fault} begins ${linkTo ? `on the link to ${linkTo}` : `at ${plural(targets.length, 'node')}: ${nodes}`}`,
+    ),
     ...entry(endedAt, `${fault} is over`),
     ...failures.flatMap(({ node, message }) => entry(endedAt ?? injectedAt ?? ended, `${fault}: ${node}: ${message}`)),
   ]

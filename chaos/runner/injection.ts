@@ -27,9 +27,11 @@ export async function injectFaults(session: Session, endsBy = Number.POSITIVE_IN
   await injectStage(session, stages[0] ?? [], firstStart)
   for (const faults of stages.slice(1)) {
     const { atMs } = faults[0]!.fault.stage!
-    if (!endsInTime(session, faults, endsBy)) return
-    if (!(await healBeforeStage(session, faults).catch(error => abortForJudge(session, error)))) return
-    if (!endsInTime(session, faults, endsBy)) return
+    const mayBegin =
+      endsInTime(session, faults, endsBy) &&
+      (await healBeforeStage(session, faults).catch(error => abortForJudge(session, error))) &&
+      endsInTime(session, faults, endsBy)
+    if (!(session.shared ? await session.shared.beforeStage(mayBegin) : mayBegin)) return
     await injectStage(session, faults, session.now() - atMs)
   }
 }
@@ -45,7 +47,9 @@ async function injectStage(session: Session, faults: readonly CompiledFault[], s
     runs.getOrInsertComputed(each.fault.name, async () => {
       const before = faults.find(({ fault }) => fault.name === each.fault.when?.after?.fault)
       if (before) await run(before)
+      if (each.fault.elsewhere) return await session.shared!.untilOver(each.fault.name)
       await injectFault(session, each, startedAt)
+      session.shared?.reportOver(each.fault.name)
     })
   await Promise.all(faults.map(run))
 }

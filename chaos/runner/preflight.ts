@@ -8,6 +8,7 @@ import { pause } from '../../foundation/pause.ts'
 import { whyImpossible } from '../experiment/plan.ts'
 import { commandsOf } from '../experiment/resolve.ts'
 import { whyOnlyKernel } from '../faults/compile.ts'
+import { testnetLinkOf } from '../faults/link.ts'
 import { allFaultTypes } from '../faults/table.ts'
 import { blockTimeLagMs } from '../history/block-interval.ts'
 import { isOverdue } from '../history/newcomers.ts'
@@ -121,9 +122,10 @@ export async function machineProblems(
 }
 
 /** Returns the reasons why the target cannot make these faults. */
-export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFault[]): string[] {
+export function faultProblems(target: ChaosTarget, all: readonly CompiledFault[]): string[] {
   const problems: string[] = []
-  for (const { fault, targets } of compiled)
+  const compiled = all.filter(({ fault }) => !fault.elsewhere)
+  for (const { fault, targets } of compiled.filter(each => !testnetLinkOf(each)))
     if (targets.length === 0) problems.push(`fault ${fault.name}: hits no node of the testnet; fix its selection`)
   for (const [name, own] of Map.groupBy(compiled, ({ fault }) => writtenName(fault))) {
     const { fault, traits, targets } = own[0]!

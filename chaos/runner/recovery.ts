@@ -148,12 +148,17 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
   const lookMs = ROUNDS_PER_LOOK * sampler.intervalMs
   while (!signal.aborted) {
     sampler.stopped = session.stoppedForGood()
+    const settledAt = session.shared ? session.shared.settledAt() : 0
+    if (settledAt === undefined) {
+      await elapse(lookMs, signal)
+      continue
+    }
     const { history, isWhole } = readLatest(session)
     // It moves when Trellis needs time to start a client.
     const { deadline } = history
     const heal = staysApart ? undefined : healOf(history)
     // A script may go on long after its last fault, and the last transactions are sent only then.
-    const since = Math.max(Math.min(deadline, heal?.last.at ?? deadline), session.enteredAt('heal')!)
+    const since = Math.max(Math.min(deadline, heal?.last.at ?? deadline), session.enteredAt('heal')!, settledAt)
     // Only readings from after the deadline show that a service has missed it.
     const latest = Math.max(
       deadline,

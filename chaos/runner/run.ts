@@ -18,6 +18,7 @@ import { abortForJudge, recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
 import { ServiceWatch } from './service-watch.ts'
 import { Session } from './session.ts'
+import type { SharedRun } from './shared-run.ts'
 import { reachSteadyState } from './steady-state.ts'
 import { SyncWatch } from './sync-watch.ts'
 import { withFactor } from './time.ts'
@@ -41,6 +42,8 @@ export interface ExperimentOptions {
   readonly onProgress?: ((progress: JournalProgress) => void) | undefined
   /** Receives every entry before it changes the record. */
   readonly journal?: JournalSink | undefined
+  /** Makes this a part of a run on several testnets. It is called before `recordExperiment` returns. */
+  readonly join?: (session: Session) => SharedRun
   /** Milliseconds since the epoch. */
   readonly now?: () => number
 }
@@ -49,11 +52,16 @@ export interface ExperimentOptions {
 export const recordExperiment = (options: ExperimentOptions): Promise<RunRecord> =>
   withFactor(options.target.timeLapse?.factor, () => runPhases(options))
 
+/** @throws PreflightFailed when the experiment names an injector that the target does not have */
+export function assertInjector({ experiment, target }: ExperimentOptions): void {
+  if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
+    throw new PreflightFailed([`the ${experiment.injector} injector is not available here: write \`injector: auto\``])
+}
+
 async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
   const { experiment, target, script, journal } = options
   const { now = () => toChainTime(target.timeLapse, Date.now()) } = options
-  if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
-    throw new PreflightFailed([`the ${experiment.injector} injector is not available here: write \`injector: auto\``])
+  assertInjector(options)
   const ended = new AbortController()
   const abort = (reason: string): void => ended.abort(new Error(reason))
   const session = new Session({
@@ -65,6 +73,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
     signal: options.signal ? AbortSignal.any([options.signal, ended.signal]) : ended.signal,
     onProgress: options.onProgress,
   })
+  session.shared = options.join?.(session)
   session.enter('preflight', 'every node to answer', null)
   await preflight(session)
   await prepareCommands(session, script !== undefined)
@@ -77,7 +86,8 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
       const watched = syncs.start()
       // The steady state is the baseline of all comparisons, so it must have the same load as the rest of the run.
       await own?.start()
-      const steady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
+      const isReady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
+      const steady = session.shared ? await session.shared.steady(isReady) : isReady
       session.recorder.set({ steady })
       await session.flush()
       const unfit = target.timeLapse && (await whyNotFollowing(session))
@@ -101,6 +111,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
   // Another build, or code that only a fault has reached, may not follow either.
   const aborted = target.timeLapse && (await whyNotFollowing(session))
   if (aborted) session.recorder.set({ aborted })
+  if (session.shared) await session.shared.beforeEnd()
   session.recorder.append({ kind: 'end', ...(options.signal?.aborted && { isRequested: true }) })
   return session.record
 }
@@ -145,6 +156,7 @@ async function record(
     // What a check does to the chain is not judged, so the record of the nodes ends here.
     recorder.phase('done', session.observedUntil)
     await endRepeatedChecks()
+    if (isComplete && session.shared) await session.shared.observed()
     await session.pollExits()
     if (isComplete) await Promise.all([runFinalChecks(session), recordDiskCalls(session)])
     session.noteExits()

@@ -112,7 +112,7 @@ export class ServiceWatch {
     const { signal } = this.#stopped
     for (let count = 1; isRead(service) && count < MAX_READINGS && !signal.aborted; ) {
       const { experiment, testnet } = session
-      const longestMs = experiment.heal.withinMs + settleMs(experiment, testnet)
+      const longestMs = experiment.heal.withinMs + settleMs(experiment, testnet) + (experiment.othersMs ?? 0)
       await elapse(Math.max(READ_EVERY_MS, longestMs / MAX_READINGS), signal)
       if (session.enteredAt('heal') === undefined || session.stoppedForGood().has(service.name)) continue
       const reading = await this.#read(service, signal)

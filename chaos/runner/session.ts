@@ -24,6 +24,7 @@ import { Workload } from '../workload/workload.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import { type Recorder, startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
+import type { SharedRun } from './shared-run.ts'
 import { asChainMs, elapse } from './time.ts'
 
 /** Least time between two requests for the ends of processes. */
@@ -80,6 +81,8 @@ export class Session implements LiveTestnet {
   healedIn: RunRound | undefined
   /** When the judge began the look that ends the run. No node is read during it, and it can take seconds. */
   observedUntil: number | undefined
+  /** Present when the run has other testnets too. */
+  shared: SharedRun | undefined
   /** True when the testnet no longer exists. */
   gone = false
   /** The first of these is shown in place of the wait of the phase. */

@@ -33,6 +33,8 @@ export interface ChaosTarget {
   /** With it, all times of this interface are those of the chain. */
   readonly timeLapse?: TimeLapse
   readonly links: FaultStore<LinkRow>
+  /** The rows of all links to the other testnets that this one uses. Each of those is a peer, with its name as the identity. */
+  readonly linksToOthers?: Omit<FaultStore<LinkRow>, 'inForce'> | undefined
   /** Faults of clocks, CPUs and disks. Each node says itself which it cannot make (`NodeClient.machine`). */
   readonly machines: FaultStore<HostFault, HostFaultStatus>
   /** Returns why only this target cannot make the fault, with the fix. */

@@ -21,8 +21,10 @@ interface Disturbance extends TimeSpan {
   readonly isUnproven?: boolean
 }
 
-/** Returns for each node the times in which it was healthy. */
-export const healthOf = oncePerHistory(history => undisturbed(history, unionOf))
+/** Returns for each node the times in which it was healthy. A wait for another chain is like a cut. */
+export const healthOf = oncePerHistory(history =>
+  undisturbed(history, cuts => unionOf([...cuts, ...(history.record.upstream?.waits ?? [])])),
+)
 
 /** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */
 export const answersOwed = oncePerHistory(history =>

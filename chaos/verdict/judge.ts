@@ -10,14 +10,19 @@ import {
   type Verdict,
 } from '../../api/verdict.ts'
 import { historyOf, serviceHistoryOf } from '../faults/history-of.ts'
+import { testnetLinkOf } from '../faults/link.ts'
 import { powerLossClause } from '../faults/missing-syncs.ts'
 import type { RunHistory } from '../history/history.ts'
 import { processLines } from '../history/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { servicesOf } from '../model/select.ts'
+import { consensusPromises } from '../model/traits.ts'
 import type { NamedResult } from './answer.ts'
 import { type Answer, type CheckResult, doubts, fails, unlessExcused } from './answer.ts'
+import { checkBridges } from './chains/bridge.ts'
+import { combineVerdicts } from './chains/combine.ts'
+import { chainHistories } from './chains/upstream.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import type { Premise } from './excuses.ts'
@@ -171,7 +176,15 @@ export function openFindings(history: RunHistory): Finding['id'][] {
 
 /** Returns the verdict on a run. `own`: findings of the user's checks, which count like the others. */
 export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict {
-  const history = historyOf(record)
+  if (!record.others) return judgeChain(historyOf(record), own)
+  const [{ name }, chains] = [record.testnet, chainHistories(record)]
+  const verdicts = [...chains].map(([testnet, history]) => judgeChain(history, testnet === name ? own : []))
+  const bridges = checkBridges(record.routes ?? [], chains).flatMap(result => findingOf(result) ?? [])
+  return combineVerdicts(name, verdicts, bridges)
+}
+
+function judgeChain(history: RunHistory, own: readonly Finding[]): Verdict {
+  const { record } = history
   const results = [
     ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),
     ...checkServices(history),
@@ -186,6 +199,8 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   const settled = (answer: Answer): Answer =>
     wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer) : answer
   const faults = history.windows.map(({ compiled }) => compiled.traits)
+  // A fault on a chain also tests those that had to wait for it.
+  if (record.upstream?.waits[0]) faults.push({ tests: consensusPromises })
   const judged = results.map(result =>
     withGapsJudged({ ...result, answers: withoutKnown(result.answers).map(settled) }, record.testnet, faults),
   )
@@ -207,11 +222,13 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     experiment: record.experiment.name,
     testnet: record.testnet.name,
     ...conclude(history, findings, caveats, results.find(({ id }) => id === 'healed')!.answers[0]),
-    fidelity: record.injector,
+    // The link to another testnet is always a relay.
+    fidelity: history.compiled.values().some(testnetLinkOf) ? 'userspace' : record.injector,
     ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
     ...(record.images && { images: record.images }),
-    targets: record.windows.map(({ fault, targets, sides }) => {
+    targets: record.windows.flatMap(({ fault, targets, sides }) => {
+      if (history.compiled.get(fault)?.fault.elsewhere) return []
       const repetitionOf = history.compiled.get(fault)?.fault.repetition?.of
       return { fault, ...(repetitionOf !== undefined && { repetitionOf }), nodes: targets, sides }
     }),

@@ -10,7 +10,7 @@ import { type CheckRow, isFit } from '../../sdk/check/row.ts'
 import { tryTestnet } from '../../sdk/check/testnet.ts'
 import { tracerRows, whyNoTracing } from '../../sdk/check/tracer.ts'
 import { smallestForm } from '../../sdk/check/trial.ts'
-import { readTestnet } from '../../sdk/documents.ts'
+import { assertAlone, readTestnet } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { localDriver } from '../../sdk/local/driver.ts'
@@ -66,6 +66,7 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
     throw new UsageError('a testnet is checked only on this machine', 'leave out the file or the cluster')
   checkReports(options)
   const written = await resolveSelections(readTestnet(file, undefined), file, terminal.env)
+  assertAlone(written, '`check`')
   const testnet = options.allNodes ? written : smallestForm(written)
   const driver = localDriver(terminal.env)
   const progress = stderrProgress(terminal.live)

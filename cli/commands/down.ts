@@ -21,6 +21,7 @@ async function down(name: string | undefined, options: DownOptions, terminal: Te
   const done = await callDriver(options, terminal, (driver, onProgress, stop) =>
     driver.down({ name, keepData, timeoutMs }, onProgress, stop),
   )
+  for (const other of done.others ?? []) terminal.out(`${other} has ended with ${done.name}`)
   if (done.isDetached) return terminal.out(`${done.name} is detached; its nodes were left alone`)
   const kept = done.keptIn ? `, its data is kept in ${done.keptIn}` : ''
   const orphans = done.orphans > 0 ? ` (ended node processes without a supervisor: ${done.orphans})` : ''

@@ -4,10 +4,12 @@
 import type { Command } from 'commander'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { selectsPods } from '../../api/pod-members.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { valuesOf } from '../../api/vary.ts'
 import type { Resource } from '../../chaos/experiment/resources.ts'
 import {
+  assertAlone,
   experimentPath,
   readDocuments,
   readExperiment,
@@ -55,6 +57,7 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       const documents = readDocuments(experimentPath(file))
       if (options.resolved) {
         const document = readTestnetFile(file, options.name, documents)
+        assertAlone(document.testnet, '--resolved')
         const [{ apiVersion, kind }, written] = [document.testnet, withScripts(document, file)]
         return terminal.out(encode({ apiVersion, kind, ...written }, options.output === 'json' ? 'json' : 'yaml'))
       }
@@ -68,16 +71,14 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
         options,
         terminal,
       )
-      const result = {
-        ...(await previewHere(testnet, terminal.env)),
-        ...(await previewCompose(testnet, file, terminal.env)),
-      }
+      const results = await Array.fromAsync(testnetsIn(testnet), async each => ({
+        ...(await previewHere(each, terminal.env)),
+        ...(await previewCompose(each, file, terminal.env)),
+      }))
       const format = options.output ?? 'table'
-      if (format === 'json' || format === 'yaml') terminal.out(encode(result, format))
-      else
-        terminal.out(
-          planText(result, { wide: format === 'wide', columns: terminal.columns, inPods: selectsPods(testnet.spec) }),
-        )
+      const layout = { wide: format === 'wide', columns: terminal.columns, inPods: selectsPods(testnet.spec) }
+      if (format === 'json' || format === 'yaml') terminal.out(encode(testnet.others ? results : results[0], format))
+      else terminal.out(results.map(result => planText(result, layout)).join('\n\n'))
     })
 }
 

@@ -2,11 +2,12 @@
 
 import { type Command, Option } from 'commander'
 import { isAttached } from '../../api/attached.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import { readTestnetFile, renamed } from '../../sdk/documents.ts'
 import type { StartedTestnet } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
-import { openSavedIfNamed } from '../../sdk/local/saved.ts'
+import { openSavedIfNamed, savedTestnet } from '../../sdk/local/saved.ts'
 import { resolveSelections } from '../../sdk/local/selections.ts'
 import { nodeTroubles } from '../../sdk/model/node-troubles.ts'
 import { explainError } from '../errors.ts'
@@ -52,7 +53,7 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   const chosen = await clusterOf(options, terminal)
   if (chosen && from)
     throw new UsageError('--from works only on this machine: Trellis cannot copy saved data into pods', 'leave it out')
-  const saved = named === undefined ? from?.manifest.testnet : undefined
+  const saved = named === undefined ? savedTestnet(from!.manifest) : undefined
   const document = saved ? { testnet: renamed(saved, options.name) } : readTestnetFile(file, options.name)
   const { name } = document.testnet.metadata
   const cluster = chosen?.withNamespaceOf(document.testnet)
@@ -81,14 +82,18 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
     if (cluster && detach) return terminal.err(next)
     const stored = await started.ready()
     const { local } = started
-    const { value: access, notes } = await driver.access(name)
     const isSuspended = stored?.isSuspended === true
-    progress.clear()
-    terminal.out(nodeTable(access.nodes, { wide: false, columns: terminal.columns, paint: terminal.paint }))
-    const usage = [...accessLines(access, command(`env ${name}`)), ...(stored ? exposureLines(stored) : [])]
-    for (const line of [...(isSuspended ? [] : usage), ...notes]) terminal.err(line)
+    for (const { name } of testnetsIn(testnet).map(({ metadata }) => metadata)) {
+      const { value: access, notes } = await driver.access(name)
+      progress.clear()
+      if (testnet.others) terminal.out(`${name}:`)
+      terminal.out(nodeTable(access.nodes, { wide: false, columns: terminal.columns, paint: terminal.paint }))
+      const usage = [...accessLines(access, command(`env ${name}`)), ...(stored ? exposureLines(stored) : [])]
+      for (const line of [...(isSuspended ? [] : usage), ...notes]) terminal.err(line)
+      if (local && nodeTroubles(name, access.nodes).length > 0) setExit(exitCode.failed)
+    }
     if (local) terminal.err(`Prometheus finds its metrics through ${local.metricsTargets} (file_sd)`)
-    if (local && nodeTroubles(name, access.nodes).length > 0) setExit(exitCode.failed)
+    if (testnet.others) terminal.err(`the other testnets of the file end with ${name}`)
     if (!local || detach) terminal.err(`${name} ${isSuspended ? 'is suspended' : words.up}; ${next}`)
     else {
       terminal.err(`${name} ${words.up} until Ctrl-C; \`trellis status ${name}\` in another terminal shows its status`)

@@ -15,20 +15,25 @@ const MAX_SIDES = 6
 
 /** Several lines, for a terminal that redraws them. */
 export function progressBlock(progress: RunProgress, now: number, paint: Paint): string {
-  const { phase, message, until, silent, faults } = progress
+  const { phase, message, until, faults, chains } = progress
   const lines = [
     `${paint('strong', phases[phase])}${timeLeftText(until, now)}${message ? `: waiting for ${message}` : ''}`,
   ]
   for (const fault of faults) lines.push(`  ${faultLine(fault, now, paint)}`)
-  const cut = cutOf(progress)
-  lines.push(...(cut ? sideLines(cut, progress, paint) : headLines(progress, paint)))
+  const states = chains?.flatMap(own => stateLines(own, paint).map(line => `  ${own.testnet}:${line.slice(1)}`))
+  return [...lines, ...(states ?? stateLines(progress, paint))].join('\n')
+}
+
+function stateLines(progress: RunProgress, paint: Paint): string[] {
+  const [cut, { silent }] = [cutOf(progress), progress]
+  const lines = cut ? sideLines(cut, progress, paint) : headLines(progress, paint)
   if (silent.length > 0) lines.push(`  ${paint('warn', `${glyphs.warn} no answer`)} from ${listed(silent)}`)
-  return lines.join('\n')
+  return lines
 }
 
 /** The same in one line, for logs. */
 export function progressLine(progress: RunProgress, now: number): string {
-  const { phase, message, heads, silent, faults, until } = progress
+  const { phase, message, faults, until, chains } = progress
   const active = faults
     .filter(({ state }) => state === 'active')
     .map(fault => `${faultLabel(fault)}${timeLeftText(fault.until, now)}`)
@@ -36,17 +41,17 @@ export function progressLine(progress: RunProgress, now: number): string {
     active.length > 0
       ? ` ${active.join('; ')}`
       : `${timeLeftText(until, now)}${message ? `: waiting for ${message}` : ''}`
-  const cut = cutOf(progress)
+  const states = chains?.flatMap(own => stateTexts(own).map(text => `${own.testnet}: ${text}`))
+  return [`${phases[phase]}${what}`, ...(states ?? stateTexts(progress))].join(' | ')
+}
+
+function stateTexts(progress: RunProgress): string[] {
+  const [cut, { heads, silent }] = [cutOf(progress), progress]
   const chains = cut
     ? sides(cut, progress).map(({ number, head, members }) => `side ${number}: ${head} (${listed(members)})`)
     : heads.map(head => `${nodes(head.members)} on ${headText(head, heads)}`)
   const parted = cut ? [partedText(heads)] : []
-  return [
-    `${phases[phase]}${what}`,
-    ...chains,
-    ...parted,
-    ...(silent.length > 0 ? [`no answer: ${listed(silent)}`] : []),
-  ].join(' | ')
+  return [...chains, ...parted, ...(silent.length > 0 ? [`no answer: ${listed(silent)}`] : [])]
 }
 
 const faultMarks: Partial<Record<FaultProgress['state'], readonly [Style, string]>> = {

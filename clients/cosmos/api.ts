@@ -3,6 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { MAX_PARAMETER_CHARS } from '../../api/read-node.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { cometbftApi } from '../cometbft/api.ts'
 import { CometbftCalls } from '../cometbft/calls.ts'
@@ -15,7 +16,6 @@ import { TRANSFERS_PER_REQUEST } from './preset/cosmos.ts'
 
 /** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */
 const KEPT_RESULTS = 2_000
-const MAX_PARAMETER_CHARS = 256
 
 /** Replaces the SDK's words for validators without power, which name a constant of its source, by the field that sets their stake. */
 const withStakeAdvice = (reason: string): string =>

@@ -10,6 +10,7 @@ import {
 import { MsgSend } from 'cosmjs-types/cosmos/bank/v1beta1/tx'
 import { PubKey } from 'cosmjs-types/cosmos/crypto/secp256k1/keys'
 import { TxBody, TxRaw } from 'cosmjs-types/cosmos/tx/v1beta1/tx'
+import type { Any } from 'cosmjs-types/google/protobuf/any'
 import { TRANSFER_GAS_LIMIT } from './fee.ts'
 
 const keyTypes = [
@@ -27,7 +28,8 @@ interface Transfer {
   readonly chainId: string
   readonly accountNumber: bigint
   readonly sequence: bigint
-  readonly message: MsgSend
+  /** A bank transfer, or another message that needs no more gas. */
+  readonly message: MsgSend | Any
   readonly fee: Coin | undefined
   readonly memo: string
 }
@@ -45,7 +47,9 @@ export async function transferSigner({ address, privateKey }: CosmosAccount): Pr
     if (account?.address !== address) continue
     const pubkey = { typeUrl, value: PubKey.encode({ key: account.pubkey }).finish() }
     return async ({ chainId, accountNumber, sequence, message, fee, memo }) => {
-      const messages = [{ typeUrl: MsgSend.typeUrl, value: MsgSend.encode(message).finish() }]
+      const messages = [
+        'typeUrl' in message ? message : { typeUrl: MsgSend.typeUrl, value: MsgSend.encode(message).finish() },
+      ]
       const body = TxBody.encode(TxBody.fromPartial({ messages, memo })).finish()
       const auth = makeAuthInfoBytes([{ pubkey, sequence }], fee ? [fee] : [], TRANSFER_GAS_LIMIT, undefined, undefined)
       const { signed, signature } = await wallet.signDirect(address, makeSignDoc(body, auth, chainId, accountNumber))

@@ -1,4 +1,5 @@
 // The supervisor's side of the agent: the container through which Trellis reaches, breaks and cleans up the others (ADR 114).
+
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
 import { createInterface } from 'node:readline'
@@ -16,7 +17,7 @@ import {
   type LaunchedAgent,
   launchAgent,
 } from './agent/launch.ts'
-import { AGENT_HEARTBEAT_MS, type HoldKind, joinStreams } from './agent/protocol.ts'
+import { AGENT_HEARTBEAT_MS, ANY_NODE, type HoldKind, joinStreams } from './agent/protocol.ts'
 import { type Engine, engineMessage, unlessMissing } from './engine.ts'
 import { OWNER_LABEL, removeOwned } from './labels.ts'
 
@@ -35,6 +36,8 @@ export interface EngineAgentOptions extends AgentLaunch {
   readonly onLost: (what: string) => void
   /** With true, no node runs in a started container before `track` has resolved, so its rules never lapse. */
   readonly nodesAwaitRules?: boolean
+  /** The ports at which every node reaches `accept`, on its own loopback. */
+  readonly relayPorts?: readonly number[] | undefined
   /** Gets what happens to any container of the engine. */
   readonly onEvent?: (id: string, action: string, details: EngineEventDetails) => void
 }
@@ -129,6 +132,15 @@ export class EngineAgent {
     server.maxConnections = MAX_CONNECTIONS
     await once(server.listen({ ...at, signal: AbortSignal.any([this.#ending.signal]) }), 'listening')
     return server
+  }
+
+  /** Takes each connection that a node opens to one of the `relayPorts`. Resolves when the agent is gone. */
+  async accept(port: number, take: (connection: Duplex) => void): Promise<void> {
+    for (;;) {
+      const connection = await this.connect(ANY_NODE, port).catch(() => undefined)
+      if (!connection) return
+      take(connection)
+    }
   }
 
   listeningPorts(node: string): Promise<number[]> {
@@ -294,7 +306,14 @@ export class EngineAgent {
         bindings.map(({ HostPort }) => Number(HostPort)),
         this.#options.nodesAwaitRules ? Number.MAX_SAFE_INTEGER : Date.parse(info.State.StartedAt),
       ]
-      await rpc.call.enter(node, { token, startedAt, published, gatePorts, refusal: refusalOf(info) })
+      await rpc.call.enter(node, {
+        token,
+        startedAt,
+        published,
+        gatePorts,
+        relayPorts: this.#options.relayPorts,
+        refusal: refusalOf(info),
+      })
       return life
     } catch (error) {
       await holder?.remove({ force: true }).catch(() => {})

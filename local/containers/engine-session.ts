@@ -46,6 +46,7 @@ export class EngineSession {
     const terms = { ...this.#terms, owner: record.engine!.owner, testnet: record.name, progress: warn, onLost }
     this.agent = await EngineAgent.start(this.engine, {
       ...terms,
+      relayPorts: record.relays?.map(({ at }) => at.port),
       onEvent: (...event) => this.events.emit('container', ...event),
     })
   }

@@ -2,7 +2,9 @@
 // network, forwards the ports of the nodes and applies link rows. When it ends, the kernel kills all nodes.
 
 import { execFile } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, writeFileSync } from 'node:fs'
+import { createServer, type Server } from 'node:net'
 import { promisify } from 'node:util'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../foundation/rpc/connection.ts'
@@ -53,9 +55,15 @@ const calls: NetworkCalls = {
     if (testnet.regionLinks) await links()
   },
   forward: async (to, socket) => forward(socket, to),
+  async listen(at) {
+    const server = createServer().listen(at)
+    await once(server, 'listening')
+    await supervisor.call.take(at.port, server).finally(() => server.close())
+  },
   begin: async request => (await links()).begin(request),
   put: async request => (await links()).put(request),
   end: async request => (await links()).end(request),
 }
 
-void connectRpc(ipcChannel(process), calls).closed.then(() => process.exit())
+const supervisor = connectRpc<{ take(port: number, server: Server): void }>(ipcChannel(process), calls)
+void supervisor.closed.then(() => process.exit())

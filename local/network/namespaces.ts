@@ -14,7 +14,7 @@ import { toolPath } from '../../runtime/network/kernel.ts'
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { LocalError } from '../errors.ts'
 import { hasSidecar, networkProgram, sidecarEnvironment } from '../program.ts'
-import type { NodeRecord, TestnetRecord } from '../record.ts'
+import type { NodeRecord, SocketAddress, TestnetRecord } from '../record.ts'
 import { trueLink } from '../time-lapse.ts'
 import { gateRules, namespaceOf, sharedHostOf } from './plan.ts'
 import type { NetworkCalls } from './protocol.ts'
@@ -58,6 +58,7 @@ export class Namespaces {
   readonly #child: ChildProcess
   readonly #calls: RemoteCalls<NetworkCalls>
   readonly #folder: string
+  readonly #taken = new Map<number, Server>()
   /** Resolves with the reason when the network process has ended, and all nodes with it. */
   readonly ended: Promise<string>
 
@@ -78,7 +79,14 @@ export class Namespaces {
       child.once('exit', (code, signal) => resolve(signal ? `ended by ${signal}` : said || `exit code ${code}`))
     })
     const lost = this.ended.then(reason => new Error(reason))
-    this.#calls = connectRpc<NetworkCalls>(ipcChannel(child, lost)).call
+    const take = (port: number, server: Server): void => void this.#taken.set(port, server)
+    this.#calls = connectRpc<NetworkCalls>(ipcChannel(child, lost), { take }).call
+  }
+
+  /** Returns a server of this process that listens inside. The caller closes it. */
+  async listen(at: SocketAddress): Promise<Server> {
+    await this.#calls.listen(at)
+    return this.#taken.get(at.port)!
   }
 
   /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */

@@ -3,7 +3,7 @@
 /** Every testnet has the same private subnet. geth's discovery would ignore addresses of the range for tests, 198.18.0.0/15. */
 export const hostAt = (index: number): string => `10.99.0.${index + 1}`
 /** The network process, from which forwarded connections come. */
-const GATEWAY = '10.99.0.254'
+export const GATEWAY = '10.99.0.254'
 /** Returns the address at which the shared process serves the ports of the node with this host. It is in the gateway's namespace. */
 export const sharedHostOf = (host: string): string => host.replace(/^10\./, '127.')
 

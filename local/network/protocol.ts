@@ -1,8 +1,9 @@
 // What the supervisor asks of the network process, over the channel of `child_process`.
+
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { Primitive } from '../../runtime/network/preflight.ts'
-import type { TestnetRecord } from '../record.ts'
+import type { SocketAddress, TestnetRecord } from '../record.ts'
 
 export interface LinkSupport {
   /** What the delay line does in the place of netem counts as present. */
@@ -28,4 +29,6 @@ export interface NetworkCalls extends LinkCalls {
   build(request: Pick<TestnetRecord, 'nodes' | 'regionLinks' | 'timeLapse'>): Promise<void>
   /** Forwards what arrives at the socket that comes with the request. */
   forward(request: { readonly host: string; readonly port: number }, socket: unknown): Promise<void>
+  /** Opens a port inside, and passes its socket to the supervisor's `take`. */
+  listen(at: SocketAddress): Promise<void>
 }

@@ -1,4 +1,6 @@
 // The file of a saved testnet: a gzipped tar archive of manifest.json and then nodes/NODE/, the data folder of each node.
+// The other testnets of its file have theirs in others/TESTNET/NODE/.
+
 import { createHash } from 'node:crypto'
 import { createReadStream, createWriteStream } from 'node:fs'
 import { readdir, writeFile } from 'node:fs/promises'
@@ -7,20 +9,16 @@ import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
 import { create, Parser, type ReadEntry, Unpack } from 'tar'
 import { fromSystemError, LocalError } from '../errors.ts'
-import { manifestSchema, type SaveManifest } from './manifest.ts'
+import { manifestSchema, type SavedFile } from './manifest.ts'
 
 const MANIFEST = 'manifest.json'
 const MAX_MANIFEST_BYTES = 16 * 2 ** 20
 /** A database has some thousand files. */
 const MAX_ENTRIES = 1_000_000
 
-export interface SavedFile {
-  readonly path: string
-  readonly manifest: SaveManifest
-}
-
 /** Returns the place of a node's data in the folder that is packed or unpacked. */
-export const stagedData = (staging: string, node: string): string => join(staging, 'nodes', node)
+export const stagedData = (staging: string, node: string, other?: string): string =>
+  join(staging, other ? `others/${other}` : 'nodes', node)
 
 /** Returns the size of the files in a folder, and a SHA-256 hash of their names and contents. */
 export async function measureFolder(folder: string): Promise<{ bytes: number; checksum: string }> {
@@ -42,7 +40,7 @@ export async function measureFolder(folder: string): Promise<{ bytes: number; ch
 export async function packArchive(staging: string, { path, manifest }: SavedFile, signal: AbortSignal): Promise<void> {
   await writeFile(join(staging, MANIFEST), JSON.stringify(manifest, null, 2))
   await pipeline(
-    create({ cwd: staging, portable: true }, [MANIFEST, 'nodes']),
+    create({ cwd: staging, portable: true }, [MANIFEST, 'nodes', ...(manifest.others ? ['others'] : [])]),
     createGzip({ level: constants.Z_BEST_SPEED }),
     createWriteStream(path, { flags: 'wx', mode: 0o600, flush: true }),
     { signal },
@@ -70,7 +68,7 @@ export async function openSaved(path: string): Promise<SavedFile> {
 }
 
 /** Unpacks into an empty folder, and checks the data of each node. @throws LocalError when the file is damaged */
-export async function unpackArchive({ path, manifest }: SavedFile, staging: string): Promise<void> {
+export async function unpackArchive({ path, manifest, other }: SavedFile, staging: string): Promise<void> {
   const left = {
     entries: MAX_ENTRIES,
     bytes: manifest.nodes.reduce((sum, { bytes }) => sum + bytes, MAX_MANIFEST_BYTES),
@@ -80,7 +78,8 @@ export async function unpackArchive({ path, manifest }: SavedFile, staging: stri
     strict: true,
     preserveOwner: false,
     // What is left out here is missed by the checksums.
-    filter: (_, entry) => {
+    filter: (name, entry) => {
+      if (name.startsWith('others/') ? name.split('/')[1] !== other : other) return false
       left.bytes -= entry.size
       return --left.entries >= 0 && left.bytes >= 0 && ['File', 'Directory'].includes((entry as ReadEntry).type)
     },
@@ -88,7 +87,7 @@ export async function unpackArchive({ path, manifest }: SavedFile, staging: stri
   try {
     await feed(path, unpack)
     for (const { name, checksum } of manifest.nodes) {
-      const found = await measureFolder(stagedData(staging, name)).catch(() => undefined)
+      const found = await measureFolder(stagedData(staging, name, other)).catch(() => undefined)
       if (found?.checksum !== checksum) throw new Error(`the data of ${name} do not match their checksum`)
     }
   } catch (error) {

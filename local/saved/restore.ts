@@ -1,6 +1,8 @@
 // `trellis up --from`: gives the nodes of a new testnet the data of a saved one, and checks that they have its chain.
+
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { followsChain } from '../../api/roles.ts'
 import { MOVED_FILE } from '../../api/wipe.ts'
 import { NodeClient } from '../../chaos/target/node-client.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -8,7 +10,8 @@ import { LocalError } from '../errors.ts'
 import { tailLog } from '../log-file.ts'
 import type { TestnetRecord } from '../record.ts'
 import { nodeDataFolder, nodeFolder, nodeLogFile, removalOptions } from '../state-folder.ts'
-import { type SavedFile, stagedData, unpackArchive } from './archive.ts'
+import { stagedData, unpackArchive } from './archive.ts'
+import type { SavedFile } from './manifest.ts'
 
 /** A client may answer before it has read its chain. */
 const READ_WITHIN_MS = 10_000
@@ -22,7 +25,7 @@ export async function restoreData(saved: SavedFile, folder: string, { restored }
   await unpackArchive(saved, staging)
   for (const name of restored!.nodes) {
     await mkdir(nodeFolder(folder, name), { recursive: true, mode: 0o700 })
-    await rename(stagedData(staging, name), nodeDataFolder(folder, name))
+    await rename(stagedData(staging, name, saved.other), nodeDataFolder(folder, name))
     await writeFile(join(nodeDataFolder(folder, name), MOVED_FILE), '')
   }
   await rm(staging, removalOptions)
@@ -43,7 +46,9 @@ export async function checkRestored(
     return served && served.hash !== block.hash ? `it has another block at height ${block.height}` : undefined
   }
   const deadline = Date.now() + READ_WITHIN_MS
-  for (const { name, address } of nodes.filter(node => node.state === 'ready' && names.includes(node.name))) {
+  for (const { name, address } of nodes
+    .filter(followsChain)
+    .filter(node => node.state === 'ready' && names.includes(node.name))) {
     const client = new NodeClient({ name, statusUrl: `http://${address.host}:${address.http}`, adminUrl: '' })
     for (; !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
       const why = await whyNot(client).catch((error: Error) => `it does not answer (${error.message})`)

@@ -1,11 +1,14 @@
 // `trellis save`: stops the nodes of a testnet at one head, copies their data, and starts them again. Many clients keep their newest
 // blocks in memory until they are stopped in order.
+
 import { constants, existsSync } from 'node:fs'
 import { access, cp, lstat, rename, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { BlockRef, NodeStatus } from '../../api/observation.ts'
-import { followsChain } from '../../api/roles.ts'
+import { followsChain, isService } from '../../api/roles.ts'
+import { OUTPUTS_FILE } from '../../api/service.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -30,47 +33,57 @@ const SETTLED_DEPTH = 6
 /** If this process dies, the supervisor starts the nodes again so long after the last renewal. */
 const HALT = { lastsMs: 15_000, renewMs: 3_000 }
 
-/** Writes a new file, and resolves when the nodes are ready again. @throws LocalError, and then leaves no file */
-export async function saveTestnet(
-  testnet: LocalTestnet,
+/**
+ * Writes a new file, and resolves when the nodes are ready again. `testnets`: one, or all of a file in the order in which they stop.
+ * @throws LocalError, and then leaves no file
+ */
+export async function saveTestnets(
+  testnets: readonly LocalTestnet[],
   path: string,
   progress: (text: string) => void,
   signal: AbortSignal,
 ): Promise<SaveManifest> {
-  const { name, folder } = testnet
-  await checkSave(testnet, path)
+  for (const testnet of testnets) await checkSave(testnet, path)
+  // A run claims all testnets of a file, so one claim keeps it away.
+  const { name, folder } = testnets.at(-1)!
   const claim = claimTestnet(folder, 'save')
   if (!('release' in claim))
     throw new LocalError('experiment-running', `${claim.heldBy.experiment} runs on testnet ${name}`, 'wait for its end')
   const [staging, draft] = [join(folder, 'saving'), `${path}.${process.pid}`]
   try {
     await rm(staging, removalOptions)
-    const record = await askRecord(folder)
-    const names = record.nodes.flatMap(node => (node.joins || !followsChain(node) ? [] : node.name))
     progress('waiting for one head on all nodes')
-    const statuses = await oneHead(record, signal)
-    const { head } = statuses[0]!
-    progress(`stopping the nodes at height ${head.height}, to copy their data`)
-    await whileHalted(folder, names, async () => {
-      for (const node of names) await copyData(nodeDataFolder(folder, node), stagedData(staging, node), signal)
+    const parts = await Array.fromAsync(testnets.toReversed(), async (testnet, index) => {
+      const record = await askRecord(testnet.folder)
+      const statuses = await oneHead(record, signal)
+      const staged = (node: string): string => stagedData(staging, node, index > 0 ? testnet.name : undefined)
+      const names = savedNames(testnet.folder, record)
+      return { testnet, record, names, staged, height: statuses[0]!.head.height, block: settledBlock(statuses) }
     })
-    progress(`writing ${path}`)
-    const nodes = await Array.fromAsync(names, async node => ({
-      name: node,
-      ...(await measureFolder(stagedData(staging, node))),
-    }))
-    const manifest: SaveManifest = {
-      version: 1,
-      testnet: record.testnet as Testnet,
-      file: record.file,
-      height: head.height,
-      block: settledBlock(statuses),
-      nodes,
+    progress(`stopping the nodes at height ${parts[0]!.height}, to copy their data`)
+    const copyAll = async (): Promise<void> => {
+      for (const { testnet, names, staged } of parts)
+        for (const node of names) await copyData(nodeDataFolder(testnet.folder, node), staged(node), signal)
     }
+    // No chain may know a block that the copy of another one lacks.
+    await parts.reduce(
+      (work, { testnet, names }) =>
+        () =>
+          whileHalted(testnet.folder, names, work),
+      copyAll,
+    )()
+    progress(`writing ${path}`)
+    const [first, ...others] = await Array.fromAsync(parts, async ({ record, names, staged, height, block }) => ({
+      ...{ version: 1 as const, testnet: testnetsIn(record.testnet as Testnet)[0]!, file: record.file, height, block },
+      nodes: await Array.fromAsync(names, async node => ({ name: node, ...(await measureFolder(staged(node))) })),
+    }))
+    const manifest: SaveManifest = { ...first!, ...(others.length > 0 && { others }) }
     await packArchive(staging, { path: draft, manifest }, signal)
     progress('waiting until the nodes are ready again')
-    for (const node of names) await awaitReady(testnet, node, signal)
-    await checkKept(record, manifest.block)
+    for (const { testnet, record, names, block } of parts) {
+      for (const node of names) await awaitReady(testnet, node, signal)
+      await checkKept(record, block)
+    }
     if (existsSync(path)) throw isTaken(path)
     await rename(draft, path)
     return manifest
@@ -84,6 +97,16 @@ export async function saveTestnet(
     await Promise.all([staging, draft].map(each => rm(each, removalOptions))).finally(claim.release)
   }
 }
+
+/** Returns the nodes that have a chain, and the services with outputs. Those name what the chain has, so `prepare` must not run again. */
+const savedNames = (folder: string, { nodes }: TestnetRecord): string[] =>
+  nodes
+    .filter(node =>
+      isService(node)
+        ? existsSync(join(nodeDataFolder(folder, node.name), OUTPUTS_FILE))
+        : !node.joins && followsChain(node),
+    )
+    .map(({ name }) => name)
 
 async function checkSave({ name, record, standing }: LocalTestnet, path: string): Promise<void> {
   if (!record || standing !== 'running')

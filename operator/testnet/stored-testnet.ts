@@ -1,6 +1,7 @@
 // The Testnet as the API server returns it, and whether this operator understands it.
 
-import { testnetKind } from '../../api/check/testnet.ts'
+import { checkAmong } from '../../api/check/several-testnets.ts'
+import { checkTestnet, testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type PodMember, selectsPods } from '../../api/pod-members.ts'
 import { testnetStatusSchema } from '../../api/status.ts'
@@ -16,9 +17,15 @@ export const testnets = resource<StoredTestnet>(API_VERSION, 'Testnet', 'testnet
 
 export type CheckedTestnet = CheckedObject<ValidTestnet>
 
+const ALONE = { message: 'names another testnet, which works only on one machine', fix: 'remove it' }
+const storedKind: typeof testnetKind = {
+  ...testnetKind,
+  check: testnet => [...checkTestnet(testnet), ...checkAmong(testnet).map(({ path }) => ({ path, ...ALONE }))],
+}
+
 /** Checks the spec. The pods that the status lists become the `nodes` of their groups. */
 export function checkStored(stored: StoredTestnet): CheckedTestnet {
-  const checked = checkStoredObject(testnetKind, stored)
+  const checked = checkStoredObject(storedKind, stored)
   return checked.valid ? { valid: withMembers(checked.valid) } : checked
 }
 
@@ -61,7 +68,7 @@ export class StoredTestnets {
     const { uid = '', generation } = stored.metadata
     const known = this.#known.get(uid)
     const same = known !== undefined && generation !== undefined && known.generation === generation
-    const checked = same ? known.checked : checkStoredObject(testnetKind, stored)
+    const checked = same ? known.checked : checkStoredObject(storedKind, stored)
     this.#known.set(uid, { generation, checked })
     return checked.valid ? { valid: { ...stored, spec: checked.valid.spec } } : checked
   }

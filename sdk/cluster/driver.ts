@@ -7,6 +7,7 @@ import type { Testnet } from '../../api/testnet.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
+import { assertAlone } from '../documents.ts'
 import type { Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, planRuns } from '../experiment-plan.ts'
@@ -57,6 +58,7 @@ export function clusterDriver(
     place: `${cluster.context}/${cluster.namespace}`,
     runsFolder: rootOfRunFolders(env),
     up: async ({ file, lifetime, timeoutMs, forceConflicts: force = false, ...document }, progress, stop) => {
+      assertAlone(document.testnet, 'a cluster')
       const written = withScripts(
         { testnet: document.testnet, written: document.written ?? withoutSelectedPods(document.testnet) },
         file,

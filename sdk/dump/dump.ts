@@ -1,9 +1,11 @@
 // A dump is the folder of a run without an experiment: the testnet and its logs, and what the driver shows of it now.
+
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import pLimit from 'p-limit'
 import { stringify } from 'yaml'
 import type { LogLine } from '../../api/log-line.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
 import type { Driver, DumpSource } from '../driver.ts'
@@ -46,7 +48,9 @@ export async function writeDump(driver: Driver, source: DumpSource, folder: stri
   const files: { path: string; value: unknown }[] = []
   for (const { path, result } of reads) files.push({ path, value: await attempt(path, () => result) })
   const keys =
-    testnet && ((await attempt('the keys to redact', () => keysOfTestnet(testnet))) ?? [secretSeedOf(testnet)])
+    testnet &&
+    ((await attempt('the keys to redact', () => testnetsIn(testnet).flatMap(keysOfTestnet))) ??
+      testnetsIn(testnet).map(secretSeedOf))
   const written = secretsIn(files.filter(({ value }) => typeof value === 'object'))
   const secrets = new RunSecrets(testnet ? { testnet } : {}, [
     ...(keys ?? []),

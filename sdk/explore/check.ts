@@ -1,8 +1,10 @@
 // Checks a candidate as `trellis plan` would, and gives a drawn one the time limits that its faults call for.
 
+import { checkAmong } from '../../api/check/several-testnets.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import type { RuleViolation } from '../../api/errors.ts'
 import { checkPlain } from '../../api/parse.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
@@ -63,8 +65,14 @@ export function expandWritten(written: WrittenTestnet): ExpandedCandidate | stri
   const key = JSON.stringify(written)
   const before = known.get(key)
   if (before) return before
-  const checked = checkPlain(testnetKind, written)
-  const expanded = 'value' in checked ? described(checked.value) : violationText(checked.violations)
+  const checked = testnetsIn(written).map(each => checkPlain(testnetKind, each))
+  const valid = checked.flatMap(each => ('value' in each ? each.value : []))
+  const violations = [
+    ...checked.flatMap(each => ('value' in each ? [] : each.violations)),
+    // A smaller testnet may lack a node that another one uses.
+    ...valid.flatMap(each => checkAmong(each, valid)),
+  ]
+  const expanded = violations.length === 0 ? described(joinTestnets(valid)) : violationText(violations)
   known.set(key, expanded)
   return expanded
 }

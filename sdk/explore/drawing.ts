@@ -62,7 +62,7 @@ const WHOLE_SHARE = 2 / 3
 /** A bug that 6 in 100 different faults show stays hidden in fewer than 1 in 20 searches with so many. */
 const LEAST_FAULTS = 50
 
-type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
+export type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
 
 /** `limitMs`: the time limit of the search. @throws InputError or UsageError when it cannot draw what the settings ask for */
 export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings, limitMs: number): Drawing {
@@ -90,6 +90,9 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const check: CandidateCheck = candidate => {
     const planned = planCandidate(candidate, settings)
     if (typeof planned === 'string') return planned
+    // No transfer could be judged without the node that a relayer uses.
+    if (written.others && planned.faults.some(isLasting))
+      return 'it does not end, and another testnet may need its nodes'
     const limited = whyNotExpectedToPass(planned) ?? planCandidate(withPromisedLimits(planned, limits.spec), settings)
     // With longer limits the run may outlast the testnet's `ttl`.
     return typeof limited === 'string' ? limited : (limited.warnings[0]?.text ?? limited)

@@ -1,4 +1,5 @@
 // Searches for experiments that break a testnet (docs/guides/search.md).
+
 import { randomBytes } from 'node:crypto'
 import type { SearchReport } from '../../api/search.ts'
 import { milliseconds } from '../../api/units.ts'
@@ -7,6 +8,7 @@ import type { HostInput, SearchSettings } from '../library/protocol.ts'
 import { drawingFor } from './drawing.ts'
 import { runSearch } from './run-search.ts'
 import { exploreSettingsSchema, readResolvedSearch } from './settings.ts'
+import { drawingForSeveral } from './several.ts'
 
 /** Returns the report, also when the signal aborts. @throws InputError or UsageError when the search cannot begin */
 export async function explore(
@@ -21,5 +23,6 @@ export async function explore(
   const { out = 'found', seed = randomBytes(3).toString('hex') } = settings
   const limitMs = milliseconds(settings.for ?? (settings.crashPoints ? '2h' : '10m'))
   const request = { settings: { ...settings, out }, limitMs, testnet: searched.testnet, seed }
-  return await runSearch({ ...request, ...drawingFor(searched, settings, limitMs) }, progress, signal)
+  const drawing = (searched.testnet.others ? drawingForSeveral : drawingFor)(searched, settings, limitMs)
+  return await runSearch({ ...request, ...drawing }, progress, signal)
 }

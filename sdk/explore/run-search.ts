@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import pLimit from 'p-limit'
 import { isTwin } from '../../api/roles.ts'
 import { faultsTried, type SearchReport } from '../../api/search.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Candidate, CandidateCheck } from '../../chaos/explore/candidate.ts'
 import { type SearchPlan, search } from '../../chaos/explore/search.ts'
@@ -199,14 +200,19 @@ async function searchInFolder(
   }
   save()
   return reportOf(state, {
-    testnet: request.testnet.metadata.name,
+    testnet: testnetsIn(request.testnet)
+      .map(({ metadata }) => metadata.name)
+      .join(', '),
     goals: request.goals,
     cutShort,
     placeOf: folder.placeOf,
   })
 }
 
-const runningNodes = (testnet: Testnet): number => placements(testnet).filter(node => !isTwin(node)).length
+const runningNodes = (testnet: Testnet): number =>
+  testnetsIn(testnet)
+    .flatMap(each => placements(each))
+    .filter(node => !isTwin(node)).length
 
 /** Returns the check of the request, which also refuses a smaller testnet that the saved chain does not fit. @throws UsageError */
 async function withSavedChain(

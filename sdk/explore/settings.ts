@@ -3,12 +3,13 @@
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { isAttached, notStartedByTrellis } from '../../api/attached.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { duration } from '../../api/units.ts'
 import type { Variations } from '../../api/variations.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
-import { assertNoNamespace, readTestnetFile } from '../documents.ts'
+import { assertAlone, assertNoNamespace, readTestnetFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput } from '../host/inputs.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
@@ -65,9 +66,10 @@ export function readSearch<Settings extends CommonSettings>(
   const settings = checkArguments('options', schema, options)
   const { file, documents } = readHostInput(input, 'Testnet')
   const { testnet, written } = readTestnetFile(file, undefined, documents)
+  if (settings.cluster || settings.simulated) assertAlone(testnet, 'a search in a cluster or in the simulator')
   if (settings.simulated && settings.cluster)
     throw new UsageError('a simulated search works only on this machine', 'leave out the cluster', 'invalid-input')
-  if (isAttached(testnet.spec))
+  if (testnetsIn(testnet).some(({ spec }) => isAttached(spec)))
     throw new UsageError(
       ...notStartedByTrellis(testnet.metadata.name, 'give each trial a new chain', 'use `trellis chaos run`'),
     )
@@ -76,14 +78,15 @@ export function readSearch<Settings extends CommonSettings>(
   if (!settings.cluster) assertNoNamespace(testnet)
   const { apiVersion, kind } = testnet
   const { variations = {}, ...spec } = written.spec as WrittenTestnet['spec']
+  const [, ...others] = documents.flatMap(each => (each.kind === kind ? (each.plain as WrittenTestnet) : []))
   return {
     settings,
     testnet,
-    written: { apiVersion, kind, ...written, spec } as WrittenTestnet,
+    written: { apiVersion, kind, ...written, spec, ...(testnet.others && { others }) } as WrittenTestnet,
     variations: variations as Variations,
     file,
     folder: dirname(file),
-    hasExperiment: documents.length > 1,
+    hasExperiment: documents.length > 1 + others.length,
   }
 }
 

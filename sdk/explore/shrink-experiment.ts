@@ -1,10 +1,12 @@
 // Shrinks an experiment that a person has found to fail: a search that draws only that one.
+
 import { dirname } from 'node:path'
 import type { SearchReport } from '../../api/search.ts'
 import { seedOf } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { type CandidateCheck, type WrittenExperiment, withSeed } from '../../chaos/explore/candidate.ts'
 import { whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
+import { assertAlone } from '../documents.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
@@ -28,6 +30,7 @@ export async function shrinkExperiment(
   signal: AbortSignal,
 ): Promise<SearchReport> {
   const { settings, testnet, written, folder } = await readResolvedSearch(shrinkSettingsSchema, options, on)
+  assertAlone(testnet, '`shrink`')
   const { simulated, cluster, seed = seedOf(testnet) } = settings
   if (settings.seed !== undefined && !simulated) throw new UsageError('--seed needs --simulated', 'add it')
   const { file, experiment } = readSingleRun(input, testnet.metadata.name)

@@ -48,6 +48,8 @@ export function testnetsFor(
   { asWritten, limits, from }: ExploreSettings,
 ): (chance: Chance, terms?: TestnetTerms) => DrawnTestnet {
   const { written } = searched
+  // The other testnets may need this one as it is.
+  if (written.others) return () => ({ variant: written, values: {}, isReduced: false })
   // A saved chain has its validators, and the user's limits may hold only for the testnet as it is written.
   const variations = asWritten || limits !== undefined || from !== undefined ? {} : variationsOf(searched)
   const fields = variedFields(searched.variations)

@@ -2,6 +2,8 @@
 
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import type { LogLine } from '../../api/log-line.ts'
@@ -32,6 +34,7 @@ import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
 import { type EndedRun, run, worseOf } from '../run.ts'
 import { readRunLogs, runFiles } from '../run-folder/files.ts'
 import type { KeptEvidence } from '../run-folder/keeper.ts'
+import { rootOfRunFolders } from '../run-folder/store.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { FunctionWorkload } from './function-workload.ts'
 import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
@@ -59,6 +62,7 @@ export class LibraryHost implements Handlers {
   #settings: HostSettings = {}
   /** The testnet that `stop` takes down; undefined when it was only attached, or is kept. */
   #owned: StartedTestnet | undefined
+  #ownRoot: string | undefined
   readonly #healed = new AbortController()
   readonly #scripts = new Map<number, ScriptedRun>()
   /** The latest runs by their folder, because the user's checks may still change their verdicts. */
@@ -81,14 +85,17 @@ export class LibraryHost implements Handlers {
       await this.#runner.up({ ...original, file, lifetime: 'temporary' }, silent, signal)
       return { name: this.#writtenName, chainId: '', parameters: {}, accounts: [], nodes: [] }
     }
-    const name = options.name ?? withRandomSuffix(this.#writtenName)
+    // Several testnets know each other by their names, so a state root of their own keeps them apart from other tests.
+    const { others } = original.testnet
+    if (others && (keep ?? 'never') === 'never') this.#ownRoot = mkdtempSync(join(tmpdir(), 'trellis-own-'))
+    const name = options.name ?? (others ? undefined : withRandomSuffix(this.#writtenName))
     const from = await openSavedIfNamed(options.from)
-    const seed = seedOf(from ? continuing(original.testnet, from.manifest.testnet) : original.testnet)
+    const seed = seedOf(from && !others ? continuing(original.testnet, from.manifest.testnet) : original.testnet)
     const seeded = withSeedOfFile(readTestnetFile(file, name, documents), seed)
     const own = cluster ? seeded : await resolveWritten(seeded, file)
     this.#testnet = own.testnet
-    this.#runner = this.#driver = await openDriver(options, own.written)
-    await assertFreeName(this.#driver, name)
+    this.#runner = this.#driver = await openDriver(options, own.written, this.#ownRoot)
+    await assertFreeName(this.#driver, this.#name)
     const timeoutMs = within === undefined ? undefined : milliseconds(within)
     const lifetime = keep === 'always' ? 'detached' : 'temporary'
     const started = await this.#driver.up({ ...own, file, from, timeLapse, timeoutMs, lifetime }, silent, signal)
@@ -229,6 +236,7 @@ export class LibraryHost implements Handlers {
     await Promise.all(this.#scripts.values().map(script => script.cancel()))
     try {
       await this.#owned?.stop()
+      if (this.#ownRoot) rmSync(this.#ownRoot, { recursive: true, force: true })
     } finally {
       this.#runner?.close()
     }
@@ -317,9 +325,10 @@ export class LibraryHost implements Handlers {
 async function openDriver(
   { cluster: choice }: HostSettings,
   document: { readonly metadata: { readonly namespace?: string | undefined } },
+  root?: string,
 ): Promise<Driver> {
   const { env } = process
-  if (!choice) return localDriver(env)
+  if (!choice) return localDriver(root ? { ...env, TRELLIS_HOME: root, TRELLIS_RUNS: rootOfRunFolders(env) } : env)
   const { connect } = await import('../cluster/connect.ts')
   const { clusterDriver } = await import('../cluster/driver.ts')
   return clusterDriver(connect(choice === true ? {} : choice, PROGRAM, env).withNamespaceOf(document), { env })

@@ -1,9 +1,11 @@
 // Reads what the user gives to the library, by the same rules as the files of the command.
+
 import { join } from 'node:path'
 import { z } from 'zod'
 import { formatPath, InputError, type Problem } from '../../api/errors.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain, type ParsedDocument } from '../../api/parse.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import { duration } from '../../api/units.ts'
 import { INSTEAD_OF_VARY } from '../../api/variations.ts'
 import { parseResources, type Resource } from '../../chaos/experiment/resources.ts'
@@ -68,7 +70,9 @@ export function readHostInput(input: HostInput, kind: Resource['kind']): ReadInp
     problem.file === kind || line === undefined || column === undefined ? problem : { ...problem, line, column }
   try {
     const documents = parseResources(
-      JSON.stringify({ apiVersion: API_VERSION, kind, ...input }),
+      testnetsIn<object>(input)
+        .map(each => JSON.stringify({ apiVersion: API_VERSION, kind, ...each }))
+        .join('\n---\n'),
       kind,
       testnetKindIn(file),
     ).map((document): ParsedDocument<Resource> => ({ ...document, problem: each => unplaced(document.problem(each)) }))

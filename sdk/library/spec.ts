@@ -1667,14 +1667,18 @@ export interface TestnetDocument {
        */
       name: string
       /**
-       * The program and its arguments. It runs in the service's folder, with the variables of `trellis env`, and must stay in the foreground. A word that begins with `./` or `../` is a path relative to this file. All texts of a service may contain `{name}`, `{home}`, `{host}`, `{port.NAME}`, and those variables, as in `{TRELLIS_RPC_URL}`. From 1 to 64 items.
+       * A file of `kind: Preset` whose `service` gives the other fields, named as in `client.from`. At most 4096 characters.
+       */
+      from?: string
+      /**
+       * The program and its arguments. It runs in the service's folder, with the variables of `trellis env`, and must stay in the foreground. A word that begins with `./` or `../` is a path relative to this file. All texts of a service may contain `{name}`, `{home}`, `{host}`, `{port.NAME}`, and those variables, as in `{TRELLIS_RPC_URL}`. A service without a command only runs `prepare`. From 1 to 64 items.
        *
        * @minItems 1
        * @maxItems 64
        */
-      command: string[]
+      command?: string[]
       /**
-       * The node that it uses, such as `rpc-0`, or a list of nodes. TRELLIS_RPC_URL leads to the first. The service starts when they are ready. At most 63 characters.
+       * The node that it uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready. At most 127 characters.
        */
       uses: string | string[]
       /**
@@ -1700,7 +1704,7 @@ export interface TestnetDocument {
         [k: string]: number
       }
       /**
-       * Commands that run in order before its first start, and again after a wipe. At most 16 items.
+       * Commands that run in order before its first start, and again after a wipe. The fields of an `outputs.json` that they write become variables for others: `address` of the service `deploy` is TRELLIS_DEPLOY_ADDRESS. At most 16 items.
        *
        * @maxItems 16
        */
@@ -1804,6 +1808,77 @@ export interface TestnetDocument {
        * On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod.
        */
       storage?: SpecDefaultsStorage
+    }[]
+    /**
+     * The nodes or services of other Testnets in this file that the clients use, such as `ethereum/validator-0`. The clients and their setup get variables such as TRELLIS_ETHEREUM_RPC_URL. This chain may wait or reorganise when that one does, and must recover after it (docs/guides/several-chains.md). From 1 to 16 items.
+     *
+     * @minItems 1
+     * @maxItems 16
+     */
+    dependsOn?: string[]
+    /**
+     * The ways on which money moves between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md). At most 8 items.
+     *
+     * @maxItems 8
+     */
+    bridges?: {
+      /**
+       * Name of the bridge, unique in the file. A name, such as `deposits`. At most 20 characters.
+       */
+      name: string
+      /**
+       * The testnet on which transfers are sent. Default: this one. At most 63 characters.
+       */
+      from?: string
+      /**
+       * The testnet on which they arrive. Default: this one. At most 63 characters.
+       */
+      to?: string
+      /**
+       * Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault. A duration, from `1s` to `2h`.
+       */
+      within?: string
+      /**
+       * Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. Not with `send` and the fields below.
+       */
+      ibc?: {
+        /**
+         * The channel on the chain `from`. Default: its first open one to the other chain. At most 64 characters.
+         */
+        channel?: string
+      }
+      /**
+       * Sends one transfer of TRELLIS_AMOUNT on the chain `from`. It runs about once a second, and may fail during faults.
+       */
+      send?: {
+        /**
+         * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        command: string[]
+      }
+      /**
+       * Lists all transfers that the chain `from` has now, as objects with an `id` and optionally an `amount`. Requests go to the endpoint `rpc` of a running node, and may contain variables such as `{TRELLIS_DEPLOY_ADDRESS}`.
+       */
+      sent?: SpecBridgesSent
+      /**
+       * Lists each credit on the chain `to` in the same form, with the `id` of its transfer.
+       */
+      arrived?: SpecBridgesSent
+      /**
+       * Lists each refund on the chain `from` in the same form. Default: there are none.
+       */
+      refunded?: SpecBridgesSent
+      /**
+       * Gives the amount that the bridge holds for transfers on the chain `from`, without any funds of its own. Only with `issued`.
+       */
+      locked?: SpecBridgesSent
+      /**
+       * Gives the amount that the bridge has issued for it on the chain `to`.
+       */
+      issued?: SpecBridgesSent
     }[]
     /**
      * Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). At most 128 items.
@@ -2432,6 +2507,46 @@ interface SpecServicesCompareService {
   value?: string
 }
 
+interface SpecBridgesSent {
+  /**
+   * The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+   */
+  rpc?: string
+  /**
+   * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+   */
+  params?: unknown
+  /**
+   * The path of a GET request. At most 4096 characters.
+   */
+  get?: string
+  /**
+   * The path of a POST request. At most 4096 characters.
+   */
+  post?: string
+  /**
+   * The body of `post`, which is sent as JSON. A text is sent as it is.
+   */
+  body?: unknown
+  /**
+   * HTTP headers of the request.
+   */
+  headers?: {
+    [k: string]: string
+  }
+  /**
+   * A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters.
+   */
+  value?: string
+  /**
+   * A command that prints the answer as JSON, instead of a request. For example `["./deploy.sh"]`. From 1 to 64 items.
+   *
+   * @minItems 1
+   * @maxItems 64
+   */
+  command?: string[]
+}
+
 /**
  * Injects faults into a testnet and judges whether it heals.
  */
@@ -2511,7 +2626,7 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
      *
      * @maxItems 64
      */
@@ -2606,6 +2721,10 @@ export interface ExperimentDocument {
        * The nodes that the fault targets: those that match all criteria. Attackers are never selected. Default: all nodes.
        */
       select?: {
+        /**
+         * The testnet that the fault hits, if its file has several. `when` refers to that one too. Default: `spec.testnet`. For example `hub`. At most 63 characters.
+         */
+        testnet?: string
         /**
          * Only nodes of these groups. From 1 to 1024 items.
          *
@@ -2992,6 +3111,19 @@ export interface ExperimentDocument {
          * For nodes that restart by themselves: the time from its halt within which each must answer again, with the block at `height`. Not with `command`, `image` or `args`. Default: `1m`. A duration, from `1s` to `12h`.
          */
         backWithin?: string
+      }
+      /**
+       * Cuts or delays all connections between the selected testnet and another one of its file.
+       */
+      link?: {
+        /**
+         * The testnet at the other end. For example `hub`. At most 63 characters.
+         */
+        to: string
+        /**
+         * Delay that is added in each direction. Default: nothing passes until the fault ends. A duration, from `1ms` to `60s`.
+         */
+        delay?: string
       }
       /**
        * Runs your own command as a step (docs/guides/own-checks.md). The URLs in its environment lead to the first selected node that is running. If the command fails, the run is inconclusive. Not with `duration`.

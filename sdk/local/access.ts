@@ -1,8 +1,11 @@
+import { isService } from '../../api/roles.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { askNodes } from '../../local/ask-nodes.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { readSetupAccounts } from '../../local/setup.ts'
 import { type TestnetAccess, testnetAccess } from '../model/access.ts'
 import type { NodeRow } from '../model/node-rows.ts'
+import { nodeRows } from '../model/node-rows.ts'
 import type { WithNotes } from '../model/with-notes.ts'
 
 /** Returns how programs on this machine use the testnet. */
@@ -14,5 +17,16 @@ export async function localAccess(
   const addresses = new Map(record.nodes.map(({ name, address }) => [name, address]))
   const { value, notes } = await testnetAccess(record.testnet as Testnet, rows, ({ name }) => addresses.get(name)!)
   const accounts = readSetupAccounts(folder, record.nodes[0]!.name) ?? value.accounts
-  return { value: { ...value, accounts }, notes }
+  const ready = record.phase === 'running' ? (await askNodes(record, { among: isService })).nodes : undefined
+  const nodes = value.nodes.map(node => {
+    const outputs = ready?.get(node.name)?.parameters
+    return outputs ? { ...node, outputs } : node
+  })
+  return { value: { ...value, accounts, nodes }, notes }
+}
+
+/** Returns the same, after asking the nodes for what only they know. */
+export async function askAccess(folder: string, record: TestnetRecord): Promise<TestnetAccess> {
+  const rows = nodeRows(record.nodes, (await askNodes(record)).nodes)
+  return (await localAccess(folder, record, { value: rows, notes: [] })).value
 }

@@ -6,20 +6,22 @@ import { requestUrl } from '../../api/user-checks.ts'
 import type { Commands } from '../../chaos/target/target.ts'
 import { requestSender } from '../../clients/checks/user-requests.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
-import { askNodes } from '../../local/ask-nodes.ts'
 import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
 import { runCommand } from '../../local/run-command.ts'
 import { nodeConfigFile } from '../../local/state-folder.ts'
 import { commandSecrets } from '../../testnet/endpoints.ts'
 import { environmentAt, type TestnetAccess } from '../model/access.ts'
-import { nodeRows } from '../model/node-rows.ts'
-import { localAccess } from './access.ts'
+import { askAccess } from './access.ts'
 
 /** What an earlier `trellis env` may have left of another testnet. */
 const STALE = /^TRELLIS_(ACCOUNT_|CHAIN_|.*_URL$)/
 
-export function localCommands(folder: string, record: TestnetRecord, env: NodeJS.ProcessEnv): Commands {
-  const inherited = Object.fromEntries(Object.entries(env).filter(([name]) => !STALE.test(name)))
+export const withoutStale = (env: NodeJS.ProcessEnv) =>
+  Object.fromEntries(Object.entries(env).filter(([name]) => !STALE.test(name)))
+
+/** `ofOthers`: the variables of the other testnets of the run. */
+export function localCommands(folder: string, record: TestnetRecord, env: NodeJS.ProcessEnv, ofOthers = {}): Commands {
+  const inherited = withoutStale(env)
   const secrets = secretsIn({ env })
   const clientOf = (node: string) => JSON.parse(readFileSync(nodeConfigFile(folder, node), 'utf8')).client
   let access: TestnetAccess
@@ -29,9 +31,11 @@ export function localCommands(folder: string, record: TestnetRecord, env: NodeJS
     urlsOf: node => Object.values(access.nodes.find(({ name }) => name === node)?.endpoints ?? {}),
     // Once, because a node that a fault has stopped would delay the start of a step.
     prepare: async () => {
-      const rows = nodeRows(record.nodes, (await askNodes(record)).nodes)
-      access = (await localAccess(folder, record, { value: rows, notes: [] })).value
-      secrets.push(...commandSecrets(record.testnet as Testnet, access))
+      access = await askAccess(folder, record)
+      secrets.push(
+        ...commandSecrets(record.testnet as Testnet, access),
+        ...secretsIn(access.nodes.map(it => it.outputs)),
+      )
     },
     sender: (request, node) =>
       requestSender(
@@ -42,7 +46,7 @@ export function localCommands(folder: string, record: TestnetRecord, env: NodeJS
     run: ({ command }, request) => {
       const node = access.nodes.find(({ name }) => name === request.node)!
       const keepsDaemons = hasAttachedNodes(record) && !request.onOutput
-      return runCommand(command, { ...inherited, ...environmentAt(access, node) }, request, keepsDaemons)
+      return runCommand(command, { ...inherited, ...ofOthers, ...environmentAt(access, node) }, request, keepsDaemons)
     },
   }
 }

@@ -3,6 +3,7 @@
 import { notStartedByTrellis } from '../../api/attached.ts'
 import { nearestOf } from '../../api/explain.ts'
 import { joinsText } from '../../api/join-time.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { planAddresses } from '../../local/addresses.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
@@ -33,8 +34,9 @@ import { abortHere, busyTestnets } from './abort.ts'
 import { localAccess } from './access.ts'
 import { localLiveDriver } from './live.ts'
 import { localLogs, SUPERVISOR } from './logs.ts'
-import { planHere, recordHere, requireRunning } from './run.ts'
+import { planHere, recordHere, recordSeveralHere, requireRunning } from './run.ts'
 import { upHere } from './up.ts'
+import { startedWith, upSeveral } from './up-several.ts'
 
 export function localDriver(env: NodeJS.ProcessEnv): Driver {
   const root = rootOfStateFolders(env)
@@ -45,13 +47,18 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     place: 'this machine',
     runsFolder: rootOfRunFolders(env),
     up: async (request, progress, signal) => {
-      const started = await upHere(request, env, progress, signal)
-      privateRoots.set(request.testnet.metadata.name, started.root)
+      const started = await (request.testnet.others ? upSeveral : upHere)(request, env, progress, signal)
+      for (const { metadata } of testnetsIn(request.testnet)) privateRoots.set(metadata.name, started.root)
       return started
     },
     plan: async request => planHere(request, env),
     record: (request, progress, signal) =>
-      recordHere(privateRoots.get(request.testnet.metadata.name) ?? root, request, progress, signal),
+      (request.testnet.others ? recordSeveralHere : recordHere)(
+        privateRoots.get(request.testnet.metadata.name) ?? root,
+        request,
+        progress,
+        signal,
+      ),
     abort: (name, _onProgress, signal) => abortHere(root, name, signal),
     experiments: async () =>
       busyTestnets(root).map(({ name, folder, claim }) =>
@@ -84,12 +91,15 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       return []
     },
     down: async ({ name, keepData }, onProgress) => {
-      const testnet = chooseTestnet(root, name)
-      if (keepData) assertKeepsData(testnet)
-      const isDetached = hasAttachedNodes(testnet.record)
-      const orphans = await takeDown(testnet, keepData && !isDetached, onProgress)
-      if (isDetached) return { name: testnet.name, orphans, isDetached }
-      return { name: testnet.name, orphans, ...(keepData && { keptIn: testnet.folder }) }
+      const testnet = chooseTestnet(root, name ?? nameOfOnlyFile(root))
+      const all = startedWith(root, testnet)
+      if (keepData) all.forEach(assertKeepsData)
+      let orphans = 0
+      for (const each of all) orphans += await takeDown(each, keepData && !hasAttachedNodes(each.record), onProgress)
+      const others = all.flatMap(each => (each.name === testnet.name ? [] : each.name))
+      const ended = { name: testnet.name, orphans, ...(others.length > 0 && { others }) }
+      if (hasAttachedNodes(testnet.record)) return { ...ended, isDetached: true }
+      return { ...ended, ...(keepData && { keptIn: testnet.folder }) }
     },
     restart: async ({ testnet: name, node, wipe, force }, onProgress, signal) => {
       const testnet = chooseTestnet(root, name)
@@ -100,10 +110,11 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       return {}
     },
     save: async ({ name, path }, onProgress, signal) => {
-      assertStarted(chooseTestnet(root, name), 'save their data')
-      assertKeepsData(chooseTestnet(root, name))
-      const { saveTestnet } = await import('../../local/saved/save.ts')
-      const { height } = await saveTestnet(chooseTestnet(root, name), path, onProgress, signal)
+      const all = startedWith(root, chooseTestnet(root, name))
+      for (const testnet of all) assertStarted(testnet, 'save their data')
+      all.forEach(assertKeepsData)
+      const { saveTestnets } = await import('../../local/saved/save.ts')
+      const { height } = await saveTestnets(all, path, onProgress, signal)
       return { height }
     },
     close: () => {},
@@ -119,6 +130,12 @@ export async function previewHere(testnet: Testnet, env: NodeJS.ProcessEnv): Pro
   if (!namesImages(testnet.spec)) return preview
   const images = processGroupsOf(testnet.spec).map(group => [group.name, groupImage(testnet.spec, group)])
   return { ...preview, images: Object.fromEntries(images) }
+}
+
+/** Returns the name of a testnet if all on this machine were started with it. */
+function nameOfOnlyFile(root: string): string | undefined {
+  const all = listTestnets(root)
+  return all[0] && startedWith(root, all[0]).length === all.length ? all[0].name : undefined
 }
 
 function assertKeepsData({ name, record }: LocalTestnet): void {

@@ -49,7 +49,7 @@ function missingScript([program = '', ...args]: readonly string[], file: string)
  */
 export function withPrograms(
   experiment: ChaosExperiment,
-  { spec }: Testnet,
+  testnet: Testnet,
   file: string,
   env: NodeJS.ProcessEnv,
 ): ChaosExperiment {
@@ -67,8 +67,9 @@ export function withPrograms(
     const words = [find(program, place, 'command', isExecutable), ...args.map(word => absoluteWord(word, file))]
     return { ...fields, command: words }
   }
-  const isInEngine = usesEngine(spec)
   const faults = experiment.spec.faults.map(fault => {
+    const { spec } = testnet.others?.find(({ metadata }) => metadata.name === fault.select?.testnet) ?? testnet
+    const isInEngine = usesEngine(spec)
     const place = `fault ${fault.name}`
     const { kind, withPrograms: locate } = typesIn(fault)[0]!
     const inContainer = (words: readonly string[]): string[] => {

@@ -3,12 +3,15 @@
 import { dirname } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
 import type { ParsedDocument } from '../../api/parse.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
 import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.ts'
 import { buildImagesOf } from '../../chaos/faults/families/builds.ts'
+import type { Experiment } from '../../chaos/model/values.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { type ScriptSource, withAnyCut } from '../../chaos/runner/script.ts'
+import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
 import { upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
@@ -24,8 +27,9 @@ import {
   rootOfStateFolders,
 } from '../../local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
+import { experimentParts } from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
-import { assertNoNamespace, refuse } from '../documents.ts'
+import { assertAlone, assertNoNamespace, refuse } from '../documents.ts'
 import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
@@ -65,8 +69,10 @@ export function localTestnetUnderTest(on: string | Testnet, env: NodeJS.ProcessE
 export function planHere({ document, file, on }: PlanRequest, env: NodeJS.ProcessEnv): PlannedRun[] {
   checkWithoutCluster(document)
   const place = localTestnetUnderTest(on, env)
-  if (!runsClients(place.testnet.spec)) refuse(document, checkWithoutKernel(document.value))
-  assertNoNamespace(document.value, place.testnet)
+  const all = testnetsIn(place.testnet)
+  for (const { testnet, experiment } of experimentParts(document.value, joinTestnets(all, document.value.spec.testnet)))
+    if (!runsClients(testnet.spec)) refuse(document, checkWithoutKernel(experiment))
+  assertNoNamespace(document.value, ...all)
   if (typeof on === 'string') requireRunning(rootOfStateFolders(env), on)
   return planRuns(document, place, Date.now()).map(run => ({
     ...run,
@@ -110,6 +116,93 @@ function tokensOf(folder: string, { nodes, engine }: TestnetRecord): string[] {
   })
 }
 
+type Running = { readonly folder: string; readonly record: TestnetRecord }
+
+function secretsOf({ folder, record }: Running): string[] {
+  const accounts = readSetupAccounts(folder, record.nodes[0]!.name)
+  const project = readJson(projectSecretsFile(folder))
+  return [...tokensOf(folder, record), ...secretsIn({ env: process.env, accounts, project })]
+}
+
+/** Prepares the testnet for its faults. @throws PreflightFailed, LocalError */
+async function targetOf(
+  { folder, record }: Running,
+  faults: FaultSpec[],
+  values: Experiment,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<ChaosTarget> {
+  if (record.engine) {
+    const { pullBuilds } = await import('../../local/containers/images/prepare.ts')
+    await pullBuilds(record, buildImagesOf(faults), line => progress.line(line), signal)
+  }
+  const { target, note } = await chaosTarget(folder, record, values)
+  if (note !== undefined) progress.line(note)
+  await warnIfUnconnected(record, progress, signal)
+  return target
+}
+
+/** Does what `recordHere` does, for all testnets of a file. */
+export async function recordSeveralHere(
+  root: string,
+  { testnet, experiment, script, ownWorkload, endsBy, onProgress, openJournal }: RunRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<Recording> {
+  if (script) assertAlone(testnet, 'a script')
+  const parts = experimentParts(experiment, testnet)
+  const names = parts.map(part => part.testnet.metadata.name)
+  const claims = new DisposableStack()
+  try {
+    // In one order for all runs, so that no two wait for each other.
+    for (const name of names.toSorted())
+      claims.adopt(await acquireTestnet(requireRunning(root, name), experiment, progress, signal), release =>
+        release?.(),
+      )
+    signal.throwIfAborted()
+    const all = names.map(name => requireRunning(root, name))
+    const { openRoutes, variablesOfChains } = await import('./bridges.ts')
+    const variables = await variablesOfChains(all)
+    const chains = await Array.fromAsync(all, async ({ name, folder, record }, index) => {
+      const own = parts[index]!.experiment
+      const values = experimentOn(own, record.testnet as Testnet)
+      const faults = own.spec.faults.filter(({ select }) => select?.testnet === name)
+      const target = {
+        ...(await targetOf({ folder, record }, faults, values, progress, signal)),
+        ...(index === 0 && { ownWorkload }),
+        commands: localCommands(folder, record, process.env, variables.named),
+      }
+      return { experiment: values, target, variablesAt: variables.at[index]! }
+    })
+    const {
+      folder,
+      record: { file },
+    } = all[0]!
+    const routes = await openRoutes(experiment, testnet, file)
+    const { recordOnSeveral } = await import('../../chaos/runner/chains/run.ts')
+    setFlagsFromString(RUNNER_FLAGS)
+    const journal = openJournal?.({
+      secrets: [...all.flatMap(secretsOf), ...variables.secrets],
+      testnetFolder: dirname(file),
+    })
+    if (journal?.paths) listRun(folder, journal.paths)
+    const record = await recordOnSeveral({ chains, routes, journal, signal, endsBy, onProgress })
+    const readers = [record, ...record.others!].map((own, index) =>
+      logsOfRun(all[index]!.folder, all[index]!.record, own),
+    )
+    const logs = async () =>
+      (await Promise.all(readers.map(read => read())))
+        .flatMap((lines, index) =>
+          index > 0 ? lines.map(it => ({ ...it, node: `${names[index]}/${it.node}` })) : lines,
+        )
+        .sort((a, b) => a.at - b.at)
+    return { record, logs, close: () => claims.dispose() }
+  } catch (error) {
+    claims.dispose()
+    throw error
+  }
+}
+
 /** Runs the experiment on the testnet, which stays claimed until the recording is closed. @throws PreflightFailed, UsageError */
 export async function recordHere(
   root: string,
@@ -124,9 +217,7 @@ export async function recordHere(
     signal.throwIfAborted()
     // It may have changed while the run waited for its turn.
     const { folder, record } = requireRunning(root, name)
-    const accounts = readSetupAccounts(folder, record.nodes[0]!.name)
-    const project = readJson(projectSecretsFile(folder))
-    const secrets = [...tokensOf(folder, record), ...secretsIn({ env: process.env, accounts, project })]
+    const secrets = secretsOf({ folder, record })
     const resolve = (faults: FaultSpec[]) =>
       experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
     const values = resolve(experiment.spec.faults)
@@ -135,13 +226,13 @@ export async function recordHere(
       everyMs: READ_SCRIPT_MS,
       resolve,
     }
-    if (record.engine) {
-      const { pullBuilds } = await import('../../local/containers/images/prepare.ts')
-      await pullBuilds(record, buildImagesOf(experiment.spec.faults), line => progress.line(line), signal)
-    }
-    const { target, note } = await chaosTarget(folder, record, script ? withAnyCut(values) : values)
-    if (note !== undefined) progress.line(note)
-    await warnIfUnconnected(record, progress, signal)
+    const target = await targetOf(
+      { folder, record },
+      experiment.spec.faults,
+      script ? withAnyCut(values) : values,
+      progress,
+      signal,
+    )
     setFlagsFromString(RUNNER_FLAGS)
     const journal = openJournal?.({ secrets, testnetFolder: dirname(record.file) })
     if (journal?.paths) listRun(folder, journal.paths)

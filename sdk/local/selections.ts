@@ -1,6 +1,7 @@
 // Resolves the containers or services that a Testnet selects into its nodes. Only such a Testnet loads the code for engines.
 
 import { selectsPods } from '../../api/pod-members.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { namesImages, withoutImages } from '../../testnet/images.ts'
 import { readTestnetOrName, type TestnetFile } from '../documents.ts'
@@ -8,6 +9,8 @@ import { UsageError } from '../errors.ts'
 
 /** Also drops the images if the user wants processes. Changes nothing in the engine. @throws LocalError */
 export async function resolveSelections(testnet: Testnet, file: string, env: NodeJS.ProcessEnv): Promise<Testnet> {
+  if (testnet.others)
+    return joinTestnets(await Array.fromAsync(testnetsIn(testnet), each => resolveSelections(each, file, env)))
   if (selectsPods(testnet.spec))
     throw new UsageError(
       `${testnet.metadata.name} selects pods, which needs a cluster`,
@@ -32,7 +35,8 @@ export async function readResolved(on: string, env: NodeJS.ProcessEnv): Promise<
 /** Also puts the nodes into the testnet as it is written, from which a search derives its own. */
 export async function resolveWritten<Given extends TestnetFile>(given: Given, file: string): Promise<Given> {
   const testnet = await resolveSelections(given.testnet, file, process.env)
-  if (testnet === given.testnet) return given
+  // A search of several testnets does not derive its own, and resolves them for each run.
+  if (testnet === given.testnet || testnet.others) return { ...given, testnet }
   const [{ groups, compose }, written] = [testnet.spec, given.written.spec as Testnet['spec']]
   if (namesImages(given.testnet.spec))
     return { ...given, testnet, written: { ...given.written, spec: withoutImages(written) } }

@@ -9,7 +9,7 @@ import { pause } from '../../foundation/pause.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
 import { askNodes } from '../../local/ask-nodes.ts'
 import { LocalError } from '../../local/errors.ts'
-import { type ProvisionedTestnet, provision } from '../../local/provision.ts'
+import { type ProvisionedTestnet, type ProvisionOptions, provision } from '../../local/provision.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
 import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
 import { discardUnused, removalOptions, rootOfStateFolders, targetsFile } from '../../local/state-folder.ts'
@@ -35,25 +35,33 @@ const CONVERGE_POLL_MS = 500
 
 /** Prepares the testnet's folder and starts its supervisor. Also returns its state root. @throws LocalError, UsageError */
 export async function upHere(
-  request: UpRequest,
+  request: UpRequest & Partial<Pick<ProvisionOptions, 'root' | 'used'>>,
   env: NodeJS.ProcessEnv,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<StartedTestnet & { readonly root: string }> {
-  const { testnet: given, file, from, timeLapse, lifetime } = request
+  const { testnet: given, file, from, used, timeLapse } = request
   const hasImages = namesImages(given.spec)
   const testnet =
     hasImages || given.spec.compose
-      ? (withScripts({ testnet: given, written: given }, file, 'a container') as Testnet)
+      ? ({ ...given, ...withScripts({ testnet: given, written: given }, file, 'a container') } as Testnet)
       : given
   const { name } = testnet.metadata
   assertNoNamespace(testnet)
   const unused = unusedFieldsText(testnet, hasImages || given.spec.compose ? 'containers' : 'processes')
   if (unused) progress.line(`warning: ${unused}`)
   if (!hasImages) await buildReleases(testnet, text => progress.line(text))
-  const options = { testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal, env }
-  const root = lifetime === 'private' ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
-  const removeRoot = (): void => void (lifetime === 'private' && rmSync(root, removalOptions))
+  const options = {
+    testnet,
+    file: resolve(file),
+    ...programsOf(testnet, file, env),
+    from,
+    used,
+    timeLapse,
+    signal,
+    env,
+  }
+  const { root, removeRoot } = request.root ? { root: request.root, removeRoot() {} } : stateRootFor(request, env)
   try {
     const provisioned = await provision({ root, ...options }, text => progress.line(text))
     if (provisioned.resumed) progress.line(`${name} continues from the data in ${provisioned.folder}`)
@@ -64,6 +72,12 @@ export async function upHere(
     removeRoot()
     throw error
   }
+}
+
+/** Returns the state root of a new testnet, and the function that removes it if no other command is to see it. */
+export function stateRootFor({ lifetime }: UpRequest, env: NodeJS.ProcessEnv) {
+  const root = lifetime === 'private' ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
+  return { root, removeRoot: (): void => void (lifetime === 'private' && rmSync(root, removalOptions)) }
 }
 
 function startSupervisor(

@@ -9,7 +9,8 @@ import type { NodeRow } from './node-rows.ts'
 import type { WithNotes } from './with-notes.ts'
 
 export interface TestnetAccess extends ChainAccess {
-  readonly nodes: readonly (NodeRow & { readonly endpoints: Endpoints })[]
+  /** `outputs`: what the `prepare` of a service has produced. */
+  readonly nodes: readonly (NodeRow & { readonly endpoints: Endpoints; readonly outputs?: ChainAccess['parameters'] })[]
 }
 
 export async function testnetAccess(

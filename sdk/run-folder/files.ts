@@ -5,6 +5,7 @@ import { basename, join } from 'node:path'
 import { Document, isCollection, visit } from 'yaml'
 import { z } from 'zod'
 import { formatLog, type LogLine, parseLog } from '../../api/log-line.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
@@ -47,7 +48,7 @@ export interface RunEvidence {
 export function writeRecording(folder: string, documents: Candidate, { record, journal }: Partial<RunEvidence>): void {
   mkdirSync(folder, { recursive: true })
   writeFileSync(join(folder, runFiles.experiment), yamlOf(documents.experiment))
-  writeFileSync(join(folder, runFiles.testnet), yamlOf(documents.testnet))
+  writeFileSync(join(folder, runFiles.testnet), testnetsIn(documents.testnet).map(yamlOf).join('---\n'))
   if (journal) writeFileSync(join(folder, runFiles.journal), journal)
   else if (record) writeRun(join(folder, runFiles.record), record)
 }
@@ -63,11 +64,11 @@ export function writeEvidence(folder: string, { verdict, record, logs = [] }: Ru
   }
 }
 
-/** Writes one file for each node. @throws the system's error */
+/** Writes one file for each node. That of `hub/validator-0`, a node of another testnet, is `hub+validator-0.log`. @throws the system's error */
 export function writeLogs(folder: string, logs: readonly LogLine[]): void {
   if (logs.length > 0) mkdirSync(join(folder, runFiles.logs), { recursive: true })
   for (const [node, lines] of Map.groupBy(logs, ({ node }) => node))
-    writeFileSync(join(folder, runFiles.logs, `${basename(node)}.log`), formatLog(lines))
+    writeFileSync(join(folder, runFiles.logs, `${node.replaceAll('/', '+')}.log`), formatLog(lines))
 }
 
 /** The fields by which runs are listed and pruned. */
@@ -95,7 +96,7 @@ export function readRunLogs(folder: string): LogLine[] {
   const logs = join(folder, runFiles.logs)
   return (existsSync(logs) ? readdirSync(logs) : [])
     .filter(file => file.endsWith('.log'))
-    .flatMap(file => parseLog(readFileSync(join(logs, file), 'utf8'), basename(file, '.log')))
+    .flatMap(file => parseLog(readFileSync(join(logs, file), 'utf8'), basename(file, '.log').replace('+', '/')))
     .sort((a, b) => a.at - b.at)
 }
 

@@ -3,6 +3,7 @@
 import { appendFileSync, closeSync, openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LogLine } from '../../api/log-line.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import { seedOf } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
@@ -113,7 +114,10 @@ export class EvidenceKeeper {
 
   #learnSecrets(): RunSecrets {
     const { secrets = [] } = this.#recording
-    this.#secrets = new RunSecrets(documentsOf(this.#request), [...secrets, ...keysOfTestnet(this.#request.testnet)])
+    this.#secrets = new RunSecrets(documentsOf(this.#request), [
+      ...secrets,
+      ...testnetsIn(this.#request.testnet).flatMap(keysOfTestnet),
+    ])
     return this.#secrets
   }
 
@@ -196,6 +200,9 @@ export class EvidenceKeeper {
 }
 
 function withoutSecrets(entry: JournalEntry, secrets: RunSecrets): JournalEntry {
+  if (entry.kind === 'other') return { ...entry, entry: withoutSecrets(entry.entry, secrets) as typeof entry.entry }
+  // The judge compares the names of its testnets.
+  if (entry.kind === 'route') return entry
   if (entry.kind === 'block-reading') return { ...entry, reading: secrets.reading(entry.reading) }
   if (entry.kind === 'run') return { ...entry, record: secrets.recorded(entry.record) }
   return entry.kind === 'facts' ? { ...entry, facts: secrets.recorded(entry.facts) } : secrets.recorded(entry)

@@ -8,7 +8,7 @@ import { type ChaosExperiment, hasCommands } from '../../chaos/experiment/schema
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { fileDigest } from '../../foundation/file-digest.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { assertNoNamespace, refuse } from '../documents.ts'
+import { assertAlone, assertNoNamespace, refuse } from '../documents.ts'
 import type { RunDriver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, planRuns } from '../experiment-plan.ts'
@@ -32,6 +32,7 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
   return {
     runsFolder: rootOfRunFolders(env),
     up: async ({ testnet }) => {
+      assertAlone(testnet, 'the simulator')
       assertSimulated(testnet)
       return { ready: async () => undefined, stop: async () => {} }
     },

@@ -5,6 +5,7 @@
 import { parseArgs } from 'node:util'
 import { attacks } from './attacks.ts'
 import { chaosCluster } from './chaos-cluster.ts'
+import { bridgesBench } from './clients/bridges.ts'
 import { cosmosRows } from './clients/cosmos.ts'
 import { crowdBench } from './clients/crowd.ts'
 import { clientsBench } from './clients/index.ts'
@@ -37,6 +38,7 @@ const benches: Readonly<Record<string, Bench>> = {
   cosmos: cosmosRows,
   'time-lapse': timeLapseBench,
   saved: savedBench,
+  bridges: bridgesBench,
   overhead: overheadBench,
   'power-loss': powerLossBench,
   validators: crowdBench,
@@ -57,7 +59,7 @@ const benches: Readonly<Record<string, Bench>> = {
   workload: workloadBench,
 }
 /** These run in virtual time or only count verdicts, so other work cannot flatter or spoil a speed in their tables. */
-const withoutSpeeds: ReadonlySet<Bench> = new Set([attacks, mutants, podsBench])
+const withoutSpeeds: ReadonlySet<Bench> = new Set([attacks, bridgesBench, mutants, podsBench])
 
 const { values, positionals: names } = parseArgs({
   allowPositionals: true,

@@ -32,8 +32,19 @@ const systemFor: Readonly<Record<string, string>> = {
   cpu: 'Linux',
 }
 
+const onOneMachine: Support = {
+  ownNode: 'yes',
+  clients: 'yes',
+  simulated: 'no',
+  timeLapse: 'no',
+  cluster: 'no',
+  agents: 'no',
+  system: 'nothing special',
+}
+
 /** Returns where the fault works with these fields, by the traits and rules with which the planner and the runner refuse it. */
 function supportOf(fault: Fault, fields: unknown): Support {
+  if (fault.page.onlyOn === 'several testnets') return onOneMachine
   const action = fault.resolve(fault.schema.parse(fields))
   const { link, commands, needs, needsTrueTime } = fault.traits(action)
   const [maintenance, step] = [commands === 'in-nodes', commands === 'beside-nodes']
@@ -104,7 +115,7 @@ function exampleSection(fault: Fault): string {
 
 ${commands(`trellis chaos run ${file} --on ${on}`)}
 
-\`--on\` starts that testnet for the run.${onlyOn === 'built-in node' ? '' : ` ${OTHER_CLIENTS}`}`
+\`--on\` starts that testnet for the run.${onlyOn && onlyOn !== 'clients' ? '' : ` ${OTHER_CLIENTS}`}`
 }
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {

@@ -109,8 +109,8 @@ function faultLane(
 ): string {
   const { x } = axis
   const y = 6 + index * LANE
-  const action = history.compiled.get(windows[0]!.fault)?.fault.action
-  const kind = action?.kind
+  const fault = history.compiled.get(windows[0]!.fault)?.fault
+  const kind = fault?.elsewhere ? `on ${fault.elsewhere}` : fault?.action.kind
   const bars = windows.flatMap(window => barsOf(history, window, kind, axis))
   return (
     rowLabel(name, y + 13) +

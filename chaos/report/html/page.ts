@@ -3,10 +3,10 @@
 import type { LogLine } from '../../../api/log-line.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
-import { historyOf } from '../../faults/history-of.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { findLimit } from '../../model/limits.ts'
+import { chainHistories } from '../../verdict/chains/upstream.ts'
 import { attackFiguresOf } from '../attack-figures.ts'
 import { fidelityDetails } from '../fidelity.ts'
 import { imageLines } from '../image-lines.ts'
@@ -42,12 +42,17 @@ const LEAD_EVIDENCE = 3
 
 /** Returns the whole report. `verdict` must be the verdict on this record, and `logs` the lines of its nodes in the order of time. */
 export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly LogLine[] = []): string {
-  const history = historyOf(record)
+  const chains = chainHistories(record)
+  const history = chains.get(record.testnet.name)!
+  const others = [...chains.values()].filter(other => other !== history)
   const axis = timeAxis(history)
   const branches = branchesOf(history)
   const lead = leadOf(verdict)
-  const { newKinds, timeline, scripts } = timelineParts(history, verdict, lead, logs, axis)
-  const [figures, heads] = [keyFigures(verdict, history), headsSection(history, branches, axis, lead?.at)]
+  const { newKinds, timeline, scripts } = timelineParts(history, verdict, lead, logs, axis, others)
+  const figures = others[0] ? '' : keyFigures(verdict, history)
+  const heads = [history, ...others]
+    .map(own => headsSection(own, own === history ? branches : branchesOf(own), axis, lead?.at, others.length > 0))
+    .join('\n')
   const findings = findingsSection(verdict)
   return htmlDocument(
     verdict,
@@ -56,6 +61,7 @@ export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly 
     // The reader of a failure looks for its cause, and that of a pass for its figures. The chart grows with the number of nodes,
     // so it would push the bad moment off the first screen.
     ...(lead ? [newKinds, timeline, heads, findings, figures] : [figures, heads, timeline, newKinds, findings]),
+    ...(others[0] ? [textElement('h2', {}, `More about ${record.testnet.name}`)] : []),
     ...trafficSections(history, axis),
     phasesSection(verdict),
     replayFigure(history, branches, axis),

@@ -25,11 +25,17 @@ export const figure = (title: string, ...children: readonly string[]): string =>
 export const note = (text: string): string => textElement('p', { class: 'note' }, text)
 
 /** `badAt`: the first bad moment. */
-export function headsSection(history: RunHistory, branches: BranchHistory, axis: TimeAxis, badAt?: number): string {
+export function headsSection(
+  history: RunHistory,
+  branches: BranchHistory,
+  axis: TimeAxis,
+  badAt?: number,
+  isOneOfSeveral = false,
+): string {
   const stalls = stallsByNode(history)
   const all = history.names.length
   return figure(
-    'Heads by node',
+    `Heads by node${isOneOfSeveral ? ` of ${history.record.testnet.name}` : ''}`,
     headsChart(history, branches, axis, { stalls, badAt }),
     branchKey(branches, {
       hasStall: [...stalls.values()].flat().length > 0,

@@ -29,6 +29,7 @@ export const rowGroups: Readonly<Record<string, readonly string[]>> = {
   blocks: ['block'],
   reorgs: ['reorg', 'equivocation'],
   peers: ['peer'],
+  transfers: ['transfer'],
   'logs of clients': ['log'],
   'logs of Trellis': ['trellis'],
   'other events': [],

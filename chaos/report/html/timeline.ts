@@ -45,9 +45,10 @@ export function timelineParts(
   lead: Finding | undefined,
   logs: readonly LogLine[],
   { from, to, zero }: TimeAxis,
+  others: readonly RunHistory[],
 ): TimelineParts {
   const log = logEntriesOf(logs)
-  const all = runTimelineOf(history, verdict, log)
+  const all = runTimelineOf(history, verdict, log, others)
   const at = lead?.at ?? history.faults?.from ?? history.ended
   const entries = nearest(all, at, MAX_CHARS, ({ text }) => text.length + ROW_CHARS)
   const rowAt = (time: number, isIt: (entry: RunEntry) => boolean): number => {

@@ -37,6 +37,8 @@ function abandoned(history: RunHistory): LostStretch[] {
   )
   // An attacker is not sampled, so it may have had a branch of its own by then.
   if (!agreed || record.testnet.attackers?.length) return []
+  // It may have to give up all that it derived from the reverted blocks. `fork` still guards the final ones.
+  if (record.upstream?.hasReorged) return []
   const [first, last] = [agreed.views[0]!, rounds.findLast(({ views }) => views.length > 0)!]
   const isRecorded = recordedHeights(finalChain)
   const isLeft = (height: number): boolean => {

@@ -80,7 +80,7 @@ export function blockWithinMs(
 type Core = TimeSpan & { readonly healthy: ReadonlySet<string> }
 
 /** Returns the times in which blocks were owed, with the nodes that were healthy in each. */
-function coresOf(history: RunHistory): Core[] {
+export function coresOf(history: RunHistory): Core[] {
   const { expected, faults } = history
   const health = [...healthOf(history)]
   const times = health.flatMap(([, spans]) => spans.flatMap(({ from, to }) => [from, to]))

@@ -51,7 +51,9 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   if (!faults) return result([])
   const down = own.stopped.has(name) ? [name] : uses.every(node => stopped.has(node)) ? uses : []
   if (down.length > 0) return result([], `a fault keeps ${listed(down)} down`)
-  const remark = hasCompare || service.neededBy ? undefined : 'it has no `compare`'
+  // The work of a relayer shows in the finding of its bridge.
+  const isRelayer = record.testnet.uses?.some(({ by }) => by === name)
+  const remark = hasCompare || service.neededBy || isRelayer ? undefined : 'it has no `compare`'
   const isSilent = !own.rounds.at(-1)?.digests.has(name)
   const awaited = uses.filter(node => stopped.has(node))
   // Trellis itself keeps it from starting, so its silence is no failure.

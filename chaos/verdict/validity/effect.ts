@@ -12,12 +12,14 @@ import { effectsOf, type WindowEffect } from '../effects.ts'
 export function checkEffect(history: RunHistory): CheckResult {
   const { record, windows } = history
   const limit = 'the record shows that every fault acted on its targets'
-  if (history.compiled.size === 0) return { answers: [] }
+  // The record of another testnet shows the effect of its faults.
+  const own = [...history.compiled.values()].flatMap(({ fault }) => (fault.elsewhere ? [] : fault))
+  if (own.length === 0) return { answers: [] }
   const failures = record.windows.flatMap(({ fault, failures }) =>
     failures.map(({ node, message }) => `the fault ${fault} could not be injected on ${node}: ${message}`),
   )
   const tried = [...record.windows.filter(({ failures }) => failures.length > 0), ...windows.map(it => it.record)]
-  const missing = record.experiment.faults.filter(({ name }) => tried.every(({ fault }) => fault !== name))
+  const missing = own.filter(({ name }) => tried.every(({ fault }) => fault !== name))
   const lapsed = windows.filter(window => hasLapsed(history, window))
   const problems = [
     ...failures,
@@ -26,7 +28,7 @@ export function checkEffect(history: RunHistory): CheckResult {
   ]
   const step = failedStep(record)
   // Faults without effect come first, because the evidence is cut short.
-  const effects = effectsOf(history).toSorted((a, b) => Number(a.holds === true) - Number(b.holds === true))
+  const effects = ownEffects(history).toSorted((a, b) => Number(a.holds === true) - Number(b.holds === true))
   return {
     answers: [
       ...(step ? [doubts('failed-command', `the step ${step.name} ${commandEndText(step)}`)] : []),
@@ -37,7 +39,7 @@ export function checkEffect(history: RunHistory): CheckResult {
     ],
     limit,
     checked: { count: effects.filter(({ holds }) => holds).length, unit: 'fault' },
-    figures: Object.assign({}, ...effectsOf(history).map(({ figures }) => figures)),
+    figures: Object.assign({}, ...ownEffects(history).map(({ figures }) => figures)),
     evidence: effects.flatMap(({ window, lines }) =>
       [causeText(history, window), turnOf(history, window)?.text, ...lines].flatMap(line =>
         line ? `${window.record.fault}: ${line}` : [],
@@ -46,8 +48,10 @@ export function checkEffect(history: RunHistory): CheckResult {
   }
 }
 
+const ownEffects = (history: RunHistory) => effectsOf(history).filter(({ window }) => !window.compiled.fault.elsewhere)
+
 const byFault = (history: RunHistory) =>
-  Map.groupBy(effectsOf(history), ({ window }) => writtenName(window.compiled.fault))
+  Map.groupBy(ownEffects(history), ({ window }) => writtenName(window.compiled.fault))
 
 function judgeFault(history: RunHistory, name: string, repetitions: readonly WindowEffect[]): Answer {
   const [doubt] = unproven(repetitions).sort((a, b) => Number(b.holds === false) - Number(a.holds === false))

@@ -62,7 +62,7 @@ export const cosmos: GoPreset<Port> = {
   hasSetup: true,
   program: 'exampled',
   // The version is that of the SDK and the start of the sources' hash, which a test checks.
-  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-4a3ec1d7', takes: '5 minutes' },
+  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-864f3b44', takes: '5 minutes' },
   ports: cosmosPorts,
   starter: { command: 'mychaind' },
   endpoints: {

@@ -6,7 +6,7 @@ import { accessVariables, type ChainAccess, type ChainParameters, nodeVariables 
 import type { LinkClass } from '../../../api/link.ts'
 import { fill, placeholdersIn } from '../../../api/placeholders.ts'
 import { MAX_STATUS_BYTES, readNodeStatus } from '../../../api/read-node.ts'
-import { isVariableName } from '../../../api/service.ts'
+import { isNodeName, isVariableName } from '../../../api/service.ts'
 import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.ts'
 import { requestText } from '../../../foundation/http-request.ts'
 import { pause } from '../../../foundation/pause.ts'
@@ -21,6 +21,7 @@ import type { Client } from '../../presets/client.ts'
 import { servedEndpoints } from '../../presets/endpoints.ts'
 import type { ClientConnections } from '../connections.ts'
 import { ClientRelays } from '../relays.ts'
+import { readOutputs } from './outputs.ts'
 import { ServiceReader } from './reader.ts'
 
 const POLL_EVERY_MS = 250
@@ -38,11 +39,16 @@ export class ServiceClient {
   #relayed: LinkRows | undefined
   #hasAnswered = false
   #startedAt = 0
+  #outputs: ReturnType<typeof readOutputs> | undefined
 
   /** The reader of a chain that never has a block, so that the sidecar's status shows the process as it shows that of a node. */
   readonly api: ChainApi = {
     reportsBlocks: false,
-    head: async () => ({ height: 0, version: '', ...(await this.#startProblem()) }),
+    head: async () => {
+      // The first call comes after `prepare`.
+      this.#outputs ??= readOutputs(this.#parts.config.dataDir)
+      return { height: 0, version: '', ...(await this.#startProblem()), ...this.#outputs }
+    },
     blocks: async () => [],
     transactions: async () => [],
     peers: async () => undefined,
@@ -102,13 +108,15 @@ export class ServiceClient {
     }
     log.info('waiting for its nodes', { nodes: uses.map(({ name }) => name) })
     if (this.#relayed) await pause(ROWS_WITHIN_MS, signal)
-    const [parameters] = await Promise.all(uses.map(used => this.#untilReady(used, signal)))
+    const reported = await Promise.all(uses.map(used => this.#untilReady(used, signal)))
+    const [parameters] = reported
     if (!parameters || signal.aborted) return
     const preset = await presetOf(this.#service.chain)
-    const nodes = uses.map(({ name, endpoints }) => ({
-      name,
-      endpoints: servedEndpoints(endpoints, preset, parameters),
-    }))
+    const nodes = uses.map(({ name, endpoints }, index) =>
+      isNodeName(name)
+        ? { name, endpoints: servedEndpoints(endpoints, preset, parameters) }
+        : { name, endpoints, outputs: reported[index] },
+    )
     const variables = {
       TRELLIS_NODE: uses[0]!.name,
       ...accessVariables(await accessOf(config, preset, parameters), nodes[0]!.endpoints),
@@ -119,7 +127,9 @@ export class ServiceClient {
     const texts = { client: { command, prepare, env, files }, requests: { progress, compare } }
     const unknown = placeholdersIn(texts).find(name => isVariableName(name) && !(name in variables))
     if (unknown) {
-      const known = Object.keys(variables).filter(name => !/_ACCOUNT_[1-9]/.test(name))
+      const known = Object.keys({ ...variables, ...env }).filter(
+        name => isVariableName(name) && !/_ACCOUNT_[1-9]/.test(name),
+      )
       throw new ConfigError(`{${unknown}} is not a variable of this service; write one of ${known.join(', ')}`)
     }
     const client = fill(texts.client, variables)

@@ -36,16 +36,15 @@ import (
 	"github.com/cosmos/cosmos-sdk/x/staking"
 	stakingkeeper "github.com/cosmos/cosmos-sdk/x/staking/keeper"
 	_ "github.com/cosmos/cosmos-sdk/x/upgrade"
-	upgradekeeper "github.com/cosmos/cosmos-sdk/x/upgrade/keeper"
 	upgradetypes "github.com/cosmos/cosmos-sdk/x/upgrade/types"
 )
 
-// modules returns the modules of the chain, all from the SDK.
+// modules returns the modules that the chain has from the SDK.
 func modules(logger log.Logger) depinject.Config {
 	return depinject.Configs(
 		configurator.NewAppConfig(
 			configurator.AuthModule(),
-			withAddressPrefix,
+			withAccountSettings,
 			configurator.BankModule(),
 			configurator.StakingModule(),
 			configurator.SlashingModule(),
@@ -63,10 +62,12 @@ func modules(logger log.Logger) depinject.Config {
 	)
 }
 
-func withAddressPrefix(config *configurator.Config) {
+func withAccountSettings(config *configurator.Config) {
 	var auth authmodule.Module
 	must(config.ModuleConfigs["auth"].Config.UnmarshalTo(&auth))
 	auth.Bech32Prefix = sdk.GetConfig().GetBech32AccountAddrPrefix()
+	vouchers := &authmodule.ModuleAccountPermission{Account: "transfer", Permissions: []string{"minter", "burner"}}
+	auth.ModuleAccountPermissions = append(auth.ModuleAccountPermissions, vouchers)
 	config.ModuleConfigs["auth"].Config = appconfig.WrapAny(&auth)
 }
 
@@ -89,23 +90,27 @@ func newApp(logger log.Logger, db dbm.DB, options servertypes.AppOptions) server
 // buildApp returns the application before it has loaded any state.
 func buildApp(logger log.Logger, db dbm.DB, options servertypes.AppOptions) exampleApp {
 	var (
-		example  exampleApp
-		builder  *runtime.AppBuilder
-		upgrades *upgradekeeper.Keeper
+		example exampleApp
+		builder *runtime.AppBuilder
+		parts   ibcParts
 	)
 	config := depinject.Configs(modules(logger), depinject.Supply(options))
-	must(depinject.Inject(config, &builder, &upgrades, &example.codec, &example.staking))
+	must(depinject.Inject(config, &builder, &parts.upgrades, &parts.accounts, &parts.bank, &parts.codec, &example.staking))
+	example.codec = parts.codec
 	settings := server.DefaultBaseappOptions(options)
 	if price := os.Getenv("EXAMPLED_GAS_PRICE"); price != "" {
 		settings = append(settings, baseapp.SetMinGasPrices(price))
 	}
 	app := builder.Build(db, settings...)
 	must(app.Load(false))
+	addIBC(app, parts)
+	// An upgrade would otherwise take the modules of IBC for new ones, and reset them.
+	parts.upgrades.SetInitVersionMap(app.ModuleManager.GetVersionMap())
 	if height, err := strconv.ParseInt(os.Getenv("EXAMPLED_DRIFT_HEIGHT"), 10, 64); err == nil {
 		driftFrom(app, height)
 	}
 	if plan, _ := options.Get(upgradeHandlerFlag).(string); plan != "" {
-		upgrades.SetUpgradeHandler(plan, migration(app))
+		parts.upgrades.SetUpgradeHandler(plan, migration(app))
 	}
 	example.App = app
 	return example

@@ -5,6 +5,7 @@
 //	EXAMPLED_GAS_PRICE=1stake  a minimum gas price that app.toml cannot lower
 //	EXAMPLED_DRIFT_HEIGHT=20   from this height on, it computes another state
 //	EXAMPLED_HALT_HEIGHT=20    it does not execute this block (the SDK's --halt-height)
+//	EXAMPLED_IBC_BUG=no-credit mishandles some packets; also double-credit or refund-delivered
 //
 // With `start --upgrade-handler v2`, or EXAMPLED_UPGRADE_HANDLER=v2, it is the next release: it can apply the upgrade plan v2.
 package main
@@ -34,6 +35,8 @@ import (
 	govcli "github.com/cosmos/cosmos-sdk/x/gov/client/cli"
 	slashingtypes "github.com/cosmos/cosmos-sdk/x/slashing/types"
 	stakingcli "github.com/cosmos/cosmos-sdk/x/staking/client/cli"
+	"github.com/cosmos/ibc-go/v11/modules/apps/transfer"
+	ibc "github.com/cosmos/ibc-go/v11/modules/core"
 	"github.com/spf13/cobra"
 )
 
@@ -58,6 +61,7 @@ func rootCommand(home string) *cobra.Command {
 		amino    *codec.LegacyAmino
 	)
 	must(depinject.Inject(modules(log.NewNopLogger()), &basics, &cdc, &registry, &txConfig, &amino))
+	basics["ibc"], basics["transfer"] = ibc.AppModule{}, transfer.AppModule{}
 	root := &cobra.Command{Use: "exampled", SilenceErrors: true}
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
 		cmd.SetOut(cmd.OutOrStdout())

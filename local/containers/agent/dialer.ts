@@ -1,24 +1,34 @@
 // Runs in the network of a container, and opens connections there for the agent. A socket stays in the namespace in which it
 // was created, so no data passes this process. The connections use loopback, which no fault touches.
+
 import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
+import { connect, createServer, type Socket } from 'node:net'
 import { ipcChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
 
 const MAX_CONNECT_MS = 10_000
 
-const agent = connectRpc<{ take(id: string, socket: Socket): void }>(ipcChannel(process), {
-  async dial(id: string, hosts: readonly string[], port: number): Promise<void> {
-    for (const host of hosts) {
-      // Without the pause, this process could read a server's greeting.
-      const socket = connect({ host, port, noDelay: true }).pause()
-      try {
-        await once(socket, 'connect', { signal: AbortSignal.timeout(MAX_CONNECT_MS) })
-        return await agent.call.take(id, socket)
-      } catch {
-        socket.destroy()
+const agent = connectRpc<{ take(id: string, socket: Socket): void; accept(port: number, socket: Socket): void }>(
+  ipcChannel(process),
+  {
+    async listen(port: number): Promise<void> {
+      const server = createServer({ pauseOnConnect: true, noDelay: true }, socket =>
+        agent.call.accept(port, socket).catch(() => socket.destroy()),
+      )
+      await once(server.listen(port, '127.0.0.1'), 'listening')
+    },
+    async dial(id: string, hosts: readonly string[], port: number): Promise<void> {
+      for (const host of hosts) {
+        // Without the pause, this process could read a server's greeting.
+        const socket = connect({ host, port, noDelay: true }).pause()
+        try {
+          await once(socket, 'connect', { signal: AbortSignal.timeout(MAX_CONNECT_MS) })
+          return await agent.call.take(id, socket)
+        } catch {
+          socket.destroy()
+        }
       }
-    }
+    },
   },
-})
+)
 void agent.closed.then(() => process.exit())

@@ -29,8 +29,8 @@ async function takeNamespace(token: string): Promise<number> {
 
 export type EnteredNetwork = Awaited<ReturnType<typeof enterNetwork>>
 
-/** @throws KernelRefused if the agent has no permission for that namespace */
-export async function enterNetwork(life: NetworkEntry) {
+/** `accept` gets each connection to a relay port. @throws KernelRefused if the agent has no permission for that namespace */
+export async function enterNetwork(life: NetworkEntry, accept: (port: number, socket: Socket) => void) {
   const descriptor = await takeNamespace(life.token)
   const file = `/proc/${process.pid}/fd/${descriptor}`
   const addresses = await readDeviceAddresses(file).catch(error => {
@@ -42,15 +42,20 @@ export async function enterNetwork(life: NetworkEntry) {
   // Without its dialer a healthy node would look dead, so the testnet ends instead.
   child.once('exit', () => child.killed || process.emit('SIGTERM'))
   const taken = new Map<string, Socket>()
-  const dialer = connectRpc<{ dial(id: string, hosts: string[], port: number): void }>(ipcChannel(child), {
-    take: (id: string, socket: Socket) =>
-      void taken.set(
-        id,
-        Object.assign(socket, { allowHalfOpen: true }).on('error', () => {}),
-      ),
-  })
+  const dialer = connectRpc<{ dial(id: string, hosts: string[], port: number): void; listen(port: number): void }>(
+    ipcChannel(child),
+    {
+      accept,
+      take: (id: string, socket: Socket) =>
+        void taken.set(
+          id,
+          Object.assign(socket, { allowHalfOpen: true }).on('error', () => {}),
+        ),
+    },
+  )
   // Once it answers, it is in the namespace.
   await dialer.call.dial('', [], 0)
+  for (const port of life.relayPorts ?? []) await dialer.call.listen(port)
   return {
     ...life,
     file,

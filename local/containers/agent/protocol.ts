@@ -1,5 +1,6 @@
 // The supervisor and the agent speak HTTP/2 over the agent's standard input and output. The stream of `/` carries these calls,
-// and each stream of `/NODE/PORT` carries one TCP connection. Times are on the engine's clock.
+// and each stream of `/NODE/PORT` carries one TCP connection. A stream of `/*/PORT` waits for one that a node opens to
+// a relay port. Times are on the engine's clock.
 import type { Socket } from 'node:net'
 import { type Duplex, finished } from 'node:stream'
 import type { LinkedTestnet } from '../../network/links.ts'
@@ -7,6 +8,7 @@ import type { LinkCalls } from '../../network/protocol.ts'
 
 /** The path at which the agent has the engine's socket. */
 export const MOUNTED_SOCKET = '/engine.sock'
+export const ANY_NODE = '*'
 export const AGENT_HEARTBEAT_MS = 2_000
 
 /** HTTP/2 would take the many refused connections to a stopped node for an attack. The memory is in megabytes. */
@@ -39,6 +41,8 @@ export interface NetworkEntry {
   readonly refusal: string | undefined
   /** If present, it gets the gate of runtime/network/gate.ts. */
   readonly gatePorts: readonly number[] | undefined
+  /** The ports on its loopback that lead to other testnets. */
+  readonly relayPorts?: readonly number[] | undefined
 }
 
 export interface EngineAgentCalls extends LinkCalls {

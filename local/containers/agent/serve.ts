@@ -1,5 +1,7 @@
 // Serves the supervisor's calls and tunnels, and cleans up when the supervisor is gone.
+import { EventEmitter, once } from 'node:events'
 import { performServerHandshake } from 'node:http2'
+import type { Socket } from 'node:net'
 import Dockerode from 'dockerode'
 import { duplexFrom } from '../../../foundation/duplex-from.ts'
 import { pause } from '../../../foundation/pause.ts'
@@ -12,6 +14,7 @@ import { ContainerHolds } from './holds.ts'
 import { enterNetwork } from './network.ts'
 import {
   AGENT_HEARTBEAT_MS,
+  ANY_NODE,
   type EngineAgentCalls,
   type EngineAgentSettings,
   joinStreams,
@@ -24,6 +27,7 @@ import { ContainerRules } from './rules.ts'
 const MAX_MISSED_HEARTBEATS = 60
 /** The engine may still be creating what the supervisor or Compose asked for, so the clean-up ends only after quiet sweeps. */
 const SWEEPS = { quiet: 4, max: 60, pauseMs: 1_000 }
+const MAX_WAITING = 1_024
 /** Docker's resolver listens there, at a random port. */
 const ENGINE_RESOLVER = '127.0.0.11'
 
@@ -55,6 +59,21 @@ function links(testnet: LinkedTestnet = { nodes: [] }): Promise<Links> {
   return started
 }
 
+/** The connections to each relay port that the supervisor has yet to take. */
+const accepted = new Map<number, Socket[]>()
+const arrivals = new EventEmitter()
+
+function accept(port: number, socket: Socket): void {
+  const waiting = accepted.getOrInsert(port, [])
+  if (waiting.push(socket.on('error', () => {})) > MAX_WAITING) waiting.pop()!.destroy()
+  arrivals.emit(String(port))
+}
+
+async function nextAccepted(port: number): Promise<Socket> {
+  while (!accepted.get(port)?.length) await once(arrivals, String(port))
+  return accepted.get(port)!.shift()!
+}
+
 const calls: EngineAgentCalls = {
   hasEngine: async () => (await self) !== undefined,
   now() {
@@ -62,7 +81,7 @@ const calls: EngineAgentCalls = {
     return Date.now()
   },
   async enter(node, life) {
-    await rulesOf(node).move(await enterNetwork(life))
+    await rulesOf(node).move(await enterNetwork(life, accept))
     if (started) await rulesOf(node).prepare(false)
   },
   leave: node => rulesOf(node).move(),
@@ -88,7 +107,7 @@ const session = performServerHandshake(duplexFrom(process.stdin, process.stdout)
 session.on('stream', async (stream, headers) => {
   stream.on('error', () => {})
   const [, node, port] = headers[':path']!.split('/')
-  const socket = node ? await nodes.get(node)?.network?.dial(Number(port)) : undefined
+  const socket = await (node === ANY_NODE ? nextAccepted(Number(port)) : nodes.get(node!)?.network?.dial(Number(port)))
   if (stream.destroyed || stream.closed) return socket?.destroy()
   if (node && !socket) return stream.respond({ ':status': 502 }, { endStream: true })
   stream.respond()

@@ -26,6 +26,7 @@ import { containerConfigs } from '../../../testnet/pod-configs.ts'
 import { processGroupsOf } from '../../../testnet/services.ts'
 import type { NodeReports, SupervisedHandle } from '../../node-handle.ts'
 import { withClientArguments } from '../../other-arguments.ts'
+import { relayedTestnet } from '../../other-testnets/plan.ts'
 import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { nodeConfigFile, nodeDataFolder, writeFileWhole } from '../../state-folder.ts'
@@ -90,6 +91,9 @@ export class ImageSite implements NodeSite {
     return handle
   }
 
+  readonly accept: NonNullable<NodeSite['accept']> = async ({ port }, take) =>
+    void this.#session.agent.accept(port, take)
+
   markReady(): void {
     for (const handle of this.#handles.values()) handle.markReady()
   }
@@ -135,7 +139,11 @@ export class ImageSite implements NodeSite {
 
   #configsOf(testnet: Testnet): Map<string, Config> {
     const direct = this.#options.record.engine!.appliesLinks
-    const input = { expanded: expand(testnet), adminToken: this.#adminToken, direct }
+    const input = {
+      expanded: expand(relayedTestnet({ ...this.#options.record, testnet })),
+      adminToken: this.#adminToken,
+      direct,
+    }
     return new Map(
       containerConfigs(input, node => this.#hosts[node]!).map(each => [each.name, launchedLayer({ ...each })]),
     )

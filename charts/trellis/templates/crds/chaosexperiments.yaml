@@ -331,6 +331,11 @@ spec:
                         description: "The nodes that the fault targets: those that match all criteria. Attackers are never selected. Default: all nodes."
                         type: object
                         properties:
+                          testnet:
+                            description: "The testnet that the fault hits, if its file has several. `when` refers to that one too. Default: `spec.testnet`. For example `hub`. At most 63 characters."
+                            type: string
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           groups:
                             description: Only nodes of these groups. From 1 to 1024 items.
                             minItems: 1
@@ -1019,6 +1024,27 @@ spec:
                           - rule: "!has(self.args)"
                             message: "works on one machine only, because a pod keeps its arguments: put them into the other image"
                             fieldPath: .args
+                      link:
+                        description: Cuts or delays all connections between the selected testnet and another one of its file.
+                        type: object
+                        properties:
+                          to:
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                            description: The testnet at the other end. For example `hub`. At most 63 characters.
+                          delay:
+                            description: "Delay that is added in each direction. Default: nothing passes until the fault ends. A duration, from `1ms` to `60s`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1ms')
+                                message: must be at least 1ms
+                              - rule: duration(self) <= duration('60s')
+                                message: must be at most 60s
+                        required:
+                          - to
                       run:
                         description: Runs your own command as a step (docs/guides/own-checks.md). The URLs in its environment lead to the first selected node that is running. If the command fails, the run is inconclusive. Not with `duration`.
                         type: object
@@ -1058,8 +1084,8 @@ spec:
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.run)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, run"
+                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.link), has(self.run)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, link, run"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
@@ -1081,7 +1107,7 @@ spec:
                       - rule: "!has(self.run) || !has(self.duration)"
                         message: "does not apply to a step, which ends with its command: remove it, or set run.timeout"
                         fieldPath: .duration
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name

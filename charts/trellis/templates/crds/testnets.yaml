@@ -2569,7 +2569,13 @@ spec:
                         maxLength: 20
                         pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                         description: Name of the service, by which faults and `trellis logs` refer to it. It must not end with a dash and a number. A name, such as `indexer`. At most 20 characters.
+                      from:
+                        description: "A file of `kind: Preset` whose `service` gives the other fields, named as in `client.from`. At most 4096 characters."
+                        type: string
+                        minLength: 1
+                        maxLength: 4096
                       command:
+                        description: The program and its arguments. It runs in the service's folder, with the variables of `trellis env`, and must stay in the foreground. A word that begins with `./` or `../` is a path relative to this file. All texts of a service may contain `{name}`, `{home}`, `{host}`, `{port.NAME}`, and those variables, as in `{TRELLIS_RPC_URL}`. A service without a command only runs `prepare`. From 1 to 64 items.
                         minItems: 1
                         maxItems: 64
                         type: array
@@ -2577,10 +2583,9 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 4096
-                        description: The program and its arguments. It runs in the service's folder, with the variables of `trellis env`, and must stay in the foreground. A word that begins with `./` or `../` is a path relative to this file. All texts of a service may contain `{name}`, `{home}`, `{host}`, `{port.NAME}`, and those variables, as in `{TRELLIS_RPC_URL}`. From 1 to 64 items.
                         x-kubernetes-list-type: atomic
                       uses:
-                        description: The node that it uses, such as `rpc-0`, or a list of nodes. TRELLIS_RPC_URL leads to the first. The service starts when they are ready. At most 63 characters.
+                        description: The node that it uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready. At most 127 characters.
                         x-kubernetes-preserve-unknown-fields: true
                       image:
                         description: The container image in which it runs. It is required if the nodes are containers or pods. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
@@ -2608,7 +2613,7 @@ spec:
                           minimum: -9007199254740991
                           maximum: 9007199254740991
                       prepare:
-                        description: Commands that run in order before its first start, and again after a wipe. At most 16 items.
+                        description: "Commands that run in order before its first start, and again after a wipe. The fields of an `outputs.json` that they write become variables for others: `address` of the service `deploy` is TRELLIS_DEPLOY_ADDRESS. At most 16 items."
                         maxItems: 16
                         type: array
                         items:
@@ -2897,7 +2902,6 @@ spec:
                         description: "On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod."
                     required:
                       - name
-                      - command
                       - uses
                     x-kubernetes-validations:
                       - rule: has(self.image)
@@ -2912,6 +2916,306 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                dependsOn:
+                  description: The nodes or services of other Testnets in this file that the clients use, such as `ethereum/validator-0`. The clients and their setup get variables such as TRELLIS_ETHEREUM_RPC_URL. This chain may wait or reorganise when that one does, and must recover after it (docs/guides/several-chains.md). From 1 to 16 items.
+                  minItems: 1
+                  maxItems: 16
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 127
+                    pattern: ^[^/]+\/[^/]+$
+                  x-kubernetes-list-type: atomic
+                bridges:
+                  description: The ways on which money moves between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md). At most 8 items.
+                  maxItems: 8
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        minLength: 1
+                        maxLength: 20
+                        pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                        description: Name of the bridge, unique in the file. A name, such as `deposits`. At most 20 characters.
+                      from:
+                        description: "The testnet on which transfers are sent. Default: this one. At most 63 characters."
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                      to:
+                        description: "The testnet on which they arrive. Default: this one. At most 63 characters."
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                      within:
+                        description: "Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault. A duration, from `1s` to `2h`."
+                        type: string
+                        maxLength: 32
+                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                        x-kubernetes-validations:
+                          - rule: duration(self) >= duration('1s')
+                            message: must be at least 1s
+                          - rule: duration(self) <= duration('2h')
+                            message: must be at most 2h
+                      ibc:
+                        description: Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. Not with `send` and the fields below.
+                        type: object
+                        properties:
+                          channel:
+                            description: "The channel on the chain `from`. Default: its first open one to the other chain. At most 64 characters."
+                            type: string
+                            maxLength: 64
+                            pattern: ^channel-\d+$
+                      send:
+                        description: Sends one transfer of TRELLIS_AMOUNT on the chain `from`. It runs about once a second, and may fail during faults.
+                        type: object
+                        properties:
+                          command:
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 16384
+                            description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            x-kubernetes-list-type: atomic
+                        required:
+                          - command
+                      sent:
+                        description: Lists all transfers that the chain `from` has now, as objects with an `id` and optionally an `amount`. Requests go to the endpoint `rpc` of a running node, and may contain variables such as `{TRELLIS_DEPLOY_ADDRESS}`.
+                        type: object
+                        properties:
+                          rpc:
+                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          params:
+                            description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                            x-kubernetes-preserve-unknown-fields: true
+                          get:
+                            description: The path of a GET request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          post:
+                            description: The path of a POST request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          body:
+                            description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                            x-kubernetes-preserve-unknown-fields: true
+                          headers:
+                            description: HTTP headers of the request.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                          value:
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          command:
+                            description: A command that prints the answer as JSON, instead of a request. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 16384
+                            x-kubernetes-list-type: atomic
+                      arrived:
+                        description: Lists each credit on the chain `to` in the same form, with the `id` of its transfer.
+                        type: object
+                        properties:
+                          rpc:
+                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          params:
+                            description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                            x-kubernetes-preserve-unknown-fields: true
+                          get:
+                            description: The path of a GET request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          post:
+                            description: The path of a POST request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          body:
+                            description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                            x-kubernetes-preserve-unknown-fields: true
+                          headers:
+                            description: HTTP headers of the request.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                          value:
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          command:
+                            description: A command that prints the answer as JSON, instead of a request. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 16384
+                            x-kubernetes-list-type: atomic
+                      refunded:
+                        description: "Lists each refund on the chain `from` in the same form. Default: there are none."
+                        type: object
+                        properties:
+                          rpc:
+                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          params:
+                            description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                            x-kubernetes-preserve-unknown-fields: true
+                          get:
+                            description: The path of a GET request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          post:
+                            description: The path of a POST request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          body:
+                            description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                            x-kubernetes-preserve-unknown-fields: true
+                          headers:
+                            description: HTTP headers of the request.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                          value:
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          command:
+                            description: A command that prints the answer as JSON, instead of a request. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 16384
+                            x-kubernetes-list-type: atomic
+                      locked:
+                        description: Gives the amount that the bridge holds for transfers on the chain `from`, without any funds of its own. Only with `issued`.
+                        type: object
+                        properties:
+                          rpc:
+                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          params:
+                            description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                            x-kubernetes-preserve-unknown-fields: true
+                          get:
+                            description: The path of a GET request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          post:
+                            description: The path of a POST request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          body:
+                            description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                            x-kubernetes-preserve-unknown-fields: true
+                          headers:
+                            description: HTTP headers of the request.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                          value:
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          command:
+                            description: A command that prints the answer as JSON, instead of a request. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 16384
+                            x-kubernetes-list-type: atomic
+                      issued:
+                        description: Gives the amount that the bridge has issued for it on the chain `to`.
+                        type: object
+                        properties:
+                          rpc:
+                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          params:
+                            description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                            x-kubernetes-preserve-unknown-fields: true
+                          get:
+                            description: The path of a GET request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          post:
+                            description: The path of a POST request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          body:
+                            description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                            x-kubernetes-preserve-unknown-fields: true
+                          headers:
+                            description: HTTP headers of the request.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                          value:
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          command:
+                            description: A command that prints the answer as JSON, instead of a request. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 16384
+                            x-kubernetes-list-type: atomic
+                    required:
+                      - name
+                  x-kubernetes-list-type: atomic
                 scripts:
                   description: Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). At most 128 items.
                   maxItems: 128

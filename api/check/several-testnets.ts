@@ -1,0 +1,102 @@
+// Rules of `dependsOn` and `bridges`, and those between the Testnets of one file.
+
+import { dependencyOrder } from '../../foundation/dependency-order.ts'
+import { hasListedNodes } from '../attached.ts'
+import { type BridgeSettings, bridgeQueries, MAX_TESTNETS } from '../bridge.ts'
+import type { Path, RuleViolation } from '../errors.ts'
+import { didYouMean } from '../explain.ts'
+import { placeholdersIn } from '../placeholders.ts'
+import { isVariableName } from '../service.ts'
+import { foreignUses, neededTestnets } from '../several-testnets.ts'
+import { runsClients, type Testnet } from '../testnet.ts'
+import { checkRequest } from './client-api.ts'
+import { usableNodeNames } from './services.ts'
+
+const when = (condition: unknown, path: Path, message: string, fix: string): RuleViolation[] =>
+  condition ? [{ path, message, fix }] : []
+
+/** Returns what is wrong with a testnet among all of its file. Without them, any name of another testnet is wrong. */
+export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]): RuleViolation[] {
+  const { metadata, spec } = testnet
+  const earlier = all.slice(0, all.indexOf(testnet))
+  const others = new Map(all.filter(each => each !== testnet).map(each => [each.metadata.name, each]))
+  const unknown = (path: Path, name: string): RuleViolation[] =>
+    when(
+      !others.has(name),
+      path,
+      `this file has no other Testnet \`${name}\``,
+      didYouMean(name, [...others.keys()]) ?? 'add it to the file, after a line with `---`',
+    )
+  const { cycle = [] } = dependencyOrder(new Map(all.map(each => [each.metadata.name, neededTestnets(each)])))
+  const ofUses = foreignUses(testnet).flatMap(({ testnet: other, name, by }) => {
+    const path = by
+      ? ['spec', 'services', spec.services!.findIndex(it => it.name === by), 'uses']
+      : ['spec', 'dependsOn']
+    const used = others.get(other)?.spec
+    if (!used) return unknown(path, other)
+    const names = [...usableNodeNames(used), ...(used.services ?? []).map(service => service.name)]
+    // Only a run finds the containers or pods that a group selects.
+    const isKnown = names.includes(name) || hasListedNodes(used)
+    const fix = didYouMean(name, names) ?? `write for example ${other}/${names[0]}`
+    return [
+      ...when(!isKnown, path, `${other} has no node or service \`${name}\` that runs from its start`, fix),
+      ...when(
+        cycle[0] === metadata.name && cycle[1] === other,
+        path,
+        `no testnet can start first, because ${cycle.join(' needs ')}`,
+        'move the services that use both chains into one of them',
+      ),
+    ]
+  })
+  const ofBridges = (spec.bridges ?? []).flatMap(({ name, from, to }, index, own) => {
+    const path = ['spec', 'bridges', index]
+    const before = [...earlier.flatMap(each => each.spec.bridges ?? []), ...own.slice(0, index)]
+    const ends = Object.entries({ from, to }).filter(([, end]) => end !== undefined && end !== metadata.name)
+    const isTaken = before.some(other => other.name === name)
+    return [
+      ...when(isTaken, [...path, 'name'], 'is the name of another bridge', 'choose another one'),
+      ...when(ends.length === 0 || from === to, path, 'needs two testnets', 'name the other one in `from` or `to`'),
+      ...ends.flatMap(([field, end]) => unknown([...path, field], end!)),
+    ]
+  })
+  const isTaken = earlier.some(each => each.metadata.name === metadata.name)
+  return [
+    ...when(earlier.length === MAX_TESTNETS, ['kind'], `a file may have ${MAX_TESTNETS} Testnets`, 'remove one'),
+    ...when(isTaken, ['metadata', 'name'], 'is the name of another Testnet in this file', 'choose another one'),
+    ...ofUses,
+    ...ofBridges,
+  ]
+}
+
+/** Returns what is wrong with the fields themselves. */
+export const checkForeignFields = ({ spec }: Testnet): RuleViolation[] => [
+  ...when(
+    spec.dependsOn && !runsClients(spec),
+    ['spec', 'dependsOn'],
+    'the built-in node uses no other chain',
+    'remove it, or give the groups a `client`',
+  ),
+  ...(spec.bridges ?? []).flatMap((bridge, index) => checkBridgeFields(bridge, ['spec', 'bridges', index])),
+]
+
+function checkBridgeFields(bridge: BridgeSettings, path: Path): RuleViolation[] {
+  if (bridge.ibc)
+    return (['send', ...bridgeQueries] as const).flatMap(field =>
+      when(bridge[field], [...path, field], 'does not apply with `ibc`', 'remove one of them'),
+    )
+  // Only a run knows which variables exist.
+  const known = placeholdersIn(bridge).filter(isVariableName)
+  return [
+    ...(['send', 'sent', 'arrived'] as const).flatMap(field =>
+      when(!bridge[field], path, `needs \`${field}\``, 'add it, or write `ibc: {}`'),
+    ),
+    ...when(!bridge.locked !== !bridge.issued, path, 'has only one of `locked` and `issued`', 'add the other'),
+    ...bridgeQueries.flatMap(field => {
+      const { command, ...request } = bridge[field] ?? { command: [] }
+      if (!command) return checkRequest([...path, field], request, known, known)
+      return Object.keys(request).flatMap(other =>
+        when(true, [...path, field, other], 'does not apply with `command`', 'keep one'),
+      )
+    }),
+  ]
+}

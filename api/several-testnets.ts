@@ -1,0 +1,62 @@
+// The Testnets of one file, and which of them need each other (ADR 125). Pure.
+
+import { toVariables } from './access.ts'
+import type { Testnet } from './testnet.ts'
+
+/** A node or a service of another testnet, as `TESTNET/NAME` names it. */
+export interface ForeignName {
+  readonly testnet: string
+  readonly name: string
+}
+
+/** Returns the names that have a testnet. */
+export const foreignNamesIn = (names: string | readonly string[] = []): ForeignName[] =>
+  [names].flat().flatMap(text => {
+    const [, testnet, name] = /^([^/]*)\/(.*)$/.exec(text) ?? []
+    return testnet === undefined ? [] : { testnet, name: name! }
+  })
+
+/** `by`: the service that uses it; absent where the chain depends on it. */
+export type ForeignUse = ForeignName & { readonly by?: string }
+
+/** Returns all that the nodes and services of a testnet use of others. */
+export const foreignUses = ({ spec }: Pick<Testnet, 'spec'>): ForeignUse[] => [
+  ...foreignNamesIn(spec.dependsOn),
+  ...(spec.services ?? []).flatMap(({ name, uses }) => foreignNamesIn(uses).map(use => ({ ...use, by: name }))),
+]
+
+/** Returns the names of the testnets that must run before this one starts. */
+export const neededTestnets = (testnet: Pick<Testnet, 'spec'>): string[] => [
+  ...new Set(foreignUses(testnet).map(use => use.testnet)),
+]
+
+/** Returns the testnet and then the others of its file, each by itself. */
+export const testnetsIn = <Document extends { readonly others?: readonly Document[] | undefined }>({
+  others = [],
+  ...first
+}: Document): Document[] => [first as Document, ...others]
+
+/** Returns the named testnet with the rest as its others. The first takes that place if none has the name. */
+export function joinTestnets(all: readonly Testnet[], name?: string): Testnet {
+  const first = all.find(({ metadata }) => metadata.name === name) ?? all[0]!
+  return all.length > 1 ? { ...first, others: all.filter(each => each !== first) } : first
+}
+
+/** Returns the bridges of all testnets of a file, each with both its ends. */
+export const bridgesOf = (testnet: Testnet) =>
+  testnetsIn(testnet).flatMap(({ metadata: { name }, spec }) =>
+    (spec.bridges ?? []).map(bridge => ({ ...bridge, from: bridge.from ?? name, to: bridge.to ?? name })),
+  )
+
+/** Returns variables under the names that other testnets know: TRELLIS_RPC_URL of `hub` is TRELLIS_HUB_RPC_URL. */
+export const variablesOfOther = (testnet: string, variables: Readonly<Record<string, string>>) =>
+  toVariables(
+    `${testnet} `,
+    Object.fromEntries(Object.entries(variables).map(([name, value]) => [name.replace(/^TRELLIS_/, ''), value])),
+  )
+
+/** Tells whether a placeholder names a variable of a testnet on which this one depends. */
+export const isOfDependency = (placeholder: string, { dependsOn }: Testnet['spec']): boolean =>
+  foreignNamesIn(dependsOn).some(({ testnet }) =>
+    placeholder.startsWith(Object.keys(variablesOfOther(testnet, { '': '' }))[0]!),
+  )

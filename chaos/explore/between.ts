@@ -1,0 +1,40 @@
+// The faults that a search draws between testnets: on their links, and on the services that use both.
+
+import type { SearchKind } from '../../api/search.ts'
+import type { Chance } from '../../foundation/chance.ts'
+import { sample } from '../../foundation/random.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { inStages, type WrittenFault } from './candidate.ts'
+
+/** In block intervals. The longer faults outlast the short timeouts of transfers. */
+const LASTS_BLOCKS = [4, 16] as const
+/** A relayer's round takes a few blocks, and a fault should meet each part of it. */
+const BEGINS_BLOCKS = [0, 4] as const
+const MAX_STAGES = 6
+
+/** Returns a stage for each fault of these kinds on what connects the testnet to those that it uses, in a random order. */
+export function drawBetween(
+  { uses = [], blockIntervalMs }: TestnetFacts,
+  kinds: readonly SearchKind[],
+  chance: Chance,
+): WrittenFault[] {
+  const time = ([least, most]: readonly [number, number]): string =>
+    `${Math.round(chance.between(least, most) * blockIntervalMs)}ms`
+  const forms = [
+    ...[...new Set(uses.map(({ testnet }) => testnet))].flatMap(to => [
+      { link: { to } },
+      { link: { to, delay: time([0.1, 1]) } },
+    ]),
+    ...[...new Set(uses.flatMap(({ by }) => by ?? []))].flatMap(service =>
+      [{ kill: {} }, { pause: {} }, { partition: { shape: 'isolate' as const } }].map(action => ({
+        ...action,
+        select: { names: [service] },
+      })),
+    ),
+  ]
+  const stages = forms.flatMap(form => {
+    const kind = kinds.find(each => each in form)
+    return kind ? [[{ name: `${kind}-1`, at: time(BEGINS_BLOCKS), duration: time(LASTS_BLOCKS), ...form }]] : []
+  })
+  return inStages(sample(stages, MAX_STAGES, chance.rng))
+}

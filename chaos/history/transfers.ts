@@ -1,0 +1,30 @@
+// What the readings of a route say of each transfer.
+
+import type { Transfer } from '../../api/bridge.ts'
+import type { RouteRecord } from '../journal/record.ts'
+
+/** The times are those of readings. */
+export interface SeenTransfer extends Transfer {
+  readonly seenAt: number
+  readonly changedAt: number
+  /** When the source no longer had it; absent if it has it now, or never had. */
+  readonly goneAt?: number | undefined
+}
+
+/** Returns the transfers as the last reading showed them, in the order in which they appeared. */
+export function transfersOf({ readings }: Pick<RouteRecord, 'readings'>): SeenTransfer[] {
+  const known = new Map<string, SeenTransfer>()
+  for (const { at, transfers } of readings)
+    for (const transfer of transfers) {
+      const before = known.get(transfer.id)
+      const goneAt = transfer.sent !== undefined ? undefined : before?.sent === undefined ? before?.goneAt : at
+      known.set(transfer.id, { ...transfer, seenAt: before?.seenAt ?? at, changedAt: at, goneAt })
+    }
+  return [...known.values()]
+}
+
+export const isPaid = ({ arrived, refunded }: Transfer): boolean => arrived.length + refunded.length > 0
+
+/** Tells whether a relayer still has work to do for it. */
+export const isInFlight = (transfer: Transfer): boolean =>
+  transfer.isPending ?? (transfer.sent !== undefined && !isPaid(transfer))

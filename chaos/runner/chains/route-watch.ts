@@ -1,0 +1,129 @@
+// Sends transfers in one direction of a bridge throughout a run, and records what both chains have of them.
+
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type BridgeRoute,
+  bridgeStateSchema,
+  type ChainVariables,
+  MAX_TRANSFER_TEXT,
+  MAX_TRANSFERS,
+  type RouteEnds,
+  type Transfer,
+} from '../../../api/bridge.ts'
+import { truncated } from '../../../foundation/truncated.ts'
+import type { RouteRecord } from '../../journal/record.ts'
+import { runLength } from '../../model/run-length.ts'
+import { reasonOf } from '../../target/reason.ts'
+import type { Session } from '../session.ts'
+import { elapse } from '../time.ts'
+
+const LEAST_PERIOD_MS = 1_000
+const CALL_WITHIN_MS = 30_000
+/** During the faults, one of so many transfers has a short timeout. */
+const URGENT_EVERY = 3
+/** Amounts differ, so that two wrong payments seldom cancel each other. */
+const FIRST_AMOUNT = 1_001
+
+export interface RouteEnd {
+  readonly session: Session
+  variablesAt(node: string): ChainVariables
+}
+
+export interface WatchedRoute extends Pick<RouteRecord, 'bridge' | 'withinMs'> {
+  readonly route: BridgeRoute
+}
+
+export class RouteWatch {
+  /** It grows in place. */
+  readonly record: RouteRecord
+  isSending = true
+  readonly #first: Session
+  readonly #route: BridgeRoute
+  readonly #ends: readonly [RouteEnd, RouteEnd]
+  readonly #number: number
+  #known = new Map<string, Transfer>()
+
+  /** `first`: the session whose journal has the whole run. */
+  constructor(first: Session, { route, ...facts }: WatchedRoute, chains: ReadonlyMap<string, RouteEnd>) {
+    const { from, to, hasTotals } = route
+    first.recorder.append({ kind: 'route', route: { ...facts, from, to, hasTotals, sends: [], readings: [] } })
+    this.#number = first.record.routes!.length - 1
+    this.record = first.record.routes![this.#number]!
+    this.#first = first
+    this.#route = route
+    this.#ends = [chains.get(from)!, chains.get(to)!]
+  }
+
+  /** Resolves when the signal has aborted. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { experiment, compiled, testnet } = this.#first
+    const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
+    const periodMs = Math.max(LEAST_PERIOD_MS, (2 * (steadyMs + restMs)) / MAX_TRANSFERS)
+    const repeat = async (done: readonly unknown[], step: () => Promise<void>): Promise<void> => {
+      for (; !signal.aborted && done.length < MAX_TRANSFERS; await elapse(periodMs, signal)) await step()
+    }
+    await Promise.all([
+      repeat(this.record.sends, () => this.#send(signal)),
+      repeat(this.record.readings, () => this.#read(signal)),
+    ])
+  }
+
+  async #send(signal: AbortSignal): Promise<void> {
+    const { sends, readings } = this.record
+    // The first reading tells the transfers of this run from earlier ones.
+    if (!this.isSending || readings.every(({ failure }) => failure)) return
+    const { record, recorder, now } = this.#first
+    const isUrgent = record.phases.at(-1)?.phase === 'inject' && sends.length % URGENT_EVERY === 0
+    const at = now()
+    const outcome = await this.#route
+      .send({ amount: FIRST_AMOUNT + sends.length, isUrgent }, this.#endsNow(signal))
+      .then(() => ({}), failureOf)
+    if (!signal.aborted) recorder.append({ kind: 'route-send', route: this.#number, send: { at, ...outcome } })
+  }
+
+  async #read(signal: AbortSignal): Promise<void> {
+    const { recorder, now } = this.#first
+    const at = now()
+    const state = await this.#route
+      .read(this.#endsNow(signal))
+      .then(bridgeStateSchema.parse)
+      .then(
+        ({ transfers, ...rest }) => ({ ...rest, transfers: this.#changesIn(transfers) }),
+        error => ({ transfers: [], ...failureOf(error) }),
+      )
+    if (!signal.aborted) recorder.append({ kind: 'route-reading', route: this.#number, reading: { at, ...state } })
+  }
+
+  /** A transfer that both chains have dropped becomes one of which they have nothing. */
+  #changesIn(transfers: readonly Transfer[]): Transfer[] {
+    const before = this.#known
+    this.#known = new Map(transfers.map(transfer => [transfer.id, transfer]))
+    return [
+      ...transfers.filter(transfer => !isDeepStrictEqual(transfer, before.get(transfer.id))),
+      ...[...before.keys()].flatMap(id => (this.#known.has(id) ? [] : { id, arrived: [], refunded: [] })),
+    ]
+  }
+
+  #endsNow(signal: AbortSignal): RouteEnds {
+    const [source, destination] = this.#ends
+    // A node may lack old blocks, so each failure in a row moves on to the next one.
+    const turn = this.record.readings.length - 1 - this.record.readings.findLastIndex(({ failure }) => !failure)
+    return {
+      source: source.variablesAt(chooseNode(source, destination, turn)),
+      destination: destination.variablesAt(chooseNode(destination, source, turn)),
+      blockIntervalMs: Math.max(...this.#ends.map(({ session }) => session.testnet.blockIntervalMs)),
+      signal: AbortSignal.any([signal, AbortSignal.timeout(CALL_WITHIN_MS)]),
+    }
+  }
+}
+
+const failureOf = (error: unknown) => ({ failure: truncated(reasonOf(error), MAX_TRANSFER_TEXT) })
+
+/** Prefers the node that the other chain uses, so that the transfers are on the branch which that one sees. */
+function chooseNode({ session }: RouteEnd, other: RouteEnd, turn: number): string {
+  const { name: own, nodes } = session.testnet
+  const used = (other.session.testnet.uses ?? []).flatMap(({ testnet, name }) => (testnet === own ? name : []))
+  const names = [...used, ...nodes.flatMap(({ name, role }) => (role === 'bootstrap' ? [] : name))]
+  const running = [...new Set(names)].filter(name => session.fullClients.has(name) && !session.isStopped(name))
+  return running[turn % running.length] ?? names[0]!
+}

@@ -1,0 +1,262 @@
+// Runs one experiment on several testnets. Each has a run of its own, with all faults. Those runs wait for each other, and share the
+// journal of the first (ADR 125).
+
+import { once } from 'node:events'
+import { isDeepStrictEqual } from 'node:util'
+import type { RunHistory } from '../../history/history.ts'
+import type { EntryOf, JournalEntry, JournalSink } from '../../journal/entries.ts'
+import type { RunRecord } from '../../journal/record.ts'
+import type { JournalProgress } from '../../progress/progress.ts'
+import { reasonOf } from '../../target/reason.ts'
+import { checkBridges, healedSince, isSettledUpTo, probesOf, whyNoTransfer } from '../../verdict/chains/bridge.ts'
+import { upstreamFirst, upstreamOf } from '../../verdict/chains/upstream.ts'
+import { PreflightFailed } from '../preflight.ts'
+import { abortForJudge, stepAfterStage } from '../recovery.ts'
+import { assertInjector, type ExperimentOptions, recordExperiment } from '../run.ts'
+import type { Session } from '../session.ts'
+import type { SharedRun } from '../shared-run.ts'
+import { elapse } from '../time.ts'
+import { type RouteEnd, RouteWatch, type WatchedRoute } from './route-watch.ts'
+
+const LOOK_MS = 500
+
+export interface SeveralOptions extends Pick<ExperimentOptions, 'signal' | 'endsBy' | 'journal' | 'onProgress'> {
+  readonly chains: readonly (Pick<ExperimentOptions, 'experiment' | 'target'> & Pick<RouteEnd, 'variablesAt'>)[]
+  readonly routes: readonly WatchedRoute[]
+}
+
+/** Resolves with the record of the first testnet, which contains the others. Rejects as `recordExperiment` does, when all have ended. */
+export const recordOnSeveral = (options: SeveralOptions): Promise<RunRecord> => new SeveralRuns(options).record()
+
+/** Returns a function that resolves for all callers when so many have called it, with what `decide` makes of their values. */
+function createBarrier<Value>(count: number, decide: (values: readonly Value[]) => Promise<boolean>) {
+  let values: Value[] = []
+  let decided = Promise.withResolvers<boolean>()
+  return (value: Value): Promise<boolean> => {
+    const { promise, resolve } = decided
+    if (values.push(value) < count) return promise
+    resolve(decide(values))
+    values = []
+    decided = Promise.withResolvers()
+    return promise
+  }
+}
+
+class SeveralRuns {
+  readonly #options: SeveralOptions
+  readonly #sessions: Session[] = []
+  readonly #progress: JournalProgress[] = []
+  readonly #faultEnds = new Map<string, PromiseWithResolvers<void>>()
+  /** Each chain may heal only after the one before it, and a transfer that is sent then has its own time. */
+  readonly #othersMs: number
+  #watches: RouteWatch[] = []
+  #settledAt: number | undefined
+
+  constructor(options: SeveralOptions) {
+    this.#options = options
+    const healsMs = options.chains.reduce((sum, { experiment }) => sum + experiment.heal.withinMs, 0)
+    this.#othersMs =
+      healsMs +
+      2 * Math.max(0, ...options.routes.map(({ withinMs }) => withinMs)) +
+      (options.chains[0]!.experiment.heal.observeMs ?? 0)
+  }
+
+  get #first(): Session {
+    return this.#sessions[0]!
+  }
+
+  async record(): Promise<RunRecord> {
+    const { chains, routes, signal, endsBy } = this.#options
+    chains.forEach(assertInjector)
+    const steady = createBarrier<Session | undefined>(chains.length, unsteady =>
+      this.#confirmSteady(unsteady.find(Boolean)),
+    )
+    const beforeStage = createBarrier<boolean>(
+      chains.length,
+      async all => all.every(Boolean) && (await this.#untilDelivered()),
+    )
+    const over = new AbortController()
+    // The bridges were read while the chains were observed, and may have shown something new.
+    const observed = createBarrier<void>(chains.length, async () => {
+      if (this.#settledAt !== undefined)
+        await this.#untilSettled(watching).catch(error => abortForJudge(this.#first, error))
+      over.abort()
+      return true
+    })
+    const join = (session: Session): SharedRun => {
+      this.#sessions.push(session)
+      const aborted = session.signal.aborted ? Promise.resolve(false) : once(session.signal, 'abort').then(() => false)
+      void aborted.then(() => this.#abortAll(session.signal.reason))
+      return {
+        steady: isSteady => Promise.race([steady(isSteady ? undefined : session), aborted]),
+        beforeStage: isWell => Promise.race([beforeStage(isWell), aborted]),
+        untilOver: async fault => void (await Promise.race([this.#endOf(fault).promise, aborted])),
+        reportOver: fault => this.#endOf(fault).resolve(),
+        settledAt: () => this.#settledAt,
+        observed: async () => void (await Promise.race([observed(), aborted])),
+        beforeEnd: async () =>
+          void (await Promise.allSettled([...background, ...(session === this.#first ? runs.slice(1) : [])])),
+      }
+    }
+    const runs: Promise<RunRecord>[] = chains.map(({ experiment, target }, index) =>
+      recordExperiment({
+        ...{ target, signal, endsBy, join },
+        experiment: { ...experiment, othersMs: this.#othersMs },
+        journal: this.#journalOf(index),
+        onProgress: progress => this.#show(index, progress),
+      }).catch(error => {
+        this.#abortAll(error)
+        throw error instanceof PreflightFailed
+          ? new PreflightFailed(error.problems.map(text => `${target.testnet.name}: ${text}`))
+          : error
+      }),
+    )
+    const ends = new Map(this.#sessions.map((session, index) => [session.testnet.name, { ...chains[index]!, session }]))
+    this.#watches = routes.map(route => new RouteWatch(this.#first, route, ends))
+    const watching = AbortSignal.any([over.signal, this.#first.signal])
+    const background: Promise<unknown>[] = [
+      ...this.#watches.map(watch => watch.run(watching)),
+      this.#untilFaultsEnd(watching)
+        .then(() => this.#untilSettled(watching))
+        .catch(error => abortForJudge(this.#first, error))
+        .finally(() => {
+          this.#settledAt = this.#first.now()
+        }),
+    ]
+    try {
+      return (await Promise.all(runs))[0]!
+    } finally {
+      over.abort()
+      await Promise.allSettled([...runs, ...background])
+    }
+  }
+
+  #abortAll(reason: unknown): void {
+    for (const session of this.#sessions) session.abort(reasonOf(reason))
+  }
+
+  #endOf(fault: string): PromiseWithResolvers<void> {
+    return this.#faultEnds.getOrInsertComputed(fault, () => Promise.withResolvers())
+  }
+
+  #journalOf(index: number): JournalSink {
+    const { journal, chains } = this.#options
+    return {
+      flush: async () => await journal?.flush?.(),
+      append: entry => {
+        this.#shareTimes(index, entry)
+        if (index === 0) return journal?.append(entry) ?? entry
+        const testnet = chains[index]!.target.testnet.name
+        this.#first.recorder.append({ kind: 'other', testnet, entry: entry as EntryOf<'other'>['entry'] })
+        return entry
+      },
+    }
+  }
+
+  /** Copies the times of a testnet's own fault into the records of the others. */
+  #shareTimes(index: number, entry: JournalEntry): void {
+    if (entry.kind !== 'window' && entry.kind !== 'evidence') return
+    const name = entry.kind === 'window' ? entry.window.fault : entry.fault
+    if (this.#sessions[index]!.compiled.find(({ fault }) => fault.name === name)?.fault.elsewhere) return
+    for (const { recorder } of this.#sessions.toSpliced(index, 1)) {
+      if (entry.kind === 'window') recorder.window({ ...entry.window, targets: [], sides: [] })
+      const times =
+        entry.kind === 'evidence' ? Object.entries(entry.evidence).filter(([, it]) => typeof it === 'number') : []
+      if (times.length > 0) recorder.evidence(name, Object.fromEntries(times))
+    }
+  }
+
+  #show(index: number, progress: JournalProgress): void {
+    this.#progress[index] = progress
+    const chains = this.#progress.map((own, at) => ({ ...own, testnet: this.#options.chains[at]!.target.testnet.name }))
+    const shown = this.#progress.find(({ phase }) => phase !== 'done') ?? progress
+    this.#options.onProgress?.({ ...shown, notes: this.#progress[0]!.notes, chains })
+  }
+
+  /** Waits until a transfer has crossed each route. All records get the reason if that fails, or if one testnet is `unsteady`. */
+  async #confirmSteady(unsteady: Session | undefined): Promise<boolean> {
+    const since = this.#first.enteredAt('preflight')!
+    const idle = unsteady
+      ? undefined
+      : await this.#awaitRoutes('a transfer over each bridge', ({ record }) =>
+          probesOf(record, since).some(({ arrived }) => arrived.length > 0),
+        )
+    const why = unsteady
+      ? `on ${unsteady.testnet.name}, ${unsteady.record.notes.at(-1)}`
+      : idle && whyNoTransfer(idle.record, since)
+    if (why && !this.#first.signal.aborted) for (const { recorder } of this.#sessions) recorder.note(why)
+    return !why
+  }
+
+  /** Waits for the transfers so far. A later fault must not cure a relayer that has skipped one. */
+  async #untilDelivered(): Promise<boolean> {
+    const until = this.#first.now()
+    const late = await this.#awaitRoutes('the transfers, to begin the next stage', ({ record }) =>
+      isSettledUpTo(record, until, this.#readHistories().get(record.from)!),
+    )
+    if (late)
+      this.#first.recorder.note(`no further stage begins, because transfers to ${late.record.to} are not settled`)
+    return !late
+  }
+
+  /** Returns a route that is not done within its time; undefined when all are. */
+  async #awaitRoutes(message: string, isDone: (watch: RouteWatch) => boolean): Promise<RouteWatch | undefined> {
+    const { now, signal } = this.#first
+    const deadline = now() + Math.max(0, ...this.#watches.map(({ record }) => record.withinMs))
+    const wait = async (): Promise<void> => {
+      while (!this.#watches.every(isDone) && now() < deadline && !signal.aborted) await elapse(LOOK_MS, signal)
+    }
+    await this.#first.showWait(message, deadline, wait())
+    return this.#watches.find(watch => !isDone(watch))
+  }
+
+  /** Between stages, it tells each chain how long it may wait for the others. */
+  async #untilFaultsEnd(signal: AbortSignal): Promise<void> {
+    const { experiment } = this.#first
+    const hasStages = experiment.faults.some(({ stage }) => stage)
+    while (!signal.aborted && !this.#sessions.every(session => session.enteredAt('heal'))) {
+      if (hasStages && this.#sessions.every(session => session.enteredAt('inject'))) this.#readHistories()
+      await elapse(LOOK_MS, signal)
+    }
+  }
+
+  /** Resolves when a longer wait would change nothing between the chains. */
+  async #untilSettled(signal: AbortSignal): Promise<void> {
+    const { now } = this.#first
+    const latest = (this.#first.enteredAt('heal') ?? now()) + this.#othersMs
+    const wait = async (): Promise<void> => {
+      while (!signal.aborted && !this.#isSettled() && now() < latest) await elapse(LOOK_MS, signal)
+    }
+    if (!signal.aborted) await this.#first.showWait('the heal of all chains, and their transfers', latest, wait())
+  }
+
+  #isSettled(): boolean {
+    const chains = this.#readHistories()
+    const steps = [...chains.values()].map(stepAfterStage)
+    if (steps.includes('end') || chains.values().some(({ faults }) => !faults)) return true
+    for (const watch of this.#watches) {
+      const since = healedSince([chains.get(watch.record.from)!, chains.get(watch.record.to)!])
+      watch.isSending =
+        since === undefined || probesOf(watch.record, since).every(({ refunded }) => refunded.length > 0)
+    }
+    const answers = checkBridges(this.#first.record.routes ?? [], chains).flatMap(({ answers }) => answers)
+    const hasFailed = answers.some(({ holds }) => holds === false)
+    return hasFailed || (!steps.includes('wait') && !answers.some(({ isOpen }) => isOpen))
+  }
+
+  /** Returns the history of each chain, and brings `upstream` up to date in its record. */
+  #readHistories(): Map<string, RunHistory> {
+    const chains = new Map<string, RunHistory>()
+    for (const session of upstreamFirst(this.#sessions)) {
+      const history = session.history()
+      // The wait for a chain that does not recover must end, so that the run can.
+      const faultsEnd = Math.max(...session.record.windows.map(it => it.endedAt ?? it.injectedAt ?? it.plannedStart))
+      const isFutile = session.now() > faultsEnd + this.#othersMs
+      const upstream = isFutile ? session.record.upstream : upstreamOf(history, chains)
+      const isNew = !isDeepStrictEqual(upstream, session.record.upstream)
+      if (isNew) session.recorder.set({ upstream })
+      chains.set(session.testnet.name, isNew ? session.history() : history)
+    }
+    return chains
+  }
+}

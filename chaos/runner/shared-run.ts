@@ -1,0 +1,17 @@
+// What the run on one testnet needs of a run on several (chains/run.ts).
+
+export interface SharedRun {
+  /** Resolves when all testnets have come this far, with whether all are steady and a transfer has crossed every bridge. */
+  steady(isSteady: boolean): Promise<boolean>
+  /** Resolves when the testnet of the fault has ended it. Its times are then in the records of all. */
+  untilOver(fault: string): Promise<void>
+  reportOver(fault: string): void
+  /** Resolves when all testnets have come this far, with whether the next stage may begin. */
+  beforeStage(isWell: boolean): Promise<boolean>
+  /** When all chains had healed and their transfers were settled, or that was no longer awaited. No record ends before. */
+  settledAt(): number | undefined
+  /** Resolves when no testnet is observed any more, so that last checks and the end of lasting faults disturb none. */
+  observed(): Promise<void>
+  /** Resolves when the journal may end. */
+  beforeEnd(): Promise<void>
+}

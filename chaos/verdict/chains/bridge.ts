@@ -1,0 +1,241 @@
+// Findings: one for each bridge. Once both chains have healed, every transfer has arrived once or was refunded, and the money that
+// one chain holds equals what the other has issued.
+//
+// Two chains cannot be read at one moment, and a chain may take back a credit. So only what two readings in a row show counts, and
+// nothing fails before the bridge has had its time.
+
+import { plural, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { serviceHistoryOf } from '../../faults/history-of.ts'
+import { DEEP_BLOCKS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
+import { followsWithinMs, healOf } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { deepestReorgs } from '../../history/reorgs.ts'
+import { heightAt } from '../../history/rounds.ts'
+import { isWithin } from '../../history/spans.ts'
+import { isInFlight, isPaid, type SeenTransfer, transfersOf } from '../../history/transfers.ts'
+import { moment } from '../../history/wording.ts'
+import type { RouteRecord } from '../../journal/record.ts'
+import {
+  type Answer,
+  doubts,
+  fails,
+  missedLimit,
+  type NamedResult,
+  passes,
+  type Statement,
+  unlessExcused,
+} from '../answer.ts'
+import { hasEndedProcess } from '../durability/lost-blocks.ts'
+import { connectorsOf, explainExpiry } from './expiry.ts'
+
+/** Returns the results of all bridges. `chains` has the histories of all testnets of the run. */
+export function checkBridges(routes: readonly RouteRecord[], chains: ReadonlyMap<string, RunHistory>): NamedResult[] {
+  return [...Map.groupBy(routes, ({ bridge }) => bridge)].map(([name, own]) => {
+    const { from, to, withinMs } = own[0]!
+    const ends = [chains.get(from)!, chains.get(to)!]
+    const answers = own.flatMap(route => judgeRoute(route, ends, [...chains.values()]))
+    const transfers = own.flatMap(transfersOf)
+    const count = (has: (transfer: SeenTransfer) => unknown): number => transfers.filter(has).length
+    const figures = { arrived: count(it => it.arrived.length), refunded: count(it => it.refunded.length) }
+    const refunds =
+      figures.refunded > 0 ? ` and ${figures.refunded} ${figures.refunded > 1 ? 'were' : 'was'} refunded` : ''
+    const way = own.length > 1 ? `between ${from} and ${to}` : `from ${from} to ${to}`
+    return {
+      id: `bridge-${name}`,
+      group: 'safety',
+      title: `No money lost in ${name}`,
+      answers: [passes(`${plural(figures.arrived, 'transfer')} ${way} arrived once${refunds}`), ...answers],
+      limit: `within ${span(withinMs)} of the heal (\`within\` of the bridge), each transfer has arrived once or was refunded`,
+      checked: { count: count(isPaid), unit: 'transfer' },
+      figures,
+    }
+  })
+}
+
+/** Returns since when both chains of a route have been healed; undefined while one is not. */
+export function healedSince(ends: readonly RunHistory[]): number | undefined {
+  const times = ends.map(history =>
+    history.record.experiment.expect === 'apart' ? history.faults?.to : healOf(history)?.last.at,
+  )
+  return times.every(at => at !== undefined) ? Math.max(...times) : undefined
+}
+
+/** Returns the transfers that show whether the route works after this time: those that appeared after a send since then. */
+export function probesOf(route: RouteRecord, since: number): SeenTransfer[] {
+  const sentAt = route.sends.find(({ at, failure }) => at >= since && !failure)?.at ?? Infinity
+  return transfersOf(route).filter(({ seenAt, sent }) => seenAt > sentAt && sent !== undefined)
+}
+
+/** Tells whether a later reading shows that the transfers up to this time need nothing more. `source` is the history of `from`. */
+export function isSettledUpTo(route: RouteRecord, until: number, source: RunHistory): boolean {
+  const last = route.readings.findLast(({ at, failure }) => at > until && !failure)
+  const isOpen = (transfer: SeenTransfer) =>
+    (isInFlight(transfer) && !last?.expired?.length) || whyWrong(transfer, route, source)
+  return last !== undefined && !transfersOf(route).some(transfer => transfer.seenAt <= until && isOpen(transfer))
+}
+
+/** Returns why no transfer has crossed the route since this time. */
+export function whyNoTransfer(route: RouteRecord, since: number): string {
+  const { from, to, sends, readings } = route
+  const unread = readings.at(-1)?.failure
+  if (unread) return `the transfers from ${from} to ${to} cannot be read: ${unread}`
+  if (probesOf(route, since).length > 0) return `no new transfer from ${from} has arrived on ${to}`
+  const refusal = sends.at(-1)?.failure
+  return refusal
+    ? `no transfer to ${to} could be sent on ${from}: ${refusal}`
+    : `${from} shows no new transfer to ${to}`
+}
+
+function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readonly RunHistory[]): Answer[] {
+  const { from, to, sends, withinMs } = route
+  const since = healedSince(ends)
+  if (since === undefined)
+    return [doubts('too-short', `the transfers cannot be judged before ${from} and ${to} have healed`)]
+  const readings = route.readings.filter(({ at, failure }) => at >= since && !failure)
+  const unproven = doubts(
+    'missing-data',
+    `after the heal ${whyNoTransfer(route, since)}`,
+    (route.readings.at(-1)?.at ?? 0) < since + withinMs,
+  )
+  if (readings.length < 2) return [unproven]
+  const { at, expired = [] } = readings.at(-1)!
+  /** Returns the answer on something that is wrong in the last reading, and that first showed at `seenAt`. */
+  const verdictOn = (
+    said: Statement,
+    { seenAt, changedAt }: Pick<SeenTransfer, 'seenAt' | 'changedAt'>,
+    isLate: boolean,
+  ): Answer => {
+    const begun = Math.max(since, seenAt)
+    if (changedAt === at || at < begun + withinMs) return doubts('too-short', said)
+    if (!isLate)
+      return ends.reduce((answer, history) => unlessExcused(history, answer, ['chain']), fails('proof', said))
+    const down = keptDown(route, all)
+    if (down.length > 0) return doubts('missing-data', `${said.text}, but a fault keeps ${listed(down)} down`)
+    const answers = ends.map(history =>
+      missedLimit(history, { from: begun, to: at, missedMs: at - begun - withinMs }, said),
+    )
+    // A longer wait makes up for the time that the machine has lost.
+    const doubt = answers.find(({ holds }) => holds === null)
+    return doubt ? { ...doubt, isOpen: true } : answers[0]!
+  }
+  const [transfers, source] = [transfersOf(route), ends.find(({ record }) => record.testnet.name === from)!]
+  // Other programs may go on sending.
+  const lastOwnAt =
+    Math.max(since, sends.at(-1)?.at ?? 0) + Math.max(...ends.map(({ record }) => followsWithinMs(record.testnet)))
+  const waiting = transfers.filter(transfer => isInFlight(transfer) && transfer.seenAt <= lastOwnAt)
+  const named = ({ id, sent, arrived }: SeenTransfer): string =>
+    `transfer ${id}${(sent ?? arrived[0]) ? ` of ${sent ?? arrived[0]}` : ''} from ${from} to ${to}`
+  const wrong = transfers.flatMap(transfer => {
+    const why = whyWrong(transfer, route, source)
+    return why ? verdictOn({ text: `${named(transfer)} ${why}`, at: transfer.changedAt }, transfer, false) : []
+  })
+  const ofTotals = judgeTotals(route, readings, transfers, said =>
+    verdictOn(said, { seenAt: since, changedAt: since }, false),
+  )
+  const changes = transfers.filter(({ changedAt, seenAt }) => changedAt === at && seenAt <= lastOwnAt)
+  const unsettled =
+    changes.length > 0 ? [doubts('too-short', `${named(changes[0]!)} was read only once in its last state`)] : []
+  if (expired.length > 0) {
+    const ids = waiting.map(({ id }) => id)
+    const stuck = `${plural(ids.length, 'packet')} from ${from} cannot be relayed${ids[0] ? ` (${listed(ids, 3)})` : ''}`
+    return [
+      ...wrong,
+      ...ofTotals,
+      ...unsettled,
+      ...expired.map(client => explainExpiry(client, route, all)),
+      passes(stuck),
+    ]
+  }
+  const late = waiting.map(transfer => {
+    const state =
+      isPaid(transfer) || transfer.sent === undefined
+        ? `was still pending on ${from}`
+        : 'had neither arrived nor been refunded'
+    return verdictOn(
+      { text: `${named(transfer)} ${state} ${span(at - since)} after the heal`, at: transfer.seenAt },
+      transfer,
+      true,
+    )
+  })
+  const works = probesOf(route, since).some(({ arrived }) => arrived.length > 0)
+  return [
+    ...wrong,
+    ...late,
+    ...ofTotals,
+    ...unsettled,
+    ...(works ? [] : [unproven]),
+    ...unlessSentInFaults(route, source),
+  ]
+}
+
+/** Returns a doubt if the source made blocks during the faults, and took no transfer. They have then hardly tested the route. */
+function unlessSentInFaults({ from, to, sends }: RouteRecord, { faults, rounds, blocksBetween }: RunHistory): Answer[] {
+  const during = sends.filter(({ at }) => isWithin([faults!], at))
+  const blocks = blocksBetween(heightAt(rounds, faults!.from), heightAt(rounds, faults!.to))
+  if (blocks < DEEP_BLOCKS || faults!.to - faults!.from < RESPONDS_WITHIN_MS || during.some(({ failure }) => !failure))
+    return []
+  const why = during.at(-1)?.failure ?? 'one `send` took longer than they did'
+  return [doubts('missing-data', `no transfer from ${from} to ${to} was sent during the faults: ${why}`)]
+}
+
+/** Tells whether a chain may have given up a block, with the transfers in it. */
+function mayDropBlocks(history: RunHistory): boolean {
+  const { testnet, experiment } = history.record
+  const keepsAll =
+    testnet.finality === 'instant' && testnet.survivesCrash !== 'nothing' && experiment.heal.lostBlocks === 0
+  return !keepsAll && (hasEndedProcess(history) || deepestReorgs(history, { from: 0, to: Infinity }).size > 0)
+}
+
+/** Returns how a transfer has made or lost money, to follow its name; undefined if it has not. */
+function whyWrong(transfer: SeenTransfer, { from }: RouteRecord, history: RunHistory): string | undefined {
+  const { sent, arrived, refunded, goneAt } = transfer
+  const [verb, payments] = arrived.length > 0 ? ['credited', arrived] : ['refunded', refunded]
+  if (!isPaid(transfer) && sent === undefined)
+    return goneAt === undefined || mayDropBlocks(history) ? undefined : `is gone from ${from}, and was never paid`
+  if (!isPaid(transfer))
+    return isInFlight(transfer) ? undefined : `is settled on ${from}, but was neither credited nor refunded`
+  if (goneAt !== undefined)
+    return `was ${verb}, but no longer exists: ${from} had dropped it ${moment(history, goneAt)}`
+  if (sent === undefined) return `was ${verb}, but does not exist on ${from}`
+  if (arrived.length > 0 && refunded.length > 0) return 'was both credited and refunded'
+  if (payments.length > 1) return `was ${verb} ${payments.length} times`
+  return sent && payments[0] && payments[0] !== sent ? `was ${verb} with ${payments[0]}` : undefined
+}
+
+/** The source holds what the destination has issued, and what is on its way. Only a reading in which nothing has moved can show that. */
+function judgeTotals(
+  route: RouteRecord,
+  readings: RouteRecord['readings'],
+  transfers: readonly SeenTransfer[],
+  verdictOn: (said: Statement) => Answer,
+): Answer[] {
+  const { from, to, hasTotals } = route
+  if (!hasTotals) return []
+  const [before, last] = readings.slice(-2)
+  const { locked = '', issued = '' } = last!.totals ?? {}
+  const unpaid = transfers.filter(transfer => !isPaid(transfer) && (transfer.sent !== undefined || transfer.isPending))
+  const isStill = last!.transfers.length === 0 && before!.totals?.locked === locked && before!.totals.issued === issued
+  if (!isStill || unpaid.some(({ sent }) => !sent))
+    return [
+      doubts('too-short', `the totals of ${from} and ${to} could not be compared, because transfers were on their way`),
+    ]
+  const inFlight = unpaid.reduce((sum, { sent }) => sum + BigInt(sent!), 0n)
+  if (BigInt(locked) === BigInt(issued) + inFlight) return []
+  return [
+    verdictOn({
+      text: `${from} holds ${locked} in escrow, but ${to} has issued ${issued}${inFlight ? `, and ${inFlight} are on their way` : ''}`,
+    }),
+  ]
+}
+
+/** Returns the nodes and services that connect the two chains, and that a fault keeps down until the end. */
+function keptDown({ from, to }: RouteRecord, all: readonly RunHistory[]): string[] {
+  const stopped = all.flatMap(history =>
+    [...history.stopped, ...(history.record.services ? serviceHistoryOf(history).stopped : [])].map(
+      name => `${history.record.testnet.name}/${name}`,
+    ),
+  )
+  const connecting = connectorsOf({ from, to }, all)
+  return stopped.filter(name => connecting.has(name))
+}

@@ -1,0 +1,196 @@
+import { describe, expect, test } from 'vitest'
+import type { Transfer } from '../../../api/bridge.ts'
+import { faultOn, grows, paused, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
+import {
+  all,
+  ends,
+  lastWindow,
+  type RecordChange,
+  runWith,
+  testnet,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import type { RouteRecord, RunRecord } from '../../journal/record.ts'
+import { parseRunRecord } from '../../journal/record-file.ts'
+import { verdictHtml } from '../../report/html/page.ts'
+import { runJson } from '../../report/json.ts'
+import { judge } from '../judge.ts'
+
+type Reading = RouteRecord['readings'][number]
+
+const transfer = (fields: Partial<Transfer> = {}): Transfer => ({
+  id: '7',
+  sent: '5',
+  arrived: ['5'],
+  refunded: [],
+  ...fields,
+})
+const probe = transfer({ id: '8' })
+
+/** Returns a route that is read every second, and has these changes at their seconds. The chains heal at 41 s. */
+function route(
+  changes: Record<number, Transfer>,
+  more: (second: number) => Partial<Reading> = () => ({}),
+  end = 60,
+): RouteRecord {
+  const seen: typeof changes = { 46: probe, ...changes }
+  const readings = Array.from({ length: end }, (_, second) => ({
+    at: second * 1_000,
+    transfers: seen[second] ? [seen[second]] : [],
+    ...more(second),
+  }))
+  const hasTotals = readings.some(({ totals }) => totals)
+  return {
+    bridge: 'way',
+    from: 'hub',
+    to: 'zone',
+    withinMs: 10_000,
+    hasTotals,
+    sends: [{ at: 24_000 }, { at: 45_000 }],
+    readings,
+  }
+}
+
+const twoChains = (routes: RouteRecord[], onHub = all(), onZone = all()): RunRecord => ({
+  ...runWith(onZone, testnet({ name: 'zone' })),
+  others: [runWith(onHub, testnet({ name: 'hub' }))],
+  routes,
+})
+
+function outcomeOf(record: RunRecord): string {
+  const { result, reason } = judge(record)
+  return `${result}: ${reason}`
+}
+
+const unpaid = transfer({ arrived: [] })
+const dropped = transfer({ sent: undefined })
+const totals = (locked: string, issued: string) => () => ({ totals: { locked, issued } })
+const expired = () => ({ expired: [{ id: 'client-0', testnet: 'zone', from: 19_000, to: 39_000 }] })
+const bft = testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 1 })
+const stands = (until: number): RecordChange => grows({ gapAfter: pausing(20_000, until * 1_000), end: 70_000 })
+const halted = all(stands(41), bft, paused(names))
+
+test.each<[string, RouteRecord, RegExp]>([
+  [
+    'arrives',
+    route({ 25: unpaid, 43: transfer() }),
+    /^passed: zone and hub are healthy.*; 2 transfers from hub to zone arrived once$/,
+  ],
+  ['is refunded', route({ 25: transfer({ arrived: [], refunded: ['5'] }) }), /^passed: .* and 1 was refunded$/],
+  [
+    'is skipped',
+    route({ 25: unpaid }),
+    /^failed: transfer 7 of 5 from hub to zone had neither arrived nor been refunded/,
+  ],
+  ['still has time', route({ 25: unpaid }, undefined, 50), /^inconclusive: .* had neither arrived/],
+  ['is never acknowledged', route({ 25: transfer({ isPending: true }) }), /^failed: .* was still pending on hub/],
+  [
+    'is acknowledged without a credit',
+    route({ 25: { ...unpaid, isPending: false } }),
+    /^failed: .* neither credited nor refunded$/,
+  ],
+  ['is credited twice', route({ 25: transfer({ arrived: ['5', '5'] }) }), /^failed: .* was credited 2 times$/],
+  ['is refunded twice', route({ 25: { ...unpaid, refunded: ['5', '5'] } }), /^failed: .* was refunded 2 times$/],
+  ['is credited and refunded', route({ 25: transfer({ refunded: ['5'] }) }), /^failed: .* both credited and refunded$/],
+  ['arrives with another amount', route({ 25: transfer({ arrived: ['4'] }) }), /^failed: .* was credited with 4$/],
+  [
+    'is credited from a dead block',
+    route({ 25: transfer(), 42: dropped }),
+    /^failed: transfer 7 .* no longer exists: hub had dropped it/,
+  ],
+  ['was never sent', route({ 25: dropped }), /^failed: .* does not exist on hub$/],
+  ['is taken back with its block', route({ 25: transfer(), 42: dropped, 48: { ...dropped, arrived: [] } }), /^passed/],
+  ['looks wrong in only the last reading', route({ 25: transfer(), 59: dropped }), /^inconclusive/],
+  [
+    'was the last to be sent, before the heal',
+    { ...route({ 25: transfer() }), sends: [{ at: 45_000, failure: 'no funds' }] },
+    /^inconclusive: .* no funds$/,
+  ],
+  [
+    'cannot be read after the heal',
+    route({}, second => (second > 40 ? { transfers: [], failure: 'refused' } : {})),
+    /^inconclusive: .* cannot be read: refused$/,
+  ],
+  [
+    'could not be sent during the faults',
+    { ...route({}), sends: [{ at: 24_000, failure: 'it hung' }, { at: 45_000 }] },
+    /^inconclusive: .* during the faults: it hung$/,
+  ],
+  ['leaves equal totals', route({}, totals('5', '5')), /^passed/],
+  ['leaves too many vouchers', route({}, totals('5', '6')), /^failed: hub holds 5 in escrow, but zone has issued 6$/],
+  [
+    'is behind a client that expired for no reason',
+    route({ 25: unpaid }, expired),
+    /^failed: the light client client-0 on zone expired/,
+  ],
+])('a transfer that %s', (_, own, expected) => expect(outcomeOf(twoChains([own]))).toMatch(expected))
+
+describe('a light client that a halt let expire', () => {
+  const findingWith = (locked: string) => {
+    const own = route({ 25: unpaid }, () => ({ ...expired(), ...totals(locked, '5')() }))
+    return judge(twoChains([own], halted)).findings.find(({ id }) => id === 'bridge-way')!
+  }
+  test('is named with the halt and its packets, and fails nothing', () =>
+    expect(findingWith('10')).toMatchObject({
+      passed: true,
+      value: expect.stringMatching(
+        /client-0 on zone expired because hub stood still for 2\d.* \(fault cut\); 1 packet from hub cannot be relayed \(7\)/,
+      ),
+    }))
+  test('does not excuse an escrow that lacks those packets', () => expect(findingWith('5').passed).toBe(false))
+})
+
+describe('a chain that stands still during a fault on another one', () => {
+  const elsewhere = all(
+    faultOn({ kind: 'elsewhere', does: { kind: 'pause' } }, []),
+    lastWindow({ targets: [], sides: [] }),
+  )
+  const depends = testnet({ uses: [{ testnet: 'hub', name: 'a' }] })
+  const relays = testnet({ uses: [{ testnet: 'hub', name: 'a', by: 'relayer' }] })
+  test.each<[string, boolean, RecordChange, RecordChange]>([
+    ['may if it depends on that one, which stands still too', true, halted, all(stands(42), depends)],
+    ['may not if only its relayer uses that one', false, halted, all(stands(42), relays)],
+    [
+      'may not if the fault spares the node that it uses',
+      false,
+      all(grows({ end: 70_000 }), bft, paused(['d'])),
+      all(stands(42), depends),
+    ],
+    ['must recover after that one', false, halted, all(stands(99), depends)],
+  ])('%s', (_, passed, onHub, onZone) => {
+    const { findings } = judge(twoChains([], onHub, all(onZone, bft, elsewhere)))
+    expect(findings.find(({ id }) => id === 'halt')).toMatchObject({
+      passed,
+      value: expect.stringContaining('on zone'),
+    })
+  })
+})
+
+test('a failure of any chain fails the run, and the stored record and the report name that chain', () => {
+  const record = parseRunRecord(runJson(twoChains([route({})], ends(['b'], times.merged))))
+  const verdict = judge(record)
+  expect(outcomeOf(record)).toMatch(/^failed: on hub, b crashed/)
+  expect(verdict.findings.filter(({ id }) => id === 'crash')).toMatchObject([{ nodes: ['hub/b'] }])
+  expect(verdictHtml(record, verdict)).toContain('Heads by node of hub')
+})
+
+test('the verdict has the weakest fidelity of the chains, and a program that all run is one build', () => {
+  const images = [{ image: '/bin/simd', digest: 'sha256:1', users: ['a'] }]
+  const ran =
+    (injector: 'kernel' | 'userspace'): RecordChange =>
+    record =>
+      Object.assign(record, { injector, images })
+  expect(judge(twoChains([], ran('userspace'), ran('kernel')))).toMatchObject({
+    fidelity: 'userspace',
+    images: [{ users: ['hub/a', 'zone/a'] }],
+  })
+})
+
+test('a pass without a bridge says that no transfer was checked', () =>
+  expect(outcomeOf(twoChains([]))).toMatch(/^passed: .* no transfer between them was checked/))
+
+test('a transfer may vanish unpaid only from a chain that may have dropped its block', () => {
+  const own = route({ 25: unpaid, 42: { ...dropped, arrived: [] } })
+  const holdsOn = (onHub: RecordChange) => judge(twoChains([own], onHub)).findings[0]!.passed
+  expect([holdsOn(all()), holdsOn(halted)]).toEqual([true, false])
+})

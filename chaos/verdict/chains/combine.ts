@@ -1,0 +1,115 @@
+// Makes one verdict of those on several chains and of the findings on their bridges.
+
+import { mergeRanImages } from '../../../api/ran-images.ts'
+import { type Finding, MAX_EVIDENCE, MAX_PROCESS_LINES, type Verdict, worst } from '../../../api/verdict.ts'
+import { firstLines } from '../../history/wording.ts'
+import { acceptedClause } from '../gaps.ts'
+import { knownClause } from '../known-bugs.ts'
+
+/**
+ * Returns the verdict of the whole run. `chains`: each after those on which it depends, so that a cause comes before its consequence.
+ * The nodes of all testnets but `first` are called `TESTNET/NODE`, as in the logs.
+ */
+export function combineVerdicts(first: string, chains: readonly Verdict[], bridges: readonly Finding[]): Verdict {
+  const all = chains.map(verdict => withTestnetNamed(verdict, verdict.testnet !== first))
+  const gather = <Item>(of: (verdict: Verdict) => readonly Item[] | undefined): Item[] =>
+    all.flatMap(it => of(it) ?? [])
+  const [gaps, known, processes] = [gather(it => it.gaps), gather(it => it.known), gather(it => it.processes)]
+  const images = mergeRanImages(gather(it => it.images).map(it => ({ ...it, users: [...it.users] })))
+  const assertions = gather(it => it.assertions)
+  const outcomes = [...all, ...bridges.map(outcomeOf)]
+  const result = worst(...outcomes.map(outcome => outcome.result))
+  // Any other doubt may explain a gap.
+  const [lead] = outcomes
+    .filter(outcome => outcome.result === result)
+    .sort((a, b) => Number(a.cause?.kind === 'untested') - Number(b.cause?.kind === 'untested'))
+  const names = chains.map(({ testnet }) => testnet)
+  const transfers =
+    bridges.map(({ value }) => value).join('; ') ||
+    'no transfer between them was checked, because the file has no `bridges`'
+  const caveats = knownClause(known.map(({ symptom }) => symptom)) + acceptedClause(gaps)
+  const { cause: _, ...own } = all.find(({ testnet }) => testnet === first)!
+  return {
+    ...own,
+    testnet: names.join(', '),
+    ...(chains.some(({ fidelity }) => fidelity === 'userspace') && { fidelity: 'userspace' }),
+    result,
+    reason:
+      result === 'passed'
+        ? `${new Intl.ListFormat('en-GB').format(names)} are healthy${caveats}; ${transfers}`
+        : lead!.reason,
+    ...(lead!.cause && { cause: lead!.cause }),
+    targets: gather(it => it.targets),
+    findings: [
+      ...bridges,
+      ...Map.groupBy(
+        gather(it => it.findings),
+        ({ id }) => id,
+      )
+        .values()
+        .map(worstFinding),
+    ],
+    remarks: gather(it => it.remarks),
+    ...(gaps.length > 0 && { gaps }),
+    ...(known.length > 0 && { known }),
+    ...(images.length > 0 && { images }),
+    ...(assertions.length > 0 && { assertions }),
+    ...(processes.length > 0 && { processes: firstLines(processes, MAX_PROCESS_LINES) }),
+  }
+}
+
+const outcomeOf = ({ id, passed, value, cause }: Finding): Pick<Verdict, 'result' | 'reason' | 'cause'> => ({
+  result: passed ? 'passed' : passed === null ? 'inconclusive' : 'failed',
+  reason: value,
+  cause: cause && { finding: id, kind: cause },
+})
+
+function withTestnetNamed(verdict: Verdict, isOther: boolean): Verdict {
+  const { testnet, reason, findings, targets, remarks, gaps, known, processes, images } = verdict
+  const on = (text: string): string => `on ${testnet}, ${text}`
+  const qualified = (nodes: readonly string[]): string[] => nodes.map(node => `${testnet}/${node}`)
+  const asInLogs = (nodes: readonly string[]) => (isOther ? qualified(nodes) : nodes)
+  // An abort, or the lack of a steady state, ends the run on all testnets.
+  const said = (text: string, cause: Finding['cause']) =>
+    cause === 'aborted' || cause === 'no-steady-state' ? text : on(text)
+  return {
+    ...verdict,
+    reason: said(reason, verdict.cause?.kind),
+    findings: findings.map(it => ({
+      ...it,
+      value: said(it.value, it.cause),
+      ...(it.nodes && { nodes: asInLogs(it.nodes) }),
+    })),
+    targets: targets.map(it => ({
+      ...it,
+      nodes: it.nodes[0] ? qualified(it.nodes) : [testnet],
+      sides: it.sides.map(qualified),
+    })),
+    remarks: remarks.map(it => ({ ...it, text: on(it.text) })),
+    gaps: gaps?.map(it => ({ ...it, reason: on(it.reason) })),
+    known: known?.map(it => ({ ...it, nodes: asInLogs(it.nodes) })),
+    images: images?.map(it => ({ ...it, users: qualified(it.users) })),
+    processes: processes?.map(line => `${testnet}: ${line}`),
+  }
+}
+
+/** Returns one finding for the same check on several chains. The others become its evidence, or add to its pass. */
+function worstFinding(findings: readonly Finding[]): Finding {
+  const [lead, ...rest] = [false, null, true].flatMap(holds => findings.filter(({ passed }) => passed === holds))
+  const { passed, checked, evidence } = lead!
+  if (!passed) {
+    const others = rest.flatMap(other => (other.passed || other.value === lead!.value ? [] : other.value))
+    return { ...lead!, evidence: firstLines([...others, ...evidence], MAX_EVIDENCE) }
+  }
+  const count = findings.reduce(
+    (sum, it) => sum + (it.checked?.unit === checked?.unit ? (it.checked?.count ?? 0) : 0),
+    0,
+  )
+  return {
+    ...lead!,
+    // The longer title is the one with a reservation, such as "No halt while healthy".
+    title: findings.map(({ title }) => title).sort((a, b) => b.length - a.length)[0]!,
+    value: findings.map(({ value }) => value).join('; '),
+    ...(checked && { checked: { ...checked, count } }),
+  }
+}

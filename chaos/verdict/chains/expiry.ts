@@ -1,0 +1,93 @@
+// A light client expires when it gets no header for its trusting period. That is by design if a fault left the relayer no chance.
+
+import type { BridgeState } from '../../../api/bridge.ts'
+import { span } from '../../../foundation/format.ts'
+import { testnetLinkOf } from '../../faults/link.ts'
+import { EXPIRY_SHARE } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { partsInside, totalMs, unionOf } from '../../history/spans.ts'
+import type { RouteRecord } from '../../journal/record.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
+import { highestHead } from '../../model/convergence.ts'
+import { servicesOf } from '../../model/select.ts'
+import { keepsNodesDown } from '../../model/traits.ts'
+import { type Answer, fails, passes, unlessExcused } from '../answer.ts'
+
+type Ends = Pick<RouteRecord, 'from' | 'to'>
+type Obstacle = TimeSpan & { readonly text: string }
+
+/** Returns `TESTNET/NAME` of each service that uses both chains and of all that it uses, and of what one chain uses of the other. */
+export function connectorsOf({ from, to }: Ends, all: readonly RunHistory[]): Set<string> {
+  const names = all.flatMap(({ record: { testnet } }) =>
+    [...Map.groupBy(testnet.uses ?? [], ({ by }) => by)].flatMap(([by, uses]) => {
+      if (!new Set([testnet.name, ...uses.map(use => use.testnet)]).isSupersetOf(new Set([from, to]))) return []
+      const own = servicesOf(testnet.nodes).flatMap(service => (service.name === by ? [by, ...service.uses] : []))
+      return [...own.map(name => `${testnet.name}/${name}`), ...uses.map(use => `${use.testnet}/${use.name}`)]
+    }),
+  )
+  return new Set(names)
+}
+
+/** Returns a pass that names the halt or the fault through which the client expired, and a failure if there was none. */
+export function explainExpiry(
+  client: NonNullable<BridgeState['expired']>[number],
+  route: Ends,
+  all: readonly RunHistory[],
+): Answer {
+  const ends = all.filter(({ record }) => [route.from, route.to].includes(record.testnet.name))
+  const connectors = connectorsOf(route, all)
+  const faults = all.flatMap(({ windows, record: { testnet } }) =>
+    windows
+      .filter(({ record, compiled }) => {
+        const [link, { traits, outage }] = [testnetLinkOf(compiled), compiled]
+        if (link)
+          return (
+            !link.delayMs &&
+            (testnet.uses ?? []).some(use => use.testnet === link.to && connectors.has(`${testnet.name}/${use.by}`))
+          )
+        const isBlocking =
+          outage === 'throughout' ||
+          keepsNodesDown(traits) ||
+          traits.splitsNetwork ||
+          traits.impairs === 'work' ||
+          traits.link?.loss
+        return isBlocking && record.targets.some(name => connectors.has(`${testnet.name}/${name}`))
+      })
+      .map(
+        ({ from, gone: to, record }): Obstacle => ({
+          from,
+          to,
+          text: `the fault ${record.fault} hindered its relayer`,
+        }),
+      ),
+  )
+  const isEnough = (times: readonly TimeSpan[]): boolean =>
+    totalMs(unionOf(partsInside(times, client))) >= EXPIRY_SHARE * (client.to - client.from)
+  const cause =
+    ends.flatMap(standstills).find(halt => isEnough([halt])) ??
+    (isEnough(faults) ? partsInside(faults, client)[0] : undefined)
+  const text = `the light client ${client.id} on ${client.testnet} expired`
+  if (cause) return passes(`${text} because ${cause.text}`)
+  const failure = fails('promise', {
+    text: `${text}: its relayer sent it no header for ${span(client.to - client.from)}, although no halt or fault was long enough to explain that`,
+    at: client.to,
+    arose: client,
+  })
+  return ends.reduce((answer, history) => unlessExcused(history, answer), failure)
+}
+
+/** Returns the times from one new height of a chain to the next. */
+function standstills({ rounds, windows, record }: RunHistory): Obstacle[] {
+  const steps: { readonly at: number; readonly height: number }[] = []
+  for (const round of rounds)
+    if (highestHead(round) > (steps.at(-1)?.height ?? 0)) steps.push({ at: round.at, height: highestHead(round) })
+  return steps.slice(1).map(({ at: to }, before) => {
+    const from = steps[before]!.at
+    const fault = partsInside(windows, { from, to }).find(({ compiled }) => !compiled.fault.elsewhere)?.record.fault
+    return {
+      from,
+      to,
+      text: `${record.testnet.name} stood still for ${span(to - from)}${fault ? ` (fault ${fault})` : ''}`,
+    }
+  })
+}

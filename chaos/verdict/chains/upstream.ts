@@ -1,0 +1,89 @@
+// What a chain is allowed because it depends on others. It owes work while the nodes that it uses do.
+
+import { dependencyOrder } from '../../../foundation/dependency-order.ts'
+import { historyOf } from '../../faults/history-of.ts'
+import { testnetLinkOf } from '../../faults/link.ts'
+import { healOf } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { heightAt } from '../../history/rounds.ts'
+import { partsInside, partsOutside, unionOf } from '../../history/spans.ts'
+import type { RunRecord } from '../../journal/record.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
+import { servicesOf } from '../../model/select.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import { coresOf } from '../liveness/halt.ts'
+
+/** Returns the used nodes and services by the testnets on which the chain depends. */
+const dependenciesOf = ({ uses = [] }: TestnetFacts) =>
+  Map.groupBy(
+    uses.filter(({ by }) => !by),
+    ({ testnet }) => testnet,
+  )
+
+/** Returns the chains so that each comes after those on which it depends. */
+export function upstreamFirst<Chain extends Pick<RunRecord, 'testnet'>>(chains: readonly Chain[]): Chain[] {
+  const { order } = dependencyOrder(
+    new Map(chains.map(({ testnet }) => [testnet.name, [...dependenciesOf(testnet).keys()]])),
+  )
+  return order.map(name => chains.find(({ testnet }) => testnet.name === name)!)
+}
+
+/** Returns the history of each testnet of a run in that order. It derives `upstream` anew, because the runner's lags behind. */
+export function chainHistories(first: RunRecord): Map<string, RunHistory> {
+  const chains = new Map<string, RunHistory>()
+  for (const record of upstreamFirst([first, ...(first.others ?? [])])) {
+    const history = historyOf(record)
+    const upstream = upstreamOf(history, chains)
+    chains.set(
+      record.testnet.name,
+      upstream ? historyOf({ ...record, upstream }, undefined, history.observations) : history,
+    )
+  }
+  return chains
+}
+
+/** Returns `upstream` for the record of a chain; undefined if it depends on none. `others` has the histories of those. */
+export function upstreamOf(own: RunHistory, others: ReadonlyMap<string, RunHistory>): RunRecord['upstream'] {
+  const dependencies = [...dependenciesOf(own.record.testnet)].filter(([testnet]) => others.has(testnet))
+  if (dependencies.length === 0) return undefined
+  const run = { from: own.injecting, to: own.lastRoundAt }
+  const used = dependencies.map(([testnet, uses]) => {
+    const history = others.get(testnet)!
+    const names = uses.map(({ name }) => name)
+    // A service, such as a load balancer, shows the chain of its nodes.
+    const behind = servicesOf(history.nodes).flatMap(service => (names.includes(service.name) ? service.uses : []))
+    return { testnet, history, names: [...names, ...behind] }
+  })
+  const waits = used.flatMap(({ testnet, history, names }) => [
+    ...timesOf(own, ({ fault }) => testnetLinkOf(own.compiled.get(fault))?.to === testnet),
+    ...unservedTimes(history, names),
+  ])
+  const hasReorged = used.some(({ history: { events, rounds, faults }, names }) =>
+    events('reorg').some(
+      ({ node, event }) =>
+        faults &&
+        names.includes(node) &&
+        event.at >= faults.from &&
+        event.ancestor.height < heightAt(rounds, faults.from),
+    ),
+  )
+  return { waits: unionOf(partsInside(waits, run)), hasReorged }
+}
+
+const timesOf = ({ record }: RunHistory, isMeant: (window: RunRecord['windows'][number]) => boolean): TimeSpan[] =>
+  record.windows.filter(isMeant).map(({ plannedStart: from, endedAt }) => ({ from, to: endedAt ?? Infinity }))
+
+/** Returns when a chain owed no blocks at these of its nodes, or a fault hit these of its services. */
+function unservedTimes(history: RunHistory, used: readonly string[]): TimeSpan[] {
+  const { faults, injecting: from, lastRoundAt: to, names, record } = history
+  // A fault is among `faults` only when it has ended.
+  if (!faults) return timesOf(history, () => true)
+  const nodes = new Set(used).intersection(new Set(names))
+  const served = coresOf(history).filter(({ healthy }) => nodes.isSubsetOf(healthy))
+  const isHealed = healOf(history) !== undefined || record.experiment.expect === 'apart'
+  return [
+    ...partsOutside(served, { from, to }).map(wait => (wait.to === to ? { ...wait, to: Infinity } : wait)),
+    ...timesOf(history, ({ targets }) => targets.some(name => used.includes(name) && !nodes.has(name))),
+    ...(isHealed ? [] : [{ from: faults.from, to: Infinity }]),
+  ]
+}

@@ -1,0 +1,105 @@
+// A bridge as its file describes it: a command sends, and requests or commands list what each chain has.
+
+import { z } from 'zod'
+import {
+  type BridgeRoute,
+  type BridgeSettings,
+  type bridgeQueries,
+  type ChainVariables,
+  MAX_TRANSFER_TEXT,
+  MAX_TRANSFERS,
+  type Transfer,
+} from '../../api/bridge.ts'
+import { fillFirst, placeholdersIn } from '../../api/placeholders.ts'
+import { isVariableName } from '../../api/service.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import { shownJson } from '../observer/json-request.ts'
+import { requestErrorText, requestValue } from './user-requests.ts'
+
+/** Runs a command with these variables, and resolves with what it has printed. Rejects unless it succeeds. */
+export type BridgeCommands = (
+  command: readonly string[],
+  variables: ChainVariables,
+  signal: AbortSignal,
+) => Promise<string>
+
+type Field = (typeof bridgeQueries)[number]
+
+const amount = z
+  .union([z.int().min(0), z.string().regex(/^(\d{1,100}|0x[\da-f]{1,64})$/i)])
+  .transform(it => String(BigInt(it)))
+const id = z.union([z.int(), z.string().min(1).max(MAX_TRANSFER_TEXT)]).transform(String)
+/** JSONata gives nothing for an empty list, and the item for a list of one. */
+const list = z.preprocess(
+  value => [value ?? []].flat(),
+  z.array(z.object({ id, amount: amount.default('') })).max(MAX_TRANSFERS),
+)
+const LIST = `a list of at most ${MAX_TRANSFERS} objects with an \`id\`, and optionally a whole \`amount\``
+
+/** Returns the one direction of the bridge. */
+export function describedRoute(
+  bridge: BridgeSettings & Pick<BridgeRoute, 'from' | 'to'>,
+  run: BridgeCommands,
+): BridgeRoute {
+  function filled<Fields>(field: string, fields: Fields, variables: ChainVariables): Fields {
+    const unknown = placeholdersIn(fields).find(name => isVariableName(name) && !(name in variables))
+    if (!unknown) return fillFirst(fields, variables)
+    throw new Error(
+      `\`${field}\` contains {${unknown}}, which \`trellis env ${variables.TRELLIS_TESTNET}\` does not have`,
+    )
+  }
+  async function ask(field: Field, variables: ChainVariables, signal: AbortSignal): Promise<unknown> {
+    const { command, ...request } = filled(field, bridge[field]!, variables)
+    if (command) {
+      const output = (await run(command, variables, signal)).trim()
+      // As JSON, a large amount would lose its last digits.
+      return /^\d+$/.test(output) ? output : (tryParseJson(output || '[]') ?? output)
+    }
+    const url = variables.TRELLIS_RPC_URL
+    if (!url) throw new Error(`\`${field}\` is a request, and ${variables.TRELLIS_TESTNET} has no endpoint \`rpc\``)
+    return await requestValue({ url }, field, request).catch(error =>
+      Promise.reject(new Error(requestErrorText(error))),
+    )
+  }
+  return {
+    from: bridge.from,
+    to: bridge.to,
+    hasTotals: bridge.locked !== undefined,
+    async send({ amount }, { source, signal }) {
+      const variables = { ...source, TRELLIS_AMOUNT: String(amount) }
+      await run(filled('send', bridge.send!.command, variables), variables, signal)
+    },
+    async read({ source, destination, signal }) {
+      async function answerOf<Value>(
+        field: Field,
+        schema: z.ZodType<Value>,
+        variables: ChainVariables,
+      ): Promise<Value> {
+        const answer = bridge[field] && (await ask(field, variables, signal))
+        const parsed = schema.safeParse(answer)
+        if (parsed.success) return parsed.data
+        throw new Error(
+          `\`${field}\` must give ${(schema as unknown) === list ? LIST : 'a whole number'}, but gave ${shownJson(answer)}`,
+        )
+      }
+      // Payments first, so that each has its transfer.
+      const payments = {
+        arrived: await answerOf('arrived', list, destination),
+        refunded: await answerOf('refunded', list, source),
+      }
+      const transfers = new Map<string, Transfer>()
+      for (const { id, amount } of await answerOf('sent', list, source)) {
+        if (transfers.has(id)) throw new Error(`\`sent\` lists the id ${id} twice; give each transfer its own`)
+        transfers.set(id, { id, sent: amount, arrived: [], refunded: [] })
+      }
+      for (const field of ['arrived', 'refunded'] as const)
+        for (const { id, amount } of payments[field])
+          transfers.getOrInsert(id, { id, arrived: [], refunded: [] })[field].push(amount)
+      const totals = bridge.locked && {
+        issued: await answerOf('issued', amount, destination),
+        locked: await answerOf('locked', amount, source),
+      }
+      return { transfers: [...transfers.values()], ...(totals && { totals }) }
+    },
+  }
+}

@@ -1,0 +1,88 @@
+// One chain as the IBC bridges of a run use it. They share its account, and the packets that were read from its blocks.
+
+import { MsgTransfer } from 'cosmjs-types/ibc/applications/transfer/v1/tx'
+import pLimit from 'p-limit'
+import { type ChainVariables, MAX_BRIDGES, MAX_TRANSFERS } from '../../../api/bridge.ts'
+import { askCometbft } from '../../cometbft/rpc.ts'
+import { feeAtPrice, requiredFee, withFeeAdvice } from '../fee.ts'
+import { type CosmosAccount, transferSigner } from '../transfer.ts'
+import { type PacketStep, packetSteps } from './events.ts'
+import { IbcState, TRANSFER_PORT } from './queries.ts'
+
+/** A packet has two steps on its source and one on its destination. */
+const MAX_STEPS = 3 * MAX_TRANSFERS * MAX_BRIDGES
+/** A node may correct the sequence, and then the fee. */
+const MAX_ATTEMPTS = 3
+
+/** Returns the account that sends and receives the transfers of a run: the last of those for applications. @throws Error without it */
+export function transferAccount(variables: ChainVariables): CosmosAccount {
+  const {
+    TRELLIS_ACCOUNT_9_COSMOS_ADDRESS: address = variables.TRELLIS_ACCOUNT_9_ADDRESS,
+    TRELLIS_ACCOUNT_9_PRIVATE_KEY: privateKey,
+  } = variables
+  if (address && privateKey && variables.TRELLIS_CHAIN_DENOM) return { address, privateKey }
+  throw new Error(`\`ibc\` needs \`protocol: cosmos\`, which ${variables.TRELLIS_TESTNET} does not have`)
+}
+
+export class IbcChain {
+  readonly #steps: PacketStep[] = []
+  readonly #reading = pLimit(1)
+  readonly #sending = pLimit(1)
+  #readHeight: number | undefined
+  #next: Awaited<ReturnType<IbcState['account']>> | undefined
+  #fee: ReturnType<typeof feeAtPrice>
+
+  /** Returns the newest state, and the steps in all blocks from the first call until that state. An index may lack some, so it reads blocks. */
+  read(variables: ChainVariables, signal: AbortSignal): Promise<{ state: IbcState; steps: readonly PacketStep[] }> {
+    const node = { url: variables.TRELLIS_RPC_URL! }
+    return this.#reading(async () => {
+      const { last_block_height: executed } = (await askCometbft(node, 'abci_info')).response
+      if (!executed) throw new Error(`${variables.TRELLIS_TESTNET} has no block yet`)
+      for (this.#readHeight ??= executed; this.#readHeight < executed; this.#readHeight++) {
+        signal.throwIfAborted()
+        if (this.#steps.length > MAX_STEPS) throw new Error(`the chain has more than ${MAX_STEPS} events of packets`)
+        const { txs_results: results } = await askCometbft(node, 'block_results', {
+          height: String(this.#readHeight + 1),
+        })
+        this.#steps.push(...(results ?? []).flatMap(({ code, events }) => (code === 0 ? packetSteps(events) : [])))
+      }
+      return { state: new IbcState(variables, this.#readHeight), steps: [...this.#steps] }
+    })
+  }
+
+  /** Resolves when the node has taken a transfer of the staking denomination into its mempool. */
+  send(
+    variables: ChainVariables,
+    order: { channel: string; receiver: string; amount: number; timeoutMs: number },
+  ): Promise<void> {
+    const { TRELLIS_RPC_URL: url = '', TRELLIS_CHAIN_ID: chainId = '', TRELLIS_CHAIN_DENOM: denom = '' } = variables
+    return this.#sending(async () => {
+      const account = transferAccount(variables)
+      const sign = (await transferSigner(account))!
+      const transfer = MsgTransfer.fromPartial({
+        ...{
+          sourcePort: TRANSFER_PORT,
+          sourceChannel: order.channel,
+          sender: account.address,
+          receiver: order.receiver,
+        },
+        token: { denom, amount: String(order.amount) },
+        timeoutTimestamp: BigInt(Math.round(Date.now() + order.timeoutMs)) * 1_000_000n,
+      })
+      const message = { typeUrl: MsgTransfer.typeUrl, value: MsgTransfer.encode(transfer).finish() }
+      this.#next ??= await new IbcState(variables).account(account.address)
+      this.#fee ??= feeAtPrice(variables.TRELLIS_CHAIN_GAS_PRICE ?? '')
+      for (let attempt = 1; ; attempt++) {
+        const fee = this.#fee?.amount === '0' ? undefined : this.#fee
+        const tx = (await sign({ chainId, ...this.#next, message, fee, memo: '' })).toBase64()
+        const { code, log } = await askCometbft({ url }, 'broadcast_tx_sync', { tx })
+        if (code === 0) return void this.#next.sequence++
+        // Only the node knows what its mempool has kept.
+        const [, expected] = /sequence mismatch, expected (\d+)/.exec(log) ?? []
+        if (expected) this.#next.sequence = BigInt(expected)
+        this.#fee = requiredFee(log, [denom]) ?? this.#fee
+        if (attempt === MAX_ATTEMPTS) throw new Error(withFeeAdvice(log))
+      }
+    })
+  }
+}

@@ -1,0 +1,89 @@
+// The queries about IBC and balances that a bridge needs, through CometBFT's RPC.
+
+import { QueryClientImpl as Accounts } from 'cosmjs-types/cosmos/auth/v1beta1/query'
+import { QueryClientImpl as Bank } from 'cosmjs-types/cosmos/bank/v1beta1/query'
+import { PageRequest } from 'cosmjs-types/cosmos/base/query/v1beta1/pagination'
+import { QueryClientImpl as Tokens } from 'cosmjs-types/ibc/applications/transfer/v1/query'
+import { State } from 'cosmjs-types/ibc/core/channel/v1/channel'
+import { QueryClientImpl as Channels } from 'cosmjs-types/ibc/core/channel/v1/query'
+import { QueryClientImpl as LightClients } from 'cosmjs-types/ibc/core/client/v1/query'
+import { ClientState, ConsensusState } from 'cosmjs-types/ibc/lightclients/tendermint/v1/tendermint'
+import { type BridgeState, type ChainVariables, MAX_TRANSFERS } from '../../../api/bridge.ts'
+import { askCometbft } from '../../cometbft/rpc.ts'
+
+export const TRANSFER_PORT = 'transfer'
+
+const pagination = PageRequest.fromPartial({ limit: BigInt(MAX_TRANSFERS) })
+const end = (channelId: string) => ({ portId: TRANSFER_PORT, channelId })
+const toMs = ({ seconds, nanos }: { seconds: bigint; nanos: number }): number =>
+  Number(seconds) * 1_000 + Math.round(nanos / 1e6)
+
+/** The state of a chain after one block, or with the height 0 after its last. All calls reject with the node's reason. */
+export class IbcState {
+  readonly #testnet: string
+  readonly #rpc: ConstructorParameters<typeof Bank>[0]
+
+  constructor({ TRELLIS_RPC_URL: url = '', TRELLIS_TESTNET: testnet = '' }: ChainVariables, height = 0) {
+    this.#testnet = testnet
+    this.#rpc = {
+      async request(service, method, data) {
+        const query = { path: `/${service}/${method}`, data: data.toHex(), height: String(height) }
+        const { code, log, value } = (await askCometbft({ url }, 'abci_query', query)).response
+        if (code !== 0) throw new Error(`${testnet} refuses the query ${query.path}: ${log}`)
+        return value ?? new Uint8Array()
+      },
+    }
+  }
+
+  /** Returns both ends of the first open channel for transfers to the chain with this id, this chain's first. */
+  async findChannel(chainId: string, wanted: string | undefined): Promise<readonly [string, string]> {
+    const { channels } = await new Channels(this.#rpc).Channels({ pagination })
+    for (const { state, portId, channelId, counterparty } of channels) {
+      const isCandidate = state === State.STATE_OPEN && portId === TRANSFER_PORT && (wanted ?? channelId) === channelId
+      if (isCandidate && (await this.#lightClient(channelId)).chainId === chainId)
+        return [channelId, counterparty.channelId]
+    }
+    throw new Error(
+      `${this.#testnet} has no open ${wanted ?? 'channel'} to ${chainId}; let the \`prepare\` of a relayer open one`,
+    )
+  }
+
+  /** Returns the sequences of the packets for which this chain still awaits an acknowledgement or a timeout. */
+  async pendingPackets(channel: string): Promise<Set<string>> {
+    const { commitments } = await new Channels(this.#rpc).PacketCommitments({ ...end(channel), pagination })
+    return new Set(commitments.map(({ sequence }) => String(sequence)))
+  }
+
+  async escrow(channel: string, denom: string): Promise<string> {
+    const { escrowAddress: address } = await new Tokens(this.#rpc).EscrowAddress(end(channel))
+    return (await new Bank(this.#rpc).Balance({ address, denom })).balance?.amount || '0'
+  }
+
+  async supply(denom: string): Promise<string> {
+    return (await new Bank(this.#rpc).SupplyOf({ denom })).amount.amount || '0'
+  }
+
+  async account(address: string) {
+    const { accountNumber, sequence } = (await new Accounts(this.#rpc).AccountInfo({ address })).info!
+    return { accountNumber, sequence }
+  }
+
+  /** Returns the light client behind the channel, if it has expired. */
+  async expiredClients(channel: string): Promise<NonNullable<BridgeState['expired']>> {
+    const [{ clientId, trustingPeriod, latestHeight }, clients] = [
+      await this.#lightClient(channel),
+      new LightClients(this.#rpc),
+    ]
+    if ((await clients.ClientStatus({ clientId })).status !== 'Expired') return []
+    const { consensusState } = await clients.ConsensusState({ clientId, ...latestHeight, latestHeight: false })
+    const from = toMs(ConsensusState.decode(consensusState!.value).timestamp)
+    return [{ id: clientId, testnet: this.#testnet, from, to: from + toMs(trustingPeriod) }]
+  }
+
+  async #lightClient(channel: string) {
+    const { clientId, clientState } = (await new Channels(this.#rpc).ChannelClientState(end(channel)))
+      .identifiedClientState!
+    const isTendermint = clientState?.typeUrl === ClientState.typeUrl
+    return { clientId, ...(isTendermint ? ClientState.decode(clientState.value) : ClientState.fromPartial({})) }
+  }
+}

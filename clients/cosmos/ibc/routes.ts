@@ -1,0 +1,92 @@
+// Both directions of an IBC channel as routes. All is read from the chains, because a relayer may not know what it has skipped.
+
+import { hash } from 'node:crypto'
+import type { BridgeRoute, BridgeSettings, RouteEnds, Transfer } from '../../../api/bridge.ts'
+import { IbcChain, transferAccount } from './chain.ts'
+import type { PacketStep } from './events.ts'
+import { IbcState, TRANSFER_PORT } from './queries.ts'
+
+/** A relayer needs about four blocks, so some of the short timeouts are met, some are missed, and some are a race. */
+const URGENT_BLOCKS = { least: 2, choices: 8 }
+/** No run takes so long, so a packet that the relayer has skipped stays pending. */
+const USUAL_TIMEOUT_MS = 48 * 3_600_000
+
+/** Returns the function that opens the two routes of a bridge. All bridges of a run must use the same one. */
+export function ibcRouteOpener() {
+  const chains = new Map<string, IbcChain>()
+  const chainOf = (testnet: string): IbcChain => chains.getOrInsertComputed(testnet, () => new IbcChain())
+  return (bridge: BridgeSettings & Pick<BridgeRoute, 'from' | 'to'>): BridgeRoute[] => {
+    let found: readonly [string, string] | undefined
+    const route = (from: string, to: string): BridgeRoute => {
+      /** Returns the end of the channel on the source, and that on the destination. */
+      async function channelsOf({ source, destination }: RouteEnds): Promise<readonly [string, string]> {
+        const [first, second] = from === bridge.from ? [source, destination] : [destination, source]
+        found ??= await new IbcState(first).findChannel(second.TRELLIS_CHAIN_ID!, bridge.ibc!.channel)
+        return from === bridge.from ? found : [found[1], found[0]]
+      }
+      return {
+        ...{ from, to, hasTotals: true },
+        async send({ amount, isUrgent }, ends) {
+          const [channel] = await channelsOf(ends)
+          const timeoutMs = isUrgent
+            ? (URGENT_BLOCKS.least + (amount % URGENT_BLOCKS.choices)) * ends.blockIntervalMs
+            : USUAL_TIMEOUT_MS
+          await chainOf(from).send(ends.source, {
+            channel,
+            amount,
+            timeoutMs,
+            receiver: transferAccount(ends.destination).address,
+          })
+        },
+        async read(ends) {
+          const [sender, receiver] = [transferAccount(ends.source).address, transferAccount(ends.destination).address]
+          const [near, far] = await channelsOf(ends)
+          const denom = ends.source.TRELLIS_CHAIN_DENOM!
+          // ICS-20 names a voucher by the hash of its path.
+          const voucher = `ibc/${hash('sha256', `${TRANSFER_PORT}/${far}/${denom}`).toUpperCase()}`
+          const destination = await chainOf(to).read(ends.destination, ends.signal)
+          const source = await chainOf(from).read(ends.source, ends.signal)
+          const steps = [
+            ...source.steps.filter(({ step, channel }) => step !== 'arrived' && channel === near),
+            ...destination.steps.filter(({ step, channel }) => step === 'arrived' && channel === far),
+          ]
+          const payees = { arrived: { to: receiver, denom: voucher }, refunded: { to: sender, denom } }
+          return {
+            transfers: transfersIn(steps, await source.state.pendingPackets(near), payees).map(it => ({
+              ...it,
+              id: `${near}/${it.id}`,
+            })),
+            totals: { locked: await source.state.escrow(near, denom), issued: await destination.state.supply(voucher) },
+            expired: [...(await source.state.expiredClients(near)), ...(await destination.state.expiredClients(far))],
+          }
+        },
+      }
+    }
+    return [route(bridge.from, bridge.to), route(bridge.to, bridge.from)]
+  }
+}
+
+/**
+ * Returns the transfers of this run by their sequence. Any other packet is listed only while it is pending, because middleware may
+ * pay it to somebody else than its receiver.
+ */
+export function transfersIn(
+  steps: readonly PacketStep[],
+  pending: ReadonlySet<string>,
+  payees: Record<'arrived' | 'refunded', { readonly to: string; readonly denom: string }>,
+): Transfer[] {
+  const own = new Map<string, Transfer>()
+  const unpaid = (id: string): Transfer => ({ id, arrived: [], refunded: [], isPending: pending.has(id) })
+  for (const { step, sequence, data, payments } of steps) {
+    if (step !== 'sent') {
+      const paid = payments.filter(({ to, denom }) => to === payees[step].to && denom === payees[step].denom)
+      own.get(sequence)?.[step].push(...paid.map(({ amount }) => amount))
+    } else if (
+      data?.sender === payees.refunded.to &&
+      data.denom === payees.refunded.denom &&
+      data.receiver === payees.arrived.to
+    )
+      own.set(sequence, { ...unpaid(sequence), sent: data.amount })
+  }
+  return [...own.values(), ...[...pending.difference(own)].map(unpaid)]
+}

@@ -1,0 +1,52 @@
+// Carries the connections of a testnet's programs to other testnets, under the link rows of a run. It runs in the supervisor, which
+// is outside of every testnet's own network.
+
+import { type Duplex, pipeline } from 'node:stream'
+import { LinkRows } from '../../runtime/links/link-rows.ts'
+import { linkTransport } from '../../runtime/links/transport.ts'
+import { hostComponent } from '../../runtime/wire/addresses.ts'
+import { Wire } from '../../runtime/wire/wire.ts'
+import type { TestnetRecord } from '../record.ts'
+
+const MAX_CONNECTIONS = 4_096
+const OWN_HOST = '127.0.0.1'
+
+export class TestnetRelays {
+  /** A row names another testnet as a peer, with its name as the identity. */
+  readonly rows = new LinkRows({ ownHost: OWN_HOST })
+  readonly #transport = linkTransport(this.rows)
+  readonly #wire = new Wire({
+    listen: { host: OWN_HOST, p2p: 0 },
+    wrapTransport: factory => this.#transport.wrap(factory),
+    onIdentified: (connection, peer) => this.#transport.identify(connection, peer),
+  })
+  readonly #open = new Set<Duplex>()
+
+  /** Connects a program to the destination of the relay, or closes its connection if that refuses. Never rejects. */
+  async carry(inner: Duplex, { testnet, to }: NonNullable<TestnetRecord['relays']>[number]): Promise<void> {
+    if (this.#open.size >= MAX_CONNECTIONS) return void inner.destroy()
+    const closed = new AbortController()
+    this.#open.add(inner.on('error', () => {}))
+    inner.once('close', () => {
+      this.#open.delete(inner)
+      closed.abort()
+    })
+    try {
+      const { stream, identify } = await this.#wire.dial(`${hostComponent(to.host)}/tcp/${to.port}`, closed.signal)
+      identify(testnet)
+      pipeline(inner, stream, inner, () => {
+        inner.destroy()
+        stream.destroy()
+      })
+    } catch {
+      inner.destroy()
+    }
+  }
+
+  async stop(): Promise<void> {
+    for (const inner of this.#open) inner.destroy()
+    this.#transport.stop()
+    this.rows.stop()
+    await this.#wire.close()
+  }
+}

@@ -1,0 +1,68 @@
+// A search of the Testnets of one file. Every run has all of them. The runs take turns in what their faults hit: the links and
+// relayers of each testnet, and then the nodes of each, as in a search of that one alone.
+
+import { joinTestnets, neededTestnets, testnetsIn } from '../../api/several-testnets.ts'
+import { drawBetween } from '../../chaos/explore/between.ts'
+import type { Candidate } from '../../chaos/explore/candidate.ts'
+import type { SearchPlan } from '../../chaos/explore/search.ts'
+import { Chance } from '../../foundation/chance.ts'
+import { expand } from '../../testnet/expand.ts'
+import { testnetFacts } from '../../testnet/facts.ts'
+import { assertAlone } from '../documents.ts'
+import { type Drawing, drawingFor } from './drawing.ts'
+import type { ExploreSettings, SearchedTestnet } from './settings.ts'
+
+/** Does what `drawingFor` does, for several testnets. It draws neither variations nor crash points. */
+export function drawingForSeveral(searched: SearchedTestnet, settings: ExploreSettings, limitMs: number): Drawing {
+  const flags = { '--limits': settings.limits, '--crash-points': settings.crashPoints, '--from': settings.from }
+  for (const [flag, value] of Object.entries(flags)) if (value) assertAlone(searched.testnet, `a search with ${flag}`)
+  const members = testnetsIn(searched.written).map((own, index, all) => ({
+    ...searched,
+    testnet: joinTestnets(testnetsIn(searched.testnet), own.metadata.name),
+    written: { ...own, others: all.toSpliced(index, 1) },
+  }))
+  const drawings = members.map(member => drawingFor(member, settings, limitMs))
+  const users = members.filter(({ testnet }) => neededTestnets(testnet).length > 0)
+  const { check, goals, ...first } = drawings[0]!
+  const kinds = [...goals.kinds, ...(users.length > 0 && !settings.faults ? ['link'] : [])]
+  const planOf: Drawing['planOf'] = (state, leftMs) => {
+    // Each plan sees the state of the whole search, but has its own kinds that cannot be drawn.
+    const views: (typeof state)[] = members.map(() =>
+      Object.assign(Object.create(state), { notDrawn: Object.create(state.notDrawn), crashPoints: [] }),
+    )
+    const plans = drawings.map((drawing, index) => drawing.planOf(views[index]!, leftMs))
+    for (const [kind, why] of Object.entries(views[0]!.notDrawn))
+      if (views.every(({ notDrawn }) => kind in notDrawn)) state.notDrawn[kind] = why
+    const between = users.map(({ testnet, written }): SearchPlan['draw'] => turn => {
+      const {
+        apiVersion,
+        metadata: { name },
+      } = testnet
+      const faults = drawBetween(
+        testnetFacts(expand(testnet), () => '', 0),
+        kinds,
+        new Chance(`${state.seed}/${name}/${turn}`),
+      )
+      const experiment: Candidate['experiment'] = {
+        apiVersion,
+        kind: 'ChaosExperiment',
+        metadata: { name: 'drawn' },
+        spec: { testnet: name, faults },
+      }
+      const checked = faults.length > 0 && check({ testnet: written, experiment })
+      return typeof checked === 'object' ? { ...checked, values: {} } : undefined
+    })
+    const draws = [...between, ...plans.map(({ draw }) => draw)]
+    return {
+      ...plans[0]!,
+      draw(number) {
+        const drawn = draws[number % draws.length]!(Math.floor(number / draws.length))
+        // A theme counts towards a pass when the last testnet has had it too.
+        if (!drawn || (number + 1) % draws.length === 0) return drawn
+        const { theme: _, ...withoutTheme } = drawn
+        return withoutTheme
+      },
+    }
+  }
+  return { ...first, check, goals: { ...goals, kinds }, planOf }
+}

@@ -1,0 +1,124 @@
+// Files with several Testnets, from their text to the plan of a run.
+
+import { expect, test } from 'vitest'
+import { API_VERSION } from '../api/metadata.ts'
+import { joinTestnets, testnetsIn } from '../api/several-testnets.ts'
+import { parseResources } from '../chaos/experiment/resources.ts'
+import { kindsOf } from '../chaos/explore/candidate.ts'
+import { newSearch } from '../chaos/explore/state.ts'
+import { assertKnownVariables } from '../local/other-testnets/plan.ts'
+import { withUsedTestnets } from '../testnet/used-testnets.ts'
+import { readExperiment, readTestnetFile } from './documents.ts'
+import { planRuns } from './experiment-plan.ts'
+import { exploreSettingsSchema, readSearch } from './explore/settings.ts'
+import { drawingForSeveral } from './explore/several.ts'
+import { testnetKindIn } from './presets.ts'
+
+const FILE = 'examples/ibc/written-here.yaml'
+
+function parse(kind: string, specs: Record<string, object>) {
+  const texts = Object.entries(specs).map(([name, spec]) =>
+    JSON.stringify({ apiVersion: API_VERSION, kind, metadata: { name }, spec }),
+  )
+  return parseResources(texts.join('\n---\n'), FILE, testnetKindIn(FILE))
+}
+
+const chain = (more = {}, client = {}) => ({
+  chain: { protocol: 'cosmos' },
+  groups: [{ name: 'v', role: 'validator', client }],
+  ...more,
+})
+const read = (specs: Record<string, object>) => readTestnetFile(FILE, undefined, parse('Testnet', specs)).testnet
+const relayerTo = (other: string) => ({ services: [{ name: 'relayer', from: './relayer', uses: ['v-0', other] }] })
+const setup = (name: string, ...uses: string[]) => ({ name, uses, prepare: [['true']] })
+const inRow = () => read({ hub: chain(), zone: chain(relayerTo('hub/v-0')), far: chain(relayerTo('zone/v-0')) })
+
+test.each<[string, object, RegExp]>([
+  ['an unknown testnet', chain({ dependsOn: ['zome/v-0'] }), /no other Testnet `zome`.*zone/s],
+  ['an unknown node', chain(relayerTo('zone/v-1')), /zone has no node or service `v-1`/],
+  ['a cycle of testnets', chain({ dependsOn: ['zone/v-0'] }), /hub needs zone needs hub/],
+  ['a cycle of services', chain({ services: [setup('a', 'v-0', 'b'), setup('b', 'v-0', 'a')] }), /a needs b needs a/],
+  [
+    'a variable of a testnet that it does not use',
+    chain({}, { args: ['{TRELLIS_ZONE_RPC_URL}'] }),
+    /not a placeholder/,
+  ],
+  ['a bridge to itself', chain({ bridges: [{ name: 'b', ibc: {} }] }), /needs two testnets/],
+  [
+    'a bridge that cannot be read',
+    chain({ bridges: [{ name: 'b', to: 'zone', send: { command: ['true'] } }] }),
+    /needs `sent`/,
+  ],
+  [
+    'the preset of a client for a service',
+    chain({ services: [{ name: 's', uses: 'v-0', from: 'etcd' }] }),
+    /describes no `service`/,
+  ],
+])('refuses %s', (_, hub, message) => expect(() => read({ hub, zone: chain(relayerTo('hub/v-0')) })).toThrow(message))
+
+const usedOf = (testnet: string) => [
+  { testnet, name: 'v-0', variables: { TRELLIS_PORTAL_ADDRESS: '0x1' }, endpoints: { rpc: `http://${testnet}:1` } },
+]
+
+test('relayers that share a chain get different accounts', () => {
+  const envOf = (name: string, other: string) =>
+    withUsedTestnets(joinTestnets(testnetsIn(inRow()), name), usedOf(other)).spec.services![0]!.env
+  expect(envOf('zone', 'hub')).toMatchObject({ TRELLIS_OTHER_RPC_URL: 'http://hub:1', TRELLIS_RELAYER_ACCOUNT: '7' })
+  expect(envOf('far', 'zone')).toMatchObject({
+    TRELLIS_ZONE_V_0_RPC_URL: 'http://zone:1',
+    TRELLIS_RELAYER_ACCOUNT: '8',
+  })
+})
+
+test('a client gets the outputs of the chain on which it depends, and an unknown one is refused', () => {
+  const withArgument = (word: string) =>
+    read({ top: chain({ dependsOn: ['hub/v-0'] }, { args: [word, '{{home}}'] }), hub: chain() })
+  const { groups } = withUsedTestnets(withArgument('{TRELLIS_HUB_PORTAL_ADDRESS}'), usedOf('hub')).spec
+  expect(groups[0]!.client!.args).toEqual(['0x1', '{{home}}'])
+  expect(() => assertKnownVariables(withArgument('{TRELLIS_HUB_PORTAL}'), usedOf('hub'))).toThrow('is not a variable')
+})
+
+function plan(...faults: object[]) {
+  const spec = {
+    testnet: 'zone',
+    faults: faults.map((fault, index) => ({ name: `f${index}`, duration: '9s', ...fault })),
+  }
+  return planRuns(
+    readExperiment(FILE, parse('ChaosExperiment', { run: spec })),
+    { testnet: inRow(), world: 'local' },
+    0,
+  )[0]!.plan
+}
+
+test('each fault is planned on its own testnet, and a link on the one that dials', () => {
+  const { faults, warnings } = plan(
+    { select: { names: ['relayer'] }, kill: {} },
+    { when: { after: 'f0' }, select: { testnet: 'hub' }, pause: {} },
+    { link: { to: 'far' } },
+  )
+  expect(faults).toMatchObject([
+    { testnet: 'zone', targets: ['relayer'] },
+    { testnet: 'hub', targets: ['v-0'] },
+    { testnet: 'far', linkTo: 'zone' },
+  ])
+  expect(warnings).toEqual([])
+})
+
+test('refuses a fault on a testnet, a service or a link that does not exist', () => {
+  expect(() => plan({ select: { testnet: 'hob' }, kill: {} })).toThrow('no testnet `hob`')
+  expect(() => plan({ select: { testnet: 'hub', names: ['relayer'] }, kill: {} })).toThrow('no name `relayer`')
+  expect(plan({ select: { testnet: 'hub' }, link: { to: 'far' } }).warnings).toMatchObject([{ fatal: true }])
+})
+
+test('a search hits the link and the relayer, and then each chain, always beside the other one', () => {
+  const { settings, ...searched } = readSearch(exploreSettingsSchema, {}, 'examples/ibc/testnets.yaml')
+  const { draw } = drawingForSeveral(searched, settings, 600_000).planOf(newSearch('seed'), () => 600_000)
+  const runs = [0, 1, 2].map(number => draw(number)!)
+  const names = runs.map(({ candidate }) =>
+    testnetsIn(candidate.testnet)
+      .map(({ metadata }) => metadata.name)
+      .join(),
+  )
+  expect(names).toEqual(['zone,hub', 'hub,zone', 'zone,hub'])
+  expect(kindsOf(runs[0]!).sort()).toEqual(['kill', 'link', 'partition', 'pause'])
+})

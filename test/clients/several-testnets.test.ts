@@ -1,0 +1,20 @@
+// @module-tag judging
+import { expect, onTestFinished, test } from 'vitest'
+import { commandLine } from '../local/command-line.ts'
+import { expectVerdict } from './experiment.ts'
+import { twoChainsFile } from './several-testnets.ts'
+import { processesOf } from './testnet.ts'
+
+test('a chain starts after the one that it uses, waits while their link is cut, and gets all deposits', async () => {
+  const cli = commandLine()
+  onTestFinished(() => cli.remove())
+  const faults = [{ name: 'cut', duration: '2s', link: { to: 'base' } }]
+  const experiment = { faults, steadyState: { samples: 2 }, heal: { observe: '1s' } }
+  const { reason, finding, record } = await expectVerdict(cli, 'passed', experiment, '--on', twoChainsFile(cli))
+  expect(reason).toMatch(/^base and net are healthy; \d+ transfers from base to net arrived once$/)
+  expect(finding('effect').value).toContain('held back on the link to base')
+  const { injectedAt, liftedAt } = record.windows[0]!
+  const during = record.samples.filter(({ at }) => at > injectedAt! + 1_000 && at < liftedAt!)
+  expect(new Set(during.map(({ status }) => status?.head.height)).size).toBeLessThanOrEqual(1)
+  expect(processesOf(cli.folder)).toEqual([])
+}, 120_000)

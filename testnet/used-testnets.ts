@@ -1,0 +1,62 @@
+// Gives the clients and services of a testnet the variables of the other testnets that they use. Pure.
+
+import { type Endpoints, nodeVariables, toVariables } from '../api/access.ts'
+import { fillFirst } from '../api/placeholders.ts'
+import { presetAlone } from '../api/protocols.ts'
+import { type ForeignName, foreignNamesIn, testnetsIn, variablesOfOther } from '../api/several-testnets.ts'
+import type { Testnet } from '../api/testnet.ts'
+
+/** Of the ten accounts of a Cosmos SDK chain, the transfers of a run have the last. Relayers get those below it. */
+const FIRST_RELAYER_ACCOUNT = 8
+
+/** A node or a service of a testnet that runs. */
+export interface UsedProcess extends ForeignName {
+  /** Those of `trellis env` that are no URLs. */
+  readonly variables: Readonly<Record<string, string>>
+  readonly endpoints: Endpoints
+}
+
+/** Returns the testnet with the variables in the environment and the texts of each program that uses another testnet. */
+export function withUsedTestnets(testnet: Testnet, used: readonly UsedProcess[]): Testnet {
+  if (used.length === 0) return testnet
+  const { spec } = testnet
+  const ofNodes = variablesOfAll(used, foreignNamesIn(spec.dependsOn))
+  const groups = spec.groups.map(group =>
+    spec.dependsOn ? { ...group, client: withVariables(group.client ?? presetAlone, ofNodes) } : group,
+  )
+  // Two relayers with one account would compete for its sequence.
+  const relayers = testnetsIn(testnet)
+    .toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name))
+    .flatMap(each => (each.spec.services ?? []).filter(({ uses }) => foreignNamesIn(uses).length > 0))
+  const services = spec.services?.map(service => {
+    const names = foreignNamesIn(service.uses)
+    const account = FIRST_RELAYER_ACCOUNT - relayers.indexOf(service)
+    if (!names[0]) return service
+    return withVariables(service, {
+      ...variablesOfAll(used, names),
+      // A preset cannot know the name.
+      ...variablesOfOther('other', variablesAt(used, names, names[0].testnet)),
+      ...(account >= 0 && { TRELLIS_RELAYER_ACCOUNT: String(account) }),
+    })
+  })
+  return { ...testnet, spec: { ...spec, groups, services } }
+}
+
+function withVariables<Program extends { env?: object | undefined }>(
+  program: Program,
+  variables: Record<string, string>,
+): Program {
+  const filled = fillFirst(program, variables)
+  return { ...filled, env: { ...variables, ...filled.env } }
+}
+
+const variablesOfAll = (used: readonly UsedProcess[], names: readonly ForeignName[]): Record<string, string> =>
+  Object.assign({}, ...names.map(({ testnet }) => variablesOfOther(testnet, variablesAt(used, names, testnet))))
+
+/** Returns the variables of one testnet. The first of its names gives the URLs without a node in their names. */
+function variablesAt(used: readonly UsedProcess[], names: readonly ForeignName[], testnet: string) {
+  const own = names
+    .filter(each => each.testnet === testnet)
+    .map(({ name }) => used.find(each => each.testnet === testnet && each.name === name)!)
+  return { ...own[0]!.variables, ...toVariables('', own[0]!.endpoints, ' url'), ...nodeVariables(own) }
+}
