@@ -10,6 +10,7 @@ import { type BridgeCommands, describedRoute } from '../../clients/checks/bridge
 import { loadIbc } from '../../clients/families/bridges.ts'
 import { withNode } from '../../foundation/node-command.ts'
 import { endText } from '../../foundation/process-end.ts'
+import { Redactor } from '../../foundation/redaction.ts'
 import { RunningCommand } from '../../foundation/running-command.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
 import type { TestnetRecord } from '../../local/record.ts'
@@ -55,11 +56,8 @@ export async function openRoutes(experiment: ChaosExperiment, testnet: Testnet, 
       words.map(word => absoluteWord(word, file)),
       process.env,
     )
-    const child = spawn(program, args, {
-      env: { ...withoutStale(process.env), ...variables },
-      detached: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    })
+    const env = { ...withoutStale(process.env), ...variables }
+    const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
     const command = new RunningCommand(child, { leadsGroup: true, maxChars: MAX_CHARS })
     child.once('exit', () => command.kill())
     const end = await command.within(COMMAND_WITHIN_MS, command.ended, signal)
@@ -68,7 +66,9 @@ export async function openRoutes(experiment: ChaosExperiment, testnet: Testnet, 
     const name = `\`${words.slice(0, 2).join(' ')}\``
     if (!end) throw new Error(`${name} did not end within ${COMMAND_WITHIN_MS / 1_000} s`)
     if (end.error) throw new Error(`${name} cannot be started: ${end.error.message}`)
-    throw new Error(`${name} ${endText(end.code, end.signal, command.stderr.text.trim() || command.stdout.text)}`)
+    // Once the text is abridged, the journal would not recognise the rest of a key.
+    const output = new Redactor(secretsIn({ env })).text(command.stderr.text.trim() || command.stdout.text)
+    throw new Error(`${name} ${endText(end.code, end.signal, output)}`)
   }
   return bridges.flatMap(bridge =>
     (bridge.ibc ? openIbc!(bridge) : [describedRoute(bridge, run)]).map(route => ({
