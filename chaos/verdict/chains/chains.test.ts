@@ -182,7 +182,7 @@ test('the verdict has the weakest fidelity of the chains, and a program that all
       Object.assign(record, { injector, images })
   expect(judge(twoChains([], ran('userspace'), ran('kernel')))).toMatchObject({
     fidelity: 'userspace',
-    images: [{ users: ['hub/a', 'zone/a'] }],
+    images: [{ users: ['zone/a', 'hub/a'] }],
   })
 })
 
