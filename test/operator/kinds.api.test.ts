@@ -24,7 +24,9 @@ const create = (resource: unknown, kind: string) =>
   askApi(tier.address!, `${base}/${plural[kind]}?dryRun=All&fieldValidation=Strict`, { method: 'POST', body: resource })
 
 const documents = readdirSync(examples, { recursive: true, encoding: 'utf8' })
-  .filter(file => file.endsWith('.yaml') && !file.includes('node_modules') && !file.endsWith('/compose.yaml'))
+  .filter(
+    file => file.endsWith('.yaml') && !file.includes('node_modules') && !/\/(compose|trellis-preset)\.yaml$/.test(file),
+  )
   .flatMap(file =>
     [...parseAllDocuments(readFileSync(join(examples, file), 'utf8'))].map(
       document => [file, document.toJS() as Resource] as const,
@@ -69,19 +71,19 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
         return expect(body.message).toContain('do not work in a cluster')
       if (file === 'attach/fork.yaml') return expect(body.message).toContain('name the image')
       // A cluster replaces images, and these examples replace arguments.
-      if (file.startsWith('cosmos/upgrade') && document.kind === 'ChaosExperiment')
+      if (/^(cosmos|ibc)\/upgrade/.test(file) && document.kind === 'ChaosExperiment')
         return expect(body.message).toContain('works on one machine only')
+      const lacksImage = ['bitcoin', 'cosmos', 'exec'].includes(document.spec.chain?.protocol ?? '')
+      const spec = { ...document.spec, ...(lacksImage && { image: 'registry.example.com/client:1' }) }
       if (document.spec.services) {
         expect(body.message).toContain('name the image in which the service runs')
         const services = document.spec.services.map(each => ({ ...each, image: 'registry.example.com/service:1' }))
-        const named = await create({ ...document, spec: { ...document.spec, services } }, document.kind)
+        const named = await create({ ...document, spec: { ...spec, services } }, document.kind)
         return expect(named.status, named.body.message).toBe(201)
       }
-      const lacksImage = ['bitcoin', 'cosmos', 'exec'].includes(document.spec.chain?.protocol ?? '')
       expect(status, body.message).toBe(lacksImage ? 422 : 201)
       if (!lacksImage) return
       expect(body.message).toContain('needs an image with the client')
-      const spec = { ...document.spec, image: 'registry.example.com/client:1' }
       expect((await create({ ...document, spec }, document.kind)).status).toBe(201)
     },
   )
