@@ -6,6 +6,7 @@ import { OWN_NODE } from '../foundation/own-node-word.ts'
 import { clientPath, clientText, environment, execSettings, shortName } from './exec.ts'
 import { MAX_HASH_CHARS } from './hash.ts'
 import { leadingName } from './metadata.ts'
+import { placeholdersIn } from './placeholders.ts'
 import { image, podSettings } from './pod-settings.ts'
 import { MAX_FILE_CHARS } from './protocols.ts'
 import { duration } from './units.ts'
@@ -24,6 +25,14 @@ export const isNodeName = (name: string): boolean => /-\d+$/.test(name)
 
 /** Whether a placeholder stands for a variable of `trellis env`, which is known only once a node answers. */
 export const isVariableName = (name: string): boolean => name.startsWith('TRELLIS_')
+
+/** Returns the first placeholder in these texts that names a variable which does not exist. */
+export const findUnknownVariable = (texts: unknown, variables: object): string | undefined =>
+  placeholdersIn(texts).find(name => isVariableName(name) && !(name in variables))
+
+/** Returns the variables of an environment that an error offers. The first account stands for all. */
+export const variablesToSuggest = (env: object): string[] =>
+  Object.keys(env).filter(name => isVariableName(name) && !/_ACCOUNT_[1-9]/.test(name))
 
 const expression = (description: string) => clientText.optional().describe(description)
 const { command, prepare, stopTimeout, stopSignal, cleanExitCodes, alarms } = execSettings.shape

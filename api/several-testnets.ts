@@ -1,5 +1,6 @@
 // The Testnets of one file, and which of them need each other (ADR 125). Pure.
 
+import { dependencyOrder } from '../foundation/dependency-order.ts'
 import { toVariables } from './access.ts'
 import type { Testnet } from './testnet.ts'
 
@@ -29,6 +30,10 @@ export const foreignUses = ({ spec }: Pick<Testnet, 'spec'>): ForeignUse[] => [
 export const neededTestnets = (testnet: Pick<Testnet, 'spec'>): string[] => [
   ...new Set(foreignUses(testnet).map(use => use.testnet)),
 ]
+
+/** Returns the names of these testnets in the order in which they start, and a cycle that prevents it. */
+export const orderTestnets = (all: readonly Testnet[]) =>
+  dependencyOrder(new Map(all.map(each => [each.metadata.name, neededTestnets(each)])))
 
 /** Returns the testnet and then the others of its file, each by itself. */
 export const testnetsIn = <Document extends { readonly others?: readonly Document[] | undefined }>({

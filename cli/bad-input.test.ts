@@ -141,7 +141,7 @@ const cases: Case[] = [
     name: 'two testnets with one name',
     files: { 'a.yaml': `${good}---\n${good}` },
     args: ['up', 'a.yaml'],
-    says: /a\.yaml:\d+:\d+: metadata\.name: is the name of another Testnet in this file/,
+    says: /a\.yaml:14:\d+: metadata\.name: is the name of another Testnet in this file/,
   },
   {
     name: 'fault longer than the run',

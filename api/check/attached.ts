@@ -20,6 +20,7 @@ import { checkClientApi } from './client-api.ts'
 import { checkQuery } from './exec.ts'
 import { checkTexts } from './placeholders.ts'
 import { checkPodReading } from './pods.ts'
+import { when } from './when.ts'
 
 type Spec = Testnet['spec']
 
@@ -56,8 +57,6 @@ const withCompose = [
 const NOT_HERE = 'does not apply to nodes that Trellis has not configured'
 const NAME_THE_API = 'say how the nodes are read, for example with `client: { exec: { api: cometbft } }` in each group'
 
-const when = (isBroken: unknown, path: Path, message: string, fix: string): RuleViolation[] =>
-  isBroken ? [{ path, message, fix }] : []
 const below = (path: Path, violations: readonly RuleViolation[]): RuleViolation[] =>
   violations.map(each => ({ ...each, path: [...path, ...each.path] }))
 

@@ -1,7 +1,8 @@
 // Rules of `spec.services`.
+
 import { dependencyOrder } from '../../foundation/dependency-order.ts'
 import { needsImage } from '../commands.ts'
-import type { Path, RuleViolation } from '../errors.ts'
+import type { RuleViolation } from '../errors.ts'
 import { didYouMean } from '../explain.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
 import { placeholdersIn } from '../placeholders.ts'
@@ -22,6 +23,7 @@ import { checkPortNumbers } from './exec.ts'
 import { checkResources } from './groups.ts'
 import { checkTexts } from './placeholders.ts'
 import type { Rule } from './rules.ts'
+import { when } from './when.ts'
 
 type Spec = Testnet['spec']
 
@@ -46,9 +48,6 @@ export const checkServiceSettings = ({ spec }: Testnet): RuleViolation[] =>
       fix: each.fix.replace('`exec.ports`', '`ports`'),
     })),
   )
-
-const when = (condition: unknown, path: Path, message: string, fix: string): RuleViolation[] =>
-  condition ? [{ path, message, fix }] : []
 
 function checkName({ name }: ServiceSettings, index: number, { groups, services = [] }: Spec): RuleViolation[] {
   const isTaken = [...groups, ...services.slice(0, index), { name: 'supervisor' }].some(other => other.name === name)

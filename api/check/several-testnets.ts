@@ -1,19 +1,16 @@
 // Rules of `dependsOn` and `bridges`, and those between the Testnets of one file.
 
-import { dependencyOrder } from '../../foundation/dependency-order.ts'
 import { hasListedNodes } from '../attached.ts'
 import { type BridgeSettings, bridgeQueries, MAX_TESTNETS } from '../bridge.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { didYouMean } from '../explain.ts'
 import { placeholdersIn } from '../placeholders.ts'
 import { isVariableName } from '../service.ts'
-import { foreignUses, neededTestnets } from '../several-testnets.ts'
+import { foreignUses, orderTestnets } from '../several-testnets.ts'
 import { runsClients, type Testnet } from '../testnet.ts'
 import { checkRequest } from './client-api.ts'
 import { usableNodeNames } from './services.ts'
-
-const when = (condition: unknown, path: Path, message: string, fix: string): RuleViolation[] =>
-  condition ? [{ path, message, fix }] : []
+import { when } from './when.ts'
 
 /** Returns what is wrong with a testnet among all of its file. Without them, any name of another testnet is wrong. */
 export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]): RuleViolation[] {
@@ -27,7 +24,7 @@ export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]
       `this file has no other Testnet \`${name}\``,
       didYouMean(name, [...others.keys()]) ?? 'add it to the file, after a line with `---`',
     )
-  const { cycle = [] } = dependencyOrder(new Map(all.map(each => [each.metadata.name, neededTestnets(each)])))
+  const { cycle = [] } = orderTestnets(all)
   const ofUses = foreignUses(testnet).flatMap(({ testnet: other, name, by }) => {
     const path = by
       ? ['spec', 'services', spec.services!.findIndex(it => it.name === by), 'uses']

@@ -10,8 +10,8 @@ import {
   MAX_TRANSFERS,
   type Transfer,
 } from '../../api/bridge.ts'
-import { fillFirst, placeholdersIn } from '../../api/placeholders.ts'
-import { isVariableName } from '../../api/service.ts'
+import { fillFirst } from '../../api/placeholders.ts'
+import { findUnknownVariable } from '../../api/service.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { requestErrorText, requestValue } from './user-requests.ts'
@@ -42,7 +42,7 @@ export function describedRoute(
   run: BridgeCommands,
 ): BridgeRoute {
   function filled<Fields>(field: string, fields: Fields, variables: ChainVariables): Fields {
-    const unknown = placeholdersIn(fields).find(name => isVariableName(name) && !(name in variables))
+    const unknown = findUnknownVariable(fields, variables)
     if (!unknown) return fillFirst(fields, variables)
     throw new Error(
       `\`${field}\` contains {${unknown}}, which \`trellis env ${variables.TRELLIS_TESTNET}\` does not have`,

@@ -1,6 +1,7 @@
 // Where the programs of a testnet reach the other testnets that they use. Each port has a relay, so that a fault can cut the link.
 
 import { placeholdersIn } from '../../api/placeholders.ts'
+import { variablesToSuggest } from '../../api/service.ts'
 import { isOfDependency } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { type UsedProcess, withUsedTestnets } from '../../testnet/used-testnets.ts'
@@ -60,7 +61,7 @@ export function assertKnownVariables(testnet: Testnet, used: readonly UsedProces
   for (const { name, client } of spec.groups) {
     const unknown = placeholdersIn(client).find(each => isOfDependency(each, spec))
     if (!unknown) continue
-    const known = Object.keys(client!.env).filter(each => isOfDependency(each, spec) && !/_ACCOUNT_[1-9]/.test(each))
+    const known = variablesToSuggest(client!.env).filter(each => isOfDependency(each, spec))
     const what = `group ${name} of ${testnet.metadata.name}: {${unknown}} is not a variable`
     throw new LocalError('refused', what, `write one of ${known.join(', ')}`)
   }

@@ -15,11 +15,10 @@ import { RunningCommand } from '../../foundation/running-command.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { absoluteWord } from '../../local/relative-words.ts'
-import { commandSecrets } from '../../testnet/endpoints.ts'
 import { bridgesIn } from '../../testnet/experiment-parts.ts'
 import { defaultNode, environmentAt } from '../model/access.ts'
 import { askAccess } from './access.ts'
-import { withoutStale } from './commands.ts'
+import { secretsInVariables, withoutStale } from './commands.ts'
 
 /** Enough for a list of the most transfers. */
 const MAX_CHARS = { stdout: 8 * 1_024 ** 2, stderr: 4_096 }
@@ -36,10 +35,7 @@ export async function variablesOfChains(
   )
   return {
     named,
-    secrets: all.flatMap((access, index) => [
-      ...commandSecrets(testnets[index]!.record.testnet as Testnet, access),
-      ...secretsIn(access.nodes.map(it => it.outputs)),
-    ]),
+    secrets: all.flatMap((access, index) => secretsInVariables(testnets[index]!.record, access)),
     at: all.map(access => (node: string) => ({
       ...named,
       ...environmentAt(access, access.nodes.find(({ name }) => name === node)!),

@@ -1,8 +1,7 @@
 // Starts the Testnets of one file, each under its own supervisor and as soon as those that it uses are ready. They stop together.
 
-import { foreignUses, joinTestnets, neededTestnets, testnetsIn } from '../../api/several-testnets.ts'
+import { foreignUses, joinTestnets, neededTestnets, orderTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { dependencyOrder } from '../../foundation/dependency-order.ts'
 import { savedPart } from '../../local/saved/manifest.ts'
 import { stopTestnet } from '../../local/stop-testnet.ts'
 import { findTestnet, type LocalTestnet } from '../../local/testnets.ts'
@@ -15,8 +14,7 @@ import { askAccess } from './access.ts'
 import { stateRootFor, upHere } from './up.ts'
 
 /** Returns the names of the testnets of a file in the order in which they start. */
-const startOrder = (testnet: Testnet): string[] =>
-  dependencyOrder(new Map(testnetsIn(testnet).map(each => [each.metadata.name, neededTestnets(each)]))).order
+const startOrder = (testnet: Testnet): string[] => orderTestnets(testnetsIn(testnet)).order
 
 /** Resolves when all testnets are ready. If one fails, the others end too. @throws LocalError, UsageError */
 export async function upSeveral(

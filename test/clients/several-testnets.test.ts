@@ -16,5 +16,10 @@ test('a chain starts after the one that it uses, waits while their link is cut, 
   const { injectedAt, liftedAt } = record.windows[0]!
   const during = record.samples.filter(({ at }) => at > injectedAt! + 1_000 && at < liftedAt!)
   expect(new Set(during.map(({ status }) => status?.head.height)).size).toBeLessThanOrEqual(1)
+  // The cut may contain only one sample. A block takes at least 200 ms, so the samples around it must show the pause too.
+  const before = record.samples.findLast(({ at, status }) => status && at < injectedAt!)!
+  const after = record.samples.find(({ at, status }) => status && at > liftedAt!)!
+  const blocks = after.status!.head.height - before.status!.head.height
+  expect(after.at - before.at - 200 * blocks).toBeGreaterThan(1_000)
   expect(processesOf(cli.folder)).toEqual([])
 }, 120_000)

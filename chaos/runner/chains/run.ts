@@ -9,7 +9,7 @@ import type { RunRecord } from '../../journal/record.ts'
 import type { JournalProgress } from '../../progress/progress.ts'
 import { reasonOf } from '../../target/reason.ts'
 import { checkBridges, healedSince, isSettledUpTo, probesOf, whyNoTransfer } from '../../verdict/chains/bridge.ts'
-import { upstreamFirst, upstreamOf } from '../../verdict/chains/upstream.ts'
+import { dependenciesOf, upstreamFirst, upstreamOf } from '../../verdict/chains/upstream.ts'
 import { PreflightFailed } from '../preflight.ts'
 import { abortForJudge, stepAfterStage } from '../recovery.ts'
 import { assertInjector, type ExperimentOptions, recordExperiment } from '../run.ts'
@@ -203,19 +203,26 @@ class SeveralRuns {
   async #awaitRoutes(message: string, isDone: (watch: RouteWatch) => boolean): Promise<RouteWatch | undefined> {
     const { now, signal } = this.#first
     const deadline = now() + Math.max(0, ...this.#watches.map(({ record }) => record.withinMs))
+    await this.#waitFor(message, () => this.#watches.every(isDone), deadline, signal)
+    return this.#watches.find(watch => !isDone(watch))
+  }
+
+  async #waitFor(message: string, isDone: () => boolean, deadline: number, signal: AbortSignal): Promise<void> {
+    const { now } = this.#first
     const wait = async (): Promise<void> => {
-      while (!this.#watches.every(isDone) && now() < deadline && !signal.aborted) await elapse(LOOK_MS, signal)
+      while (!signal.aborted && !isDone() && now() < deadline) await elapse(LOOK_MS, signal)
     }
     await this.#first.showWait(message, deadline, wait())
-    return this.#watches.find(watch => !isDone(watch))
   }
 
   /** Between stages, it tells each chain how long it may wait for the others. */
   async #untilFaultsEnd(signal: AbortSignal): Promise<void> {
     const { experiment } = this.#first
-    const hasStages = experiment.faults.some(({ stage }) => stage)
+    const mayWait =
+      experiment.faults.some(({ stage }) => stage) &&
+      this.#sessions.some(({ testnet }) => dependenciesOf(testnet).size > 0)
     while (!signal.aborted && !this.#sessions.every(session => session.enteredAt('heal'))) {
-      if (hasStages && this.#sessions.every(session => session.enteredAt('inject'))) this.#readHistories()
+      if (mayWait && this.#sessions.every(session => session.enteredAt('inject'))) this.#readHistories()
       await elapse(LOOK_MS, signal)
     }
   }
@@ -224,10 +231,8 @@ class SeveralRuns {
   async #untilSettled(signal: AbortSignal): Promise<void> {
     const { now } = this.#first
     const latest = (this.#first.enteredAt('heal') ?? now()) + this.#othersMs
-    const wait = async (): Promise<void> => {
-      while (!signal.aborted && !this.#isSettled() && now() < latest) await elapse(LOOK_MS, signal)
-    }
-    if (!signal.aborted) await this.#first.showWait('the heal of all chains, and their transfers', latest, wait())
+    if (!signal.aborted)
+      await this.#waitFor('the heal of all chains, and their transfers', () => this.#isSettled(), latest, signal)
   }
 
   #isSettled(): boolean {

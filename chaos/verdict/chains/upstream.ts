@@ -14,7 +14,7 @@ import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { coresOf } from '../liveness/halt.ts'
 
 /** Returns the used nodes and services by the testnets on which the chain depends. */
-const dependenciesOf = ({ uses = [] }: TestnetFacts) =>
+export const dependenciesOf = ({ uses = [] }: TestnetFacts) =>
   Map.groupBy(
     uses.filter(({ by }) => !by),
     ({ testnet }) => testnet,

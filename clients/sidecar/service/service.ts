@@ -4,9 +4,9 @@
 import { Router } from 'express'
 import { accessVariables, type ChainAccess, type ChainParameters, nodeVariables } from '../../../api/access.ts'
 import type { LinkClass } from '../../../api/link.ts'
-import { fill, placeholdersIn } from '../../../api/placeholders.ts'
+import { fill } from '../../../api/placeholders.ts'
 import { MAX_STATUS_BYTES, readNodeStatus } from '../../../api/read-node.ts'
-import { isNodeName, isVariableName } from '../../../api/service.ts'
+import { findUnknownVariable, isNodeName, variablesToSuggest } from '../../../api/service.ts'
 import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.ts'
 import { requestText } from '../../../foundation/http-request.ts'
 import { pause } from '../../../foundation/pause.ts'
@@ -125,11 +125,9 @@ export class ServiceClient {
     const { command, prepare, env, files } = config.client
     const { progress, compare } = this.#service
     const texts = { client: { command, prepare, env, files }, requests: { progress, compare } }
-    const unknown = placeholdersIn(texts).find(name => isVariableName(name) && !(name in variables))
+    const unknown = findUnknownVariable(texts, variables)
     if (unknown) {
-      const known = Object.keys({ ...variables, ...env }).filter(
-        name => isVariableName(name) && !/_ACCOUNT_[1-9]/.test(name),
-      )
+      const known = variablesToSuggest({ ...variables, ...env })
       throw new ConfigError(`{${unknown}} is not a variable of this service; write one of ${known.join(', ')}`)
     }
     const client = fill(texts.client, variables)
