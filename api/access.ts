@@ -42,10 +42,16 @@ export const toVariables = (prefix: string, values: object, suffix = ''): Record
   )
 
 /** `outputs` are those of a service. */
-interface ServedBy {
+export interface ServedBy {
   readonly name: string
   readonly endpoints: Endpoints
+  readonly parameters?: ChainParameters | undefined
   readonly outputs?: ChainParameters | undefined
+}
+
+/** A chain with its nodes and services. */
+export interface ServedChain extends ChainAccess {
+  readonly nodes: readonly ServedBy[]
 }
 
 /** Returns the URLs of single nodes, such as TRELLIS_VALIDATOR_0_RPC_URL, and the outputs of services. */
@@ -63,4 +69,17 @@ export const accessVariables = (chain: ChainAccess, endpoints: Endpoints): Recor
   ...toVariables('chain ', { ...(chain.chainId && { id: chain.chainId }), ...chain.parameters }),
   ...toVariables('', endpoints, ' url'),
   ...Object.assign({}, ...chain.accounts.map((account, index) => toVariables(`account ${index} `, account))),
+})
+
+/** Returns the parameters of the chain at this node. Some differ between nodes, such as their folders. */
+export function parametersAt(access: ServedChain, node: ServedBy): ChainAccess['parameters'] {
+  const { chainId: _, ...parameters } = node.parameters ?? access.parameters
+  return parameters
+}
+
+/** Returns the variables of `trellis env`. `node` gives the endpoints that have no node in their names. */
+export const environmentAt = (access: ServedChain, node: ServedBy): Record<string, string> => ({
+  ...toVariables('', { testnet: access.testnet, node: node.name }),
+  ...accessVariables({ ...access, parameters: parametersAt(access, node) }, node.endpoints),
+  ...nodeVariables(access.nodes),
 })

@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { commandFields } from './commands.ts'
 import { leadingName } from './metadata.ts'
+import { image } from './pod-settings.ts'
 import { duration } from './units.ts'
 import { userRequestSchema } from './user-request.ts'
 
@@ -50,6 +51,11 @@ export const bridgeSchema = z.strictObject({
     .describe(
       'Sends one transfer of TRELLIS_AMOUNT on the chain `from`. It runs about once a second, and may fail during faults.',
     ),
+  image: image
+    .optional()
+    .describe(
+      'In a cluster, the image of the pod in which its commands run. Default: `spec.image`, or one that has only `{node}`.',
+    ),
   sent: query.describe(
     'Lists all transfers that the chain `from` has now, as objects with an `id` and optionally an `amount`. Requests go to the endpoint `rpc` of a running node, and may contain variables such as `{TRELLIS_DEPLOY_ADDRESS}`.',
   ),
@@ -63,6 +69,18 @@ export const bridgeSchema = z.strictObject({
 export type BridgeSettings = z.infer<typeof bridgeSchema>
 
 export const bridgeQueries = ['sent', 'arrived', 'refunded', 'locked', 'issued'] as const
+
+/** Returns the commands of a bridge, each with its field. */
+export const bridgeCommandsOf = (bridge: BridgeSettings) =>
+  (['send', ...bridgeQueries] as const).flatMap(field =>
+    bridge[field]?.command ? { field, command: bridge[field].command } : [],
+  )
+
+/** Returns the name of the service in whose pod the commands of a testnet's bridge run. */
+export const bridgeService = (index: number): string => `bridge${index}`
+/** The path at which the administration port of that pod runs one. */
+export const BRIDGE_COMMAND_ROUTE = '/v1/bridge-command'
+export const BRIDGE_COMMAND_WITHIN_MS = 20_000
 
 /** A whole number in decimal; empty where the bridge names no amounts. */
 const amount = z.string().regex(/^\d{0,100}$/)

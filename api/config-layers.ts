@@ -36,6 +36,8 @@ interface WholeConfig {
   readonly genesis: unknown
   readonly keys?: unknown
   readonly client?: unknown
+  readonly launch?: unknown
+  readonly testnetRelays?: object | undefined
   readonly launchSecrets?: unknown
   readonly adminToken?: string | undefined
   readonly load?: { readonly accounts: unknown } | undefined
@@ -71,11 +73,14 @@ function withoutSecrets(config: WholeConfig): { plain: ConfigLayer; keys: Config
   // `client` has the accounts that send load. A node with an execution client has both kinds of keys.
   const { keys, client, launchSecrets, adminToken, load, ...open } = config
   const { accounts, ...openLoad } = load ?? {}
+  // With relays, the settings of the client have the accounts of other testnets.
+  const { launch, ...withoutLaunch } = open
   return {
-    plain: { ...open, ...(load && { load: openLoad }) },
+    plain: { ...(open.testnetRelays ? withoutLaunch : open), ...(load && { load: openLoad }) },
     keys: {
       ...(keys !== undefined && { keys }),
       ...(client !== undefined && { client }),
+      ...(open.testnetRelays && { launch }),
       ...(launchSecrets !== undefined && { launchSecrets }),
       ...(adminToken !== undefined && { adminToken }),
       ...(load && { load: { accounts } }),

@@ -77,3 +77,11 @@ export function jsonLogText({ level, message, fields: { node: _, ...fields } }: 
 /** Returns lines of a log file as the node's processes wrote them: without stamps, and without those of the supervisor. */
 export const asWritten = (lines: readonly string[]): string[] =>
   lines.flatMap(line => (STAMP.exec(line)?.[2] === 'trellis' ? [] : line.replace(STAMP, '')))
+
+/** Returns the logs of a run's testnets as one. The nodes of all but the first get the name of their testnet. */
+export const joinLogs = (testnets: readonly string[], logs: readonly (readonly LogLine[])[]): LogLine[] =>
+  logs
+    .flatMap((lines, index) =>
+      index > 0 ? lines.map(it => ({ ...it, node: `${testnets[index]}/${it.node}` })) : lines,
+    )
+    .sort((a, b) => a.at - b.at)

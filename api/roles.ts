@@ -22,3 +22,6 @@ export const isProducer = ({ role }: { readonly role?: string | undefined }): bo
 
 /** Returns the words that select the nodes of this role. */
 export const roleWords = (role: string): readonly string[] => (isProducer({ role }) ? producerRoles : [role])
+
+/** Whether applications get this node when they name none. Seeds serve peers, and attackers lie. */
+export const servesApplications = (node: { readonly role: string }): boolean => node.role === 'full' || isProducer(node)

@@ -1,5 +1,6 @@
 // The Testnets of one file, and which of them need each other (ADR 125). Pure.
 
+import { z } from 'zod'
 import { dependencyOrder } from '../foundation/dependency-order.ts'
 import { toVariables } from './access.ts'
 import type { Testnet } from './testnet.ts'
@@ -9,6 +10,18 @@ export interface ForeignName {
   readonly testnet: string
   readonly name: string
 }
+
+const texts = z.record(z.string(), z.string())
+/** A node or a service of a testnet that runs. `variables` are those of `trellis env` that are no URLs. */
+export const usedProcessSchema = z.object({ testnet: z.string(), name: z.string(), variables: texts, endpoints: texts })
+export type UsedProcess = z.infer<typeof usedProcessSchema>
+
+const address = z.object({ host: z.string(), port: z.int() })
+/** It carries each connection from `at`, where the programs dial, to a port of another testnet. */
+export const testnetRelaySchema = z.object({ testnet: z.string(), at: address, to: address })
+export type TestnetRelay = z.infer<typeof testnetRelaySchema>
+/** The path of the link rows of those relays, on the administration port of a pod. */
+export const RELAY_ROWS_ROUTE = '/v1/relay-rows'
 
 /** Returns the names that have a testnet. */
 export const foreignNamesIn = (names: string | readonly string[] = []): ForeignName[] =>
@@ -30,6 +43,30 @@ export const foreignUses = ({ spec }: Pick<Testnet, 'spec'>): ForeignUse[] => [
 export const neededTestnets = (testnet: Pick<Testnet, 'spec'>): string[] => [
   ...new Set(foreignUses(testnet).map(use => use.testnet)),
 ]
+
+/** Returns the names of the testnets that this one uses, or that are at an end of its bridges. */
+export const namedTestnets = (testnet: Pick<Testnet, 'spec'>): string[] => [
+  ...new Set([
+    ...neededTestnets(testnet),
+    ...(testnet.spec.bridges ?? []).flatMap(({ from = [], to = [] }) => [from, to].flat()),
+  ]),
+]
+
+/**
+ * Returns the others that the testnet names, or that name it, directly or not, sorted by name. A cluster has no files, so there these
+ * belong together. The specs need to have passed only the API server's schema.
+ */
+export function linkedTestnets<
+  Document extends { readonly metadata: { readonly name: string }; readonly spec?: unknown },
+>(all: readonly Document[], name: string): Document[] {
+  const links = all.map(({ metadata, spec }) => [metadata.name, ...namedTestnets({ spec: Object(spec) })])
+  const found = new Set([name])
+  for (const each of found) for (const other of links.filter(link => link.includes(each)).flat()) found.add(other)
+  found.delete(name)
+  return all
+    .filter(({ metadata }) => found.has(metadata.name))
+    .sort((a, b) => a.metadata.name.localeCompare(b.metadata.name))
+}
 
 /** Returns the names of these testnets in the order in which they start, and a cycle that prevents it. */
 export const orderTestnets = (all: readonly Testnet[]) =>

@@ -14,6 +14,7 @@ import { entrypointSchema } from './pod-supervisor.ts'
 import { promiseFields } from './promises.ts'
 import { clientNames } from './protocols.ts'
 import { compareSchema, progressSchema } from './service.ts'
+import { testnetRelaySchema } from './several-testnets.ts'
 
 const port = z.int().min(1).max(65_535)
 const name = z.string().min(1).max(63)
@@ -210,6 +211,8 @@ export const sidecarConfigSchema = z.strictObject({
   client: clientSchema,
   /** Present when the client is a service, and no node of the chain. */
   service: serviceConfigSchema.optional(),
+  /** Present in a pod whose program uses other testnets. */
+  testnetRelays: z.array(testnetRelaySchema).optional(),
   /** Thousandths of a core to which it limits the client. Absent in a pod, where the cluster does that. */
   cpuLimit: z.int().positive().optional(),
   /** The tracer watches the writes from the first start on, for a later power loss. */

@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'
+import { MAX_TESTNETS } from './bridge.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_POD_MEMBERS, podMemberSchema } from './pod-members.ts'
 import { MAX_SERVICES } from './service.ts'
@@ -121,6 +122,15 @@ export const experimentConditions = ['Accepted', 'Complete', 'Passed', 'Ready'] 
 /** A longer spec is not stored with the plan of a run, and changes of the testnet are then not held back. */
 export const MAX_PLANNED_TESTNET_CHARS = 262_144
 
+const plannedTestnet = z.strictObject({
+  uid: z.string().max(64).describe('The `metadata.uid` of the Testnet.'),
+  spec: z
+    .string()
+    .max(MAX_PLANNED_TESTNET_CHARS)
+    .optional()
+    .describe('Its spec as JSON. A longer spec is omitted, and changes are then not held back.'),
+})
+
 const time = z.iso.datetime().max(64)
 const runCount = z.int().min(0)
 const faultName = z.string().max(63).describe('Name of the fault.')
@@ -173,17 +183,16 @@ export const experimentStatusSchema = z
           .describe(
             'The time limit for the heal, if the clients of the testnet need more than the usual default of `spec.heal.within`.',
           ),
-        testnet: z
-          .strictObject({
-            uid: z.string().max(64).describe('The `metadata.uid` of the Testnet.'),
-            spec: z
-              .string()
-              .max(MAX_PLANNED_TESTNET_CHARS)
-              .optional()
-              .describe('Its spec as JSON. A longer spec is omitted, and changes are then not held back.'),
-          })
+        testnet: plannedTestnet
           .optional()
           .describe('The testnet when the run began. The operator holds back changes to it until the run is over.'),
+        others: z
+          .array(plannedTestnet.extend({ name: z.string().max(63).describe('Its name.') }))
+          .max(MAX_TESTNETS)
+          .optional()
+          .describe(
+            'The same for the other Testnets of the run, which are linked with it by `uses`, `dependsOn` or `bridges`.',
+          ),
         faults: z
           .array(
             z.strictObject({

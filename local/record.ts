@@ -5,6 +5,7 @@ import { z } from 'zod'
 import { type JoinTime, joinTimeSchema } from '../api/join-time.ts'
 import { linkSchema } from '../api/link.ts'
 import { exitSchema } from '../api/node-exit.ts'
+import { type TestnetRelay, testnetRelaySchema, usedProcessSchema } from '../api/several-testnets.ts'
 import { interruptionSchema } from '../chaos/journal/record.ts'
 import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
 import { LocalError } from './errors.ts'
@@ -117,9 +118,7 @@ export const stopGraceMs = (nodes: readonly NodeRecord[] = []): number =>
 export const pendingJoins = (nodes: readonly NodeRecord[]): ReadonlyMap<string, JoinTime> =>
   new Map(nodes.flatMap(({ group, joins }) => (joins ? [[group, joins] as const] : [])))
 
-const texts = z.record(z.string(), z.string())
-const socketAddress = z.object({ host: z.string(), port: z.int() })
-export type SocketAddress = z.infer<typeof socketAddress>
+export type SocketAddress = TestnetRelay['at']
 
 const record = z.object({
   version: z.literal(1),
@@ -129,9 +128,8 @@ const record = z.object({
   /** The Testnet object as parsed, with the others of its file. */
   testnet: z.unknown(),
   /** What its programs use of other testnets, with the URLs of this machine. */
-  used: z.array(z.object({ testnet: z.string(), name: z.string(), variables: texts, endpoints: texts })).optional(),
-  /** The supervisor carries each connection from `at`, where the programs dial, to a port of another testnet. */
-  relays: z.array(z.object({ testnet: z.string(), at: socketAddress, to: socketAddress })).optional(),
+  used: z.array(usedProcessSchema).optional(),
+  relays: z.array(testnetRelaySchema).optional(),
   /** Milliseconds since the epoch. */
   createdAt: z.number(),
   /** End of its ttl; absent when it has none. */

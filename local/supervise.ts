@@ -66,7 +66,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     ...(options.onChange && { onChange: options.onChange }),
   })
   const requested = new AbortController()
-  const relays = record.relays && new (await import('./other-testnets/relays.ts')).TestnetRelays()
+  const relays = record.relays && new (await import('../runtime/wire/testnet-relays.ts')).TestnetRelays()
   let control: Server | undefined
   let metrics: LocalMetrics | undefined
   options.force?.addEventListener('abort', () => void supervisor.stop(true))
@@ -94,7 +94,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
       act: (node, action, terms) => supervisor.act(node, action, terms),
       links: (call, request) => site.links(call, request),
       putRelayRow: row => void relays!.rows.apply(row),
-      endRelayRow: id => relays!.rows.remove(id) ?? relays!.rows.find(id),
+      endRelayRow: id => relays!.endRow(id),
     })
     const { serveMetrics } = await import('./metrics.ts')
     metrics = await serveMetrics(folder, supervisor)

@@ -19,7 +19,10 @@ const MAX_FOLDER_FILES = 200
 /** A Testnet, and the same as written, without defaults: only written fields are applied to a cluster. */
 export interface TestnetFile {
   readonly testnet: Testnet
-  readonly written: Pick<Testnet, 'metadata'> & { readonly spec: unknown }
+  readonly written: Pick<Testnet, 'metadata'> & {
+    readonly spec: unknown
+    readonly others?: readonly TestnetFile['written'][]
+  }
 }
 
 /** The file's Testnet, under another name when one is given. Throws InputError or UsageError. */
@@ -40,8 +43,12 @@ export function readTestnetFile(
   const problems = all.flatMap(({ value, problem }) => checkAmong(value, values).map(problem))
   if (problems.length > 0) throw new InputError(problems)
   const testnet = joinTestnets(values)
-  const { metadata, spec } = all[0]!.plain as TestnetFile['written']
-  return { testnet: renamed(testnet, name), written: { metadata: { ...metadata, ...(name && { name }) }, spec } }
+  const [first, ...others] = all.map(({ plain }) => plain as TestnetFile['written'])
+  const metadata = { ...first!.metadata, ...(name && { name }) }
+  return {
+    testnet: renamed(testnet, name),
+    written: { metadata, spec: first!.spec, ...(testnet.others && { others }) },
+  }
 }
 
 /** Returns the testnet under this name, if one is given. @throws UsageError when it is not valid */

@@ -81,7 +81,7 @@ export function planRuns(
   if (!place.testnet.others) return planOnOne(document, place, now)
   const { value } = document
   const testnet = joinTestnets(testnetsIn(place.testnet), value.spec.testnet)
-  if (place.world !== 'local') assertAlone(testnet, place.world === 'cluster' ? 'a cluster' : 'the simulator')
+  if (place.world === 'simulated') assertAlone(testnet, 'the simulator')
   if (value.spec.variations) assertAlone(testnet, 'an experiment with `variations`')
   const parts = experimentParts(value, testnet)
   const names = parts.map(({ testnet }) => testnet.metadata.name)

@@ -4,6 +4,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { pathWordsOf } from '../api/check/scripts.ts'
 import { isAmongScripts, MAX_SCRIPTS, MAX_SCRIPTS_BYTES, type ShippedScript } from '../api/scripts.ts'
+import { linkedTestnets, orderTestnets, testnetsIn } from '../api/several-testnets.ts'
+import { withBridgeServices } from '../testnet/services.ts'
 import type { TestnetFile } from './documents.ts'
 import { UsageError } from './errors.ts'
 import { shownPath } from './shown-path.ts'
@@ -60,6 +62,26 @@ export function withScripts(
   for (const { word, isNeeded } of pathWordsOf(spec))
     if (!isAmongScripts(inline, word)) add(resolve(home, word), word, isNeeded)
   return scripts.length > 0 || spec.scripts ? { ...written, spec: { ...(written.spec as object), scripts } } : written
+}
+
+/** Returns each Testnet of the file as a cluster gets it, in the order in which they start. @throws UsageError */
+export function documentsForCluster({ testnet, written }: TestnetFile, file: string): TestnetFile[] {
+  const [all, first] = [testnetsIn(testnet), testnet.metadata]
+  const linked = linkedTestnets(all, first.name)
+  const apart = all.slice(1).find(each => !linked.includes(each) || each.metadata.namespace !== first.namespace)
+  if (apart)
+    throw new UsageError(
+      `in a cluster, ${apart.metadata.name} would not belong to ${first.name}`,
+      'give both the same namespace, and link them with `uses`, `dependsOn` or `bridges`',
+    )
+  return orderTestnets(all).order.map(name => {
+    const own = all.find(each => each.metadata.name === name)!
+    const plain = testnet.others ? testnetsIn(written).find(each => each.metadata.name === name)! : written
+    return {
+      testnet: own,
+      written: withScripts({ testnet: { ...own, spec: withBridgeServices(own.spec) }, written: plain }, file),
+    }
+  })
 }
 
 function statsOf(path: string) {

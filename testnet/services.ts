@@ -1,5 +1,6 @@
 // A service as a process: a client of any program, in a group of its own that is not among the groups of the chain. Pure.
 
+import { bridgeService } from '../api/bridge.ts'
 import { SERVICE_ROLE } from '../api/roles.ts'
 import { type ServiceSettings, serviceCommand, usedNodesOf, usedServicesOf } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
@@ -88,3 +89,11 @@ export const usedPorts = (testnet: NodesAndServices, service: ServiceSpec) =>
       relay: `to ${port} of ${node.name}`,
     })),
   )
+
+/** Returns the spec with an idle service for each bridge that has commands. Only a cluster has those, and no run selects or judges them. */
+export function withBridgeServices(spec: Testnet['spec']): Testnet['spec'] {
+  const added = (spec.bridges ?? []).flatMap(({ send, image }, index) =>
+    send ? { name: bridgeService(index), uses: [], image } : [],
+  )
+  return added.length > 0 ? { ...spec, services: [...(spec.services ?? []), ...added] } : spec
+}

@@ -1,19 +1,46 @@
 // Gives the clients and services of a testnet the variables of the other testnets that they use. Pure.
 
-import { type Endpoints, nodeVariables, toVariables } from '../api/access.ts'
-import { fillFirst } from '../api/placeholders.ts'
+import { environmentAt, nodeVariables, type ServedBy, type ServedChain, toVariables } from '../api/access.ts'
+import { fillFirst, placeholdersIn } from '../api/placeholders.ts'
 import { presetAlone } from '../api/protocols.ts'
-import { type ForeignName, foreignNamesIn, testnetsIn, variablesOfOther } from '../api/several-testnets.ts'
+import { variablesToSuggest } from '../api/service.ts'
+import {
+  type ForeignName,
+  foreignNamesIn,
+  isOfDependency,
+  testnetsIn,
+  type UsedProcess,
+  variablesOfOther,
+} from '../api/several-testnets.ts'
 import type { Testnet } from '../api/testnet.ts'
 
 /** Of the ten accounts of a Cosmos SDK chain, the transfers of a run have the last. Relayers get those below it. */
 const FIRST_RELAYER_ACCOUNT = 8
 
-/** A node or a service of a testnet that runs. */
-export interface UsedProcess extends ForeignName {
-  /** Those of `trellis env` that are no URLs. */
-  readonly variables: Readonly<Record<string, string>>
-  readonly endpoints: Endpoints
+/** Returns what another testnet gets of this node or service. */
+export function usedProcessOf(chain: ServedChain, node: ServedBy): UsedProcess {
+  const withoutUrls = (each: ServedBy) => ({ ...each, endpoints: {} })
+  const variables = environmentAt({ ...chain, nodes: chain.nodes.map(withoutUrls) }, withoutUrls(node))
+  const { trellis: _, ...endpoints } = node.endpoints
+  return { testnet: chain.testnet, name: node.name, endpoints, variables }
+}
+
+/** Returns the error for a client that names a variable which the other testnet does not have. */
+export function whyUnknownVariable(
+  testnet: Testnet,
+  used: readonly UsedProcess[],
+): [what: string, fix: string] | undefined {
+  const { spec } = withUsedTestnets(testnet, used)
+  for (const { name, client } of spec.groups) {
+    const unknown = placeholdersIn(client).find(each => isOfDependency(each, spec))
+    if (!unknown) continue
+    const known = variablesToSuggest(client!.env).filter(each => isOfDependency(each, spec))
+    return [
+      `group ${name} of ${testnet.metadata.name}: {${unknown}} is not a variable`,
+      `write one of ${known.join(', ')}`,
+    ]
+  }
+  return undefined
 }
 
 /** Returns the testnet with the variables in the environment and the texts of each program that uses another testnet. */

@@ -1,4 +1,6 @@
 // Rules of `spec.scripts`, and the words of a Testnet that name files beside it.
+
+import { bridgeCommandsOf, bridgeService } from '../bridge.ts'
 import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { commandIn } from '../exec.ts'
@@ -18,7 +20,7 @@ export interface PathWord {
 }
 
 /** Returns the words of all commands that are paths relative to the Testnet's file. */
-export function pathWordsOf({ groups, services = [] }: Spec): PathWord[] {
+export function pathWordsOf({ groups, services = [], bridges = [] }: Spec): PathWord[] {
   const found: PathWord[] = []
   /** `first`: the position of the first of these words in its command. */
   const scan = (owner: string, path: Path, words: readonly string[] = [], first = 0): void => {
@@ -48,6 +50,10 @@ export function pathWordsOf({ groups, services = [] }: Spec): PathWord[] {
     scan(name, ['services', index, 'progress', 'command'], progress?.command)
     for (const [each, words] of prepare.entries()) scan(name, ['services', index, 'prepare', each], words)
   }
+  for (const [index, bridge] of bridges.entries())
+    if (services.some(({ name }) => name === bridgeService(index)))
+      for (const { field, command } of bridgeCommandsOf(bridge))
+        scan(bridgeService(index), ['bridges', index, field, 'command'], command)
   return found
 }
 

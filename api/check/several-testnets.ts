@@ -1,7 +1,7 @@
 // Rules of `dependsOn` and `bridges`, and those between the Testnets of one file.
 
 import { hasListedNodes } from '../attached.ts'
-import { type BridgeSettings, bridgeQueries, MAX_TESTNETS } from '../bridge.ts'
+import { type BridgeSettings, bridgeQueries, bridgeService, MAX_TESTNETS } from '../bridge.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { didYouMean } from '../explain.ts'
 import { placeholdersIn } from '../placeholders.ts'
@@ -73,7 +73,15 @@ export const checkForeignFields = ({ spec }: Testnet): RuleViolation[] => [
     'the built-in node uses no other chain',
     'remove it, or give the groups a `client`',
   ),
-  ...(spec.bridges ?? []).flatMap((bridge, index) => checkBridgeFields(bridge, ['spec', 'bridges', index])),
+  ...(spec.bridges ?? []).flatMap((bridge, index) => [
+    ...checkBridgeFields(bridge, ['spec', 'bridges', index]),
+    ...when(
+      [...spec.groups, ...(spec.services ?? [])].some(({ name }) => name === bridgeService(index)),
+      ['spec', 'bridges', index],
+      `needs the name \`${bridgeService(index)}\` for its pod`,
+      'rename the group or the service that has it',
+    ),
+  ]),
 ]
 
 function checkBridgeFields(bridge: BridgeSettings, path: Path): RuleViolation[] {

@@ -157,3 +157,12 @@ export function sampleIntervalMs(
   const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
   return Math.ceil(((steadyMs + restMs) * testnet.nodes.length * 2) / MAX_SAMPLES)
 }
+
+/** Returns `othersMs` for a run on several testnets. Each may heal only after the one before it, and a transfer that is sent then has its own time. */
+export const waitForOthersMs = (
+  parts: readonly Experiment[],
+  bridges: readonly { readonly withinMs: number }[],
+): number =>
+  parts.reduce((sum, { heal }) => sum + heal.withinMs, 0) +
+  2 * Math.max(0, ...bridges.map(({ withinMs }) => withinMs)) +
+  (parts[0]!.heal.observeMs ?? 0)

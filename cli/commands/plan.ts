@@ -9,7 +9,6 @@ import type { Testnet } from '../../api/testnet.ts'
 import { valuesOf } from '../../api/vary.ts'
 import type { Resource } from '../../chaos/experiment/resources.ts'
 import {
-  assertAlone,
   experimentPath,
   readDocuments,
   readExperiment,
@@ -21,7 +20,7 @@ import { planRuns } from '../../sdk/experiment-plan.ts'
 import { previewHere } from '../../sdk/local/driver.ts'
 import { localTestnetUnderTest } from '../../sdk/local/run.ts'
 import { previewCompose, readResolved, resolveSelections } from '../../sdk/local/selections.ts'
-import { withScripts } from '../../sdk/scripts.ts'
+import { documentsForCluster } from '../../sdk/scripts.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
@@ -56,10 +55,11 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
     .action(async (file: string, options: PlanOptions) => {
       const documents = readDocuments(experimentPath(file))
       if (options.resolved) {
-        const document = readTestnetFile(file, options.name, documents)
-        assertAlone(document.testnet, '--resolved')
-        const [{ apiVersion, kind }, written] = [document.testnet, withScripts(document, file)]
-        return terminal.out(encode({ apiVersion, kind, ...written }, options.output === 'json' ? 'json' : 'yaml'))
+        const format = options.output === 'json' ? 'json' : 'yaml'
+        const texts = documentsForCluster(readTestnetFile(file, options.name, documents), file).map(
+          ({ testnet: { apiVersion, kind }, written }) => encode({ apiVersion, kind, ...written }, format),
+        )
+        return terminal.out(texts.join(format === 'json' ? '\n' : '\n---\n'))
       }
       checkReports(options)
       if (documents.every(({ kind }) => kind === 'ChaosExperiment'))

@@ -1,7 +1,9 @@
 // The endpoints, chain id and funded accounts of a testnet: for people, and as variables for a shell.
+
+import { environmentAt } from '../../api/access.ts'
 import { isService } from '../../api/roles.ts'
 import type { TestnetStatus } from '../../api/status.ts'
-import { defaultNode, environmentAt, type TestnetAccess } from '../../sdk/model/access.ts'
+import { defaultNode, type TestnetAccess } from '../../sdk/model/access.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 
 /** A few lines with one node and one account. `envCommand`: the command that prints all of them, as it is shown. */

@@ -1,2 +1,18 @@
-/** Returns the function that opens the routes of a bridge with `ibc`. CosmJS is large, so it is loaded only then. */
-export const loadIbc = async () => (await import('../cosmos/ibc/routes.ts')).ibcRouteOpener()
+import type { BridgeRoute, BridgeSettings } from '../../api/bridge.ts'
+import { type BridgeCommands, describedRoute } from '../checks/bridge.ts'
+
+type Bridge = BridgeSettings & Pick<BridgeRoute, 'from' | 'to'> & { readonly withinMs: number }
+
+/** Returns the directions of all bridges. `commandsOf` gets the name of one. CosmJS is large, so it is loaded only for `ibc`. */
+export async function openRoutes(bridges: readonly Bridge[], commandsOf: (bridge: string) => BridgeCommands) {
+  const openIbc = bridges.some(({ ibc }) => ibc)
+    ? (await import('../cosmos/ibc/routes.ts')).ibcRouteOpener()
+    : undefined
+  return bridges.flatMap(bridge =>
+    (bridge.ibc ? openIbc!(bridge) : [describedRoute(bridge, commandsOf(bridge.name))]).map(route => ({
+      route,
+      bridge: bridge.name,
+      withinMs: bridge.withinMs,
+    })),
+  )
+}

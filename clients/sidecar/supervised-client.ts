@@ -5,6 +5,7 @@ import type { RequestListener, Server } from 'node:http'
 import { flushCompileCache } from 'node:module'
 import type { Socket } from 'node:net'
 import { isTwin } from '../../api/roles.ts'
+import { RELAY_ROWS_ROUTE } from '../../api/several-testnets.ts'
 import { type SidecarConfig, sidecarConfigSchema, sidecarRosterSchema } from '../../api/sidecar-config.ts'
 import { WATCH_PROTOCOL } from '../../api/status-change.ts'
 import { listen } from '../../foundation/http-listener.ts'
@@ -75,6 +76,7 @@ export class SupervisedClient {
   readonly #sockets = new Set<Socket>()
   #observer: NodeObserver | undefined
   #start: Start | undefined
+  #relayRows: RequestListener | undefined
   #closed: Promise<unknown> = Promise.resolve()
 
   constructor(parts: SupervisedClientParts) {
@@ -120,6 +122,8 @@ export class SupervisedClient {
     )
     written.client.command = withOtherBuild(written.client.command, build)
     const log = new Log({ write: group.write }).child({ node: written.name }, written.logLevel)
+    if (written.testnetRelays)
+      this.#relayRows ??= await (await import('./testnet-relays.ts')).openTestnetRelays(written, log)
     await this.#listen(written)
     if (isTwin(written)) await this.#stayDormant(start, written, log)
     const config = await withPodAddresses(written, log, undefined, group.gone)
@@ -201,6 +205,8 @@ export class SupervisedClient {
   /** Returns the handler of a port. As with a built-in node, a request waits during a pause and fails while it is down. */
   #handler(port: keyof PortHandlers): RequestListener {
     return async (request, response) => {
+      if (port === 'admin' && this.#relayRows && request.url!.startsWith(RELAY_ROWS_ROUTE))
+        return this.#relayRows(request, response)
       const start = this.#start!
       if (start.group.isPaused) await start.group.untilRunning()
       if (!start.handlers || start.group.gone.aborted || request.socket.destroyed) request.socket.destroy()

@@ -29,13 +29,18 @@ export interface AgentCaller {
   readonly run: string
   /** The absolute end of its faults, milliseconds since the epoch. */
   readonly notAfter: number
-  readonly testnet: { readonly name: string; readonly uid: string }
-  /** The groups of its Testnet that select pods. */
+  /** The Testnet of the experiment, and the others of its plan. */
+  readonly testnets: readonly CallerTestnet[]
+}
+
+interface CallerTestnet {
+  readonly name: string
+  readonly uid: string
+  /** Its groups that select pods. */
   readonly selecting: readonly TestnetGroup[]
 }
 
-/** Returns the caller's group that selects the pod. */
-export const selectingGroup = ({ selecting }: AgentCaller, pod: Pod): TestnetGroup | undefined =>
+const selectingGroup = ({ selecting }: CallerTestnet, pod: Pod): TestnetGroup | undefined =>
   selecting.find(({ pods }) => isSelected(pods!, pod))
 
 const forbidden = (message: string): HttpError => new HttpError('forbidden', message)
@@ -63,33 +68,29 @@ export class AgentAdmission {
     const notAfter = Date.parse(status?.plan?.endsBy ?? '')
     if (!(notAfter > Date.now()) || endPhases.some(phase => phase === status?.phase))
       throw forbidden(`experiment ${namespace}/${metadata.name} is not in progress`)
-    const { testnet: name } = spec as { testnet: string }
-    const testnet = await this.#get(testnets, { namespace, name })
-    if (!testnet) throw forbidden(`there is no Testnet ${namespace}/${name}`)
-    const run = metadata.uid!
-    const selecting = (testnet.spec as { groups: TestnetGroup[] }).groups.filter(({ pods }) => pods)
-    return {
-      namespace,
-      experiment: metadata.name,
-      run,
-      notAfter,
-      selecting,
-      testnet: { name, uid: testnet.metadata.uid! },
-    }
+    const named = [{ name: (spec as { testnet: string }).testnet }, ...(status?.plan?.others ?? [])]
+    const found = await Array.fromAsync(named, async ({ name }) => {
+      const testnet = await this.#get(testnets, { namespace, name })
+      if (!testnet) throw forbidden(`there is no Testnet ${namespace}/${name}`)
+      const selecting = (testnet.spec as { groups: TestnetGroup[] }).groups.filter(({ pods }) => pods)
+      return { name, uid: testnet.metadata.uid!, selecting }
+    })
+    return { namespace, experiment: metadata.name, run: metadata.uid!, notAfter, testnets: found }
   }
 
-  /** Returns the pod, if the caller may act on it and on that container. Only the caller's namespace is searched. */
-  async targetOf(caller: AgentCaller, reference: PodReference, containerId?: string): Promise<Pod> {
-    const { namespace, testnet } = caller
+  /**
+   * Returns the pod with its testnet and the group that selects it, if the caller may act on it and on that container. Only the caller's
+   * namespace is searched.
+   */
+  async targetOf(caller: AgentCaller, reference: PodReference, containerId?: string) {
+    const { namespace } = caller
     const name = `pod ${namespace}/${reference.name}`
     const pod = await this.#get(resources.pods, { namespace, ...reference })
     if (!pod) throw forbidden(`there is no ${name} with this uid`)
-    const group = selectingGroup(caller, pod)
-    const set = caller.selecting.length > 0 ? undefined : await this.#ownerOf(pod, resources.statefulSets)
-    // A runner may change the owners of a pod, but nobody can change its name.
-    const isOfSet = set !== undefined && /^(.*)-\d+$/.exec(reference.name)?.[1] === set.metadata.name
-    if (!group && (!isOfSet || controllerOf(set, testnets)?.uid !== testnet.uid))
-      throw forbidden(`${name} does not belong to Testnet ${testnet.name}`)
+    const testnet = caller.testnets.find(each => selectingGroup(each, pod)) ?? (await this.#owningTestnet(caller, pod))
+    if (!testnet)
+      throw forbidden(`${name} does not belong to Testnet ${caller.testnets.map(each => each.name).join(' or ')}`)
+    const group = selectingGroup(testnet, pod)
     const place = group && (await this.#get(resources.namespaces, { name: namespace }))
     if (group && !(place && isOptedIn(place)))
       throw forbidden(`namespace ${namespace} does not have the label ${ATTACH_LABEL}=${ATTACH_ALLOWED}`)
@@ -99,7 +100,17 @@ export class AgentAdmission {
     if (pod.spec?.hostPID) throw forbidden(`${name} shares the processes of its machine`)
     if (pod.spec?.hostNetwork) throw forbidden(`${name} uses the network of its machine`)
     if (pod.spec?.nodeName !== this.#machine) throw forbidden(`${name} is not on machine ${this.#machine}`)
-    return pod
+    return { pod, testnet, group }
+  }
+
+  /** The pods that a selecting Testnet owns are only its observers. */
+  async #owningTestnet(caller: AgentCaller, pod: Pod): Promise<CallerTestnet | undefined> {
+    const set = await this.#ownerOf(pod, resources.statefulSets)
+    // A runner may change the owners of a pod, but nobody can change its name.
+    if (!set || /^(.*)-\d+$/.exec(pod.metadata.name)?.[1] !== set.metadata.name) return undefined
+    return caller.testnets.find(
+      ({ uid, selecting }) => selecting.length === 0 && uid === controllerOf(set, testnets)?.uid,
+    )
   }
 
   async #review(token: string): Promise<{ namespace: string; account: string; pod: PodReference }> {

@@ -14,7 +14,7 @@ import type { ContainerOrder, PodReference } from '../../runtime/network/protoco
 import type { AgentAdmitted, AgentRequest } from '../../runtime/network/server.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { GROUP_LABEL, nodeOfPod } from '../build/names.ts'
-import { type AgentAdmission, type AgentCaller, selectingGroup } from './admission.ts'
+import type { AgentAdmission, AgentCaller } from './admission.ts'
 import { ContainerSignals } from './container-signals.ts'
 import { openPodNetwork, type PodNetwork } from './pod-network.ts'
 
@@ -102,10 +102,12 @@ export class PodAgents {
   /** Returns the agent of the pod, if the caller may use it. @throws HttpError, KernelRefused */
   async admit({ token, pod, changes }: AgentRequest): Promise<AgentAdmitted> {
     const caller = await this.#callerOf(token, changes)
-    const served = this.#current(pod.uid, caller.testnet.uid) ?? (await this.#open(await this.#placeOf(caller, pod)))
+    const known = caller.testnets.map(({ uid }) => this.#current(pod.uid, uid)).find(Boolean)
+    const served = known ?? (await this.#open(await this.#placeOf(caller, pod)))
     served.until = Math.max(served.until, caller.notAfter)
     const admitted = { agent: served.agent, run: caller.run, notAfter: caller.notAfter }
-    if (caller.selecting.length === 0 && !served.usedAt) return admitted
+    const isSelected = caller.testnets.some(({ uid, selecting }) => uid === served.testnet && selecting.length > 0)
+    if (!isSelected && !served.usedAt) return admitted
     served.usedAt = Date.now()
     if (changes) await this.#confirm(served, caller, pod)
     const container = {
@@ -180,8 +182,8 @@ export class PodAgents {
   }
 
   async #placeOf(caller: AgentCaller, reference: PodReference): Promise<PodPlace> {
-    const pod = await this.#parts.admission.targetOf(caller, reference)
-    const [{ metadata, status }, { namespace, testnet }, selected] = [pod, caller, selectingGroup(caller, pod)]
+    const { pod, testnet, group: selected } = await this.#parts.admission.targetOf(caller, reference)
+    const [{ metadata, status }, { namespace }] = [pod, caller]
     const [group = '', node] = selected
       ? [selected.name, metadata.name]
       : [metadata.labels?.[GROUP_LABEL], nodeOfPod(testnet.name, metadata)]

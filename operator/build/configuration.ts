@@ -17,6 +17,8 @@ export const GROUP_FILE = 'group.json'
 export const ADMIN_FILE = 'admin.json'
 /** Key in the testnet's Secret: the token of the nodes' administration ports, as plain text. */
 export const ADMIN_TOKEN = 'adminToken'
+/** Key in the testnet's Secret: what it uses of other testnets. */
+export const USED_FILE = 'used.json'
 /** The API server allows 1 MiB of data in a ConfigMap or, decoded, in a Secret. Some of that is left for the metadata. */
 export const MAX_DATA_BYTES = 1_000_000
 
@@ -47,7 +49,7 @@ export function configuration(input: BuildInput): Configuration {
     data: { [TESTNET_FILE]: JSON.stringify(of(expanded.nodes[0]!.name).testnet), ...(input.direct && DIRECT_ENTRY) },
   }
   bounded('ConfigMap', own.name, config.data, 'fewer genesis accounts, validators or nodes')
-  const admin = adminSecret(own, adminToken)
+  const admin = adminSecret(own, adminToken, input.others && { [USED_FILE]: JSON.stringify(input.others.used) })
   const groups = groupsOf(input).map(({ name, role, nodes, spec }) => {
     const meta = metadata(revisionObject(expanded.name, input.spec, spec), groupLabels(expanded.name, name, role))
     const file = (node: string) => `${podName(expanded.name, node)}.json`
@@ -82,8 +84,8 @@ export function configuration(input: BuildInput): Configuration {
 export const genesisIn = (text: string | undefined): Genesis | undefined =>
   genesisSchema.safeParse((tryParseJson(text) as { genesis?: unknown } | undefined)?.genesis).data
 
-export const adminSecret = (metadata: Secret['metadata'], adminToken: string): Secret =>
-  secret(metadata, { [ADMIN_TOKEN]: adminToken, [ADMIN_FILE]: JSON.stringify({ adminToken }) })
+export const adminSecret = (metadata: Secret['metadata'], adminToken: string, more = {}): Secret =>
+  secret(metadata, { [ADMIN_TOKEN]: adminToken, [ADMIN_FILE]: JSON.stringify({ adminToken }), ...more })
 
 export const secret = (metadata: Secret['metadata'], texts: Readonly<Record<string, string>>): Secret => ({
   metadata,

@@ -1,5 +1,6 @@
 // What the objects of a testnet are built from.
 import { SERVICE_ROLE } from '../../api/roles.ts'
+import type { UsedProcess } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { type ProcessGroup, processesIn, processGroupsOf } from '../../testnet/services.ts'
 import type { ExpandedTestnet, ProcessSpec } from '../../testnet/spec.ts'
@@ -21,6 +22,14 @@ export interface BuildInput {
   readonly adminToken: string
   /** Whether its clients connect without relays (connections.ts). That never changes in the life of a testnet. */
   readonly direct?: boolean
+  /** Absent unless the spec names other testnets. */
+  readonly others?: OtherTestnets | undefined
+}
+
+export interface OtherTestnets {
+  readonly linked: readonly Testnet[]
+  /** The `version` changes when their Testnet is changed or created again. */
+  readonly used: readonly (UsedProcess & { readonly version: string })[]
 }
 
 /** What one StatefulSet runs: the nodes of a group, or a service. */

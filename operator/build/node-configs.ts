@@ -2,8 +2,12 @@
 import { containerConfigs } from '../../testnet/pod-configs.ts'
 import type { BuildInput } from './input.ts'
 import { nodeHost } from './names.ts'
+import { relaysOfGroup } from './other-testnets.ts'
 
 export { DATA_DIR } from '../../api/pod-layout.ts'
 
 export const podConfigs = (input: BuildInput) =>
-  containerConfigs(input, node => nodeHost(input.expanded.name, node, input.namespace))
+  containerConfigs(input, node => nodeHost(input.expanded.name, node, input.namespace)).map(config => {
+    const testnetRelays = relaysOfGroup(input, config.group)
+    return testnetRelays ? { ...config, testnetRelays } : config
+  })

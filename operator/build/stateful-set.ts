@@ -24,6 +24,7 @@ import {
   testnetSelector,
 } from './names.ts'
 import { DATA_DIR } from './node-configs.ts'
+import { relaysOfGroup } from './other-testnets.ts'
 import { withContents } from './pod-contents.ts'
 import { nodePodOptions, placement } from './pod-options.ts'
 import { groupRevision, REVISION_ANNOTATION, revisionObject, TEMPLATE_ANNOTATION } from './revision.ts'
@@ -50,11 +51,14 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   const workload = podWorkloadOf(spec, group.spec, settings)
   const { metrics } = clientPortsOf(spec, group.spec)
   const pod = nodePodOptions(spec, group.spec, settings)
+  const relays = relaysOfGroup(input, group.name)
   const annotations = {
     ...(settings.nodes.scrapeAnnotations && !group.spec.service && scrapeAnnotations(ports.http)),
     ...pod.annotations,
     // An observer takes new settings while it runs.
     ...(!group.spec.pods && { [REVISION_ANNOTATION]: groupRevision(spec, group.spec) }),
+    // A pod opens its relays only once.
+    ...(relays && { 'trellis.dev/relays': digest(relays) }),
     ...(metrics && { [METRICS_PATH_ANNOTATION]: metrics.path }),
   }
   const base = podSpec(input, group, workload, pod)

@@ -5,6 +5,7 @@ import { adminSecret, configuration } from './configuration.ts'
 import { exposeIngress, exposePolicy, exposeRoutes, exposeService } from './expose.ts'
 import { type BuildInput, type Group, groupsOf } from './input.ts'
 import { bootstrapEntry, disruptionBudget, networkPolicy, nodesService } from './network.ts'
+import { otherTestnetsPolicy } from './other-testnets.ts'
 import { egressPolicies } from './pod-contents.ts'
 import { statefulSet } from './stateful-set.ts'
 
@@ -20,6 +21,7 @@ export function testnetObjects(input: BuildInput): WantedObject[] {
   const bootstrap = bootstrapEntry(input)
   return [
     want(resources.networkPolicies, networkPolicy(input)),
+    ...toOtherTestnets(input),
     want(resources.services, nodesService(input)),
     ...(bootstrap ? [want(resources.services, bootstrap)] : []),
     want(resources.podDisruptionBudgets, disruptionBudget(input)),
@@ -48,6 +50,7 @@ export function observerObjects(input: BuildInput): WantedObject[] {
   }))
   return [
     want(resources.networkPolicies, { metadata, spec: { ...spec!, egress } }),
+    ...toOtherTestnets(input),
     want(resources.services, nodesService(input)),
     // The operator finds its Secrets by the ConfigMaps of the same names.
     want(resources.configMaps, { metadata }),
@@ -55,6 +58,9 @@ export function observerObjects(input: BuildInput): WantedObject[] {
     ...groupsOf(input).map(group => want(resources.statefulSets, statefulSet(input, group))),
   ]
 }
+
+const toOtherTestnets = (input: BuildInput): WantedObject[] =>
+  input.others ? [want(resources.networkPolicies, otherTestnetsPolicy(input, input.others))] : []
 
 /** These objects follow the group's pods, which a refused route must not hold back. The Secret needs a running node (testnet/exposure.ts). */
 function exposing(input: BuildInput, group: Group): WantedObject[] {

@@ -6,18 +6,18 @@ import type { NetworkPolicy } from '../runtime/resource.ts'
 import { commandLabels } from './names.ts'
 
 /**
- * Lets commands reach the pods of their testnet and DNS, also where the namespace denies all egress. The policies of those pods
+ * Lets commands reach the pods of their testnets and DNS, also where the namespace denies all egress. The policies of those pods
  * decide which ports are open. Of selected pods they reach only the API. Nothing connects to a command.
  */
 export const commandNetwork = (
   experiment: string,
-  testnet: string,
+  testnets: readonly string[],
   groups: readonly TestnetGroup[] = [],
 ): NonNullable<NetworkPolicy['spec']> => ({
   podSelector: { matchLabels: commandLabels(experiment) },
   policyTypes: ['Ingress', 'Egress'],
   egress: [
-    { to: [{ podSelector: { matchLabels: testnetSelector(testnet) } }] },
+    { to: testnets.map(name => ({ podSelector: { matchLabels: testnetSelector(name) } })) },
     ...groups.flatMap(({ pods }) =>
       pods
         ? { to: [{ podSelector: { matchLabels: pods.labels } }], ports: [{ protocol: 'TCP', port: pods.port }] }

@@ -1,5 +1,6 @@
 // The ChaosExperiment controller. A key is a testnet: all experiments on it are reconciled together.
 
+import pLimit from 'p-limit'
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import type { RunOutcome } from '../../testnet/outside-metrics.ts'
@@ -17,7 +18,7 @@ import type { EventRecorder } from '../runtime/events.ts'
 import { BY_TESTNET, type InformerSet } from '../runtime/informer-set.ts'
 import { type ApiResource, type KubeObject, nameOf, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
-import { checkStored, testnets } from '../testnet/stored-testnet.ts'
+import { checkStored, linkedIn, testnets } from '../testnet/stored-testnet.ts'
 import { BY_NAMESPACE, type Stores } from '../testnet/stores.ts'
 import type { ExperimentHold } from '../testnet/world.ts'
 import { WriteMemory } from '../testnet/write-memory.ts'
@@ -30,6 +31,7 @@ import { observeChaos } from './observe.ts'
 import { planChaos } from './plan.ts'
 import { isOver, isRunning, jobOf, storedStatus } from './run.ts'
 import { checkStoredExperiment, experiments, type StoredExperiment } from './stored-experiment.ts'
+import { BY_OTHER_TESTNET } from './stores.ts'
 import type { ChaosWorld, ExperimentChanges } from './world.ts'
 
 /** Retry interval until the informers have listed. */
@@ -64,6 +66,8 @@ export class ChaosController {
   readonly #refusals = new RecentMap<string, string>(MAX_REFUSALS)
   /** The uids of the finished experiments whose runner's objects are deleted. */
   readonly #cleaned = new RecentMap<string, true>(MAX_CLEANED)
+  /** Linked testnets have different keys, and two of them must not start a run at the same moment. */
+  readonly #inTurn = pLimit(1)
 
   constructor(parts: ChaosControllerParts) {
     this.#parts = parts
@@ -71,19 +75,36 @@ export class ChaosController {
 
   /** Brings the experiments on the testnet nearer to their specs. */
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult> {
-    const { stores, testnetStores, runner, limits } = this.#parts
+    const { stores, testnetStores } = this.#parts
     const { namespace = '', name } = nameOf(key)
     if (!stores.hasListed(namespace)) return { requeueAfterMs: NOT_SYNCED_MS }
-    const world = observeChaos(
+    const world = this.#observe(namespace, name)
+    const others = world.experiments.every(isOver)
+      ? []
+      : linkedIn(testnetStores.of(testnets, namespace), { namespace, name })
+    if (others.length === 0) return await this.#reconcile(key, world, signal)
+    return await this.#inTurn(() => {
+      const linked = others.map(({ metadata }) => this.#observe(namespace, metadata.name))
+      return this.#reconcile(key, { ...this.#observe(namespace, name), linked }, signal)
+    })
+  }
+
+  #observe(namespace: string, name: string): ChaosWorld {
+    const { stores, testnetStores } = this.#parts
+    return observeChaos(
       { namespace, testnet: name },
       {
         stores,
         memory: this.memory,
-        testnet: testnetStores.of(testnets, namespace)?.get(key),
+        testnet: testnetStores.of(testnets, namespace)?.get(`${namespace}/${name}`),
         events: testnetStores.of(resources.events, namespace)?.by(BY_NAMESPACE, namespace) ?? [],
         refusals: this.#refusals,
       },
     )
+  }
+
+  async #reconcile(key: string, world: ChaosWorld, signal: AbortSignal): Promise<ReconcileResult> {
+    const { runner, limits } = this.#parts
     const policySince = await this.#policySince(world, signal)
     const known = { ...world, policySince, rollout: await this.#rollout(world, signal) }
     const { experiments: plans, requeueAfterMs } = planChaos(known, { runner, limits }, Date.now())
@@ -104,9 +125,10 @@ export class ChaosController {
   }
 
   #runningOn(key: string): ExperimentHold | undefined {
-    const { namespace = '' } = nameOf(key)
-    for (const stored of this.#parts.stores.of(experiments, namespace)?.by(BY_TESTNET, key) ?? []) {
-      const hold = holdBy(this.memory.newest(experiments, stored.metadata, stored) ?? stored)
+    const { namespace = '', name } = nameOf(key)
+    const store = this.#parts.stores.of(experiments, namespace)
+    for (const stored of [BY_TESTNET, BY_OTHER_TESTNET].flatMap(index => store?.by(index, key) ?? [])) {
+      const hold = holdBy(this.memory.newest(experiments, stored.metadata, stored) ?? stored, name)
       if (hold) return hold
     }
     return undefined

@@ -43,7 +43,7 @@ export function latestEnd(stored: StoredExperiment): number | undefined {
   if (!plan) return undefined
   const endsBy = Date.parse(plan.endsBy)
   const { valid } = checkStoredExperiment(stored)
-  if (startedAt === undefined || !valid) return endsBy
+  if (startedAt === undefined || !valid || plan.others) return endsBy
   const experiment = resolveExperiment(documentOf(valid))
   const healMs = plan.healWithin === undefined ? experiment.heal.withinMs : milliseconds(plan.healWithin)
   const faultsMs = Math.max(0, ...plan.faults.map(({ until }) => milliseconds(until)))

@@ -42,6 +42,8 @@ export const commandLabels = (experiment: string): Record<string, string> => ({
 
 /** Mount point of the testnet's Secret in the runner's pod. It has `adminToken`. */
 export const TESTNET_SECRET_DIR = '/etc/trellis-runner/testnet'
+/** Returns the same for another testnet of the run. */
+export const otherSecretDir = (first: string, testnet: string): string => `${first}-${testnet}`
 /** The audience of the token with which a runner proves itself to net agents. The API server accepts it for nothing else. */
 export const AGENT_AUDIENCE = 'trellis.dev/net-agent'
 /** Where the kubelet keeps that token in the runner's pod. */

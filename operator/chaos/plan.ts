@@ -27,8 +27,9 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
   for (const run of inOrder) seriesOf(run)?.runs.push(run)
 
   // The experiment that occupies the testnet: one that runs, or the first that waits.
-  let holder = inOrder.find(isRunning)?.metadata.name
-  const leaving = leftover(world, now)
+  const { linked = [] } = world
+  let holder = [...inOrder, ...linked.flatMap(other => other.experiments)].find(isRunning)?.metadata.name
+  const leaving = [world, ...linked].map(each => leftover(each, now)).find(Boolean)
   const plans: ExperimentChanges[] = []
   const times: number[] = []
   for (const experiment of inOrder) {
@@ -58,7 +59,7 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
       return decideInvalid(valid, 'CommandsForbidden', forbidden, now)
     if (isSeries(valid)) {
       const isNew = valid.spec.variations !== undefined && !valid.status?.runs?.made
-      const never = isNew ? whyNoMatrix(valid, world.storedTestnet) : undefined
+      const never = isNew ? whyNoMatrix(valid, world.storedTestnet, linked.length > 0) : undefined
       if (never) return decideInvalid(valid, never.reason, never.message, now)
       return decideSeries(valid, seriesByUid.get(uid)?.runs ?? [], world.refusals.get(uid), now)
     }

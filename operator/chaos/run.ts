@@ -13,7 +13,7 @@ import { GONE_WITHIN_MS, LAST_WORD_MS } from './deadlines.ts'
 import { type RunnerConfig, runnerObjects } from './runner-objects.ts'
 import { diedAtWork, whyEnded, whyNotStarted } from './runner-pods.ts'
 import type { StoredExperiment, ValidExperiment } from './stored-experiment.ts'
-import { planOf, standingOf, type TestnetStanding, whyNot } from './validate.ts'
+import { planOf, standingOfAll, type TestnetStanding, unlinkedName, whyNot } from './validate.ts'
 import type { ChaosWorld, Removal } from './world.ts'
 
 /** Reconciliation interval while the decision depends on the clock. */
@@ -90,7 +90,12 @@ export function decideRun(experiment: ValidExperiment, context: RunContext): Dec
   const job = jobOf(experiment, context.world)
   if (experiment.metadata.deletionTimestamp) return nothing(said)
   if (experiment.spec.abort || aborted) return decideAbort(said, job, now)
-  return said.plan ? decideRunning(experiment, said.plan, job, context) : decideWaiting(experiment, context)
+  if (said.plan) return decideRunning(experiment, said.plan, job, context)
+  const decision = decideWaiting(experiment, context)
+  // A change of another testnet, or of its experiments, does not reconcile this one.
+  return context.world.linked || unlinkedName(experiment, context.world)
+    ? { ...decision, requeueAfterMs: REQUEUE_MS }
+    : decision
 }
 
 /** Returns the end of a run that no runner has finished. Only a runner can write to the store of results. */
@@ -125,9 +130,9 @@ function decideAbort(said: OperatorStatus, job: Job | undefined, now: number): D
 
 function decideWaiting(experiment: ValidExperiment, { world, runner, limits, busy, now }: RunContext): Decision {
   const before = storedStatus(experiment)
-  const standing = standingOf(experiment, world.storedTestnet)
+  const standing = standingOfAll(experiment, world)
   if (standing.is === 'stalled') return nothing(ended(before, 'Inconclusive', 'TestnetStalled', standing.message, now))
-  const never = standing.is === 'absent' ? undefined : whyNot(experiment, standing.testnet)
+  const never = standing.is === 'absent' ? undefined : whyNot(experiment, standing.testnet, standing.others)
   if (never) return nothing(ended(before, 'Inconclusive', never.reason, never.message, now))
   if (busy) {
     if (busy.refuse) return nothing(ended(before, 'Inconclusive', 'Busy', busy.message, now))
@@ -138,7 +143,7 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, limits, bus
     return { ...waitForTestnet(experiment, before, starting, now), requeueAfterMs: REQUEUE_MS }
   }
   if (standing.is === 'ready') {
-    const plan = planOf(experiment, standing.testnet, now)
+    const plan = planOf(experiment, standing.testnet, now, standing.others)
     const message = 'the runner is starting'
     return {
       ...nothing({ ...pending(before, 'RunnerStarting', message), plan }),

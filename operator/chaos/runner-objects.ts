@@ -20,6 +20,7 @@ import {
   AGENT_AUDIENCE,
   AGENT_TOKEN,
   commandsObject,
+  otherSecretDir,
   RUNNER_METRICS_PORT,
   runnerEnvironment,
   runnerLabels,
@@ -59,7 +60,11 @@ export function runnerObjects(input: RunnerInput): WantedObject[] {
       ? [
           typed(resources.networkPolicies, {
             metadata: { ...metadata(input), name: commandsObject(experiment.metadata.name) },
-            spec: commandNetwork(experiment.metadata.name, experiment.spec.testnet, input.groups),
+            spec: commandNetwork(
+              experiment.metadata.name,
+              [experiment.spec.testnet, ...otherNames(input)],
+              input.groups,
+            ),
           }),
           typed(resources.roleBindings, roleBinding(input, commandsObject, { kind: 'ClusterRole', name: forCommands })),
         ]
@@ -67,6 +72,8 @@ export function runnerObjects(input: RunnerInput): WantedObject[] {
     typed(resources.jobs, job(input)),
   ]
 }
+
+const otherNames = ({ plan }: RunnerInput): string[] => (plan.others ?? []).map(({ name }) => name)
 
 function metadata({ experiment }: RunnerInput) {
   const { name, namespace = '' } = experiment.metadata
@@ -202,6 +209,11 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
         ],
         volumeMounts: [
           { name: 'testnet', mountPath: TESTNET_SECRET_DIR, readOnly: true },
+          ...otherNames(input).map(other => ({
+            name: `testnet-${other}`,
+            mountPath: otherSecretDir(TESTNET_SECRET_DIR, other),
+            readOnly: true,
+          })),
           ...(runner.results ? resultWriterMounts : []),
           ...agents.mounts,
         ],
@@ -213,6 +225,10 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
     ],
     volumes: [
       { name: 'testnet', secret: { secretName: testnetObject(experiment.spec.testnet), defaultMode: 0o444 } },
+      ...otherNames(input).map(other => ({
+        name: `testnet-${other}`,
+        secret: { secretName: testnetObject(other), defaultMode: 0o444 },
+      })),
       ...(runner.results ? resultWriterVolumes(resultId) : []),
       ...agents.volumes,
     ],

@@ -29,3 +29,7 @@ export function testnetOf({ spec }: StoredExperiment): string | undefined {
   const name = (spec as { testnet?: unknown } | undefined)?.testnet
   return typeof name === 'string' ? name : undefined
 }
+
+/** Returns the name of its testnet, and once it has a plan those of the others. */
+export const testnetsOfRun = (stored: StoredExperiment): string[] =>
+  [testnetOf(stored), ...(stored.status?.plan?.others ?? []).map(({ name }) => name)].filter(name => name !== undefined)

@@ -5,10 +5,16 @@ import { type Job, type KubeObject, type Pod, resources } from '../runtime/resou
 import { EXPERIMENT_LABEL, TARGET_LABEL } from './names.ts'
 import { experiments, type StoredExperiment, testnetOf } from './stored-experiment.ts'
 
+/** The index of experiments by the `namespace/name` of the other testnets of their run. */
+export const BY_OTHER_TESTNET = 'other testnet'
+
+const otherKeys = ({ metadata, status }: StoredExperiment): string[] =>
+  (status?.plan?.others ?? []).map(({ name }) => `${metadata.namespace}/${name}`)
+
 export function openChaosStores(options: InformerSetOptions): InformerSet {
   const stores = new InformerSet(options)
   const selection = { labelSelector: EXPERIMENT_LABEL }
-  stores.addByTestnet(experiments, experimentKey)
+  stores.addByTestnet(experiments, experimentKey, { indexes: { [BY_OTHER_TESTNET]: otherKeys } })
   stores.addByTestnet(resources.jobs, labelledKey, { selection, trim: trimJob })
   stores.addByTestnet(resources.pods, labelledKey, { selection, trim: trimPod })
   return stores

@@ -1,6 +1,7 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
 
 import { selectsPods } from '../../api/pod-members.ts'
+import { joinTestnets } from '../../api/several-testnets.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
 import { blockIntervalOf, testnetDocument } from '../../api/testnet.ts'
 import { checkAgainst, checkNodeCount } from '../../chaos/experiment/check.ts'
@@ -10,10 +11,11 @@ import { usesEndpoints, VERSION_ANNOTATION } from '../../chaos/experiment/schema
 import { compile } from '../../chaos/faults/compile.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
 import { isLasting, lengthOf } from '../../chaos/model/link-rules.ts'
-import { healLimitMs, latestStarts, runLength } from '../../chaos/model/run-length.ts'
-import { writtenName } from '../../chaos/model/values.ts'
+import { healLimitMs, latestStarts, runLength, waitForOthersMs } from '../../chaos/model/run-length.ts'
+import { type Experiment, writtenName } from '../../chaos/model/values.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { expand, placements } from '../../testnet/expand.ts'
+import { bridgesIn, experimentParts } from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { checkLossLimit } from '../../testnet/load.ts'
 import { whyUnfit } from '../../testnet/portable.ts'
@@ -23,13 +25,25 @@ import { checkStored } from '../testnet/stored-testnet.ts'
 import type { StoredTestnet, ValidTestnet } from '../testnet/world.ts'
 import { longestRun } from './deadlines.ts'
 import { documentOf, type ValidExperiment } from './stored-experiment.ts'
+import type { ChaosWorld } from './world.ts'
 
 export type RunPlan = NonNullable<ExperimentStatus['plan']>
 
-/** Why the experiment can never run on the testnet; undefined when it can. */
-export function whyNot(
+/** Returns why the experiment can never run on the testnet and those that are linked with it; undefined when it can. */
+export function whyNot(experiment: ValidExperiment, testnet: ValidTestnet, others: readonly ValidTestnet[] = []) {
+  const all = [testnet, ...others]
+  const names = all.map(({ metadata }) => metadata.name)
+  return experimentParts(documentOf(experiment), joinTestnets(all.map(testnetDocument)))
+    .map((part, index) =>
+      whyNotOn({ ...experiment, spec: part.experiment.spec }, all[index]!, names.toSpliced(index, 1)),
+    )
+    .find(Boolean)
+}
+
+function whyNotOn(
   experiment: ValidExperiment,
   testnet: ValidTestnet,
+  others: readonly string[],
 ): { reason: string; message: string } | undefined {
   // Until then, selected pods and their weights may be missing. No run starts before it either.
   const isProvisioned = testnet.status?.conditions?.some(
@@ -44,8 +58,9 @@ export function whyNot(
       reason: 'Unsupported',
       message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: remove its spec.chaos.kernel, or write \`injector: auto\``,
     }
+  const here = experiment.spec.faults.filter(({ select }) => !others.includes(select?.testnet ?? ''))
   if (
-    usesEndpoints(experiment) &&
+    usesEndpoints({ spec: { ...experiment.spec, faults: here } }) &&
     !testnet.spec.groups.some(({ expose, pods, count }) => pods || (expose && count > 0))
   )
     return {
@@ -53,7 +68,7 @@ export function whyNot(
       message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
   const [own, document] = [documentOf(experiment), testnetDocument(testnet)]
-  const faults = [...checkAgainst(own, testnet.metadata.name, nodes), ...checkLossLimit(own, expand(document))]
+  const faults = [...checkAgainst(own, testnet.metadata.name, nodes, others), ...checkLossLimit(own, expand(document))]
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
   const unfit = experiment.spec.portable && whyUnfit(experimentOn(documentOf(experiment), document), document)
   return unfit
@@ -68,7 +83,13 @@ export function whyNot(
 export function whyNoMatrix(
   experiment: ValidExperiment,
   testnet: StoredTestnet | undefined,
+  isLinked: boolean,
 ): { reason: string; message: string } | undefined {
+  if (isLinked)
+    return {
+      reason: 'Unsupported',
+      message: '`variations` do not work on several testnets: write one experiment for each',
+    }
   const faults = checkShared(documentOf(experiment))
   if (faults.length > 0) return { reason: 'Unsupported', message: problemLines(faults).join('; ') }
   const { valid } = testnet ? checkStored(testnet) : {}
@@ -76,8 +97,36 @@ export function whyNoMatrix(
 }
 
 /** The plan of a run that starts now. `now`: milliseconds since the epoch. */
-export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: number): RunPlan {
-  const values = experimentOn(documentOf(experiment), testnetDocument(testnet))
+export function planOf(
+  experiment: ValidExperiment,
+  testnet: ValidTestnet,
+  now: number,
+  others: readonly ValidTestnet[] = [],
+): RunPlan {
+  const all = [testnet, ...others]
+  const [document, joined] = [documentOf(experiment), joinTestnets(all.map(testnetDocument))]
+  const parts = experimentParts(document, joined).map(part => experimentOn(part.experiment, part.testnet))
+  const wait = joined.others && { othersMs: waitForOthersMs(parts, bridgesIn(document, joined)) }
+  const plans = parts.map((values, index) => planOn(experiment, { ...values, ...wait }, all[index]!, now))
+  const [first, ...rest] = all.map(({ metadata: { uid = '' }, spec }) => {
+    const text = JSON.stringify(spec)
+    return { uid, ...(text.length <= MAX_PLANNED_TESTNET_CHARS / all.length && { spec: text }) }
+  })
+  return {
+    ...plans[0]!,
+    endsBy: plans
+      .map(({ endsBy }) => endsBy)
+      .sort()
+      .at(-1)!,
+    testnet: first,
+    ...(joined.others && { others: rest.map((each, index) => ({ name: others[index]!.metadata.name, ...each })) }),
+    faults: plans[0]!.faults.map(
+      (_, index) => plans.map(({ faults }) => faults[index]!).find(({ action }) => action !== 'elsewhere')!,
+    ),
+  }
+}
+
+function planOn(experiment: ValidExperiment, values: Experiment, testnet: ValidTestnet, now: number): RunPlan {
   const compiled = compile(values, placements(testnetDocument(testnet)))
   const { checkpointInterval } = testnet.spec.chain.finality
   const pace = { ...chainPromises(testnet), blockIntervalMs: blockIntervalOf(testnet.spec), checkpointInterval }
@@ -87,12 +136,10 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
   const length = longestRun(values, compiled, slowest)
   const { restMs } = runLength(values, compiled, pace)
   const latest = latestStarts(values, compiled, pace)
-  const spec = JSON.stringify(testnet.spec)
   return {
     seed: values.seed,
     endsBy: new Date(now + length).toISOString(),
     ...(healMs > healWithinMs(experiment.spec) && { healWithin: secondsText(healMs) }),
-    testnet: { uid: testnet.metadata.uid ?? '', ...(spec.length <= MAX_PLANNED_TESTNET_CHARS && { spec }) },
     faults: [...Map.groupBy(compiled, ({ fault }) => writtenName(fault))].map(([name, repetitions]) => {
       const [first, last] = [repetitions[0]!, repetitions.at(-1)!]
       return {
@@ -117,8 +164,45 @@ export type TestnetStanding =
   /** It does not exist, has another version, is being deleted, or is invalid for this operator. */
   | { readonly is: 'absent'; readonly message: string }
 
-/** Returns whether the experiment can start on the testnet, and otherwise what it waits for. */
-export function standingOf({ spec }: ValidExperiment, stored: StoredTestnet | undefined): TestnetStanding {
+/** Returns a testnet that a fault names, and that is not linked with the experiment's. It may be just about to be applied. */
+export const unlinkedName = ({ spec }: ValidExperiment, world: ChaosWorld): string | undefined =>
+  spec.faults
+    .flatMap(({ select, link }) => [select?.testnet, link?.to])
+    .find(name => name && ![world, ...(world.linked ?? [])].some(({ testnet }) => testnet === name))
+
+/** The first of these that one of several testnets has counts for all. */
+const urgency: readonly TestnetStanding['is'][] = ['stalled', 'absent', 'starting', 'waiting', 'ready']
+
+/** Returns whether the experiment can start on its testnet and the `others` that are linked with it, and otherwise what it waits for. */
+export function standingOfAll(
+  experiment: ValidExperiment,
+  world: ChaosWorld,
+): TestnetStanding & { readonly others?: readonly ValidTestnet[] } {
+  const all = [
+    standingOf(experiment.spec, world.storedTestnet),
+    ...(world.linked ?? []).map(({ testnet, storedTestnet }) =>
+      standingOf({ ...experiment.spec, testnet, testnetVersion: undefined }, storedTestnet),
+    ),
+  ]
+  // As in `standingOf`, the state of an earlier version does not apply.
+  if (all[0]!.is === 'absent') return all[0]!
+  const unlinked = unlinkedName(experiment, world)
+  if (unlinked)
+    all.push({
+      is: 'absent',
+      message: `no Testnet ${unlinked} is linked with ${world.testnet} by \`uses\`, \`dependsOn\` or \`bridges\``,
+    })
+  const worst = all.toSorted((a, b) => urgency.indexOf(a.is) - urgency.indexOf(b.is))[0]!
+  const [testnet, ...others] = all.flatMap(each => ('testnet' in each ? each.testnet : []))
+  if (!('testnet' in worst)) return worst
+  const since = Math.max(...[testnet!, ...others].map(provisionedAt))
+  return { ...worst, testnet: testnet!, others, ...(worst.is === 'waiting' && { since }) }
+}
+
+const provisionedAt = ({ status }: ValidTestnet): number =>
+  Date.parse(status?.conditions?.find(({ type }) => type === 'Provisioned')?.lastTransitionTime ?? '') || 0
+
+function standingOf(spec: ValidExperiment['spec'], stored: StoredTestnet | undefined): TestnetStanding {
   const { testnet: name, testnetVersion, steadyState } = spec
   if (!stored) return { is: 'absent', message: `there is no Testnet ${name} in this namespace` }
   const { deletionTimestamp, annotations, generation = 0 } = stored.metadata
@@ -144,5 +228,5 @@ export function standingOf({ spec }: ValidExperiment, stored: StoredTestnet | un
   const why = conditionOf(testnet.spec.suspend ? 'Provisioned' : missing)
   const message = `Testnet ${name} is not ${missing}: ${why ? `${why.reason}: ${why.message}` : 'the operator has not reported that yet'}`
   if (provisioned?.status !== 'True' && !testnet.spec.suspend) return { is: 'starting', testnet, message }
-  return { is: 'waiting', testnet, message, since: Date.parse(provisioned?.lastTransitionTime ?? '') || 0 }
+  return { is: 'waiting', testnet, message, since: provisionedAt(testnet) }
 }

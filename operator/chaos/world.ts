@@ -11,6 +11,8 @@ export interface ChaosWorld {
   /** Name of the testnet, which need not exist. */
   readonly testnet: string
   readonly storedTestnet: StoredTestnet | undefined
+  /** The same for each linked testnet, because a run has them all; read only while an experiment is not over. */
+  readonly linked?: readonly ChaosWorld[] | undefined
   /** All experiments on the testnet, in no particular order. */
   readonly experiments: readonly StoredExperiment[]
   /** Jobs of runners on this testnet, also those of deleted experiments. */

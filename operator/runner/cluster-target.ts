@@ -2,7 +2,9 @@
 
 import type { LinkRow } from '../../api/link.ts'
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
+import { isNodeName } from '../../api/service.ts'
 import { commandsOf } from '../../chaos/experiment/resolve.ts'
+import { testnetLinkOf } from '../../chaos/faults/link.ts'
 import type { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentLinks } from '../../chaos/injector/agent-links.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
@@ -39,6 +41,7 @@ import { agentClients, installGates } from './agent-access.ts'
 import { CoveringLinks } from './covering-links.ts'
 import { type NodeLifecycleOptions, nodeLifecycle } from './node-lifecycle.ts'
 import { inUrl, type NodePods, type PodAddress } from './pod-addresses.ts'
+import { podRelayRows } from './relay-rows.ts'
 import { selectedLifecycle } from './selected/lifecycle.ts'
 import { deletesPods, whyPermanent } from './selected/pod-facts.ts'
 import { SelectedPods } from './selected/pods.ts'
@@ -193,6 +196,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       return `only the kernel can make it in these pods: ${choice.reasons.join('; ') || 'remove `injector: userspace`'}`
     return pod && whyPermanent(traits, pod)
   }
+  const usesOthers = (name: string) => expanded.uses?.some(({ by }) => (by ? by === name : isNodeName(name)))
   const begun = { names: expanded.nodes.map(({ name }) => name), generation: given.testnetGeneration }
   const readTestnet = () => api.get(testnets, { namespace, name: facts.name }, signal)
   const changes = followChanges(async () => changesSince(begun, await readTestnet()), signal)
@@ -201,8 +205,13 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     nodes,
     fidelity: choice.fidelity,
     links: heldUntil(byKernel ? start.awaitedBy(covering) : covering, endsBy),
+    linksToOthers: podRelayRows(() => nodes.filter(({ name }) => usesOthers(name) && pods.of(name)), endsBy),
     reportsUsage: !selected,
-    whyNoFault: compiled => selected && compiled.targets.map(node => whyNotOnSelected(compiled, node)).find(Boolean),
+    whyNoFault: compiled =>
+      selected &&
+      (testnetLinkOf(compiled)
+        ? 'selected pods do not reach other testnets through relays of Trellis: use `partition`, `kill` or `pause`'
+        : compiled.targets.map(node => whyNotOnSelected(compiled, node)).find(Boolean)),
     machines: { ...heldUntil(holders.machines, endsBy), ...(selected && { inForce: async () => [] }) },
     maintenance: holders.maintenance,
     lifecycle: doneUntil(lifecycle, endsBy, Date.now),

@@ -24,11 +24,20 @@ export interface CommandPodInput {
   readonly node: { readonly name: string; readonly group: string }
   /** The environment for selected pods, which have no Secret. */
   readonly variables?: Readonly<Record<string, string>> | undefined
+  readonly ofOthers?: CommandPodInput['variables']
   /** The pod of the runner. The new one runs in the same pool of machines, and is deleted with it. */
   readonly runner: Pod
 }
 
-export function commandPod({ name, command, testnet, node, variables, runner }: CommandPodInput): Intent<Pod> {
+export function commandPod({
+  name,
+  command,
+  testnet,
+  node,
+  variables,
+  ofOthers,
+  runner,
+}: CommandPodInput): Intent<Pod> {
   const { metadata, spec } = testnet
   const { nodeSelector, tolerations, affinity, priorityClassName, imagePullSecrets, containers } = runner.spec!
   const own = spec.groups.find(group => group.name === node.group)!
@@ -40,6 +49,7 @@ export function commandPod({ name, command, testnet, node, variables, runner }: 
   })
   const env = {
     HOME: '/tmp',
+    ...ofOthers,
     ...toVariables('', { node: node.name }),
     ...(variables ?? toVariables('', Object.fromEntries(urls), ' url')),
   }

@@ -31,8 +31,8 @@ export interface JobEvidence {
 }
 
 export interface OpenRun {
-  /** Begins the journal. `copy` receives each of its lines too. */
-  openJournal(copy: (line: string) => void): JournalSink
+  /** Begins the journal. `copy` receives each of its lines too. `secrets` are added to those of the run. */
+  openJournal(copy: (line: string) => void, secrets?: readonly string[]): JournalSink
   /** Judges the run and completes its folder. Rejects when the judge throws. */
   conclude(end: RecordedEnd, over: StoredExperiment, signal: AbortSignal): Promise<Verdict>
 }

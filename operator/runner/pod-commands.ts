@@ -46,6 +46,8 @@ export interface PodCommandsOptions {
   readonly selectedUrl?: (node: string) => string
   /** In such a testnet, their statuses have the id and the parameters of the chain. */
   readonly observers?: readonly NodeEndpoint[]
+  /** In a run on several testnets, the variables that name them. */
+  readonly ofOthers?: Readonly<Record<string, string>> | undefined
   /** Gets each state of a command's pod. */
   readonly onPod?: (id: string, pod: Pod) => void
   /** The absolute end of the run, milliseconds since the epoch. */
@@ -90,6 +92,7 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
       command,
       testnet,
       node: nodes.find(({ name }) => name === node)!,
+      ofOthers: options.ofOthers,
       variables: selectedUrl && {
         ...accessVariables(await chainAccess(testnet, reported), { rpc: selectedUrl(node) }),
         ...nodeVariables(nodes.map(({ name }) => ({ name, endpoints: { rpc: selectedUrl(name) } }))),

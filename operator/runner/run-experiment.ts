@@ -1,26 +1,35 @@
 // One run in a cluster, from reading the stored experiment to writing its final status. If an earlier runner has begun the run,
 // this one only lifts what that has left, and judges its journal.
 
+import type { ChainVariables } from '../../api/bridge.ts'
 import { selectsPods } from '../../api/pod-members.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { endPhases } from '../../api/status.ts'
 import { commandsOf } from '../../chaos/experiment/resolve.ts'
 import { parseJournal } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/model/link-rules.ts'
 import { writtenName } from '../../chaos/model/values.ts'
+import type { JournalProgress } from '../../chaos/progress/progress.ts'
+import { recordOnSeveral } from '../../chaos/runner/chains/run.ts'
 import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'
+import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
+import { openRoutes } from '../../clients/families/bridges.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
+import { bridgesIn } from '../../testnet/experiment-parts.ts'
+import { otherSecretDir } from '../chaos/names.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
 import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
+import { bridgeCommandsInPod, variablesInPods } from './bridges.ts'
 import { SupersededError } from './claim.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
 import { type JobEvidence, type OpenRun, type RecordedEnd, statusWithReceipt } from './evidence.ts'
@@ -61,8 +70,8 @@ export interface StoredRunOptions {
   readonly log: Log
   readonly meters: RunnerMeters
   readonly evidence: JobEvidence
-  /** Called when the pod of a node begins to go during the run. */
-  readonly onPodLeaving?: OnPodLeaving
+  /** Returns the function that is called when the pod of a testnet's node begins to go during the run. */
+  readonly onPodLeaving?: (testnet: string) => OnPodLeaving
   /** Aborted when this process has to end. It then lifts its faults and judges the run so far. */
   readonly stop: AbortSignal
 }
@@ -187,8 +196,8 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
   try {
     if (record && !mayBeginAgain(record)) last = await finishLostRun(stored, record, earlier, parts)
     else {
-      const { run, given, secrets } = await openRun(parts, AbortSignal.any([signal, stop]))
-      last = await conclude(stored, run, { record: await recordRun(run, given, secrets, parts) }, parts)
+      const opened = await openRun(parts, AbortSignal.any([signal, stop]))
+      last = await conclude(stored, opened.run, { record: await recordRun(opened, parts) }, parts)
     }
   } catch (error) {
     last = statusOfRefusal(error, stop)
@@ -211,10 +220,15 @@ const mayBeginAgain = (record: RunRecord): boolean =>
 /** Reads the input of the run, and begins its evidence. */
 async function openRun({ api, name, secretFolder, evidence }: RunParts, signal: AbortSignal) {
   const given = await persistently(READ_WITHIN_MS, signal, () => readRunInput(api, name, signal))
-  const secrets = await readSecrets(secretFolder)
+  const chains = await Array.fromAsync(testnetsIn(given), async (own, index) => ({
+    given: own,
+    secrets: await readSecrets(index > 0 ? otherSecretDir(secretFolder, own.expanded.name) : secretFolder),
+  }))
+  const testnet = joinTestnets(chains.map(each => each.given.testnet))
   const document = documentOf(checkStoredExperiment(given.stored).valid!)
   const experiment = { ...document, spec: { ...document.spec, seed: given.experiment.seed } }
-  return { given, secrets, run: evidence.open({ testnet: given.testnet, experiment, secrets: [secrets.adminToken] }) }
+  const run = evidence.open({ testnet, experiment, secrets: chains.map(({ secrets }) => secrets.adminToken) })
+  return { chains, bridges: bridgesIn(experiment, testnet), run }
 }
 
 /** Cleans up after a lost runner and judges its journal. The verdict needs no testnet. */
@@ -230,7 +244,10 @@ async function finishLostRun(
   const opened = await openRun(parts, signal).catch(error => {
     state.notes.push(`its testnet could not be read: ${(error as Error).message}`)
   })
-  if (opened) await cleanUp(record, { ...opened, isTruncated }, parts)
+  if (opened && record.cutOffAt !== undefined)
+    await Promise.all(
+      testnetsIn(record).map((own, index) => cleanUp(own, { ...opened.chains[index]!, isTruncated }, parts)),
+    )
   await released
   const run = opened?.run ?? { conclude: async () => judge(record) }
   // The runners before this one may have run out of memory over the report.
@@ -253,9 +270,10 @@ function statusOfRefusal(error: unknown, stop: AbortSignal): RunnerStatus {
 async function openTarget(given: RunInput, secrets: Secrets, parts: RunParts, before?: 'kernel' | 'userspace') {
   const { api, agentPort, signal, stop } = parts
   const { namespace = '' } = parts.name
+  const onLeaving = parts.onPodLeaving?.(given.expanded.name)
   const pods = selectsPods(given.testnet.spec)
-    ? new SelectedPods({ api, namespace, given, ...secrets, onLeaving: parts.onPodLeaving })
-    : new PodAddresses(api, namespace, given.expanded, parts.onPodLeaving)
+    ? new SelectedPods({ api, namespace, given, ...secrets, onLeaving })
+    : new PodAddresses(api, namespace, given.expanded, onLeaving)
   await pods.start(signal)
   return { pods, ...(await clusterTarget({ api, namespace, given, secrets, pods, agentPort, signal, stop, before })) }
 }
@@ -266,7 +284,6 @@ async function cleanUp(
   { given, secrets, isTruncated }: { given: RunInput; secrets: Secrets; isTruncated: boolean },
   parts: RunParts,
 ): Promise<void> {
-  if (record.cutOffAt === undefined) return
   const { api, writer, name, state, log, signal } = parts
   log.info('cleaning up after a lost runner')
   const stop = AbortSignal.timeout(LIFT_WITHIN_MS)
@@ -283,65 +300,102 @@ async function cleanUp(
 }
 
 /** Runs the experiment. Resolves when its whole journal is stored. */
-async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts: RunParts): Promise<RunRecord> {
-  const { api, writer, name, holder, agentPort, images = [], log, meters, status, storage, state, stop, signal } = parts
-  const { expanded, experiment, stored, endsBy } = given
-  if (Date.now() >= endsBy)
-    throw new InvalidInputError(`the run did not begin before its deadline, ${stored.status?.plan?.endsBy}`)
+async function recordRun(
+  { run, bridges, ...opened }: Awaited<ReturnType<typeof openRun>>,
+  parts: RunParts,
+): Promise<RunRecord> {
+  const { api, images = [], meters, status, storage, state, stop, signal } = parts
+  const { namespace = '' } = parts.name
+  const { given } = opened.chains[0]!
+  if (Date.now() >= given.endsBy)
+    throw new InvalidInputError(`the run did not begin before its deadline, ${given.stored.status?.plan?.endsBy}`)
   const script = storedScript(api, given, images)
-  const planned = script ? { ...given, experiment: withAnyCut(experiment) } : given
+  const isSeveral = opened.chains.length > 1
+  if (script && isSeveral) throw new UnsupportedError('a script works only on a Testnet that is linked with no other')
+  const all = await Array.fromAsync(opened.chains, chain => openChain(chain, script !== undefined, parts))
+  const variables = isSeveral ? await variablesInPods(all, namespace, signal) : undefined
+  const chains = await Array.fromAsync(all, async chain => ({
+    experiment: chain.given.experiment,
+    target: await completeTarget(chain, variables?.named, parts),
+  }))
+  const faults = chains.flatMap(({ experiment }) => experiment.faults.filter(({ elsewhere }) => !elsewhere))
+  const kinds = new Map(faults.map(fault => [writtenName(fault), fault.action.kind]))
+  meters.testnet = given.expanded.name
+  const flush = (): Promise<void> => {
+    state.hasBegun = true
+    return parts.orLeave(storage.flush(signal), LIFT_WITHIN_MS)
+  }
+  const shared = {
+    signal: stop,
+    journal: { ...run.openJournal(storage.begin(), variables?.secrets), flush },
+    onProgress: (progress: JournalProgress) => {
+      state.traffic = progress.traffic
+      meters.show(progress.faults, kinds)
+      if (storage.isHeld) status.say(statusWhile(progress))
+    },
+  }
+  const record = variables
+    ? await recordOnSeveral({
+        ...shared,
+        chains: chains.map((chain, index) => ({ ...chain, variablesAt: variables.at[index]! })),
+        routes: await openRoutes(bridges, bridge => bridgeCommandsInPod(all, namespace, bridge)),
+      })
+    : await recordExperiment({ ...shared, ...chains[0]!, script })
+  await parts.orLeave(storage.flush(signal))
+  return record
+}
+
+/** Finds the pods of one testnet, and chooses its injector. @throws UnsupportedError */
+async function openChain(
+  { given, secrets }: { given: RunInput; secrets: Secrets },
+  hasScript: boolean,
+  parts: RunParts,
+) {
+  const { agentPort, log, state } = parts
+  const planned = hasScript ? { ...given, experiment: withAnyCut(given.experiment) } : given
   const { pods, target, choice } = await openTarget(planned, secrets, parts)
   const unsupported = whyNoInjector(given, choice)
   if (unsupported !== undefined) throw new UnsupportedError(unsupported)
   // Without net agents the nodes are expected to inject the faults, and `fidelity` says so.
   const reasons = agentPort !== undefined && given.testnet.spec.chaos?.kernel !== false ? choice.reasons : []
   if (reasons.length > 0) state.notes.push(`faults are not injected by the kernel: ${reasons.join('; ')}`)
-  log.info('running', { fidelity: choice.fidelity, notes: state.notes })
-  const kinds = new Map(experiment.faults.map(fault => [writtenName(fault), fault.action.kind]))
+  log.info('running', { testnet: given.expanded.name, fidelity: choice.fidelity, notes: state.notes })
+  return { given, secrets, pods, target }
+}
+
+/** Returns the target with the pods of its steps and checks, and with the metrics of the runner. */
+async function completeTarget(
+  { given: { experiment, testnet, stored, endsBy }, pods, target }: Awaited<ReturnType<typeof openChain>>,
+  ofOthers: ChainVariables | undefined,
+  { api, writer, name, holder, meters, state, signal }: RunParts,
+): Promise<ChaosTarget> {
   const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))
-  meters.testnet = expanded.name
-  const flush = (): Promise<void> => {
-    state.hasBegun = true
-    return parts.orLeave(storage.flush(signal), LIFT_WITHIN_MS)
-  }
   const commands =
     commandsOf(experiment).length === 0 && !experiment.checks
       ? undefined
       : await podCommands({
           api,
           writer,
-          testnet: given.testnet,
+          testnet,
+          ofOthers,
           runner: { namespace: name.namespace, name: holder },
-          prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}`,
+          prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}${ofOthers ? `-${testnet.metadata.name}` : ''}`,
           ...(pods instanceof SelectedPods && { selectedUrl: node => pods.urlOf(node), observers: target.nodes }),
           onPod: (id, pod) => pods.images.note(id, pod),
           endsBy,
           signal,
         })
-  const record = await recordExperiment({
-    experiment,
-    script,
-    target: {
-      ...target,
-      commands,
-      links: meters.metered(target.links, held),
-      machines: meters.metered(target.machines, held),
-      gone: async () => {
-        const reason = await target.gone?.()
-        state.testnetGone ||= reason !== undefined
-        return reason
-      },
+  return {
+    ...target,
+    commands,
+    links: meters.metered(target.links, held),
+    machines: meters.metered(target.machines, held),
+    gone: async () => {
+      const reason = await target.gone?.()
+      state.testnetGone ||= reason !== undefined
+      return reason
     },
-    signal: stop,
-    journal: { ...run.openJournal(storage.begin()), flush },
-    onProgress: progress => {
-      state.traffic = progress.traffic
-      meters.show(progress.faults, kinds)
-      if (storage.isHeld) status.say(statusWhile(progress))
-    },
-  })
-  await parts.orLeave(storage.flush(signal))
-  return record
+  }
 }
 
 /** Judges the run and stores its evidence. Returns the final status, which comes last, because a tool may then delete the experiment. */

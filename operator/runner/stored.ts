@@ -2,13 +2,16 @@
 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { type PodMember, selectsPods } from '../../api/pod-members.ts'
+import { joinTestnets } from '../../api/several-testnets.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type Testnet, testnetDocument } from '../../api/testnet.ts'
 import type { FaultSpec } from '../../chaos/experiment/schema.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { expand } from '../../testnet/expand.ts'
+import { experimentParts } from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { ADMIN_TOKEN, genesisIn, TESTNET_FILE } from '../build/configuration.ts'
@@ -44,6 +47,8 @@ export interface RunInput {
   readonly testnetGeneration: number | undefined
   /** When the testnet was created, milliseconds since the epoch. */
   readonly startedAt: number
+  /** The same for the other testnets of the run. */
+  readonly others?: readonly RunInput[]
 }
 
 /** @throws InvalidInputError, ApiError, ConnectionError */
@@ -54,10 +59,24 @@ export async function readRunInput(api: Api, name: ObjectName, signal: AbortSign
     throw new InvalidInputError(`${problems.join('; ')}; check that the operator and the CRDs have the same version`)
   const { plan } = stored.status ?? {}
   if (!plan) throw new InvalidInputError('status.plan is missing: the operator writes it before it starts a runner')
-  const read = await readTestnet(api, { ...name, name: valid.spec.testnet }, plan.testnet, signal)
-  const resolve = (faults: FaultSpec[]): Experiment =>
-    experimentOn({ ...documentOf(valid), spec: { ...valid.spec, seed: plan.seed, faults } }, read.testnet)
-  return { stored, experiment: resolve(valid.spec.faults), resolve, endsBy: Date.parse(plan.endsBy), ...read }
+  const all = await Promise.all([
+    readTestnet(api, { ...name, name: valid.spec.testnet }, plan.testnet, signal),
+    ...(plan.others ?? []).map(other => readTestnet(api, { ...name, name: other.name }, other, signal)),
+  ])
+  const document = { ...documentOf(valid), spec: { ...valid.spec, seed: plan.seed } }
+  const parts = experimentParts(document, joinTestnets(all.map(({ testnet }) => testnet)))
+  const [first, ...others] = parts.map(({ experiment, testnet }, index): RunInput => {
+    const resolve = (faults: FaultSpec[]) =>
+      experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, testnet)
+    return {
+      stored,
+      experiment: resolve(experiment.spec.faults),
+      resolve,
+      endsBy: Date.parse(plan.endsBy),
+      ...all[index]!,
+    }
+  })
+  return { ...first!, ...(others.length > 0 && { others }) }
 }
 
 /** `planned`: the testnet for which the run was planned. A later spec waits until the run is over. */
@@ -74,6 +93,11 @@ async function readTestnet(
   const checked = checkStored(isPlanned ? { ...found, spec: tryParseJson(planned.spec) } : found)
   if (!checked.valid) throw new InvalidInputError(`testnet ${name.name} is invalid: ${checked.problems.join('; ')}`)
   const { metadata, spec } = checked.valid
+  // The runner runs their commands, and someone may have written the plan who may not change the Testnet.
+  if (spec.bridges && !isDeepStrictEqual(spec.bridges, checkStored(found).valid?.spec.bridges))
+    throw new InvalidInputError(
+      `the bridges of testnet ${name.name} have changed since the run was planned: create it again`,
+    )
   const shared = await api.get(resources.configMaps, { ...name, name: testnetObject(name.name) }, signal)
   const genesis = genesisIn(shared.data?.[TESTNET_FILE])
   if (!genesis && !selectsPods(spec))

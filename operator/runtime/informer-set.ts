@@ -61,7 +61,7 @@ export class InformerSet {
   ): void {
     this.add(resource, {
       ...options,
-      indexes: { [BY_TESTNET]: object => [testnetKey(object) ?? ''] },
+      indexes: { ...options.indexes, [BY_TESTNET]: object => [testnetKey(object) ?? ''] },
       onChange: ({ kind, object }) => {
         if (kind === 'deleted') this.#options.onDeleted(resource, object)
         const key = testnetKey(object)

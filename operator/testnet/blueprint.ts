@@ -6,10 +6,12 @@ import { selectsPods } from '../../api/pod-members.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
+import { whyUnknownVariable } from '../../testnet/used-testnets.ts'
 import { genesisIn, TESTNET_FILE, TooLargeError } from '../build/configuration.ts'
 import { checkConnections, connectsDirectly, startsDirect } from '../build/connections.ts'
 import { type Group, groupsOf } from '../build/input.ts'
 import { testnetObject } from '../build/names.ts'
+import { specInPods } from '../build/other-testnets.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
 import { observerObjects, testnetObjects, type WantedObject } from '../build/testnet-objects.ts'
 import { checkFit } from '../build/unfit-spec.ts'
@@ -30,7 +32,7 @@ export interface Blueprint {
   readonly groups: readonly BlueprintGroup[]
   /** The objects, with all partitions at 0. Undefined when they cannot be made; `blocked` then says why. */
   readonly objects: readonly WantedObject[] | undefined
-  readonly blocked: { readonly reason: 'Invalid' | 'TooLarge'; readonly message: string } | undefined
+  readonly blocked: { readonly reason: string; readonly message: string } | undefined
 }
 
 interface BlueprintGroup extends Group {
@@ -42,6 +44,7 @@ interface BlueprintGroup extends Group {
 
 interface CacheEntry {
   readonly spec: unknown
+  readonly others: unknown
   readonly pinned: string | undefined
   /** The genesis that was pinned when this process first saw the testnet. Later edits of the ConfigMap do not change it. */
   readonly genesis: Genesis | undefined
@@ -64,13 +67,14 @@ export class Blueprints {
     const known = this.#kept.get(uid)
     const same =
       known?.spec === spec &&
+      known.others === world.others &&
       known.adminToken === world.adminToken &&
       // After the first apply the pinned text is the one that this process generated.
       (known.pinned === pinned || (pinned !== undefined && pinned === textOf(known.blueprint)))
     const genesis = known?.genesis ?? genesisIn(pinned)
     const blueprint = same ? known.blueprint : draw(world, genesis, this.#settings)
     this.#kept.delete(uid)
-    this.#kept.set(uid, { spec, pinned, genesis, adminToken: world.adminToken, blueprint })
+    this.#kept.set(uid, { spec, others: world.others, pinned, genesis, adminToken: world.adminToken, blueprint })
     this.#forget()
     return blueprint
   }
@@ -87,19 +91,25 @@ export class Blueprints {
 }
 
 function draw(world: TestnetWorld, genesis: Genesis | undefined, settings: OperatorConfig): Blueprint {
-  const { metadata, spec } = world.testnet
+  const { metadata } = world.testnet
+  const [waiting, others] = world.others && 'reason' in world.others ? [world.others] : [undefined, world.others]
+  const written = testnetDocument(world.testnet)
+  const spec = specInPods(written, others)
   const { name, namespace = '' } = metadata
   const owner = controlledBy({ apiVersion: API_VERSION, kind: 'Testnet', metadata })
-  const expanded = expand(testnetDocument(world.testnet), genesis)
+  const expanded = expand({ ...written, spec }, genesis)
   // A rollout from relays to direct connections would split the chain, so a testnet keeps those with which it began.
   const pinned = pinnedMap(world)
   const direct = pinned ? connectsDirectly(pinned) : startsDirect({ spec, expanded, settings })
-  const input = { spec, expanded, namespace, owner, settings, adminToken: world.adminToken, direct }
+  const input = { spec, expanded, namespace, owner, settings, adminToken: world.adminToken, direct, others }
   let objects: WantedObject[] | undefined
   let blocked: Blueprint['blocked']
   try {
     const unfit = [...checkFit(spec, settings), ...(selectsPods(spec) ? [] : checkConnections(input))]
+    const unknown = others?.used[0] && whyUnknownVariable(written, others.used)
     if (unfit.length > 0) blocked = { reason: 'Invalid', message: problemLines(unfit).join('; ') }
+    else if (unknown) blocked = { reason: 'Invalid', message: unknown.join(': ') }
+    else if (waiting) blocked = waiting
     else objects = selectsPods(spec) ? observerObjects(input) : testnetObjects(input)
   } catch (error) {
     if (!(error instanceof TooLargeError)) throw error

@@ -19,6 +19,7 @@ import { applyPlan } from './apply.ts'
 import { HeldSpecs } from './experiment-hold.ts'
 import { ChainAccesses } from './exposure.ts'
 import { drawToken, observeTestnet, worldKey } from './observe.ts'
+import { findOtherTestnets } from './other-testnets.ts'
 import { OwnSecrets, readSecret, secretsBeside } from './own-secrets.ts'
 import { earliest, invalidPlan, Planner } from './plan.ts'
 import { isReady, isSupervised, isUp, nodeServedBy } from './pods.ts'
@@ -59,6 +60,7 @@ interface Memory {
   readonly secrets: OwnSecrets
   statusWrittenAt: number | undefined
   attachment?: Attachment
+  others?: TestnetWorld['others']
 }
 
 export class TestnetController {
@@ -256,7 +258,7 @@ export class TestnetController {
       monotonic: performance.now(),
     })
     of.token = world.adminToken
-    return { ...world, attachment: of.attachment?.stateOf(world.testnet) }
+    return { ...world, others: of.others, attachment: of.attachment?.stateOf(world.testnet) }
   }
 
   /**
@@ -278,7 +280,8 @@ export class TestnetController {
     )
     const observed = this.#observe(testnet, of, [])
     const chain = await this.#chains.of(observed)
-    const world = { ...observed, chain }
+    of.others = await findOtherTestnets(observed, { stores: this.#parts.stores, checked: this.#checked }, signal)
+    const world = { ...observed, chain, others: of.others }
     const plan = this.planner.plan(world, Date.now())
     const found = await this.#getUnlisted(
       plan.apply.filter(({ resource, object }) => !world.stored.has(worldKey(resource, object.metadata.name))),

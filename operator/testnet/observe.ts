@@ -86,23 +86,24 @@ export function observeTestnet(
     warnings: recentWarnings(stores.of(resources.events, namespace)?.by(BY_NAMESPACE, namespace) ?? [], about, now),
     lostMachines: lostMachines(stores, pods, monotonic),
     rounds,
-    adminToken: storedToken(testnet, stored) ?? token,
+    adminToken:
+      nodeConfigSchema.shape.adminToken.safeParse(storedSecretText(testnet, stored, ADMIN_TOKEN)).data ?? token,
     refusals,
     statusWrittenAt,
     served: stores.required.list(testnets).length,
   }
 }
 
-/** The administration token in the testnet's Secret; undefined when it has no valid one. */
-function storedToken(
+/** Returns a text of the testnet's Secret; undefined when it has none with this key. */
+export function storedSecretText(
   { metadata: { name, uid = '' } }: TestnetWorld['testnet'],
   stored: ReadonlyMap<string, KubeObject>,
+  key: string,
 ): string | undefined {
   const secret = stored.get(worldKey(resources.secrets, testnetObject(name)))
   const owner = { apiVersion: testnets.apiVersion, kind: testnets.kind, name, uid }
-  const data = secret && !isForeign(secret, owner) ? (secret as Secret).data?.[ADMIN_TOKEN] : undefined
-  if (data === undefined) return undefined
-  return nodeConfigSchema.shape.adminToken.safeParse(Buffer.from(data, 'base64').toString('utf8')).data
+  const data = secret && !isForeign(secret, owner) ? (secret as Secret).data?.[key] : undefined
+  return data && Buffer.from(data, 'base64').toString('utf8')
 }
 
 function recentWarnings(events: readonly Event[], about: ReadonlySet<string>, now: number): Event[] {

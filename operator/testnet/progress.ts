@@ -20,6 +20,7 @@ const patienceMs: Readonly<Record<string, number>> = {
   AdmissionRefused: 30_000,
   GatewayApiMissing: 30_000,
   NotOptedIn: 30_000,
+  TestnetMissing: 30_000,
   WrongSelection: 30_000,
   // The kubelet has tried three times. A slow pull is no problem of this kind.
   ImagePull: 60_000,

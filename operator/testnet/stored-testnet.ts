@@ -1,15 +1,14 @@
-// The Testnet as the API server returns it, and whether this operator understands it.
-
-import { checkAmong } from '../../api/check/several-testnets.ts'
-import { checkTestnet, testnetKind } from '../../api/check/testnet.ts'
+import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type PodMember, selectsPods } from '../../api/pod-members.ts'
+import { linkedTestnets } from '../../api/several-testnets.ts'
 import { testnetStatusSchema } from '../../api/status.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { withSelected } from '../../testnet/selected.ts'
 import { digest } from '../runtime/drift.ts'
-import { resource } from '../runtime/resource.ts'
+import { type ObjectName, resource } from '../runtime/resource.ts'
+import type { ReadStore } from '../runtime/store.ts'
 import { type CheckedObject, checkStoredObject, withReadableStatus as readable } from '../stored-document.ts'
 import type { StoredTestnet, ValidTestnet } from './world.ts'
 
@@ -17,15 +16,9 @@ export const testnets = resource<StoredTestnet>(API_VERSION, 'Testnet', 'testnet
 
 export type CheckedTestnet = CheckedObject<ValidTestnet>
 
-const ALONE = { message: 'names another testnet, which works only on one machine', fix: 'remove it' }
-const storedKind: typeof testnetKind = {
-  ...testnetKind,
-  check: testnet => [...checkTestnet(testnet), ...checkAmong(testnet).map(({ path }) => ({ path, ...ALONE }))],
-}
-
 /** Checks the spec. The pods that the status lists become the `nodes` of their groups. */
 export function checkStored(stored: StoredTestnet): CheckedTestnet {
-  const checked = checkStoredObject(storedKind, stored)
+  const checked = checkStoredObject(testnetKind, stored)
   return checked.valid ? { valid: withMembers(checked.valid) } : checked
 }
 
@@ -68,8 +61,15 @@ export class StoredTestnets {
     const { uid = '', generation } = stored.metadata
     const known = this.#known.get(uid)
     const same = known !== undefined && generation !== undefined && known.generation === generation
-    const checked = same ? known.checked : checkStoredObject(storedKind, stored)
+    const checked = same ? known.checked : checkStoredObject(testnetKind, stored)
     this.#known.set(uid, { generation, checked })
     return checked.valid ? { valid: { ...stored, spec: checked.valid.spec } } : checked
   }
 }
+
+/** Returns the Testnets of the store that are linked with the named one. */
+export const linkedIn = (
+  store: ReadStore<StoredTestnet> | undefined,
+  { namespace, name }: ObjectName,
+): StoredTestnet[] =>
+  linkedTestnets(store?.list().filter(({ metadata }) => metadata.namespace === namespace) ?? [], name)

@@ -7,6 +7,7 @@ import type { PodTrouble } from '../../api/pod-supervisor.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { StatusAnswer } from '../../chaos/target/node-watcher.ts'
+import type { OtherTestnets } from '../build/input.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { ApiResource, Event, KubeObject, PersistentVolumeClaim, Pod, StatefulSet } from '../runtime/resource.ts'
 import type { StoredObject } from '../stored-document.ts'
@@ -77,6 +78,8 @@ export interface TestnetWorld {
   readonly rounds: Rounds
   /** The values for the Secrets of exposed groups; absent while no node answers. */
   readonly chain?: ChainAccess | undefined
+  /** What it needs of the other testnets that it names, or why it has to wait. */
+  readonly others?: OtherTestnets | { readonly reason: string; readonly message: string } | undefined
   /** Bearer token of the administration ports: the stored one, or a new one. */
   readonly adminToken: string
   /** Objects of the last plan that the server refused. They are retried with backoff: leave them in `apply`. */

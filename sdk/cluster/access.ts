@@ -1,5 +1,6 @@
 // How applications reach the nodes of a testnet in a cluster: from its pods by their names, or from this machine through tunnels.
 import { selectsPods } from '../../api/pod-members.ts'
+import { readNodeStatus } from '../../api/read-node.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { endpointPorts } from '../../clients/presets/endpoints.ts'
 import { nodeHost, podName, ports } from '../../operator/build/names.ts'
@@ -11,6 +12,7 @@ import { type TestnetAccess, testnetAccess, withoutAccess } from '../model/acces
 import type { NodeRow } from '../model/node-rows.ts'
 import type { WithNotes } from '../model/with-notes.ts'
 import type { Cluster } from './connect.ts'
+import { nodeText } from './node-text.ts'
 import { listNodePods } from './pods.ts'
 import { FORWARD_HOST, forwardPort } from './port-forward.ts'
 
@@ -33,7 +35,7 @@ export async function clusterAccess(
   const selected = selectsPods(valid.spec)
     ? await listNodePods(cluster, stored, AbortSignal.timeout(LIST_WITHIN_MS))
     : []
-  return await testnetAccess(testnet, rows, async node => {
+  const { value, notes } = await testnetAccess(testnet, rows, async node => {
     const { pods, nodes = [] } = valid.spec.groups.find(group => group.name === node.group) ?? {}
     if (pods) {
       const observer = `${node.group}-${nodes.findIndex(each => each.name === node.name)}`
@@ -59,4 +61,12 @@ export async function clusterAccess(
     for (const [purpose, port] of Object.entries(client)) client[purpose] = await forward(port)
     return { host: FORWARD_HOST, http: await forward(ports.http), client }
   })
+  const nodes = await Array.fromAsync(value.nodes, async node => {
+    if (node.state !== 'ready' || !valid.spec.services?.some(each => each.name === node.name && each.prepare))
+      return node
+    const answer = nodeText(cluster, podName(name, node.name), '/status', AbortSignal.timeout(LIST_WITHIN_MS))
+    const outputs = await answer.then(({ text }) => readNodeStatus(text).parameters).catch(() => undefined)
+    return outputs ? { ...node, outputs } : node
+  })
+  return { value: { ...value, nodes }, notes }
 }

@@ -5,7 +5,7 @@ import { nearestOf } from '../../api/explain.ts'
 import { runNumber } from '../../chaos/experiment/schema.ts'
 import { SERIES_LABEL } from '../../operator/chaos/names.ts'
 import { isOver, isRunning } from '../../operator/chaos/run.ts'
-import { experiments, type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'
+import { experiments, type StoredExperiment, testnetOf, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { ApiError, isConflict, isNotFound } from '../../operator/runtime/api-error.ts'
 import { objectPath } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
@@ -48,7 +48,7 @@ export async function runningExperimentOn(
 ): Promise<string | undefined> {
   try {
     const all = await listAll(cluster, experiments, { namespace }, signal)
-    return all.find(each => isRunning(each) && testnetOf(each) === name)?.metadata.name
+    return all.find(each => isRunning(each) && testnetsOfRun(each).includes(name))?.metadata.name
   } catch (error) {
     if (error instanceof ApiError) return undefined
     throw error

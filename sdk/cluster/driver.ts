@@ -3,11 +3,11 @@
 import { notStartedByTrellis } from '../../api/attached.ts'
 import type { Branch } from '../../api/branch.ts'
 import { selectsPods } from '../../api/pod-members.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
-import { assertAlone } from '../documents.ts'
 import type { Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, planRuns } from '../experiment-plan.ts'
@@ -15,9 +15,7 @@ import { clusterReport } from '../model/cluster-report.ts'
 import { clusterRow } from '../model/experiment-rows.ts'
 import { podRows } from '../model/node-rows.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
-import { withScripts } from '../scripts.ts'
 import { clusterAccess } from './access.ts'
-import { applyTestnet, waitReady } from './bring-up.ts'
 import { chooseExperiment, listExperiments, runningExperimentOn } from './chaos-experiments.ts'
 import { awaitAborted } from './chaos-follow.ts'
 import type { Cluster } from './connect.ts'
@@ -27,14 +25,10 @@ import { chosenPods, podLogs } from './pod-logs.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
 import { recordInCluster } from './run.ts'
 import { findSearch, stopSearch } from './searches.ts'
-import { withoutSelectedPods, withSelectedPods } from './selected-pods.ts'
+import { withSelectedPods } from './selected-pods.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
-import {
-  chooseClusterTestnet,
-  clusterTestnetUnderTest,
-  findClusterTestnet,
-  listClusterTestnets,
-} from './testnet-objects.ts'
+import { chooseClusterTestnet, clusterTestnetUnderTest, listClusterTestnets } from './testnet-objects.ts'
+import { appliedWith, upInCluster } from './up.ts'
 
 export function clusterDriver(
   cluster: Cluster,
@@ -57,42 +51,13 @@ export function clusterDriver(
     ...clusterLiveDriver(cluster, operator, env),
     place: `${cluster.context}/${cluster.namespace}`,
     runsFolder: rootOfRunFolders(env),
-    up: async ({ file, lifetime, timeoutMs, forceConflicts: force = false, ...document }, progress, stop) => {
-      assertAlone(document.testnet, 'a cluster')
-      const written = withScripts(
-        { testnet: document.testnet, written: document.written ?? withoutSelectedPods(document.testnet) },
-        file,
-      )
-      const { name } = written.metadata
-      if (lifetime === 'private' && (await findClusterTestnet(cluster, name, stop)))
-        throw new UsageError(
-          `testnet ${name} already exists ${cluster.place}`,
-          `use it with \`--on ${name}\`, or choose another namespace with -n`,
-        )
-      if (!document.testnet.spec.suspend) await withSelectedPods(cluster, document.testnet, stop, { mayGrow: true })
-      // An abort must not leave a temporary testnet behind that nobody knows of.
-      const { testnet, applied } = await applyTestnet(
-        cluster,
-        written,
-        { force },
-        lifetime === 'detached' ? stop : signal,
-      )
-      progress.line(`${testnet.metadata.name} ${applied} ${cluster.place}`)
-      return {
-        ready: async () => {
-          const { spec, status } = await waitReady(cluster, testnet, timeoutMs, text => progress.update(text), stop)
-          return { isSuspended: (spec as { suspend?: unknown }).suspend === true, ...(status && { status }) }
-        },
-        stop: async () => {
-          if (applied === 'created') await takeDownTestnet(cluster, testnet, DOWN_TIMEOUT_MS, () => {}, signal)
-        },
-      }
-    },
+    up: (request, progress, stop) => upInCluster(cluster, request, progress, { stop, closed: signal }),
     plan: async ({ document, on }, stop) => {
       assertNotAborted(document.value)
-      if (typeof on !== 'string')
-        return planRuns(document, { testnet: await withSelectedPods(cluster, on, stop), world: 'cluster' }, Date.now())
-      return planRuns(document, await clusterTestnetUnderTest(cluster, on, stop), Date.now())
+      if (typeof on === 'string')
+        return planRuns(document, await clusterTestnetUnderTest(cluster, on, stop), Date.now())
+      const testnet = joinTestnets(await Array.fromAsync(testnetsIn(on), each => withSelectedPods(cluster, each, stop)))
+      return planRuns(document, { testnet, world: 'cluster' }, Date.now())
     },
     record: (request, progress, stop) => recordInCluster(cluster, env, request, progress, stop),
     abort: async (named, onProgress, stop) => {
@@ -154,8 +119,14 @@ export function clusterDriver(
           'in a cluster set `suspend: true` in the Testnet: its pods are deleted and its data is kept',
         )
       const testnet = await chooseClusterTestnet(cluster, name, stop)
-      await takeDownTestnet(cluster, testnet, timeoutMs, onProgress, stop)
-      return { name: testnet.metadata.name, orphans: 0, isDetached: selectsPods(testnet.spec as Testnet['spec']) }
+      const others = await appliedWith(cluster, testnet, stop)
+      await Promise.all([testnet, ...others].map(each => takeDownTestnet(cluster, each, timeoutMs, onProgress, stop)))
+      return {
+        name: testnet.metadata.name,
+        others: others.map(({ metadata }) => metadata.name),
+        orphans: 0,
+        isDetached: selectsPods(testnet.spec as Testnet['spec']),
+      }
     },
     save: async () => {
       throw new UsageError('only a testnet on this machine can be saved', 'in a cluster take snapshots of its volumes')

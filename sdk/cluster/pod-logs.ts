@@ -2,13 +2,14 @@
 
 import pLimit from 'p-limit'
 import { nearestOf } from '../../api/explain.ts'
-import { asWritten, type LogLine, parseLog } from '../../api/log-line.ts'
+import { asWritten, joinLogs, type LogLine, parseLog } from '../../api/log-line.ts'
 import { selectsPods } from '../../api/pod-members.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import { runsClients } from '../../api/testnet.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { pause } from '../../foundation/pause.ts'
-import { type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'
+import { type StoredExperiment, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { ApiError, ConnectionError, isNotFound } from '../../operator/runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
@@ -92,7 +93,7 @@ export async function tailPod(
 }
 
 /** The log of a pod that has gone during a run. */
-export type FormerLog = TestnetPod & ServedLog
+export type FormerLog = TestnetPod & ServedLog & { readonly testnet: string }
 
 /** Adds the last lines of a pod that is going to `saved`, until its container ends, and closes `cluster`. Never rejects. */
 export async function saveLog(cluster: Cluster, going: Omit<FormerLog, 'stamped'>, saved: FormerLog[]): Promise<void> {
@@ -125,13 +126,33 @@ export async function podLogsOfRun(
   former: readonly FormerLog[] = [],
 ): Promise<LogLine[]> {
   const signal = AbortSignal.any([AbortSignal.timeout(RUN_LOGS_WITHIN_MS), ...(stop ? [stop] : [])])
-  const testnet = await chooseClusterTestnet(cluster, testnetOf(over), signal)
+  const names = testnetsOfRun(over)
+  const logs = names.map((name, index) => {
+    const own = {
+      record: record && testnetsIn(record)[index],
+      former: former.filter(({ testnet }) => testnet === name),
+    }
+    const read = testnetLogsOfRun(cluster, over, name, own, signal)
+    // A testnet that was deleted must not cost the logs of the others.
+    return names.length > 1 ? read.catch(error => [noticeAt({ at: Date.now(), node: name }, error.message)]) : read
+  })
+  return joinLogs(names, await Promise.all(logs))
+}
+
+async function testnetLogsOfRun(
+  cluster: Cluster,
+  over: StoredExperiment,
+  name: string,
+  { record, former }: { readonly record: RunRecord | undefined; readonly former: readonly FormerLog[] },
+  signal: AbortSignal,
+): Promise<LogLine[]> {
+  const testnet = await chooseClusterTestnet(cluster, name, signal)
   const pods = await listNodePods(cluster, testnet, signal)
   const [parse, limit] = [parserOf(testnet), linesPerPod(pods)]
   const endAt = Date.parse(over.status?.endedAt ?? '') || Date.now()
   const startAt = record?.phases[0]?.at ?? endAt
   const earlier = (await listExperiments(cluster, cluster.namespace, signal).catch(() => []))
-    .filter(other => testnetOf(other) === testnet.metadata.name)
+    .filter(other => testnetsOfRun(other).includes(name))
     .map(({ status }) => [status?.startedAt, status?.endedAt].map(time => Date.parse(time ?? '')))
     .filter(([, to]) => to! <= (Date.parse(over.status?.startedAt ?? '') || startAt) && to! < endAt)
   // A node may have no new pod yet.

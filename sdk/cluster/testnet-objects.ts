@@ -2,6 +2,7 @@
 
 import { nearestOf } from '../../api/explain.ts'
 import { API_VERSION } from '../../api/metadata.ts'
+import { joinTestnets, linkedTestnets } from '../../api/several-testnets.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { ApiError, ifFound, isConflict, isNotFound } from '../../operator/runtime/api-error.ts'
@@ -154,14 +155,27 @@ export async function clusterTestnetUnderTest(
   signal: AbortSignal,
 ): Promise<TestnetUnderTest> {
   const stored = await chooseClusterTestnet(cluster, testnet, signal)
-  const checked = checkStored(stored)
-  if (!checked.valid)
-    throw new UsageError(`testnet ${testnet} is invalid: ${checked.problems.join('; ')}`, 'fix it first')
-  const { ttl } = checked.valid.spec
-  const created = Date.parse(String(stored.metadata.creationTimestamp))
+  const all = [stored, ...(await linkedInCluster(cluster, testnet, signal))].map(each => {
+    const { valid, problems } = checkStored(each)
+    if (!valid) throw new UsageError(`testnet ${each.metadata.name} is invalid: ${problems.join('; ')}`, 'fix it first')
+    return valid
+  })
+  const ends = all.flatMap(({ metadata, spec: { ttl } }) =>
+    ttl === undefined ? [] : Date.parse(String(metadata.creationTimestamp)) + milliseconds(ttl),
+  )
   return {
-    testnet: testnetDocument(checked.valid),
+    testnet: joinTestnets(all.map(testnetDocument)),
     world: 'cluster',
-    running: { endsAt: ttl === undefined ? undefined : created + milliseconds(ttl) },
+    running: { endsAt: ends.length > 0 ? Math.min(...ends) : undefined },
+  }
+}
+
+/** Returns the other Testnets that belong to the named one. A caller who may not list Testnets finds none. */
+export async function linkedInCluster(cluster: Cluster, name: string, signal: AbortSignal): Promise<StoredTestnet[]> {
+  try {
+    return linkedTestnets(await listClusterTestnets(cluster, cluster.namespace, signal), name)
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 403) return []
+    throw error
   }
 }

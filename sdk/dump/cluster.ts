@@ -3,7 +3,7 @@
 import { type Testnet, testnetDocument } from '../../api/testnet.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { TESTNET_LABEL } from '../../operator/build/names.ts'
-import { experiments, testnetOf } from '../../operator/chaos/stored-experiment.ts'
+import { experiments, testnetOf, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { type ApiResource, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
@@ -40,7 +40,7 @@ export async function clusterDumpSource(
   const selection = { namespace, labelSelector: `${TESTNET_LABEL}=${name}` }
   const objects = new Map(kinds.map(kind => [kind, listAll(cluster, kind, selection, signal)]))
   const runs = listAll(cluster, experiments, { namespace }, signal).then(all =>
-    all.filter(run => testnetOf(run) === name),
+    all.filter(run => testnetsOfRun(run).includes(name)),
   )
   const operators = operatorServices(cluster, env, signal).then(([service]) =>
     listAll(cluster, resources.pods, { namespace: service?.namespace, labelSelector: OPERATOR_LABEL }, signal),

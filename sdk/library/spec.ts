@@ -1860,6 +1860,10 @@ export interface TestnetDocument {
         command: string[]
       }
       /**
+       * In a cluster, the image of the pod in which its commands run. Default: `spec.image`, or one that has only `{node}`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       */
+      image?: string
+      /**
        * Lists all transfers that the chain `from` has now, as objects with an `id` and optionally an `amount`. Requests go to the endpoint `rpc` of a running node, and may contain variables such as `{TRELLIS_DEPLOY_ADDRESS}`.
        */
       sent?: SpecBridgesSent

@@ -1,6 +1,7 @@
 // The steps and checks of an experiment as processes of this machine.
 
 import { readFileSync } from 'node:fs'
+import { environmentAt } from '../../api/access.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { requestUrl } from '../../api/user-checks.ts'
 import type { Commands } from '../../chaos/target/target.ts'
@@ -10,7 +11,7 @@ import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
 import { runCommand } from '../../local/run-command.ts'
 import { nodeConfigFile } from '../../local/state-folder.ts'
 import { commandSecrets } from '../../testnet/endpoints.ts'
-import { environmentAt, type TestnetAccess } from '../model/access.ts'
+import type { TestnetAccess } from '../model/access.ts'
 import { askAccess } from './access.ts'
 
 /** What an earlier `trellis env` may have left of another testnet. */

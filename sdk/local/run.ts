@@ -2,6 +2,7 @@
 
 import { dirname } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
+import { joinLogs } from '../../api/log-line.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
@@ -27,7 +28,7 @@ import {
   rootOfStateFolders,
 } from '../../local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
-import { experimentParts } from '../../testnet/experiment-parts.ts'
+import { bridgesIn, experimentParts } from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { assertAlone, assertNoNamespace, refuse } from '../documents.ts'
 import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver.ts'
@@ -161,7 +162,7 @@ export async function recordSeveralHere(
       )
     signal.throwIfAborted()
     const all = names.map(name => requireRunning(root, name))
-    const { openRoutes, variablesOfChains } = await import('./bridges.ts')
+    const { bridgeCommandsHere, variablesOfChains } = await import('./bridges.ts')
     const variables = await variablesOfChains(all)
     const chains = await Array.fromAsync(all, async ({ name, folder, record }, index) => {
       const own = parts[index]!.experiment
@@ -178,7 +179,8 @@ export async function recordSeveralHere(
       folder,
       record: { file },
     } = all[0]!
-    const routes = await openRoutes(experiment, testnet, file)
+    const { openRoutes } = await import('../../clients/families/bridges.ts')
+    const routes = await openRoutes(bridgesIn(experiment, testnet), () => bridgeCommandsHere(file))
     const { recordOnSeveral } = await import('../../chaos/runner/chains/run.ts')
     setFlagsFromString(RUNNER_FLAGS)
     const journal = openJournal?.({
@@ -190,12 +192,7 @@ export async function recordSeveralHere(
     const readers = [record, ...record.others!].map((own, index) =>
       logsOfRun(all[index]!.folder, all[index]!.record, own),
     )
-    const logs = async () =>
-      (await Promise.all(readers.map(read => read())))
-        .flatMap((lines, index) =>
-          index > 0 ? lines.map(it => ({ ...it, node: `${names[index]}/${it.node}` })) : lines,
-        )
-        .sort((a, b) => a.at - b.at)
+    const logs = async () => joinLogs(names, await Promise.all(readers.map(read => read())))
     return { record, logs, close: () => claims.dispose() }
   } catch (error) {
     claims.dispose()

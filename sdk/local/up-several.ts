@@ -1,15 +1,21 @@
 // Starts the Testnets of one file, each under its own supervisor and as soon as those that it uses are ready. They stop together.
 
-import { foreignUses, joinTestnets, neededTestnets, orderTestnets, testnetsIn } from '../../api/several-testnets.ts'
+import {
+  foreignUses,
+  joinTestnets,
+  neededTestnets,
+  orderTestnets,
+  testnetsIn,
+  type UsedProcess,
+} from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { savedPart } from '../../local/saved/manifest.ts'
 import { stopTestnet } from '../../local/stop-testnet.ts'
 import { findTestnet, type LocalTestnet } from '../../local/testnets.ts'
-import type { UsedProcess } from '../../testnet/used-testnets.ts'
+import { usedProcessOf } from '../../testnet/used-testnets.ts'
 import { assertAlone } from '../documents.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
-import { environmentAt } from '../model/access.ts'
 import { askAccess } from './access.ts'
 import { stateRootFor, upHere } from './up.ts'
 
@@ -86,7 +92,6 @@ async function usedBy(testnet: Testnet, started: ReadonlyMap<string, StartedTest
   for (const [other, uses] of Map.groupBy(foreignUses(testnet), use => use.testnet)) {
     const { folder, record } = started.get(other)!.local!
     const access = await askAccess(folder, record())
-    const withoutUrls = { ...access, nodes: access.nodes.map(node => ({ ...node, endpoints: {} })) }
     for (const name of new Set(uses.map(use => use.name))) {
       const node = access.nodes.find(each => each.name === name)
       if (node?.state !== 'ready')
@@ -94,8 +99,7 @@ async function usedBy(testnet: Testnet, started: ReadonlyMap<string, StartedTest
           `${testnet.metadata.name} uses ${other}/${name}, which ${node ? 'is not ready' : 'does not exist'}`,
           `${other} has ${access.nodes.map(each => `${each.name} (${each.state})`).join(', ')}`,
         )
-      const { trellis: _, ...endpoints } = node.endpoints
-      used.push({ testnet: other, name, endpoints, variables: environmentAt(withoutUrls, { ...node, endpoints: {} }) })
+      used.push(usedProcessOf(access, node))
     }
   }
   return used

@@ -1,7 +1,7 @@
 // What applications need to use a testnet: `up`, `nodes`, `env` and the library show it (docs/guides/applications.md).
 
-import { accessVariables, type ChainAccess, type Endpoints, nodeVariables, toVariables } from '../../api/access.ts'
-import { isProducer, isService } from '../../api/roles.ts'
+import type { ChainAccess, Endpoints } from '../../api/access.ts'
+import { isService, servesApplications } from '../../api/roles.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { listed } from '../../foundation/listed.ts'
 import { chainAccess, type NodePorts, nodeEndpoints } from '../../testnet/endpoints.ts'
@@ -33,24 +33,11 @@ export const withoutAccess = (testnet: string, { value, notes }: WithNotes<reado
   notes,
 })
 
-/** Returns the node that applications use when they name none: the first that is ready. Seeds serve peers, and attackers lie. */
+/** Returns the node that applications use when they name none: the first that is ready. */
 export function defaultNode({ nodes }: Pick<TestnetAccess, 'nodes'>): TestnetAccess['nodes'][number] | undefined {
   const ready = nodes.filter(node => node.state === 'ready' && !isService(node))
-  return ready.find(({ role }) => role === 'full' || isProducer({ role })) ?? ready[0] ?? nodes[0]
+  return ready.find(servesApplications) ?? ready[0] ?? nodes[0]
 }
-
-/** Returns the parameters of the chain at this node. Some differ between nodes, such as their folders. */
-export function parametersAt(access: TestnetAccess, node: NodeRow): ChainAccess['parameters'] {
-  const { chainId: _, ...parameters } = node.parameters ?? access.parameters
-  return parameters
-}
-
-/** Returns the variables of `trellis env`. `node` gives the endpoints that have no node in their names. */
-export const environmentAt = (access: TestnetAccess, node: TestnetAccess['nodes'][number]): Record<string, string> => ({
-  ...toVariables('', { testnet: access.testnet, node: node.name }),
-  ...accessVariables({ ...access, parameters: parametersAt(access, node) }, node.endpoints),
-  ...nodeVariables(access.nodes),
-})
 
 function closedPortNotes(rows: readonly NodeRow[]): string[] {
   const closed = rows.flatMap(({ name, state, closedPorts = [] }) =>

@@ -6,7 +6,7 @@ import { listed } from '../../foundation/listed.ts'
 const inLayers = (...fields: string[]): string[] =>
   ['defaults', 'groups', 'services'].flatMap(layer => fields.map(field => `${layer}.${field}`))
 
-const ofCluster = [...inLayers('pod.*', 'storage', 'resources.requests', 'expose'), 'chaos.runnerPod']
+const ofCluster = [...inLayers('pod.*', 'storage', 'resources.requests', 'expose'), 'chaos.runnerPod', 'bridges.image']
 
 /** Paths below `spec`, without indexes. A `*` stands for every field. */
 const unusedBy = {

@@ -117,8 +117,8 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('n
   const target = ({ metadata: { name, uid } }: KubeObject) => admission.targetOf(caller, { name, uid: uid! })
 
   test('admit the runner of an experiment to a pod of its testnet', async () => {
-    expect(caller).toMatchObject({ namespace: 'lab', run: run.experiment.metadata.uid, testnet: { name: 'net' } })
-    expect((await target(await pod('net-a-0', set))).metadata.name).toBe('net-a-0')
+    expect(caller).toMatchObject({ namespace: 'lab', run: run.experiment.metadata.uid, testnets: [{ name: 'net' }] })
+    expect((await target(await pod('net-a-0', set))).pod.metadata.name).toBe('net-a-0')
   })
 
   test.each<[string, () => Promise<string>, RegExp]>([
@@ -162,6 +162,15 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('n
     await expect(target(await make())).rejects.toThrow(says)
   })
 
+  test('admit a runner to the pods of the other testnets in its plan', async () => {
+    const hub = await create(testnets, 'hub', { spec: { groups } })
+    const { metadata } = await pod('hub-a-0', await statefulSet('hub-a', hub))
+    const others = [{ name: 'hub', uid: hub.metadata.uid }]
+    const plan = { seed: 'a', endsBy: new Date(Date.now() + 600_000).toISOString(), faults: [], others }
+    const ofBoth = await admission.callerOf((await runner('both', { plan })).token)
+    expect((await admission.targetOf(ofBoth, { name: metadata.name, uid: metadata.uid! })).testnet.name).toBe('hub')
+  })
+
   describe('for a Testnet that selects pods', () => {
     let selecting: AgentCaller
     const merge = (path: string, body: object) =>
@@ -189,7 +198,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('n
         await expect(admission.targetOf(selecting, chosen)).rejects.toThrow('does not have the label')
       }
       await optIn('lab', 'allowed')
-      expect((await admission.targetOf(selecting, chosen)).metadata.name).toBe('chain-0')
+      expect((await admission.targetOf(selecting, chosen)).pod.metadata.name).toBe('chain-0')
       await expect(admission.targetOf(caller, chosen)).rejects.toThrow(FOREIGN)
     })
 

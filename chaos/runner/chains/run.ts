@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { RunHistory } from '../../history/history.ts'
 import type { EntryOf, JournalEntry, JournalSink } from '../../journal/entries.ts'
 import type { RunRecord } from '../../journal/record.ts'
+import { waitForOthersMs } from '../../model/run-length.ts'
 import type { JournalProgress } from '../../progress/progress.ts'
 import { reasonOf } from '../../target/reason.ts'
 import { checkBridges, healedSince, isSettledUpTo, probesOf, whyNoTransfer } from '../../verdict/chains/bridge.ts'
@@ -47,18 +48,16 @@ class SeveralRuns {
   readonly #sessions: Session[] = []
   readonly #progress: JournalProgress[] = []
   readonly #faultEnds = new Map<string, PromiseWithResolvers<void>>()
-  /** Each chain may heal only after the one before it, and a transfer that is sent then has its own time. */
   readonly #othersMs: number
   #watches: RouteWatch[] = []
   #settledAt: number | undefined
 
   constructor(options: SeveralOptions) {
     this.#options = options
-    const healsMs = options.chains.reduce((sum, { experiment }) => sum + experiment.heal.withinMs, 0)
-    this.#othersMs =
-      healsMs +
-      2 * Math.max(0, ...options.routes.map(({ withinMs }) => withinMs)) +
-      (options.chains[0]!.experiment.heal.observeMs ?? 0)
+    this.#othersMs = waitForOthersMs(
+      options.chains.map(({ experiment }) => experiment),
+      options.routes,
+    )
   }
 
   get #first(): Session {

@@ -29,7 +29,7 @@ export function jobEvidence(
       const request = { ...documents, keepsLogs: true, needsFolder: () => needsFolder }
       const keeper = new EvidenceKeeper(root, request, progress)
       return {
-        openJournal: copy => keeper.openJournal({ secrets }, copy),
+        openJournal: (copy, more = []) => keeper.openJournal({ secrets: [...secrets, ...more] }, copy),
         conclude: async ({ record, journal, isVerdictOnly }, over, signal) => {
           concluded = keeper
           needsFolder &&= !isVerdictOnly

@@ -92,7 +92,8 @@ async function main(): Promise<void> {
   await runStored({
     evidence,
     ...(result && {
-      onPodLeaving: (node, pod, container) => void saveLog(cluster(), { node, pod, container }, former),
+      onPodLeaving: testnet => (node, pod, container) =>
+        void saveLog(cluster(), { testnet, node, pod, container }, former),
     }),
     api,
     name,

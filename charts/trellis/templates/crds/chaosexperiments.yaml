@@ -1741,6 +1741,29 @@ spec:
                           maxLength: 262144
                       required:
                         - uid
+                    others:
+                      description: The same for the other Testnets of the run, which are linked with it by `uses`, `dependsOn` or `bridges`. At most 8 items.
+                      maxItems: 8
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          uid:
+                            type: string
+                            maxLength: 64
+                            description: The `metadata.uid` of the Testnet. At most 64 characters.
+                          spec:
+                            description: Its spec as JSON. A longer spec is omitted, and changes are then not held back. At most 262144 characters.
+                            type: string
+                            maxLength: 262144
+                          name:
+                            type: string
+                            maxLength: 63
+                            description: Its name. At most 63 characters.
+                        required:
+                          - uid
+                          - name
+                      x-kubernetes-list-type: atomic
                     faults:
                       maxItems: 64
                       type: array

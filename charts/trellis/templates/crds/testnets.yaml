@@ -2983,6 +2983,12 @@ spec:
                             x-kubernetes-list-type: atomic
                         required:
                           - command
+                      image:
+                        description: "In a cluster, the image of the pod in which its commands run. Default: `spec.image`, or one that has only `{node}`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                        type: string
+                        minLength: 1
+                        maxLength: 512
+                        pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                       sent:
                         description: Lists all transfers that the chain `from` has now, as objects with an `id` and optionally an `amount`. Requests go to the endpoint `rpc` of a running node, and may contain variables such as `{TRELLIS_DEPLOY_ADDRESS}`.
                         type: object

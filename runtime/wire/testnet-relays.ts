@@ -1,12 +1,11 @@
-// Carries the connections of a testnet's programs to other testnets, under the link rows of a run. It runs in the supervisor, which
-// is outside of every testnet's own network.
+// Carries the connections of a testnet's programs to other testnets, under the link rows of a run.
 
 import { type Duplex, pipeline } from 'node:stream'
-import { LinkRows } from '../../runtime/links/link-rows.ts'
-import { linkTransport } from '../../runtime/links/transport.ts'
-import { hostComponent } from '../../runtime/wire/addresses.ts'
-import { Wire } from '../../runtime/wire/wire.ts'
-import type { TestnetRecord } from '../record.ts'
+import type { TestnetRelay } from '../../api/several-testnets.ts'
+import { LinkRows } from '../links/link-rows.ts'
+import { linkTransport } from '../links/transport.ts'
+import { hostComponent } from './addresses.ts'
+import { Wire } from './wire.ts'
 
 const MAX_CONNECTIONS = 4_096
 const OWN_HOST = '127.0.0.1'
@@ -23,7 +22,7 @@ export class TestnetRelays {
   readonly #open = new Set<Duplex>()
 
   /** Connects a program to the destination of the relay, or closes its connection if that refuses. Never rejects. */
-  async carry(inner: Duplex, { testnet, to }: NonNullable<TestnetRecord['relays']>[number]): Promise<void> {
+  async carry(inner: Duplex, { testnet, to }: TestnetRelay): Promise<void> {
     if (this.#open.size >= MAX_CONNECTIONS) return void inner.destroy()
     const closed = new AbortController()
     this.#open.add(inner.on('error', () => {}))
@@ -41,6 +40,11 @@ export class TestnetRelays {
     } catch {
       inner.destroy()
     }
+  }
+
+  /** Ends a row, and returns its counters, also if it has expired. */
+  endRow(id: string) {
+    return this.rows.remove(id) ?? this.rows.find(id)
   }
 
   async stop(): Promise<void> {

@@ -1,0 +1,75 @@
+// What the objects of a testnet have for the other testnets that it names. Pure.
+
+import { selectsPods } from '../../api/pod-members.ts'
+import { foreignUses, namedTestnets, neededTestnets, type TestnetRelay } from '../../api/several-testnets.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { processGroupsOf, withBridgeServices } from '../../testnet/services.ts'
+import { behindRelays, relaysTo } from '../../testnet/used-relays.ts'
+import { withUsedTestnets } from '../../testnet/used-testnets.ts'
+import { RUNNER_APP } from '../chaos/names.ts'
+import type { NetworkPolicy } from '../runtime/resource.ts'
+import { clientPortsOf } from './client-ports.ts'
+import type { BuildInput, OtherTestnets } from './input.ts'
+import { commonLabels, ports, TESTNET_LABEL, testnetSelector } from './names.ts'
+
+const RELAY_HOST = '127.0.0.1'
+
+/** Returns the spec as its pods run it: with the variables of other testnets, and with the services of its bridges. */
+export function specInPods(
+  testnet: Testnet,
+  { linked, used }: OtherTestnets = { linked: [], used: [] },
+): Testnet['spec'] {
+  const relayed = behindRelays(used, relaysTo(used, RELAY_HOST))
+  return withBridgeServices(withUsedTestnets({ ...testnet, others: linked }, relayed).spec)
+}
+
+/** Returns the relays in the pods of a group or a service; undefined when it uses no other testnet. */
+export function relaysOfGroup({ spec, others }: BuildInput, group: string): TestnetRelay[] | undefined {
+  const service = spec.services?.find(({ name }) => name === group)?.name
+  return others?.used[0] && foreignUses({ spec }).some(({ by }) => by === service)
+    ? relaysTo(others.used, RELAY_HOST)
+    : undefined
+}
+
+/** Returns what cannot work because a Testnet only selects its pods, whose addresses change. */
+export function whyNotWithSelected(testnet: Testnet, all: readonly Testnet[]): string[] {
+  const ofCommands = (testnet.spec.bridges ?? []).flatMap(({ send, from, to }) =>
+    send ? [testnet.metadata.name, from, to] : [],
+  )
+  const dialled = [...ofCommands, ...(selectsPods(testnet.spec) ? [] : neededTestnets(testnet))]
+  return all
+    .filter(({ metadata, spec }) => selectsPods(spec) && dialled.includes(metadata.name))
+    .map(
+      ({ metadata }) =>
+        `Testnet ${metadata.name} only selects its pods, so no program or command of Trellis can use it: run that program beside them, and write the bridge as \`ibc\``,
+    )
+}
+
+/** Returns the policy that opens the endpoints of the testnet, and of those that it names, to its pods and to runners. */
+export function otherTestnetsPolicy(
+  { spec, expanded, namespace, owner }: BuildInput,
+  { linked }: OtherTestnets,
+): NetworkPolicy {
+  const named = linked.filter(({ metadata }) => namedTestnets({ spec }).includes(metadata.name))
+  const numbers = [spec, ...named.map(each => each.spec)].flatMap(own =>
+    processGroupsOf(own).flatMap(group => clientPortsOf(own, group).ports.map(({ containerPort }) => containerPort)),
+  )
+  const open = [...new Set([ports.http, ...numbers])].map(port => ({ protocol: 'TCP', port }))
+  const values = [expanded.name, ...named.map(({ metadata }) => metadata.name)]
+  const podSelector = { matchExpressions: [{ key: TESTNET_LABEL, operator: 'In', values }] }
+  const callers = [testnetSelector(expanded.name), { 'app.kubernetes.io/name': RUNNER_APP }]
+  return {
+    metadata: {
+      name: `${expanded.name}--others`,
+      namespace,
+      labels: commonLabels(expanded.name),
+      ownerReferences: [owner],
+    },
+    spec: {
+      podSelector,
+      policyTypes: ['Ingress', 'Egress'],
+      ingress: [{ from: callers.map(matchLabels => ({ podSelector: { matchLabels } })), ports: open }],
+      egress: [{ to: [{ podSelector }], ports: open }],
+    },
+  }
+}

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest'
+import {
+  chaosWorld,
+  cut,
+  experiment,
+  planOfOne,
+  T0,
+  testnet,
+  written,
+} from '../../test/fixtures/operator/chaos-worlds.ts'
+import { holdBy } from './hold.ts'
+import type { ChaosWorld } from './world.ts'
+
+const storedTestnet = testnet({}, { bridges: [{ name: 'way', to: 'hub', within: '1h', ibc: {} }] })
+const onHub = experiment('a', { spec: { faults: [{ ...cut, select: { testnet: 'hub' } }] } })
+
+function hub(ready: Parameters<typeof testnet>[0] = {}, more: Partial<ChaosWorld> = {}): ChaosWorld[] {
+  const stored = testnet(ready)
+  return [
+    chaosWorld({
+      testnet: 'hub',
+      storedTestnet: { ...stored, metadata: { ...stored.metadata, name: 'hub', uid: 'u-hub' } },
+      ...more,
+    }),
+  ]
+}
+const planWith = (linked: ChaosWorld['linked']) => planOfOne(T0, 'a', { storedTestnet, experiments: [onHub], linked })
+
+test('a run holds all linked testnets, gets their tokens, and has the time for its transfers', () => {
+  const planned = planWith(hub())
+  expect(planned.status?.plan?.faults).toMatchObject([{ action: 'partition', targets: 4 }])
+  expect(Date.parse(planned.status!.plan!.endsBy) - T0).toBeGreaterThan(2 * 3_600_000)
+  expect(['net', 'hub'].map(name => holdBy(written(planned), name)?.testnet.uid)).toEqual(['u-net', 'u-hub'])
+  expect(JSON.stringify(planned.create.at(-1))).toContain('"secretName":"hub--testnet"')
+})
+
+const rival = experiment('b', { status: planWith(hub()).status! })
+test.each<[string, ChaosWorld['linked'], RegExp]>([
+  ['is not there yet', undefined, /^Pending no Testnet hub is linked with net/],
+  ['is not ready', hub({ status: 'False', reason: 'HeadsDiffer' }), /^Pending Testnet hub is not Ready/],
+  ['has an experiment of its own', hub({}, { experiments: [rival] }), /b uses testnet net/],
+])('no runner starts while the other testnet %s', (_, linked, says) => {
+  const { status, create } = planWith(linked)
+  expect(`${status?.phase} ${status?.message}`).toMatch(says)
+  expect(create).toEqual([])
+})

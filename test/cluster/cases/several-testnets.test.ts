@@ -1,0 +1,38 @@
+// Two small chains by `kubectl apply`, of which one depends on the other.
+// @module-tag full
+
+import { cp } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { $ } from 'zx'
+import { twoChainsFile } from '../../clients/several-testnets.ts'
+import { enginePrograms } from '../../containers/engines.ts'
+import { requireFound } from '../../containers/images.ts'
+import { commandLine } from '../../local/command-line.ts'
+import { installed } from '../chart.ts'
+import { loadFiles } from '../client-image.ts'
+import { Experiments } from '../experiments.ts'
+import { TestNamespace } from '../testnets.ts'
+import { given, notOurMachines } from '../under-test.ts'
+
+const IMAGE = 'trellis.test/shell:built'
+
+async function addShell(root: string): Promise<void> {
+  const { debian } = requireFound(await enginePrograms())
+  for (const name of ['sh', 'cat']) await cp(join(debian, 'bin/busybox'), join(root, 'usr/bin', name))
+}
+
+test.skipIf(notOurMachines)(
+  'a chain starts after the one that it uses, and one run cuts their link and checks their bridge',
+  async () => {
+    await Promise.all([installed(), loadFiles(IMAGE, '/usr/bin/sh', addShell)])
+    const [space, cli] = [await TestNamespace.create('several'), commandLine()]
+    onTestFinished(() => space.remove().finally(cli.remove))
+    const { stdout: input } = await cli.run('plan', twoChainsFile(cli, IMAGE), '--resolved')
+    await $({ input, quiet: true })`${given.kubectl} --kubeconfig ${given.kubeconfig} -n ${space.name} apply -f -`
+    const chaos = new Experiments(space.running('net'))
+    await chaos.apply('cut', { faults: [{ name: 'cut', duration: '4s', link: { to: 'base' } }] })
+    const { phase, message } = await chaos.untilOver('cut', 400_000)
+    expect(`${phase}: ${message}`).toMatch(/^Passed: .* transfers .* arrived once/)
+  },
+)
