@@ -15,7 +15,8 @@ export class TestnetRelays {
   readonly rows = new LinkRows({ ownHost: OWN_HOST })
   readonly #transport = linkTransport(this.rows)
   readonly #wire = new Wire({
-    listen: { host: OWN_HOST, p2p: 0 },
+    // It never listens. With a loopback host it would dial from there, and reach no other machine.
+    listen: { host: '0.0.0.0', p2p: 0 },
     wrapTransport: factory => this.#transport.wrap(factory),
     onIdentified: (connection, peer) => this.#transport.identify(connection, peer),
   })

@@ -3,7 +3,7 @@
 import { type Testnet, testnetDocument } from '../../api/testnet.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { TESTNET_LABEL } from '../../operator/build/names.ts'
-import { experiments, testnetOf, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
+import { experiments, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { type ApiResource, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'

@@ -1,8 +1,10 @@
 // The life of a testnet under the operator: a real API server and controller-manager, simulated kubelets and nodes.
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
+import { ports, testnetSelector } from '../../operator/build/names.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import { never } from '../support/api-server.ts'
+import { canConnect } from '../support/network-policies.ts'
 import { serveNamespace, startOperatorForTest } from '../support/served-namespace.ts'
 import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { testConfig } from '../support/test-operator.ts'
@@ -44,6 +46,40 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     await net.until('the late node', async () => (await net.status()).nodes?.summary === '4/4', 60_000)
     expect(cluster.kubelet.chain(namespace, 'net').height).toBeGreaterThanOrEqual(80)
     await net.ready()
+  })
+
+  test('starts after the testnet that it uses, and keeps its variables while that one is down', {
+    tags: 'full',
+  }, async () => {
+    const { net, namespace, operator, proxy } = await serveNamespace(cluster)
+    const hub = new TestnetHandle(cluster, namespace, 'hub')
+    const using = (other: string) => ({
+      services: [{ name: 'relayer', image: 'any', command: ['relay'], uses: ['boot-0', other] }],
+    })
+    await net.apply({ ...smallSpec, ...using('hub/miners-0') })
+    await net.says('Provisioned', /^TestnetMissing: .* hub/)
+    await hub.apply({ ...smallSpec, ...using('net/miners-0') })
+    await hub.says('Provisioned', /^Invalid: .* hub needs net needs hub/)
+    await net.says('Provisioned', /^WaitingForTestnet: it starts after Testnet hub/)
+    expect([...(await net.objects()), ...(await hub.objects())]).toEqual([])
+
+    await hub.apply()
+    await net.until('the relayer exists', () => net.statefulSet('relayer'))
+    const policies = await cluster.list(resources.networkPolicies, namespace)
+    const reaches = (from: string, to: string, port: number) =>
+      canConnect(policies, testnetSelector(from), testnetSelector(to), port)
+    expect([
+      reaches('net', 'hub', ports.http),
+      reaches('net', 'hub', ports.admin),
+      reaches('hub', 'net', ports.http),
+    ]).toEqual([true, false, false])
+
+    const revisions = await net.revisions('relayer')
+    await operator.stop()
+    for (const each of [hub, net]) await each.patch({ suspend: true })
+    await startOperatorForTest(proxy.kubeconfig, testConfig(namespace))
+    await net.becomes('Provisioned', 'False', 'Suspended')
+    expect(await net.revisions('relayer')).toEqual(revisions)
   })
 
   test('rolls out a new image pod by pod, and pauses while the chain does not grow', async () => {
