@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'
-import { MAX_TESTNETS } from './bridge.ts'
+import { MAX_BRIDGES, MAX_TESTNETS } from './bridge.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_POD_MEMBERS, podMemberSchema } from './pod-members.ts'
 import { MAX_SERVICES } from './service.ts'
@@ -63,7 +63,7 @@ export const testnetStatusSchema = z
             ),
         }),
       )
-      .max(MAX_GROUPS + MAX_SERVICES)
+      .max(MAX_GROUPS + MAX_SERVICES + MAX_BRIDGES)
       .optional()
       .describe('Node counts and addresses of each group.'),
     members: z
@@ -254,7 +254,14 @@ export const experimentStatusSchema = z
       .describe('The finding that decided a run that has not passed, for programs.'),
     verdict: z
       .array(z.string().max(MAX_VERDICT_LINE_CHARS))
-      .max(findingIds.length + MAX_FAULTS + MAX_CHECKS + MAX_SERVICES + MAX_VERDICT_REMARKS + VERDICT_HEADINGS)
+      .max(
+        findingIds.length +
+          MAX_FAULTS +
+          MAX_CHECKS +
+          MAX_TESTNETS * (MAX_SERVICES + MAX_BRIDGES) +
+          MAX_VERDICT_REMARKS +
+          VERDICT_HEADINGS,
+      )
       .optional()
       .describe('The findings under the titles of their groups, and then the remarks, one line each, for people.'),
     fidelity: z

@@ -6,14 +6,14 @@ import type { OutsideView, RunOutcome } from '../testnet/outside-metrics.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
 import { latestEnd } from './chaos/deadlines.ts'
 import { isOver } from './chaos/run.ts'
-import { type StoredExperiment, testnetOf } from './chaos/stored-experiment.ts'
+import { type StoredExperiment, testnetOf, testnetsOfRun } from './chaos/stored-experiment.ts'
 import type { ReadSource } from './read-api/source.ts'
 
 type Source = Pick<ReadSource, 'testnets' | 'nodes' | 'heads'>
 
 export const outsideView = (source: Source, experiments: readonly StoredExperiment[]): OutsideView => ({
   testnets: seenTestnets(source),
-  experiments: experiments.flatMap(experiment => seenExperiment(experiment) ?? []),
+  experiments: experiments.flatMap(seenExperiments),
 })
 
 function seenTestnets(source: Source): SeenTestnet[] {
@@ -42,20 +42,19 @@ function seenTestnets(source: Source): SeenTestnet[] {
   })
 }
 
-/** Undefined for an experiment that is over, and for a schedule or repeats, whose runs are reported instead. */
-function seenExperiment(stored: StoredExperiment): SeenExperiment | undefined {
+/** Returns the experiment on each of its testnets; none for one that is over, or for a schedule or repeats, whose runs are reported instead. */
+function seenExperiments(stored: StoredExperiment): SeenExperiment[] {
   const { metadata, status = {} } = stored
-  const testnet = testnetOf(stored)
-  if (testnet === undefined || isOver(stored) || hasRuns(stored)) return undefined
-  return {
+  if (isOver(stored) || hasRuns(stored)) return []
+  return testnetsOfRun(stored).map((testnet, index) => ({
     namespace: metadata.namespace ?? '',
     testnet,
     experiment: metadata.name,
     phase: status.phase ?? 'Pending',
     faults: (status.faults ?? []).filter(({ injected, recovered }) => injected > recovered).length,
     endsAt: latestEnd(stored),
-    traffic: status.traffic,
-  }
+    traffic: index === 0 ? status.traffic : undefined,
+  }))
 }
 
 const verdicts = { Passed: 'passed', Failed: 'failed', Inconclusive: 'inconclusive', Aborted: 'aborted' } as const

@@ -8,7 +8,6 @@ import {
   type ForeignName,
   foreignNamesIn,
   isOfDependency,
-  testnetsIn,
   type UsedProcess,
   variablesOfOther,
 } from '../api/several-testnets.ts'
@@ -43,8 +42,15 @@ export function whyUnknownVariable(
   return undefined
 }
 
-/** Returns the testnet with the variables in the environment and the texts of each program that uses another testnet. */
-export function withUsedTestnets(testnet: Testnet, used: readonly UsedProcess[]): Testnet {
+/**
+ * Returns the testnet with the variables in the environment and the texts of each program that uses another testnet. The relayers of
+ * the `earlier` testnets get their accounts first.
+ */
+export function withUsedTestnets(
+  testnet: Testnet,
+  used: readonly UsedProcess[],
+  earlier: readonly Testnet[] = (testnet.others ?? []).filter(({ metadata }) => metadata.name < testnet.metadata.name),
+): Testnet {
   if (used.length === 0) return testnet
   const { spec } = testnet
   const ofNodes = variablesOfAll(used, foreignNamesIn(spec.dependsOn))
@@ -52,9 +58,9 @@ export function withUsedTestnets(testnet: Testnet, used: readonly UsedProcess[])
     spec.dependsOn ? { ...group, client: withVariables(group.client ?? presetAlone, ofNodes) } : group,
   )
   // Two relayers with one account would compete for its sequence.
-  const relayers = testnetsIn(testnet)
-    .toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name))
-    .flatMap(each => (each.spec.services ?? []).filter(({ uses }) => foreignNamesIn(uses).length > 0))
+  const relayers = [...earlier, testnet].flatMap(each =>
+    (each.spec.services ?? []).filter(({ uses }) => foreignNamesIn(uses).length > 0),
+  )
   const services = spec.services?.map(service => {
     const names = foreignNamesIn(service.uses)
     const account = FIRST_RELAYER_ACCOUNT - relayers.indexOf(service)

@@ -58,7 +58,12 @@ export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]
   })
   const isTaken = earlier.some(each => each.metadata.name === metadata.name)
   return [
-    ...when(earlier.length === MAX_TESTNETS, ['kind'], `a file may have ${MAX_TESTNETS} Testnets`, 'remove one'),
+    ...when(
+      earlier.length >= MAX_TESTNETS,
+      ['kind'],
+      `at most ${MAX_TESTNETS} Testnets can run together`,
+      'remove one',
+    ),
     ...when(isTaken, ['metadata', 'name'], 'is the name of another Testnet in this file', 'choose another one'),
     ...ofUses,
     ...ofBridges,

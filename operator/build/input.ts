@@ -27,8 +27,10 @@ export interface BuildInput {
 }
 
 export interface OtherTestnets {
-  readonly linked: readonly Testnet[]
-  /** The `version` changes when their Testnet is changed or created again. */
+  readonly named: readonly Testnet[]
+  /** The linked ones that were created before it. A later one must not change a testnet that runs. */
+  readonly earlier: readonly Testnet[]
+  /** The `version` changes with their Testnet, and with the pods of its services. */
   readonly used: readonly (UsedProcess & { readonly version: string })[]
 }
 

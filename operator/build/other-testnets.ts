@@ -1,7 +1,7 @@
 // What the objects of a testnet have for the other testnets that it names. Pure.
 
 import { selectsPods } from '../../api/pod-members.ts'
-import { foreignUses, namedTestnets, neededTestnets, type TestnetRelay } from '../../api/several-testnets.ts'
+import { foreignUses, neededTestnets, type TestnetRelay } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { processGroupsOf, withBridgeServices } from '../../testnet/services.ts'
 import { behindRelays, relaysTo } from '../../testnet/used-relays.ts'
@@ -10,17 +10,14 @@ import { RUNNER_APP } from '../chaos/names.ts'
 import type { NetworkPolicy } from '../runtime/resource.ts'
 import { clientPortsOf } from './client-ports.ts'
 import type { BuildInput, OtherTestnets } from './input.ts'
-import { commonLabels, ports, TESTNET_LABEL, testnetSelector } from './names.ts'
+import { commonLabels, ports, testnetSelector } from './names.ts'
 
 const RELAY_HOST = '127.0.0.1'
 
 /** Returns the spec as its pods run it: with the variables of other testnets, and with the services of its bridges. */
-export function specInPods(
-  testnet: Testnet,
-  { linked, used }: OtherTestnets = { linked: [], used: [] },
-): Testnet['spec'] {
+export function specInPods(testnet: Testnet, { earlier, used = [] }: Partial<OtherTestnets> = {}): Testnet['spec'] {
   const relayed = behindRelays(used, relaysTo(used, RELAY_HOST))
-  return withBridgeServices(withUsedTestnets({ ...testnet, others: linked }, relayed).spec)
+  return withBridgeServices(withUsedTestnets(testnet, relayed, earlier).spec)
 }
 
 /** Returns the relays in the pods of a group or a service; undefined when it uses no other testnet. */
@@ -45,31 +42,33 @@ export function whyNotWithSelected(testnet: Testnet, all: readonly Testnet[]): s
     )
 }
 
-/** Returns the policy that opens the endpoints of the testnet, and of those that it names, to its pods and to runners. */
-export function otherTestnetsPolicy(
-  { spec, expanded, namespace, owner }: BuildInput,
-  { linked }: OtherTestnets,
-): NetworkPolicy {
-  const named = linked.filter(({ metadata }) => namedTestnets({ spec }).includes(metadata.name))
-  const numbers = [spec, ...named.map(each => each.spec)].flatMap(own =>
-    processGroupsOf(own).flatMap(group => clientPortsOf(own, group).ports.map(({ containerPort }) => containerPort)),
-  )
-  const open = [...new Set([ports.http, ...numbers])].map(port => ({ protocol: 'TCP', port }))
-  const values = [expanded.name, ...named.map(({ metadata }) => metadata.name)]
-  const podSelector = { matchExpressions: [{ key: TESTNET_LABEL, operator: 'In', values }] }
-  const callers = [testnetSelector(expanded.name), { 'app.kubernetes.io/name': RUNNER_APP }]
-  return {
-    metadata: {
-      name: `${expanded.name}--others`,
-      namespace,
-      labels: commonLabels(expanded.name),
-      ownerReferences: [owner],
-    },
-    spec: {
-      podSelector,
-      policyTypes: ['Ingress', 'Egress'],
-      ingress: [{ from: callers.map(matchLabels => ({ podSelector: { matchLabels } })), ports: open }],
-      egress: [{ to: [{ podSelector }], ports: open }],
-    },
-  }
+/** Returns the policies that open the endpoints of the testnet, and of those that it names, to its pods and to runners. */
+export function otherTestnetsPolicies({
+  spec,
+  expanded: { name },
+  namespace,
+  owner,
+  others,
+}: BuildInput): NetworkPolicy[] {
+  if (!others) return []
+  const podsOf = (testnet: string) => ({ podSelector: { matchLabels: testnetSelector(testnet) } })
+  const targets = [{ metadata: { name }, spec }, ...others.named].map(({ metadata, spec }) => {
+    const numbers = processGroupsOf(spec).flatMap(group => clientPortsOf(spec, group).ports.map(it => it.containerPort))
+    return {
+      testnet: metadata.name,
+      ports: [...new Set([ports.http, ...numbers])].map(port => ({ protocol: 'TCP', port })),
+    }
+  })
+  const policy = (ending: string, spec: NonNullable<NetworkPolicy['spec']>): NetworkPolicy => ({
+    metadata: { name: `${name}--${ending}`, namespace, labels: commonLabels(name), ownerReferences: [owner] },
+    spec,
+  })
+  const from = [podsOf(name), { podSelector: { matchLabels: { 'app.kubernetes.io/name': RUNNER_APP } } }]
+  const egress = targets.map(({ testnet, ports }) => ({ to: [podsOf(testnet)], ports }))
+  return [
+    policy('others', { ...podsOf(name), policyTypes: ['Egress'], egress }),
+    ...targets.map(({ testnet, ports }) =>
+      policy(`to.${testnet}`, { ...podsOf(testnet), policyTypes: ['Ingress'], ingress: [{ from, ports }] }),
+    ),
+  ]
 }

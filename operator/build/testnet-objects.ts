@@ -5,7 +5,7 @@ import { adminSecret, configuration } from './configuration.ts'
 import { exposeIngress, exposePolicy, exposeRoutes, exposeService } from './expose.ts'
 import { type BuildInput, type Group, groupsOf } from './input.ts'
 import { bootstrapEntry, disruptionBudget, networkPolicy, nodesService } from './network.ts'
-import { otherTestnetsPolicy } from './other-testnets.ts'
+import { otherTestnetsPolicies } from './other-testnets.ts'
 import { egressPolicies } from './pod-contents.ts'
 import { statefulSet } from './stateful-set.ts'
 
@@ -60,7 +60,7 @@ export function observerObjects(input: BuildInput): WantedObject[] {
 }
 
 const toOtherTestnets = (input: BuildInput): WantedObject[] =>
-  input.others ? [want(resources.networkPolicies, otherTestnetsPolicy(input, input.others))] : []
+  otherTestnetsPolicies(input).map(policy => want(resources.networkPolicies, policy))
 
 /** These objects follow the group's pods, which a refused route must not hold back. The Secret needs a running node (testnet/exposure.ts). */
 function exposing(input: BuildInput, group: Group): WantedObject[] {

@@ -2,7 +2,7 @@
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import type { OperatorConfig } from '../config.ts'
 import { chartLimitsSchema } from '../limits.ts'
-import type { Pod } from '../runtime/resource.ts'
+import { byAge, type Pod } from '../runtime/resource.ts'
 import { whyNoCommands } from './command-policy.ts'
 import { GONE_WITHIN_MS } from './deadlines.ts'
 import { noticesOf, statusOf } from './experiment-status.ts'
@@ -117,9 +117,3 @@ function invalid(experiment: StoredExperiment, problems: readonly string[], now:
 
 const isAborted = (series: StoredExperiment | undefined): boolean =>
   (series?.spec as { abort?: unknown } | undefined)?.abort === true
-
-function byAge({ metadata: a }: StoredExperiment, { metadata: b }: StoredExperiment): number {
-  const [born, other] = [a.creationTimestamp ?? '', b.creationTimestamp ?? '']
-  if (born !== other) return born < other ? -1 : 1
-  return a.name < b.name ? -1 : 1
-}

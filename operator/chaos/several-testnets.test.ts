@@ -44,3 +44,8 @@ test.each<[string, ChaosWorld['linked'], RegExp]>([
   expect(`${status?.phase} ${status?.message}`).toMatch(says)
   expect(create).toEqual([])
 })
+
+test('a testnet whose bridge has lost its other end gets no run of its own', () => {
+  const { status, create } = planOfOne(T0, 'a', { storedTestnet, experiments: [experiment('a')] })
+  expect([status?.reason, create]).toEqual(['TestnetNotFound', []])
+})

@@ -1,7 +1,8 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
 
+import { MAX_TESTNETS } from '../../api/bridge.ts'
 import { selectsPods } from '../../api/pod-members.ts'
-import { joinTestnets } from '../../api/several-testnets.ts'
+import { joinTestnets, namedTestnets } from '../../api/several-testnets.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
 import { blockIntervalOf, testnetDocument } from '../../api/testnet.ts'
 import { checkAgainst, checkNodeCount } from '../../chaos/experiment/check.ts'
@@ -14,6 +15,7 @@ import { isLasting, lengthOf } from '../../chaos/model/link-rules.ts'
 import { healLimitMs, latestStarts, runLength, waitForOthersMs } from '../../chaos/model/run-length.ts'
 import { type Experiment, writtenName } from '../../chaos/model/values.ts'
 import { secondsText } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
 import { expand, placements } from '../../testnet/expand.ts'
 import { bridgesIn, experimentParts } from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
@@ -33,6 +35,11 @@ export type RunPlan = NonNullable<ExperimentStatus['plan']>
 export function whyNot(experiment: ValidExperiment, testnet: ValidTestnet, others: readonly ValidTestnet[] = []) {
   const all = [testnet, ...others]
   const names = all.map(({ metadata }) => metadata.name)
+  if (all.length > MAX_TESTNETS)
+    return {
+      reason: 'TooLarge',
+      message: `${listed(names)} are linked, and a run may have ${MAX_TESTNETS} Testnets: delete some`,
+    }
   return experimentParts(documentOf(experiment), joinTestnets(all.map(testnetDocument)))
     .map((part, index) =>
       whyNotOn({ ...experiment, spec: part.experiment.spec }, all[index]!, names.toSpliced(index, 1)),
@@ -164,11 +171,14 @@ export type TestnetStanding =
   /** It does not exist, has another version, is being deleted, or is invalid for this operator. */
   | { readonly is: 'absent'; readonly message: string }
 
-/** Returns a testnet that a fault names, and that is not linked with the experiment's. It may be just about to be applied. */
-export const unlinkedName = ({ spec }: ValidExperiment, world: ChaosWorld): string | undefined =>
-  spec.faults
-    .flatMap(({ select, link }) => [select?.testnet, link?.to])
-    .find(name => name && ![world, ...(world.linked ?? [])].some(({ testnet }) => testnet === name))
+/** Returns a testnet that a fault or a Testnet of the run names, and that is not among them. It may be just about to be applied. */
+export function unlinkedName({ spec }: ValidExperiment, world: ChaosWorld): string | undefined {
+  const all = [world, ...(world.linked ?? [])]
+  return [
+    ...spec.faults.flatMap(({ select, link }) => [select?.testnet, link?.to]),
+    ...all.flatMap(({ storedTestnet }) => namedTestnets({ spec: Object(storedTestnet?.spec) })),
+  ].find(name => name && !all.some(({ testnet }) => testnet === name))
+}
 
 /** The first of these that one of several testnets has counts for all. */
 const urgency: readonly TestnetStanding['is'][] = ['stalled', 'absent', 'starting', 'waiting', 'ready']

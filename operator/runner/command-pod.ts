@@ -24,7 +24,8 @@ export interface CommandPodInput {
   readonly node: { readonly name: string; readonly group: string }
   /** The environment for selected pods, which have no Secret. */
   readonly variables?: Readonly<Record<string, string>> | undefined
-  readonly ofOthers?: CommandPodInput['variables']
+  /** In a run on several testnets, the variables that name them. */
+  readonly ofOthers?: NonNullable<Pod['spec']>['containers'][number]['env']
   /** The pod of the runner. The new one runs in the same pool of machines, and is deleted with it. */
   readonly runner: Pod
 }
@@ -49,7 +50,6 @@ export function commandPod({
   })
   const env = {
     HOME: '/tmp',
-    ...ofOthers,
     ...toVariables('', { node: node.name }),
     ...(variables ?? toVariables('', Object.fromEntries(urls), ' url')),
   }
@@ -89,7 +89,7 @@ export function commandPod({
           // The kubelet would replace `$(NAME)` and `$$`.
           command: command.command.map(word => word.replaceAll('$', () => '$$')),
           envFrom: groups.map(group => ({ secretRef: { name: environmentSecret(metadata.name, group.name) } })),
-          env: Object.entries(env).map(([name, value]) => ({ name, value })),
+          env: [...(ofOthers ?? []), ...Object.entries(env).map(([name, value]) => ({ name, value }))],
           volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }],
           resources: containers[0]!.resources ?? {},
           securityContext: withoutRights,

@@ -23,7 +23,7 @@ import { isConflict } from '../runtime/api-error.ts'
 import { collectionPath, type ObjectName, objectPath, type Pod, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import { checkLoop, readCheckLoop } from './check-loop.ts'
-import { COMMAND_CONTAINER, commandPod, commandStateOf } from './command-pod.ts'
+import { COMMAND_CONTAINER, type CommandPodInput, commandPod, commandStateOf } from './command-pod.ts'
 import { LogCursor } from './log-cursor.ts'
 import { persistently } from './persistently.ts'
 
@@ -34,7 +34,7 @@ const LOG_LINES = 200
 /** More than the commands that a run can have at a time. */
 const MAX_LEFT_PODS = 500
 
-export interface PodCommandsOptions {
+export interface PodCommandsOptions extends Pick<CommandPodInput, 'ofOthers'> {
   readonly api: Api
   readonly writer: Writer
   readonly testnet: Testnet
@@ -46,8 +46,6 @@ export interface PodCommandsOptions {
   readonly selectedUrl?: (node: string) => string
   /** In such a testnet, their statuses have the id and the parameters of the chain. */
   readonly observers?: readonly NodeEndpoint[]
-  /** In a run on several testnets, the variables that name them. */
-  readonly ofOthers?: Readonly<Record<string, string>> | undefined
   /** Gets each state of a command's pod. */
   readonly onPod?: (id: string, pod: Pod) => void
   /** The absolute end of the run, milliseconds since the epoch. */

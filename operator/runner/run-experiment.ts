@@ -1,7 +1,6 @@
 // One run in a cluster, from reading the stored experiment to writing its final status. If an earlier runner has begun the run,
 // this one only lifts what that has left, and judges its journal.
 
-import type { ChainVariables } from '../../api/bridge.ts'
 import { selectsPods } from '../../api/pod-members.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { endPhases } from '../../api/status.ts'
@@ -29,9 +28,10 @@ import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
 import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
-import { bridgeCommandsInPod, variablesInPods } from './bridges.ts'
+import { bridgeCommandsInPod, variablesInPods, withBridgePods } from './bridges.ts'
 import { SupersededError } from './claim.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
+import type { CommandPodInput } from './command-pod.ts'
 import { type JobEvidence, type OpenRun, type RecordedEnd, statusWithReceipt } from './evidence.ts'
 import { type EarlierJournal, HELD_MS, JournalStorage } from './journal-storage.ts'
 import type { RunnerMeters } from './metrics.ts'
@@ -273,7 +273,7 @@ async function openTarget(given: RunInput, secrets: Secrets, parts: RunParts, be
   const onLeaving = parts.onPodLeaving?.(given.expanded.name)
   const pods = selectsPods(given.testnet.spec)
     ? new SelectedPods({ api, namespace, given, ...secrets, onLeaving })
-    : new PodAddresses(api, namespace, given.expanded, onLeaving)
+    : new PodAddresses(api, namespace, withBridgePods(given), onLeaving)
   await pods.start(signal)
   return { pods, ...(await clusterTarget({ api, namespace, given, secrets, pods, agentPort, signal, stop, before })) }
 }
@@ -316,7 +316,7 @@ async function recordRun(
   const variables = isSeveral ? await variablesInPods(all, namespace, signal) : undefined
   const chains = await Array.fromAsync(all, async chain => ({
     experiment: chain.given.experiment,
-    target: await completeTarget(chain, variables?.named, parts),
+    target: await completeTarget(chain, variables?.ofCommands, parts),
   }))
   const faults = chains.flatMap(({ experiment }) => experiment.faults.filter(({ elsewhere }) => !elsewhere))
   const kinds = new Map(faults.map(fault => [writtenName(fault), fault.action.kind]))
@@ -338,7 +338,7 @@ async function recordRun(
     ? await recordOnSeveral({
         ...shared,
         chains: chains.map((chain, index) => ({ ...chain, variablesAt: variables.at[index]! })),
-        routes: await openRoutes(bridges, bridge => bridgeCommandsInPod(all, namespace, bridge)),
+        routes: await openRoutes(bridges, bridge => bridgeCommandsInPod(all, bridge)),
       })
     : await recordExperiment({ ...shared, ...chains[0]!, script })
   await parts.orLeave(storage.flush(signal))
@@ -366,7 +366,7 @@ async function openChain(
 /** Returns the target with the pods of its steps and checks, and with the metrics of the runner. */
 async function completeTarget(
   { given: { experiment, testnet, stored, endsBy }, pods, target }: Awaited<ReturnType<typeof openChain>>,
-  ofOthers: ChainVariables | undefined,
+  ofOthers: CommandPodInput['ofOthers'],
   { api, writer, name, holder, meters, state, signal }: RunParts,
 ): Promise<ChaosTarget> {
   const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))

@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
+import { checkAmong } from '../../api/check/several-testnets.ts'
 import { type PodMember, selectsPods } from '../../api/pod-members.ts'
 import { joinTestnets } from '../../api/several-testnets.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
@@ -20,6 +20,8 @@ import { testnetObject } from '../build/names.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
 import { type ObjectName, resources } from '../runtime/resource.ts'
+import { problemLines } from '../stored-document.ts'
+import { specDigest } from '../testnet/experiment-hold.ts'
 import { madeAt } from '../testnet/pods.ts'
 import { checkStored, testnets } from '../testnet/stored-testnet.ts'
 
@@ -60,11 +62,14 @@ export async function readRunInput(api: Api, name: ObjectName, signal: AbortSign
   const { plan } = stored.status ?? {}
   if (!plan) throw new InvalidInputError('status.plan is missing: the operator writes it before it starts a runner')
   const all = await Promise.all([
-    readTestnet(api, { ...name, name: valid.spec.testnet }, plan.testnet, signal),
-    ...(plan.others ?? []).map(other => readTestnet(api, { ...name, name: other.name }, other, signal)),
+    readTestnet(api, { ...name, name: valid.spec.testnet }, plan.testnet, plan.others !== undefined, signal),
+    ...(plan.others ?? []).map(other => readTestnet(api, { ...name, name: other.name }, other, true, signal)),
   ])
   const document = { ...documentOf(valid), spec: { ...valid.spec, seed: plan.seed } }
-  const parts = experimentParts(document, joinTestnets(all.map(({ testnet }) => testnet)))
+  const documents = all.map(({ testnet }) => testnet)
+  const [problem] = problemLines(documents.flatMap(each => checkAmong(each, documents)))
+  if (problem) throw new InvalidInputError(`the Testnets of the plan do not fit together: ${problem}`)
+  const parts = experimentParts(document, joinTestnets(documents))
   const [first, ...others] = parts.map(({ experiment, testnet }, index): RunInput => {
     const resolve = (faults: FaultSpec[]) =>
       experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, testnet)
@@ -84,6 +89,7 @@ async function readTestnet(
   api: Api,
   name: ObjectName,
   planned: NonNullable<ExperimentStatus['plan']>['testnet'],
+  isLinked: boolean,
   signal: AbortSignal,
 ): Promise<
   Pick<RunInput, 'testnet' | 'expanded' | 'direct' | 'members' | 'testnetUid' | 'testnetGeneration' | 'startedAt'>
@@ -93,10 +99,12 @@ async function readTestnet(
   const checked = checkStored(isPlanned ? { ...found, spec: tryParseJson(planned.spec) } : found)
   if (!checked.valid) throw new InvalidInputError(`testnet ${name.name} is invalid: ${checked.problems.join('; ')}`)
   const { metadata, spec } = checked.valid
-  // The runner runs their commands, and someone may have written the plan who may not change the Testnet.
-  if (spec.bridges && !isDeepStrictEqual(spec.bridges, checkStored(found).valid?.spec.bridges))
+  const present = checkStored(found).valid
+  const real = [found.status?.specDigest, present && specDigest(present.spec)]
+  // Someone may have written the plan who may not change the Testnet, and its texts reach the commands of bridges.
+  if (isLinked && !real.includes(specDigest(spec)))
     throw new InvalidInputError(
-      `the bridges of testnet ${name.name} have changed since the run was planned: create it again`,
+      `the plan has a spec that Testnet ${name.name} does not have: create the experiment again`,
     )
   const shared = await api.get(resources.configMaps, { ...name, name: testnetObject(name.name) }, signal)
   const genesis = genesisIn(shared.data?.[TESTNET_FILE])

@@ -127,3 +127,10 @@ export function nameOf(key: string): ObjectName {
 
 /** Formats a time as the API's MicroTime. */
 export const microTime = (at: Date | number): string => new Date(at).toISOString().replace('Z', '000Z')
+
+/** Orders objects by the time of their creation, and within a second by name. */
+export function byAge({ metadata: a }: KubeObject, { metadata: b }: KubeObject): number {
+  const [born, other] = [a.creationTimestamp ?? '', b.creationTimestamp ?? '']
+  if (born !== other) return born < other ? -1 : 1
+  return a.name < b.name ? -1 : 1
+}

@@ -15,20 +15,28 @@ import { processesIn } from '../../testnet/services.ts'
 import { usedProcessOf } from '../../testnet/used-testnets.ts'
 import { USED_FILE } from '../build/configuration.ts'
 import type { OtherTestnets } from '../build/input.ts'
-import { podName, ports } from '../build/names.ts'
+import { podName, ports, ROLE_LABEL } from '../build/names.ts'
 import { whyNotWithSelected } from '../build/other-testnets.ts'
 import { inUrl } from '../runner/pod-addresses.ts'
-import { keyOf, resources } from '../runtime/resource.ts'
+import { digest } from '../runtime/drift.ts'
+import { BY_TESTNET } from '../runtime/informer-set.ts'
+import { byAge, keyOf, resources } from '../runtime/resource.ts'
 import { problemLines } from '../stored-document.ts'
 import { storedSecretText } from './observe.ts'
 import { readPodAccess } from './pod-access.ts'
+import { isReady } from './pods.ts'
 import { linkedIn, type StoredTestnets, testnets } from './stored-testnet.ts'
 import type { Stores } from './stores.ts'
 import type { TestnetWorld, ValidTestnet } from './world.ts'
 
 const storedSchema = z.array(usedProcessSchema.extend({ version: z.string() }))
 
-const versionOf = ({ metadata, status }: ValidTestnet): string => `${metadata.uid} ${status?.specDigest}`
+/** A service whose pod is replaced may prepare again, with other outputs. */
+function versionOf({ metadata, status }: ValidTestnet, stores: Stores): string {
+  const pods = stores.of(resources.pods, metadata.namespace!)?.by(BY_TESTNET, keyOf(metadata)) ?? []
+  const ofServices = pods.filter(pod => isService({ role: pod.metadata.labels?.[ROLE_LABEL] }))
+  return digest([metadata.uid, status?.specDigest, ofServices.map(pod => `${pod.metadata.uid} ${isReady(pod)}`).sort()])
+}
 
 /** Returns `world.others` itself while nothing has changed, because a blueprint is cached by it. */
 export async function findOtherTestnets(
@@ -46,9 +54,9 @@ export async function findOtherTestnets(
 }
 
 function whyUnusable(testnet: ValidTestnet, linked: readonly ValidTestnet[]): TestnetWorld['others'] {
-  const own = testnetDocument(testnet)
-  // All Testnets must see one order, so that only one of them reports a cycle or a name that is taken.
-  const all = [own, ...linked.map(testnetDocument)].sort((a, b) => a.metadata.name.localeCompare(b.metadata.name))
+  // All Testnets must see one order, so that only the later one reports a name that is taken.
+  const all = [testnet, ...linked].sort(byAge).map(testnetDocument)
+  const own = all.find(({ metadata }) => metadata.name === testnet.metadata.name)!
   const missing = namedTestnets(own).find(name => !all.some(({ metadata }) => metadata.name === name))
   if (missing)
     return {
@@ -73,13 +81,17 @@ async function readUsed(
     const names = [...new Set(foreignUses(testnet).flatMap(use => (use.testnet === name ? use.name : [])))]
     const known = names.flatMap(each => kept.filter(it => it.testnet === name && it.name === each))
     const isComplete = known.length === names.length
-    const isCurrent = isComplete && (hold !== undefined || known[0]!.version === versionOf(other))
+    const isCurrent = isComplete && (hold !== undefined || known[0]!.version === versionOf(other, stores))
     const read = isCurrent ? known : await readOther(other, names, stores, signal)
     if (typeof read !== 'string') used.push(...read)
     else if (isComplete) used.push(...known)
     else return { reason: 'WaitingForTestnet', message: `it starts after Testnet ${name}: ${read}` }
   }
-  return { linked: linked.map(testnetDocument), used }
+  return {
+    named: linked.filter(({ metadata }) => namedTestnets(testnet).includes(metadata.name)).map(testnetDocument),
+    earlier: linked.filter(each => byAge(each, testnet) < 0).map(testnetDocument),
+    used,
+  }
 }
 
 /** Returns the named nodes and services, or why they cannot be read yet. */
@@ -89,7 +101,7 @@ async function readOther(other: ValidTestnet, names: readonly string[], stores: 
     it => it.type === 'Provisioned' && it.observedGeneration === generation,
   )
   if (provisioned?.status !== 'True') return provisioned?.message ?? 'it has no status yet'
-  const document = testnetDocument(other)
+  const [document, version] = [testnetDocument(other), versionOf(other, stores)]
   const processes = processesIn(expand(document))
   // A service reports no parameters of the chain.
   const first = usableNodeNames(other.spec)[0]
@@ -97,12 +109,12 @@ async function readOther(other: ValidTestnet, names: readonly string[], stores: 
     .filter(each => isService(each) || each.name === first || names.includes(each.name))
     .map(each => {
       const pod = stores.of(resources.pods, namespace)?.get(keyOf({ namespace, name: podName(name, each.name) }))
-      return { ...each, statusUrl: `http://${inUrl(pod?.status?.podIP ?? '')}:${ports.http}` }
+      return { ...each, statusUrl: pod && isReady(pod) ? `http://${inUrl(pod.status!.podIP!)}:${ports.http}` : '' }
     })
   const chain = await readPodAccess(document, namespace, asked, signal)
   if (chain.silent[0]) return `${chain.silent[0]} does not answer`
   return names.map(each => ({
     ...usedProcessOf(chain, chain.nodes.find(node => node.name === each)!),
-    version: versionOf(other),
+    version,
   }))
 }

@@ -1,3 +1,5 @@
+// The Testnet as the API server returns it, and whether this operator understands it.
+
 import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type PodMember, selectsPods } from '../../api/pod-members.ts'

@@ -8,6 +8,7 @@ import { inUrl } from '../../operator/runner/pod-addresses.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { groupClient } from '../../testnet/endpoints.ts'
+import { withBridgeServices } from '../../testnet/services.ts'
 import { type TestnetAccess, testnetAccess, withoutAccess } from '../model/access.ts'
 import type { NodeRow } from '../model/node-rows.ts'
 import type { WithNotes } from '../model/with-notes.ts'
@@ -31,7 +32,7 @@ export async function clusterAccess(
     const note = `this version of trellis does not understand the Testnet ${name}, so it shows no endpoints`
     return withoutAccess(name, { ...rows, notes: [...rows.notes, note] })
   }
-  const testnet = testnetDocument(valid)
+  const testnet = testnetDocument({ ...valid, spec: withBridgeServices(valid.spec) })
   const selected = selectsPods(valid.spec)
     ? await listNodePods(cluster, stored, AbortSignal.timeout(LIST_WITHIN_MS))
     : []

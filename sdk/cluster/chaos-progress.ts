@@ -1,6 +1,7 @@
 // Derives a runner's progress from the status of an experiment in a cluster and from the operator's view. Pure.
 import type { Branch } from '../../api/branch.ts'
 import type { NodeView } from '../../api/read-api.ts'
+import { isService } from '../../api/roles.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { resolveExperiment } from '../../chaos/experiment/resolve.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
@@ -53,7 +54,7 @@ export function progressOf(
     until: timeOf(status.dueAt),
     heads: network?.heads ?? [],
     views: network?.nodes.flatMap(({ name, height }) => (height === null ? [] : { name, height })) ?? [],
-    silent: network?.nodes.filter(({ height }) => height === null).map(({ name }) => name) ?? [],
+    silent: network?.nodes.filter(node => node.height === null && !isService(node)).map(({ name }) => name) ?? [],
     faults: (status.faults ?? []).map(({ name, state = 'waiting', dueAt }) => ({
       ...(targetsByFault.get(name) ?? { targets: [], sides: [] }),
       name,

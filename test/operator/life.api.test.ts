@@ -59,8 +59,10 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     await net.apply({ ...smallSpec, ...using('hub/miners-0') })
     await net.says('Provisioned', /^TestnetMissing: .* hub/)
     await hub.apply({ ...smallSpec, ...using('net/miners-0') })
-    await hub.says('Provisioned', /^Invalid: .* hub needs net needs hub/)
-    await net.says('Provisioned', /^WaitingForTestnet: it starts after Testnet hub/)
+    await net.until('one of them reports the cycle, and the other waits', async () => {
+      const reasons = await Promise.all([hub, net].map(async each => (await each.status()).conditions?.[0]?.reason))
+      return reasons.sort().join() === 'Invalid,WaitingForTestnet'
+    })
     expect([...(await net.objects()), ...(await hub.objects())]).toEqual([])
 
     await hub.apply()

@@ -27,7 +27,7 @@ import {
   unlessExcused,
 } from '../answer.ts'
 import { hasEndedProcess } from '../durability/lost-blocks.ts'
-import { connectorsOf, explainExpiry } from './expiry.ts'
+import { carriersOf, connectorsOf, explainExpiry } from './expiry.ts'
 
 /** Returns the results of all bridges. `chains` has the histories of all testnets of the run. */
 export function checkBridges(routes: readonly RouteRecord[], chains: ReadonlyMap<string, RunHistory>): NamedResult[] {
@@ -100,6 +100,7 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   )
   if (readings.length < 2) return [unproven]
   const { at, expired = [] } = readings.at(-1)!
+  const carriers = carriersOf(route, all)
   /** Returns the answer on something that is wrong in the last reading, and that first showed at `seenAt`. */
   const verdictOn = (
     said: Statement,
@@ -108,11 +109,10 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   ): Answer => {
     const begun = Math.max(since, seenAt)
     if (changedAt === at || at < begun + withinMs) return doubts('too-short', said)
-    if (!isLate)
-      return ends.reduce((answer, history) => unlessExcused(history, answer, ['chain']), fails('proof', said))
+    if (!isLate) return unlessDataWasTaken(fails('proof', said), ends, carriers)
     const down = keptDown(route, all)
     if (down.length > 0) return doubts('missing-data', `${said.text}, but a fault keeps ${listed(down)} down`)
-    const answers = ends.map(history =>
+    const answers = carriers.map(({ history }) =>
       missedLimit(history, { from: begun, to: at, missedMs: at - begun - withinMs }, said),
     )
     // A longer wait makes up for the time that the machine has lost.
@@ -167,6 +167,21 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     ...(works ? [] : [unproven]),
     ...unlessSentInFaults(route, source),
   ]
+}
+
+/** A chain that has lost its data may lack transfers, and a relayer that has may repeat them. */
+function unlessDataWasTaken(
+  proof: Answer,
+  ends: readonly RunHistory[],
+  carriers: ReturnType<typeof carriersOf>,
+): Answer {
+  const answers = [
+    ...ends.map(history => unlessExcused(history, proof, ['chain'])),
+    ...carriers.flatMap(({ history, services }) =>
+      services[0] ? unlessExcused(history, { ...proof, suspects: services }, ['disk']) : [],
+    ),
+  ]
+  return answers.find(({ holds }) => holds === null) ?? proof
 }
 
 /** Returns a doubt if the source made blocks during the faults, and took no transfer. They have then hardly tested the route. */

@@ -194,3 +194,26 @@ test('a transfer may vanish unpaid only from a chain that may have dropped its b
   const holdsOn = (onHub: RecordChange) => judge(twoChains([own], onHub)).findings[0]!.passed
   expect([holdsOn(all()), holdsOn(halted)]).toEqual([true, false])
 })
+
+describe('a pod that Kubernetes has evicted', () => {
+  const evicted =
+    (node: string): RecordChange =>
+    run =>
+      Object.assign(run, { interruptions: [{ node, from: 22_000, to: 58_000, takes: 'pod', reasons: [] }] })
+  const relays = all(
+    testnet({ name: 'third', uses: ['hub', 'zone'].map(testnet => ({ testnet, name: 'a', by: 'relayer' })) }),
+    ({ testnet }) =>
+      Object.assign(testnet.nodes[0]!, { services: [{ name: 'relayer', peerId: 'r', host: '', uses: ['a'] }] }),
+  )
+  test.each([
+    ['skipped', unpaid],
+    ['repeated', transfer({ arrived: ['5', '5'] })],
+  ])('excuses a transfer that the relayer in a third testnet has %s', (_, own) => {
+    const record = twoChains([route({ 25: own })])
+    const holdsWith = (change: RecordChange) =>
+      judge({ ...record, others: [...record.others!, runWith(relays, change)] }).findings[0]!.passed
+    expect([holdsWith(all()), holdsWith(evicted('relayer'))]).toEqual([false, null])
+  })
+  test('prevents a pass if it ran the commands of the bridge', () =>
+    expect(outcomeOf(twoChains([route({})], all(), evicted('bridge0')))).toMatch(/^inconclusive: .*bridge0/))
+})

@@ -25,8 +25,7 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
     .sort((a, b) => Number(a.cause?.kind === 'untested') - Number(b.cause?.kind === 'untested'))
   const names = chains.map(({ testnet }) => testnet)
   const transfers =
-    bridges.map(({ value }) => value).join('; ') ||
-    'no transfer between them was checked, because the file has no `bridges`'
+    bridges.map(({ value }) => value).join('; ') || 'no transfer between them was checked, because none has `bridges`'
   const caveats = knownClause(known.map(({ symptom }) => symptom)) + acceptedClause(gaps)
   const { cause: _, ...own } = all.find(({ testnet }) => testnet === first)!
   return {

@@ -28,6 +28,16 @@ export function connectorsOf({ from, to }: Ends, all: readonly RunHistory[]): Se
   return new Set(names)
 }
 
+/** Returns the histories of both ends and of each testnet that has a connector, with the services among its connectors. */
+export function carriersOf(route: Ends, all: readonly RunHistory[]) {
+  const connectors = connectorsOf(route, all)
+  return all.flatMap(history => {
+    const { name: testnet, nodes } = history.record.testnet
+    const services = servicesOf(nodes).flatMap(({ name }) => (connectors.has(`${testnet}/${name}`) ? name : []))
+    return services[0] || [route.from, route.to].includes(testnet) ? { history, services } : []
+  })
+}
+
 /** Returns a pass that names the halt or the fault through which the client expired, and a failure if there was none. */
 export function explainExpiry(
   client: NonNullable<BridgeState['expired']>[number],
@@ -73,7 +83,7 @@ export function explainExpiry(
     at: client.to,
     arose: client,
   })
-  return ends.reduce((answer, history) => unlessExcused(history, answer), failure)
+  return carriersOf(route, all).reduce((answer, { history }) => unlessExcused(history, answer), failure)
 }
 
 /** Returns the times from one new height of a chain to the next. */

@@ -73,7 +73,7 @@ export function upstreamOf(own: RunHistory, others: ReadonlyMap<string, RunHisto
 const timesOf = ({ record }: RunHistory, isMeant: (window: RunRecord['windows'][number]) => boolean): TimeSpan[] =>
   record.windows.filter(isMeant).map(({ plannedStart: from, endedAt }) => ({ from, to: endedAt ?? Infinity }))
 
-/** Returns when a chain owed no blocks at these of its nodes, or a fault hit these of its services. */
+/** Returns when a chain owed no blocks at these of its nodes, or a fault or the platform hit these of its services. */
 function unservedTimes(history: RunHistory, used: readonly string[]): TimeSpan[] {
   const { faults, injecting: from, lastRoundAt: to, names, record } = history
   // A fault is among `faults` only when it has ended.
@@ -84,6 +84,9 @@ function unservedTimes(history: RunHistory, used: readonly string[]): TimeSpan[]
   return [
     ...partsOutside(served, { from, to }).map(wait => (wait.to === to ? { ...wait, to: Infinity } : wait)),
     ...timesOf(history, ({ targets }) => targets.some(name => used.includes(name) && !nodes.has(name))),
+    ...history.interruptions.flatMap(({ node, from, to }) =>
+      used.includes(node) && !nodes.has(node) ? { from, to: to ?? Infinity } : [],
+    ),
     ...(isHealed ? [] : [{ from: faults.from, to: Infinity }]),
   ]
 }
