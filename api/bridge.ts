@@ -111,6 +111,21 @@ export const bridgeStateSchema = z.object({
 })
 export type BridgeState = z.infer<typeof bridgeStateSchema>
 
+const count = z.int().min(0)
+
+/** One direction of a bridge, as the screens show it. */
+export const routeProgressSchema = z.strictObject({
+  bridge: z.string().max(63).describe('Name of the bridge.'),
+  from: testnet.describe('The source.'),
+  to: testnet.describe('The destination.'),
+  sent: count.describe('Transfers that the source has.'),
+  arrived: count.describe('Those that were credited.'),
+  refunded: count.describe('Those that were refunded.'),
+  pending: count.describe('Those that await a payment or its acknowledgement.'),
+  isStale: z.boolean().describe('Whether the last reading failed.'),
+})
+export type RouteProgress = z.infer<typeof routeProgressSchema>
+
 /** The variables of `trellis env` at a node that runs. */
 export type ChainVariables = Readonly<Record<string, string>>
 

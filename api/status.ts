@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'
-import { MAX_TESTNETS } from './bridge.ts'
+import { MAX_BRIDGES, MAX_TESTNETS, routeProgressSchema } from './bridge.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_POD_MEMBERS, podMemberSchema } from './pod-members.ts'
 import { MAX_SERVICES } from './service.ts'
@@ -143,7 +143,7 @@ const VERDICT_HEADINGS = 6
 
 /**
  * The operator and the runner write different fields. The operator: conditions, plan, waitingSince, runs. The runner: faults,
- * traffic, healTime, deepestReorg, attack, fidelity, record, evidence, startedAt, dueAt. Phase, reason, message,
+ * traffic, routes, healTime, deepestReorg, attack, fidelity, record, evidence, startedAt, dueAt. Phase, reason, message,
  * endedAt, cause and verdict: the operator until the runner has started, then the runner, and the operator again if the
  * runner ended without a result.
  */
@@ -216,6 +216,8 @@ export const experimentStatusSchema = z
         z.strictObject({
           name: faultName,
           targets,
+          testnet: z.string().max(63).optional().describe('With several testnets: the one that it hits.'),
+          linkTo: z.string().max(63).optional().describe('With `link`: the testnet at the other end.'),
           state: z.enum(faultStates).optional().describe('How far the fault has come.'),
           dueAt: time.optional().describe('When an active fault is to be lifted.'),
           repetition: z
@@ -236,6 +238,11 @@ export const experimentStatusSchema = z
       .optional()
       .describe('Progress of each fault.'),
     traffic: trafficSchema.optional().describe('Throughput, errors and waiting times of the workload over the run.'),
+    routes: z
+      .array(routeProgressSchema)
+      .max(2 * MAX_BRIDGES * MAX_TESTNETS)
+      .optional()
+      .describe('The transfers in each direction of each bridge.'),
     healTime: z
       .string()
       .max(16)

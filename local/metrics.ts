@@ -35,7 +35,10 @@ export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 
   let counted = new Set(runs.read().ended)
   const poll = () => {
     const { claim, running, ended } = runs.read()
-    for (const run of ended) if (!counted.has(run)) outside.count(localOutcomeOf(name, run.follow(), run.readVerdict()))
+    // A run on several testnets counts only for the first, whose figures it has.
+    for (const run of ended)
+      if (!counted.has(run) && (run.follow()?.testnet ?? name) === name)
+        outside.count(localOutcomeOf(name, run.follow(), run.readVerdict()))
     counted = new Set(ended)
     return claim && seenExperiment(name, claim.experiment, running?.follow())
   }

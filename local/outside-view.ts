@@ -45,7 +45,7 @@ export function seenExperiment(testnet: string, experiment: string, fold: Progre
     phase: phase ? experimentPhaseOf[phase] : 'Pending',
     faults: faults.filter(({ state }) => state === 'active' || state === 'lifting').length,
     endsAt: fold?.endsBy(),
-    traffic,
+    traffic: fold?.testnet === testnet ? traffic : undefined,
   }
 }
 

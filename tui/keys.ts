@@ -10,6 +10,7 @@ export type Command =
   | 'bottom'
   | 'open'
   | 'back'
+  | 'next-testnet'
   | 'filter'
   | 'prompt'
   | 'sort'
@@ -80,6 +81,14 @@ const bindings: readonly Binding[] = [
     help: 'start the selected experiment; asks first',
     views: ['library'],
     changes: true,
+  },
+  {
+    command: 'next-testnet',
+    keys: ['tab'],
+    label: 'tab',
+    word: 'next',
+    help: 'the next of several testnets that belong together',
+    views: ['testnet'],
   },
   { command: 'back', keys: ['esc', 'left'], label: 'esc', word: 'back', help: 'clear the filter, or go back' },
   { command: 'back', keys: ['q', '?'], label: 'q', word: 'back', help: '', views: ['help'] },

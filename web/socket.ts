@@ -16,10 +16,11 @@ export interface PageSocket {
   listen(onEvent: (event: FeedEvent) => void): void
 }
 
-/** Rejects when the command refuses the token, or does not run. */
-export function openSocket(token: string): Promise<PageSocket> {
+/** `fragment` is the token, or TOKEN/KEY for a linked testnet. Rejects when the command refuses the token, or does not run. */
+export function openSocket(fragment: string): Promise<PageSocket> {
+  const [token = '', ...key] = fragment.split('/')
   return new Promise((resolve, reject) => {
-    const socket = new WebSocket(`ws://${location.host}/`, token)
+    const socket = new WebSocket(`ws://${location.host}/${key.join('/')}`, token)
     let onEvent: ((event: FeedEvent) => void) | undefined
     const listen: PageSocket['listen'] = listener => {
       onEvent = listener

@@ -1,6 +1,6 @@
 // What the readings of a route say of each transfer.
 
-import type { Transfer } from '../../api/bridge.ts'
+import type { RouteProgress, Transfer } from '../../api/bridge.ts'
 import type { RouteRecord } from '../journal/record.ts'
 
 /** The times are those of readings. */
@@ -28,3 +28,15 @@ export const isPaid = ({ arrived, refunded }: Transfer): boolean => arrived.leng
 /** Tells whether a relayer still has work to do for it. */
 export const isInFlight = (transfer: Transfer): boolean =>
   transfer.isPending ?? (transfer.sent !== undefined && !isPaid(transfer))
+
+export function countTransfers({ bridge, from, to, readings }: RouteRecord): RouteProgress {
+  const all = transfersOf({ readings })
+  return {
+    ...{ bridge, from, to },
+    sent: all.filter(({ sent }) => sent !== undefined).length,
+    arrived: all.filter(({ arrived }) => arrived.length > 0).length,
+    refunded: all.filter(({ refunded }) => refunded.length > 0).length,
+    pending: all.filter(isInFlight).length,
+    isStale: readings.at(-1)?.failure !== undefined,
+  }
+}

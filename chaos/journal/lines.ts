@@ -41,7 +41,7 @@ export function parseJournal(text: string): RunRecord {
 
 /** The lines with what the nodes have shown, which are nearly all of a journal. */
 const OBSERVED =
-  /^\{"line":\d+,"kind":"(round|recent|members|missing|event|usage|contention|reading|operations|block-reading|other|route-reading)"/
+  /^\{"line":\d+,(?:"kind":"other","testnet":"[^"]+","entry":\{)?"kind":"(round|recent|members|missing|event|usage|contention|reading|operations|block-reading)"/
 const OF_WORKLOAD = /^\{"line":\d+,"kind":"(operations|block-reading)"/
 
 interface ReaderOptions {

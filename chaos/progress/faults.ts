@@ -1,5 +1,6 @@
 // What a record says of each fault of its experiment. Pure.
 
+import { testnetLinkOf } from '../faults/link.ts'
 import type { FaultWindow, RunRecord } from '../journal/record.ts'
 import { Reachability } from '../model/connectivity.ts'
 import { type CompiledFault, isLasting } from '../model/link-rules.ts'
@@ -28,7 +29,9 @@ export function readFaults(record: RunRecord, all: readonly CompiledFault[], isE
   return [...Map.groupBy(all, ({ fault }) => writtenName(fault)).values()].map(repetitions => {
     const compiled = repetitions.findLast(({ fault }) => windows.has(fault.name)) ?? repetitions[0]!
     const window = windows.get(compiled.fault.name)
-    const aim = aimOf(compiled, record.testnet.nodes)
+    const testnet = compiled.fault.elsewhere ?? (record.others && record.testnet.name)
+    const linkTo = testnetLinkOf(compiled)?.to
+    const aim = { ...aimOf(compiled, record.testnet.nodes), ...(testnet && { testnet }), ...(linkTo && { linkTo }) }
     if (!window) return { ...aim, state: 'waiting', until: null, injected: 0, recovered: 0 }
     return { ...aim, ...readState(record, compiled, window, isEnded), ...countTargets(window, isEnded) }
   })

@@ -47,3 +47,34 @@ test('gives true times in a time lapse', () => {
   apply(...active, { kind: 'wait', phase: 'inject', message: 'the end', until: 21_000 })
   expect(fold.read()).toMatchObject({ until: 6_000, faults: [{ until: 3_000 }] })
 })
+
+test('takes a fault from the record of the testnet that it hits', () => {
+  const { experiment, testnet } = healthyRun()
+  const faults = experiment.faults.map(fault => ({
+    ...fault,
+    elsewhere: 'hub',
+    action: { kind: 'elsewhere', does: fault.action },
+    select: { names: [] },
+  }))
+  const { fold, apply } = beginRun({ experiment: { ...experiment, faults } })
+  const { record } = beginRun({ testnet: { ...testnet, name: 'hub' } })
+  for (const entry of [{ kind: 'run', record }, ...active])
+    apply({ kind: 'other', testnet: 'hub', entry } as JournalEntry)
+  expect(fold.read().faults).toMatchObject([{ testnet: 'hub', state: 'active', injected: 4 }])
+  apply({ kind: 'end' })
+  expect(fold.read().faults).toMatchObject([{ state: 'over' }])
+})
+
+test('counts each transfer in its last state, and keeps the counts when a reading fails', () => {
+  const { fold, apply } = beginRun()
+  const route = { bridge: 'way', from: 'hub', to: 'net', withinMs: 1, hasTotals: false, sends: [], readings: [] }
+  const sent = (id: string, more = {}) => ({ id, sent: '5', arrived: [], refunded: [], ...more })
+  const read = (reading: object) => {
+    apply({ kind: 'route-reading', route: 0, reading: { at: 1, transfers: [], ...reading } })
+    return fold.read().routes![0]
+  }
+  apply({ kind: 'route', route })
+  expect(read({ transfers: [sent('a'), sent('b'), sent('c')] })).toMatchObject({ pending: 3, isStale: false })
+  read({ transfers: [sent('a', { arrived: ['5'] }), sent('b', { refunded: ['5'] })] })
+  expect(read({ failure: 'no answer' })).toMatchObject({ sent: 3, arrived: 1, refunded: 1, pending: 1, isStale: true })
+})

@@ -4,6 +4,7 @@
 import { type TimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import { compile } from '../faults/compile.ts'
 import type { RunRound } from '../history/rounds.ts'
+import { countTransfers } from '../history/transfers.ts'
 import type { EntryOf, JournalEntry } from '../journal/entries.ts'
 import type { PhaseName, RunRecord } from '../journal/record.ts'
 import { BranchNames } from '../model/branches.ts'
@@ -30,13 +31,15 @@ export class ProgressFold {
   /** A script replaces its plan as it goes, but the plan still bounds the run. */
   #planned: RunRecord['experiment']
   readonly #names = new BranchNames()
+  readonly #others = new Map<RunRecord, ProgressFold>()
   #lapse: TimeLapse | undefined
   #wait: EntryOf<'wait'> | undefined
   #traffic: JournalProgress['traffic']
   #end: EntryOf<'end'> | undefined
-  /** These two are undefined when an entry has put them out of date. */
+  /** These three are undefined when an entry has put them out of date. */
   #compiled: readonly CompiledFault[] | undefined
   #faults: readonly CountedFault[] | undefined
+  #routes: JournalProgress['routes']
   #heads: JournalProgress['heads'] = []
   #namedRounds = 0
 
@@ -44,6 +47,11 @@ export class ProgressFold {
   constructor(record: RunRecord) {
     this.#record = record
     this.#planned = record.experiment
+  }
+
+  /** The name of the testnet, or of the first of several. */
+  get testnet(): string {
+    return this.#record.testnet.name
   }
 
   /** Takes an entry that the record already has. Returns whether the screens should be drawn again. */
@@ -54,6 +62,11 @@ export class ProgressFold {
     if (entry.kind === 'wait') this.#wait = entry
     if (entry.kind === 'traffic') this.#traffic = entry.traffic
     if (entry.kind === 'end') this.#end = entry
+    if (entry.kind === 'end')
+      for (const { testnet } of this.#record.others ?? []) this.#foldOf(testnet.name)!.apply(entry)
+    if (entry.kind === 'route' || entry.kind === 'route-reading') this.#routes = undefined
+    if (entry.kind === 'other')
+      return Boolean(this.#foldOf(entry.testnet)?.apply(entry.entry)) && entry.entry.kind === 'evidence'
     if (entry.kind === 'facts' ? entry.facts.experiment : entry.kind === 'start' && entry.start.picked)
       this.#compiled = undefined
     if (['facts', 'phase', 'start', 'window', 'evidence', 'command', 'end'].includes(entry.kind))
@@ -72,6 +85,7 @@ export class ProgressFold {
     this.#faults ??= readFaults(record, this.#compiled, this.#end !== undefined).map(fault =>
       fault.until === null ? fault : { ...fault, until: this.#trueTime(fault.until) },
     )
+    this.#routes ??= record.routes?.map(countTransfers)
     const { phase = 'preflight', message = '', until = null } = this.#wait ?? {}
     const { views = [], silent = [] } = rounds.at(-1) ?? {}
     const injectingAt = this.#enteredAt('inject')
@@ -82,7 +96,9 @@ export class ProgressFold {
       heads: this.#heads,
       views,
       silent,
-      faults: this.#faults,
+      // Only the record of the testnet that a fault hits has its nodes and its failures.
+      faults: this.#faults.map((fault, index) => ({ ...fault, ...this.#foldOf(fault.testnet)?.read().faults[index] })),
+      routes: this.#routes,
       notes: record.notes,
       fidelity: record.injector,
       injectingAt: injectingAt && this.#trueTime(injectingAt),
@@ -118,6 +134,12 @@ export class ProgressFold {
       )
       .map(({ at, text }) => ({ at: this.#trueTime(at), text }))
       .sort((a, b) => a.at - b.at)
+  }
+
+  /** Returns undefined unless the name is that of another testnet of the run. */
+  #foldOf(name: string | undefined): ProgressFold | undefined {
+    const record = this.#record.others?.find(({ testnet }) => testnet.name === name)
+    return record && this.#others.getOrInsertComputed(record, () => new ProgressFold(record))
   }
 
   #compile(experiment: RunRecord['experiment']) {

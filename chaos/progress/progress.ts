@@ -1,6 +1,7 @@
 // The state of a running experiment, for display.
 
 import type { Branch } from '../../api/branch.ts'
+import type { RouteProgress } from '../../api/bridge.ts'
 import type { faultStates } from '../../api/status.ts'
 import type { TrafficSeries } from '../../api/traffic.ts'
 import type { PhaseName, RunRecord } from '../journal/record.ts'
@@ -10,6 +11,9 @@ import type { Repetition } from '../model/values.ts'
 export interface FaultProgress {
   /** The name, as in the file. */
   readonly name: string
+  /** In a run on several testnets, the one that it hits, and the other end if it hits a link. */
+  readonly testnet?: string | undefined
+  readonly linkTo?: string | undefined
   /** The repetition that the other fields describe, if the fault has `repeat`. */
   readonly repetition?: Pick<Repetition, 'number' | 'times'>
   /** The nodes of `select.pick`. Until they are picked, the fault has no targets. */
@@ -49,6 +53,8 @@ export interface JournalProgress extends RunProgress {
   readonly injectingAt: number | undefined
   /** Absent until the workload has sent something. */
   readonly traffic?: TrafficSeries | undefined
+  /** Absent without bridges. */
+  readonly routes?: RouteProgress[] | undefined
   /** Whether the run has ended because its caller aborted it. */
   readonly isAborted: boolean
 }

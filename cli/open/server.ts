@@ -36,10 +36,20 @@ export async function servePage(served: ServedTestnet, port: number | undefined)
     else response.writeHead(404).end()
   })
   const sockets = new WebSocketServer({ noServer: true, maxPayload: 4 * MAX_INPUT_CHARS })
+  // The transport was chosen for the network stack of the first testnet.
+  const servedAs = (testnet: string): ServedTestnet =>
+    testnet === served.testnet ? served : { ...served, testnet, transport: 'relay' }
+  const linked = new Set([served.testnet])
   server.listening.on('upgrade', (request, stream, head) => {
     stream.on('error', () => stream.destroy())
-    if (sockets.clients.size < MAX_SOCKETS && access.admits(request.headers))
-      sockets.handleUpgrade(request, stream, head, socket => new PageSession(socket, served, access.reports))
+    const testnet = request.url?.slice(1) || served.testnet
+    if (sockets.clients.size < MAX_SOCKETS && access.admits(request.headers) && linked.has(testnet))
+      sockets.handleUpgrade(
+        request,
+        stream,
+        head,
+        socket => new PageSession(socket, servedAs(testnet), access.reports, linked),
+      )
     else stream.end('HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n', () => stream.destroy())
   })
   return {

@@ -39,12 +39,14 @@ export class PageSession {
   readonly #page: RpcConnection<PageListener>
   readonly #served: ServedTestnet
   readonly #closed = new AbortController()
+  readonly #linked: Set<string>
   #feed: Feed | undefined
   /** The nodes of the latest picture. The page names nodes, never addresses. */
   #nodes: readonly NodeRow[] = []
 
-  /** `reports`: as in the greeting. */
-  constructor(socket: WebSocket, served: ServedTestnet, reports: string) {
+  /** `reports`: as in the greeting. The keys of the testnets to which the page links are added to `linked`. */
+  constructor(socket: WebSocket, served: ServedTestnet, reports: string, linked: Set<string>) {
+    this.#linked = linked
     this.#socket = socket
     this.#served = served
     const ask = (request: unknown) =>
@@ -109,7 +111,8 @@ export class PageSession {
 
   #forward(event: FeedEvent): void {
     if (event.kind === 'testnet') this.#nodes = event.picture.nodes
-    // The token is for one testnet: the list of the others is not sent.
+    if (event.kind === 'testnet') for (const key of event.picture.linked ?? []) this.#linked.add(key)
+    // The token is for one testnet and those that belong to it: the list of the others is not sent.
     if (event.kind === 'testnets' || this.#socket.bufferedAmount > SLOW_BYTES) return
     const shown =
       event.kind === 'detail' ? { ...event, detail: { ...event.detail, log: event.detail.log.map(readable) } } : event

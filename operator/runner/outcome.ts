@@ -24,6 +24,7 @@ export type RunnerStatus = Pick<
   | 'endedAt'
   | 'faults'
   | 'traffic'
+  | 'routes'
   | 'healTime'
   | 'deepestReorg'
   | 'attack'
@@ -52,6 +53,7 @@ export const statusWhile = ({
   fidelity,
   injectingAt,
   traffic,
+  routes,
 }: JournalProgress): RunnerStatus => ({
   phase: experimentPhaseOf[phase],
   reason: reasons[phase],
@@ -61,6 +63,7 @@ export const statusWhile = ({
   ...((fidelity === 'kernel' || fidelity === 'userspace') && { fidelity }),
   faults: faults.map(faultStatus),
   ...(traffic && { traffic }),
+  ...(routes && { routes }),
 })
 
 /** The final status. `notes` are added to the message. `aborted`: the run was ended by request. */
@@ -123,12 +126,25 @@ function endPhase(
 const inconclusive = (reason: string): { phase: ExperimentPhase; reason: string } => ({ phase: 'Inconclusive', reason })
 
 /** Returns the status of a fault. A reader computes the names of its targets from `repetition` and `picked`. */
-const faultStatus = ({ name, state, until, targets, repetition, picked, injected, recovered }: CountedFault) => ({
+const faultStatus = ({
+  name,
+  state,
+  until,
+  targets,
+  repetition,
+  picked,
+  injected,
+  recovered,
+  testnet,
+  linkTo,
+}: CountedFault) => ({
   name,
   state,
   ...dueAt(until),
   ...(repetition && { repetition: repetition.number }),
   ...(picked && picked.length <= MAX_LISTED_PICKS && { picked: [...picked] }),
+  ...(testnet && { testnet }),
+  ...(linkTo && { linkTo }),
   targets: targets.length,
   injected,
   recovered,

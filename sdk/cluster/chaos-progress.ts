@@ -54,11 +54,12 @@ export function progressOf(
     heads: network?.heads ?? [],
     views: network?.nodes.flatMap(({ name, height }) => (height === null ? [] : { name, height })) ?? [],
     silent: network?.nodes.filter(({ height }) => height === null).map(({ name }) => name) ?? [],
-    faults: (status.faults ?? []).map(({ name, state = 'waiting', dueAt }) => ({
+    faults: (status.faults ?? []).map(({ name, state = 'waiting', dueAt, testnet, linkTo }) => ({
       ...(targetsByFault.get(name) ?? { targets: [], sides: [] }),
       name,
       state,
       until: timeOf(dueAt),
+      ...(testnet && { testnet, linkTo }),
     })),
     notes: [],
   }

@@ -1,5 +1,7 @@
 // Feeds the dashboard from a cluster: objects and experiments from watches of the API server, nodes from the operator's stream.
-import { experiments, type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'
+
+import { linkedTestnets } from '../../api/several-testnets.ts'
+import { experiments, type StoredExperiment, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { clusterRow, inOrder } from '../model/experiment-rows.ts'
@@ -21,6 +23,7 @@ interface Session {
   readonly key: string
   readonly testnet: ClusterTestnet
   readonly blockCount: () => number
+  readonly emit: OnFeed
 }
 
 export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: OnFeed): Feed {
@@ -30,7 +33,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
   }
   const operator = new ReadApiClient(cluster, env)
   const { namespace } = cluster
-  let session: Session | undefined
+  const sessions = new Set<Session>()
   let timer: NodeJS.Timeout | undefined
   const change = (): void => {
     timer ??= setTimeout(turn, MIN_EMIT_MS)
@@ -50,12 +53,12 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
       emit({ kind: 'testnets', at, reports, note })
     }
     const reason = broken === undefined ? undefined : `the API server: ${broken}`
-    if (session) emitSession(session, reason, at)
-    else if (reason !== undefined) emit({ kind: 'lost', at, reason })
+    for (const session of sessions) emitSession(session, reason, at)
+    if (sessions.size === 0 && reason !== undefined) emit({ kind: 'lost', at, reason })
   }
 
   /** `reason`: why the API server does not answer. */
-  function emitSession({ key, testnet, blockCount }: Session, reason: string | undefined, at: number): void {
+  function emitSession({ key, testnet, blockCount, emit }: Session, reason: string | undefined, at: number): void {
     const name = { namespace, name: testnetNameOf(key) }
     const object = stored.get(name)
     const isGone = stored.known && reason === undefined && object === undefined
@@ -66,7 +69,8 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
       if (why !== undefined) emit({ kind: 'lost', at, reason: why })
       return
     }
-    emit({ kind: 'testnet', picture })
+    const linked = [key, ...linkedTestnets(stored.list(), name.name).map(it => `${namespace}/${it.metadata.name}`)]
+    emit({ kind: 'testnet', picture: { ...picture, linked } })
     const blocks = blockCount() > 0 ? testnet.blocks(picture.report.finalized) : []
     if (blocks.length > 0) emit({ kind: 'blocks', at, testnet: key, blocks })
   }
@@ -74,9 +78,11 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
   const source: FeedSource = {
     follow: ({ testnet: key, blocks: blockCount, ...scope }) => {
       const options = { ...scope, cluster, operator, namespace, onChange: change }
-      session = key
-        ? { key, blockCount, testnet: new ClusterTestnet({ ...options, name: testnetNameOf(key) }) }
-        : undefined
+      if (!key) return
+      const testnet = new ClusterTestnet({ ...options, name: testnetNameOf(key) })
+      const session = { key, blockCount, testnet, emit: scope.emit }
+      sessions.add(session)
+      scope.signal.addEventListener('abort', () => sessions.delete(session))
     },
     peers: (key, node, signal) =>
       operator.peers({ namespace, name: testnetNameOf(key) }, node, signal).catch(error => {
@@ -104,6 +110,6 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
 
 /** The experiments of a testnet, running ones first. */
 function ofTestnet(all: readonly StoredExperiment[], testnet: string): StoredExperiment[] {
-  const own = new Map(all.filter(each => testnetOf(each) === testnet).map(each => [each.metadata.name, each]))
+  const own = new Map(all.filter(each => testnetsOfRun(each).includes(testnet)).map(each => [each.metadata.name, each]))
   return inOrder([...own.values()].map(each => clusterRow(each, Date.now()))).flatMap(({ name }) => own.get(name) ?? [])
 }

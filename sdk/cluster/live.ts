@@ -3,7 +3,7 @@
 import { judge } from '../../chaos/verdict/judge.ts'
 import { genesisIn, TESTNET_FILE } from '../../operator/build/configuration.ts'
 import { testnetObject } from '../../operator/build/names.ts'
-import { testnetOf } from '../../operator/chaos/stored-experiment.ts'
+import { testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import type { LiveDriver } from '../driver.ts'
 import { library } from '../watch/library.ts'
@@ -40,7 +40,8 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
     },
     finishedRun: async (testnet, experiment, signal) => {
       const found = await findExperiment(cluster, experiment, signal)
-      if (!found || testnetOf(found) !== testnetNameOf(testnet)) throw new Error('the testnet has no such experiment')
+      if (!found || !testnetsOfRun(found).includes(testnetNameOf(testnet)))
+        throw new Error('the testnet has no such experiment')
       const stored = await fetchRecord(cluster, found, signal)
       if ('none' in stored) throw new Error(stored.none)
       const verdict = judge(stored.record)

@@ -82,7 +82,7 @@ export class ClusterTestnet {
       at: this.#heardAt ?? now,
       report: { ...report, height, finalized, restarts: nodes.reduce((sum, { restarts }) => sum + restarts, 0) },
       nodes,
-      experiments: experiments.map(each => clusterExperiment(each, nodes)),
+      experiments: experiments.map(each => clusterExperiment(each, nodes, name)),
       note: testnet
         ? ''
         : `the operator ${this.#silent ?? 'has not answered yet'}; this view comes from ${this.#fromPods?.source}`,

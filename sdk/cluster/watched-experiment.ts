@@ -13,16 +13,20 @@ import {
 import { type TimelineEntry, type WatchedExperiment, watchedFault } from '../watch/picture.ts'
 import { progressOf, type TargetsByFault, targetsOf } from './chaos-progress.ts'
 
-/** `nodes`: those of its testnet, from which the sides of partitions follow. */
-export function clusterExperiment(stored: StoredExperiment, nodes: readonly SelectableNode[]): WatchedExperiment {
+/** `nodes`: those of `testnet`, from which the sides of partitions follow. */
+export function clusterExperiment(
+  stored: StoredExperiment,
+  nodes: readonly SelectableNode[],
+  testnet = testnetOf(stored) ?? '',
+): WatchedExperiment {
   const { metadata, status = {} } = stored
   const { valid } = checkStoredExperiment(stored)
-  const experiment = valid && documentOf(valid)
+  const experiment = valid && asSeenFrom(testnet, documentOf(valid), status)
   const progress = progressOf(status, faultTargets(experiment, status, nodes), undefined)
   const over = endPhases.some(end => end === status.phase)
   return {
     name: metadata.name,
-    testnet: testnetOf(stored) ?? '',
+    testnet,
     phase: status.phase ?? 'Pending',
     message: status.message ?? status.reason ?? '',
     startedAt: time(status.startedAt),
@@ -40,14 +44,24 @@ export function clusterExperiment(stored: StoredExperiment, nodes: readonly Sele
           targets,
           sides: [],
         })),
-    traffic: status.traffic,
+    traffic: testnet === testnetOf(stored) ? status.traffic : undefined,
+    routes: status.routes,
     verdict: status.verdict ?? [],
     timeline: timeline(metadata.creationTimestamp, status),
   }
 }
 
+/** Returns the experiment as one of its testnets runs it, so that the faults on the others select none of its nodes. */
+function asSeenFrom(testnet: string, { spec, ...rest }: ChaosExperiment, status: ExperimentStatus): ChaosExperiment {
+  const faults = spec.faults.map(fault => {
+    const owner = status.faults?.find(({ name }) => name === fault.name)?.testnet
+    return owner ? { ...fault, select: { ...fault.select, testnet: owner } } : fault
+  })
+  return { ...rest, spec: { ...spec, testnet, faults } }
+}
+
 const planned = ({ plan, faults = [] }: ExperimentStatus, fault: string): number =>
-  [...(plan?.faults ?? []), ...faults].find(({ name }) => name === fault)?.targets ?? 0
+  [...(plan?.faults ?? []), ...faults].find(({ name, targets }) => name === fault && targets > 0)?.targets ?? 0
 
 /** Empty when they cannot be computed; faults are then shown without their nodes. */
 function faultTargets(

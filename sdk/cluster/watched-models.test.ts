@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeEvent } from '../../api/observation.ts'
 import type { NodeView, TestnetView } from '../../api/read-api.ts'
+import { names, picture } from '../../test/fixtures/watched-testnet.ts'
 import { HeardBlocks, MAX_HEARD_BLOCKS } from './heard-blocks.ts'
 import { frameOf, nothingStreamed, type StreamedTestnet, withFrame } from './streamed-testnet.ts'
 import { clusterExperiment } from './watched-experiment.ts'
@@ -132,4 +133,20 @@ describe('an experiment in a cluster', () => {
     expect(shown).toMatchObject({ over: true, verdict: ['aborted: by you'] })
     expect(shown.timeline.map(({ text }) => text)).toEqual(['created', 'the faults begin', 'cut begins', 'Aborted'])
   })
+})
+
+test('a fault of a run on several testnets has sides only among the nodes of the one that it hits', () => {
+  const fault = { name: 'cut', duration: '5s', select: { testnet: 'hub' }, partition: { shape: 'halves' } }
+  const stored: Parameters<typeof clusterExperiment>[0] = {
+    metadata: { name: 'run' },
+    spec: { testnet: 'zone', faults: [fault] },
+    status: {
+      phase: 'Injecting',
+      plan: { seed: '1', endsBy: '', faults: [] },
+      faults: [{ name: 'cut', testnet: 'hub', state: 'active', targets: 4, injected: 4, recovered: 0 }],
+    },
+  }
+  const seenFrom = (testnet: string) => clusterExperiment(stored, picture([names(4)]).nodes, testnet).faults
+  expect(seenFrom('hub')).toMatchObject([{ testnet: 'hub', targets: 4, sides: [2, 2] }])
+  expect(seenFrom('zone')).toMatchObject([{ testnet: 'hub', targets: 4, sides: [] }])
 })

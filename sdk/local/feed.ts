@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs'
 import { joinsText } from '../../api/join-time.ts'
 import type { NodeEvent } from '../../api/observation.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { BranchNames } from '../../chaos/model/branches.ts'
 import { fetchPeers } from '../../chaos/target/node-client.ts'
@@ -42,8 +43,9 @@ export function localFeed(root: string, emit: OnFeed): Feed {
   let watched: WatchedTestnet | undefined
   const source: FeedSource = {
     follow: scope => {
-      watched = scope.testnet === undefined ? undefined : new WatchedTestnet(root, scope.testnet)
-      follow(root, watched, scope)
+      const testnet = scope.testnet === undefined ? undefined : new WatchedTestnet(root, scope.testnet)
+      if (!scope.isBeside) watched = testnet
+      follow(root, testnet, scope)
     },
     peers: async (_testnet, name, signal) => {
       const node = watched?.running().record.nodes.find(each => each.name === name)
@@ -77,6 +79,7 @@ function follow(root: string, testnet: WatchedTestnet | undefined, scope: FeedSc
       lost(error)
     },
   )
+  if (scope.isBeside) return
   void repeat(JOURNAL_MS, signal, async () => testnet.showFaultChanges(emit))
   void repeat(4 * LIST_MS, signal, () => list(root, emit, testnet))
 }
@@ -174,7 +177,8 @@ async function round(watched: WatchedTestnet, { blocks: blockCount, emit, signal
   const experiments = localExperiments(watched.runs, watched.name)
   // Written by `up` from a checked document.
   watched.follower ??= ChainFollower.of(record.testnet as Testnet)
-  watched.show({ at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments }, emit)
+  const linked = testnetsIn(record.testnet as Testnet).map(({ metadata }) => metadata.name)
+  watched.show({ at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments, linked }, emit)
   followNodes(watched, record, emit, signal)
   const count = blockCount()
   const heads = report.heads.flatMap(({ hash, members }) => {

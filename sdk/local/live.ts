@@ -38,7 +38,7 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
     genesis: async testnet => firstConfig(root, testnet)?.genesis,
     finishedRun: async (testnet, experiment) => {
       const last = pastRuns(rootOfRunFolders(env)).find(
-        ({ verdict }) => verdict?.testnet === testnet && verdict.experiment === experiment,
+        ({ verdict }) => verdict?.testnet.split(', ').includes(testnet) && verdict.experiment === experiment,
       )
       const { record, verdict, logs } = last ? readRunFolder(last.folder) : {}
       if (record && verdict) return { record, verdict, logs }

@@ -175,10 +175,7 @@ export async function recordSeveralHere(
       }
       return { experiment: values, target, variablesAt: variables.at[index]! }
     })
-    const {
-      folder,
-      record: { file },
-    } = all[0]!
+    const { file } = all[0]!.record
     const { openRoutes } = await import('../../clients/families/bridges.ts')
     const routes = await openRoutes(bridgesIn(experiment, testnet), () => bridgeCommandsHere(file))
     const { recordOnSeveral } = await import('../../chaos/runner/chains/run.ts')
@@ -187,7 +184,7 @@ export async function recordSeveralHere(
       secrets: [...all.flatMap(secretsOf), ...variables.secrets],
       testnetFolder: dirname(file),
     })
-    if (journal?.paths) listRun(folder, journal.paths)
+    if (journal?.paths) for (const { folder } of all) listRun(folder, journal.paths)
     const record = await recordOnSeveral({ chains, routes, journal, signal, endsBy, onProgress })
     const readers = [record, ...record.others!].map((own, index) =>
       logsOfRun(all[index]!.folder, all[index]!.record, own),

@@ -10,7 +10,7 @@ export function localExperiments(runs: ListedRuns, testnet: string): WatchedExpe
   const fold = run?.follow()
   const known = claim ?? run?.listed
   if (!known) return []
-  const { phase, message, until = null, faults = [], traffic } = fold?.read() ?? {}
+  const { phase, message, until = null, faults = [], traffic, routes } = fold?.read() ?? {}
   const timeline = fold?.timeline() ?? []
   const shown = {
     name: known.experiment,
@@ -18,7 +18,8 @@ export function localExperiments(runs: ListedRuns, testnet: string): WatchedExpe
     startedAt: known.since,
     faults: faults.map(watchedFault),
     timeline,
-    traffic,
+    traffic: fold?.testnet === testnet ? traffic : undefined,
+    routes,
   }
   if (claim) {
     const now = phase

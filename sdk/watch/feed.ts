@@ -2,6 +2,7 @@
 // as `lost` events.
 import type { PeerStatus } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
+import { summarizeLinked } from './linked.ts'
 import type { FeedEvent, Focus } from './picture.ts'
 
 const PEERS_MS = 1_000
@@ -26,6 +27,8 @@ export interface FeedScope {
   readonly emit: OnFeed
   /** Returns how many blocks the present view shows. */
   readonly blocks: () => number
+  /** Set for a testnet that is shown beside the one with the focus. Only its pictures are needed. */
+  readonly isBeside?: true
 }
 
 /** What differs between this machine and a cluster. */
@@ -55,7 +58,7 @@ export function createFeed(source: FeedSource, emit: OnFeed): Feed {
       if (isOther) {
         ofTestnet.abort()
         ofTestnet = new AbortController()
-        source.follow(scopeUntil(ofTestnet))
+        followWithLinked(source, scopeUntil(ofTestnet))
       }
       ofNode.abort()
       ofNode = new AbortController()
@@ -66,6 +69,25 @@ export function createFeed(source: FeedSource, emit: OnFeed): Feed {
       ofNode.abort()
     },
   }
+}
+
+/** Follows the testnet of the scope, and those that its pictures name. Each has its own pace, so a silent one delays no other. */
+function followWithLinked(source: FeedSource, scope: FeedScope): void {
+  const followed = new Set([scope.testnet])
+  const summarize = (key: string, event: FeedEvent): void => {
+    if (event.kind === 'testnet' || event.kind === 'lost')
+      scope.emit({ kind: 'linked', testnet: summarizeLinked(key, event.kind === 'lost' ? undefined : event.picture) })
+  }
+  const emit: OnFeed = event => {
+    scope.emit(event)
+    for (const key of (event.kind === 'testnet' && event.picture.linked) || []) {
+      if (followed.has(key) || scope.signal.aborted) continue
+      followed.add(key)
+      source.follow({ ...scope, testnet: key, isBeside: true, blocks: () => 0, emit: own => summarize(key, own) })
+    }
+    if (followed.size > 1) summarize(scope.testnet!, event)
+  }
+  source.follow({ ...scope, emit })
 }
 
 function followDetail(source: FeedSource, node: string | undefined, { testnet, signal, emit }: FeedScope): void {

@@ -1,7 +1,10 @@
 // The data from a feed: complete pictures, not differences, so that a lost one does no harm.
+
+import type { RouteProgress } from '../../api/bridge.ts'
 import type { BlockRef, NodeEvent, PeerStatus } from '../../api/observation.ts'
 import type { TrafficSeries } from '../../api/traffic.ts'
 import type { FaultProgress } from '../../chaos/progress/progress.ts'
+import { plural } from '../../foundation/format.ts'
 import type { NodeRow } from '../model/node-rows.ts'
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
 
@@ -21,7 +24,7 @@ export function fewest(meshes: WatchedNode['meshes']): number | null {
 }
 
 /** A fault as the dashboard shows it. Times are milliseconds since the epoch. */
-export interface WatchedFault {
+export interface WatchedFault extends Pick<FaultProgress, 'testnet' | 'linkTo'> {
   readonly name: string
   readonly state: string
   readonly until: number | null
@@ -32,14 +35,33 @@ export interface WatchedFault {
   readonly members?: readonly (readonly string[])[]
 }
 
-export const watchedFault = ({ name, state, until, targets, sides }: FaultProgress): WatchedFault => ({
+export const watchedFault = ({ name, state, until, targets, sides, testnet, linkTo }: FaultProgress): WatchedFault => ({
   name,
   state,
   until,
   targets: targets.length,
   sides: sides.map(({ length }) => length),
   members: sides,
+  ...(testnet && { testnet, linkTo }),
 })
+
+/** Returns what a fault acts on, such as `2 nodes of hub`. */
+export function faultAimText({
+  targets,
+  sides,
+  testnet,
+  linkTo,
+}: Omit<WatchedFault, 'name' | 'state' | 'until'>): string {
+  if (linkTo) return `link from ${testnet} to ${linkTo}`
+  const nodes = sides.length > 1 ? `cuts ${sides.join(' from ')} nodes` : plural(targets, 'node')
+  return testnet ? `${nodes} of ${testnet}` : nodes
+}
+
+/** Returns the faults of the running experiment that hit the testnet of this name, or one of its links. */
+export const faultsOn = (name: string, experiments: readonly WatchedExperiment[]): WatchedFault[] =>
+  experiments
+    .flatMap(({ over, faults }) => (over ? [] : faults))
+    .filter(({ testnet = name, linkTo }) => testnet === name || linkTo === name)
 
 /** A past or future event of an experiment. `at`: milliseconds since the epoch. */
 export interface TimelineEntry {
@@ -58,6 +80,7 @@ export interface WatchedExperiment {
   readonly over: boolean
   readonly faults: readonly WatchedFault[]
   readonly traffic?: TrafficSeries | undefined
+  readonly routes?: readonly RouteProgress[] | undefined
   /** The findings that decided the verdict, one line each. */
   readonly verdict: readonly string[]
   /** The oldest first. */
@@ -99,10 +122,21 @@ export interface TestnetPicture {
   readonly progress?: ChainProgress
   /** A problem with the source; empty without one. */
   readonly note?: string
+  /** The keys of the testnets that belong together, this one among them. */
+  readonly linked?: readonly string[]
 }
 
-export const faultsInForce = ({ experiments }: TestnetPicture): WatchedFault[] =>
-  experiments.flatMap(({ over, faults }) => (over ? [] : faults.filter(({ state }) => state === 'active')))
+/** One of several testnets that belong together. It has no heads, which could be mistaken for a fork of another. */
+export interface LinkedTestnet {
+  readonly key: string
+  readonly state: string
+  readonly tone: 'good' | 'warn' | 'bad'
+  /** Absent while it does not answer. */
+  readonly figures?: Pick<TestnetReport, 'ready' | 'nodes' | 'height' | 'finalized'>
+}
+
+export const faultsInForce = ({ report, experiments }: TestnetPicture): WatchedFault[] =>
+  faultsOn(report.name, experiments).filter(({ state }) => state === 'active')
 
 /** An experiment that can be started. */
 export interface LibraryEntry {
@@ -149,6 +183,7 @@ export type FeedEvent =
       readonly note: string
     }
   | { readonly kind: 'testnet'; readonly picture: TestnetPicture }
+  | { readonly kind: 'linked'; readonly testnet: LinkedTestnet }
   | { readonly kind: 'detail'; readonly detail: NodeDetail }
   | {
       readonly kind: 'blocks'

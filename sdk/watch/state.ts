@@ -4,6 +4,7 @@ import { branchEventLines, type EventLine, eventLine, experimentLines } from './
 import {
   type FeedEvent,
   type LibraryEntry,
+  type LinkedTestnet,
   type NodeDetail,
   type TestnetPicture,
   testnetKeyOf,
@@ -33,6 +34,8 @@ export interface WatchState {
   /** The experiments that fit the testnet; undefined before they were read. */
   readonly library: readonly LibraryEntry[] | undefined
   readonly picture: TestnetPicture | undefined
+  /** The testnet and those that belong to it, by name; empty for one that is alone. */
+  readonly linked: readonly LinkedTestnet[]
   /** The branches of the picture. */
   readonly branches: readonly HeadSummary[]
   /** Greatest minus lowest height, oldest first; null while no node answered. */
@@ -56,6 +59,7 @@ export function emptyWatchState(place: string, readonly: boolean, testnet = ''):
     testnet,
     node: '',
     testnets: [],
+    linked: [],
     note: '',
     testnetsAt: null,
     ...noTestnet,
@@ -78,7 +82,7 @@ const noTestnet = {
 
 /** Returns the state that shows another testnet or node. */
 export function withFocus<S extends WatchState>(state: S, testnet: string, node: string): S {
-  const next = { ...state, testnet, node }
+  const next = { ...state, testnet, node, linked: state.linked.some(({ key }) => key === testnet) ? state.linked : [] }
   // The feed stops following a testnet that is closed, so its samples would have a gap.
   if (testnet !== state.testnet) return { ...next, ...noTestnet }
   return node === state.node ? next : { ...next, detail: undefined }
@@ -92,6 +96,8 @@ export function update<S extends WatchState>(state: S, event: FeedEvent): S {
     }
     case 'testnet':
       return shown(state, event.picture)
+    case 'linked':
+      return { ...state, linked: state.linked.map(each => (each.key === event.testnet.key ? event.testnet : each)) }
     case 'detail':
       return event.detail.node === state.node ? { ...state, detail: event.detail } : state
     case 'blocks':
@@ -108,10 +114,14 @@ export function update<S extends WatchState>(state: S, event: FeedEvent): S {
 function shown<S extends WatchState>(state: S, picture: TestnetPicture): S {
   if (testnetKeyOf(picture.report) !== state.testnet) return state
   const { height, heads } = picture.report
+  const linked = (picture.linked ?? [])
+    .toSorted()
+    .map((key): LinkedTestnet => state.linked.find(each => each.key === key) ?? { key, state: 'asking', tone: 'warn' })
   const news = [...experimentLines(state.picture, picture), ...branchEventLines(state.branches, picture)]
   return {
     ...state,
     picture,
+    linked: linked.length > 1 ? linked : [],
     lost: undefined,
     events: news.reduce((events, line) => newestFirst(line, events), state.events),
     branches: heads,

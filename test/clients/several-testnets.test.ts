@@ -1,5 +1,9 @@
 // @module-tag judging
+
+import { globSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { FollowedRun } from '../../local/runs.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectVerdict } from './experiment.ts'
 import { twoChainsFile } from './several-testnets.ts'
@@ -21,5 +25,12 @@ test('a chain starts after the one that it uses, waits while their link is cut, 
   const after = record.samples.find(({ at, status }) => status && at > liftedAt!)!
   const blocks = after.status!.head.height - before.status!.head.height
   expect(after.at - before.at - 200 * blocks).toBeGreaterThan(1_000)
+  const [journal = ''] = globSync(join(cli.home, '.runs/**/journal.jsonl'))
+  expect(new FollowedRun({ journal, verdict: '', experiment: 'run', pid: 0, since: 0 }).follow()?.read()).toMatchObject(
+    {
+      faults: [{ testnet: 'net', linkTo: 'base', state: 'over' }],
+      routes: [{ from: 'base', to: 'net', arrived: Number(/\d+/.exec(reason)), pending: 0 }],
+    },
+  )
   expect(processesOf(cli.folder)).toEqual([])
 }, 120_000)

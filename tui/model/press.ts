@@ -55,6 +55,8 @@ function runCommand(state: DashboardState, command: Command, page: number): KeyE
       return { state: top.kind === 'library' ? confirmStart(state, chosen(state)) : openRow(state) }
     case 'back':
       return { state: back(state) }
+    case 'next-testnet':
+      return { state: openNextLinked(state) }
     case 'filter':
       return { state: { ...state, prompt: { kind: 'filter', text: top.list.filter, before: top.list.filter } } }
     case 'prompt':
@@ -98,6 +100,12 @@ function openRow(state: DashboardState): DashboardState {
     ...state.views,
     top.kind === 'testnets' ? view('testnet', id) : view('node', top.testnet, id),
   ])
+}
+
+function openNextLinked(state: DashboardState): DashboardState {
+  const { linked, views, testnet } = state
+  const next = linked[linked.findIndex(({ key }) => key === testnet) + 1] ?? linked[0]
+  return next ? withViews(state, [views[0]!, view('testnet', next.key)]) : state
 }
 
 function back(state: DashboardState): DashboardState {

@@ -3,12 +3,13 @@
 import { glyphs } from '../../foundation/theme.ts'
 import { wrapped } from '../../foundation/width.ts'
 import { condensed } from '../../sdk/watch/event-text.ts'
-import type { TestnetPicture, WatchedBlock } from '../../sdk/watch/picture.ts'
+import { faultsOn, type TestnetPicture, type WatchedBlock } from '../../sdk/watch/picture.ts'
 import { blockColumns } from '../model/block-columns.ts'
 import { blockListing, nodeListing, testnetListing } from '../model/lists.ts'
 import { type DashboardState, topOf } from '../model/state.ts'
 import { eventLines } from './events.ts'
 import { line, rule, type ScreenLine } from './line.ts'
+import { linkedLines } from './linked.ts'
 import { branchBars, chainsTitle, faultLines, spreadLine, verdictLines } from './partition.ts'
 import { progressLines } from './progress.ts'
 import { countOf, tableLines } from './table.ts'
@@ -27,6 +28,8 @@ const MIN_TABLE = 7
 const MIN_EVENTS = 6
 /** Rows of the shortest list of blocks, with its title and header. */
 const MIN_BLOCKS = 4
+/** Rows that the experiment and the open testnet keep below the list of several. */
+const MIN_BELOW_LINKED = 10
 const MAX_BRANCH_LINES = 6
 const MAX_FAULT_LINES = 4
 
@@ -42,22 +45,24 @@ export function testnetsBody(state: DashboardState, { columns, height }: BodyAre
 
 export function testnetBody(state: DashboardState, { columns, height, now }: BodyArea): ScreenLine[] {
   const { picture, branches, spreads } = state
-  if (!picture) return []
+  const linked = linkedLines(state, columns, height - MIN_BELOW_LINKED)
+  if (!picture) return linked
   const why = troubleLines(picture, columns)
   const faults = [
     ...faultLines(picture.experiments, now, columns, MAX_FAULT_LINES),
     ...verdictLines(picture.experiments, now, columns),
   ]
-  const room = height - MIN_TABLE - why.length - faults.length - 2
+  const room = height - MIN_TABLE - linked.length - why.length - faults.length - 2
   const band = branchBars(branches, columns, Math.max(1, Math.min(MAX_BRANCH_LINES, room)))
   const progress = progressLines(picture.progress, columns, room - band.length)
   const running = picture.experiments.find(({ over, traffic }) => traffic && !over)
+  const { name } = picture.report
+  const title = chainsTitle(branches, faultsOn(name, picture.experiments))
+  const map = [...band, spreadLine(spreads, columns)]
   const above = [
-    ...why,
-    rule(chainsTitle(branches, picture.experiments), columns),
-    ...band,
-    spreadLine(spreads, columns),
-    ...faults,
+    ...(linked.length > 0
+      ? [...linked, ...faults, rule(`${name}: ${title}`, columns), ...why, ...map]
+      : [...why, rule(title, columns), ...map, ...faults]),
     ...progress,
     ...trafficLines(running?.traffic, columns, room - band.length - progress.length),
   ]

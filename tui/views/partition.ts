@@ -5,7 +5,7 @@ import { age, timeLeftText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { cut, padEnd, padStart, widthOf, wrapped } from '../../foundation/width.ts'
 import { chainsOf, forkText } from '../../sdk/watch/branches.ts'
-import type { HeadSummary, WatchedExperiment, WatchedFault } from '../../sdk/watch/picture.ts'
+import { faultAimText, type HeadSummary, type WatchedExperiment, type WatchedFault } from '../../sdk/watch/picture.ts'
 import { branchTone } from '../model/branch-tone.ts'
 import { sparkline } from '../model/sparkline.ts'
 import { line, type ScreenLine, type TextSpan } from './line.ts'
@@ -15,10 +15,10 @@ const BAR_COLUMNS = 24
 const fills = ['█', '▓', '▒', '░', '■', '▪', '▬', '•']
 
 /** Returns the title of the map: the number of chains, where they forked, and the cause if an experiment explains it. */
-export function chainsTitle(branches: readonly HeadSummary[], experiments: readonly WatchedExperiment[]): string {
+export function chainsTitle(branches: readonly HeadSummary[], faults: readonly WatchedFault[]): string {
   const followed = chainsOf(branches)
   if (followed.length === 0) return 'no node answers'
-  const begun = experiments.find(({ over }) => !over)?.faults.filter(({ state }) => state !== 'waiting') ?? []
+  const begun = faults.filter(({ state }) => state !== 'waiting')
   const cut = begun.find(({ state, sides }) => sides.length > 1 && state !== 'over' && state !== 'failed')
   if (followed.length === 1) return cut ? `one chain so far, in the partition ${cut.name}` : 'one chain'
   const chains = `${followed.length} chains${forkText(followed)}`
@@ -121,14 +121,14 @@ export function verdictLines(experiments: readonly WatchedExperiment[], now: num
   ]
 }
 
-function faultLine({ name, state, until, targets, sides }: WatchedFault, now: number, columns: number): ScreenLine {
+function faultLine(fault: WatchedFault, now: number, columns: number): ScreenLine {
+  const { name, state, until } = fault
   const mark: TextSpan =
     state === 'failed'
       ? ['bad', `${glyphs.bad} ${name}`]
       : active.has(state)
         ? ['warn', `${glyphs.warn} ${name}`]
         : ['dim', `${glyphs.idle} ${name}`]
-  const what =
-    sides.length > 1 ? `cuts ${sides.join(' from ')} nodes` : `${targets} ${targets === 1 ? 'node' : 'nodes'}`
+  const what = faultAimText(fault)
   return line([undefined, '   '], mark, [undefined, cut(` ${state}${timeLeftText(until, now)}, ${what}`, columns)])
 }

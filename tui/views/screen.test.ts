@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { coloured, plain } from '../../foundation/theme.ts'
 import { widthOf } from '../../foundation/width.ts'
+import { createFeed, type FeedScope } from '../../sdk/watch/feed.ts'
 import { update } from '../../sdk/watch/state.ts'
 import { NOW, names, node, picture, watching } from '../../test/fixtures/watched-testnet.ts'
 import { take } from '../input/take.ts'
@@ -239,4 +240,50 @@ test('every line fits, and their number is that of the rows, for any size, view 
 
 test('a window that is too small says so', () => {
   expect(shown(watching(picture([names(3)])), 40, 10)[0]).toBe('40x10 is too small')
+})
+
+describe('several testnets', () => {
+  /** `net` is open, and a partition has split `hub`. */
+  function watchingBoth(isHubLost = false): DashboardState {
+    let state = initialState('this machine', false, 'net')
+    const counts = { sent: 9, arrived: 6, refunded: 1, pending: 2, isStale: false }
+    const faults = [{ ...experiment.faults[0]!, testnet: 'hub' }]
+    const run = { ...experiment, faults, routes: [{ bridge: 'way', from: 'hub', to: 'net', ...counts }] }
+    const follow = ({ testnet, emit }: FeedScope): void => {
+      const own = picture(testnet === 'net' ? [names(2)] : [names(2), ['last']], [run])
+      emit({ kind: 'testnet', picture: { ...own, linked: ['net', 'hub'] } })
+      if (isHubLost && testnet === 'hub') emit({ kind: 'lost', at: NOW, reason: 'gone' })
+    }
+    createFeed({ follow, peers: async () => [], log: async () => [], logEveryMs: 1 }, event => {
+      state = update(state, event)
+    }).setFocus({ testnet: 'net', node: undefined, blocks: 0 })
+    return state
+  }
+
+  test('each has its own heads and faults, above the transfers', () => {
+    const lines = shown(watchingBoth()).map(text => text.replace(/[ ─]+/g, ' ').trim())
+    expect(lines.slice(4, 11)).toEqual([
+      'hub ▲ split in 2 3/3 100 92 halves',
+      'net ● running 2/2 100 92',
+      'BRIDGE SENT ARRIVED REFUNDED PENDING',
+      'way: hub → net 9 6 1 2',
+      '▲ cut: inject',
+      '▲ halves active, 8 s left, cuts 2 from 1 nodes of hub',
+      'net: one chain',
+    ])
+  })
+
+  test('one that is lost does not put the open one out of date', () => {
+    expect(shown(watchingBoth(true)).join()).toMatch(/● live.*hub +✗ unreachable/)
+  })
+
+  test('tab goes round, also past one that does not answer', () => {
+    expect(keys(watchingBoth(), 'tab')).toMatchObject({ testnet: 'hub', picture: undefined })
+    expect(keys(watchingBoth(), 'tab', 'tab').testnet).toBe('net')
+    expect(keys(watchingBoth(), 'tab', 'esc').linked).toEqual([])
+  })
+
+  test('a short screen says how many rows it leaves out', () => {
+    expect(shown(watchingBoth(), MIN_COLUMNS, 17)[2]).toContain('1 more')
+  })
 })

@@ -27,7 +27,9 @@ export function stateLine({
       : []),
     ...(heads.length > 1 ? heads.map(branchText) : []),
     ...(running ? [`${running.name} ${running.phase}`] : []),
-    ...faults.map(fault => `fault ${fault.name}${timeLeftText(fault.until, at)}`),
+    ...faults.map(
+      fault => `fault ${fault.name}${fault.testnet ? ` on ${fault.testnet}` : ''}${timeLeftText(fault.until, at)}`,
+    ),
     ...(progress?.halt ? [progress.halt, ...progress.rounds] : []),
     ...wrong.slice(0, 1).map(({ name, reason }) => `not ${name}: ${reason}`),
   ]

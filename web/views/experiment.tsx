@@ -1,7 +1,11 @@
 // Starts an experiment, follows it, aborts it, and shows its verdict.
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { plural } from '../../foundation/format.ts'
-import type { LibraryEntry, TestnetPicture, WatchedExperiment } from '../../sdk/watch/picture.ts'
+import {
+  faultAimText,
+  type LibraryEntry,
+  type TestnetPicture,
+  type WatchedExperiment,
+} from '../../sdk/watch/picture.ts'
 import type { AskCommand, PageSocket } from '../socket.ts'
 import { Card } from './elements.tsx'
 import { VerdictCard } from './verdict.tsx'
@@ -125,10 +129,10 @@ async function startFile(ask: AskCommand, picker: HTMLInputElement): Promise<voi
 const Progress = ({ experiment: { faults, message }, now }: { experiment: WatchedExperiment; now: number }) => (
   <>
     <ul class="faults">
-      {faults.map(({ name, state, until, targets, sides }) => (
+      {faults.map(({ name, state, until, ...aim }) => (
         <li key={name} class={state}>
           <b>{name}</b>
-          <span>{sides.length > 1 ? `cuts ${sides.join(' from ')} nodes` : plural(targets, 'node')}</span>
+          <span>{faultAimText(aim)}</span>
           <span>
             {state === 'active' && until !== null
               ? `${Math.max(0, Math.ceil((until - now) / 1_000))} s left`

@@ -11,6 +11,7 @@ import { Fact, grouped } from './elements.tsx'
 import { EventsCard } from './events.tsx'
 import { ExperimentCard } from './experiment.tsx'
 import { LightCard } from './light.tsx'
+import { LinkedCard } from './linked.tsx'
 import { LookupDialog, LookupForm } from './lookup.tsx'
 import { NetworkCard } from './network.tsx'
 import { NodeCard } from './node.tsx'
@@ -39,6 +40,7 @@ export function TestnetPage({ store, state }: { store: PageStore; state: PageSta
       </p>
       {picture && (
         <main class={lost ? 'stale' : ''}>
+          {dashboard.linked.length > 0 && <LinkedCard dashboard={dashboard} />}
           <KeyFigures picture={picture} stillMs={history.at(-1)?.stillMs} />
           <div class="column">
             {picture.progress && <ProgressCard progress={picture.progress} height={picture.report.height?.max} />}
@@ -62,7 +64,7 @@ export function TestnetPage({ store, state }: { store: PageStore; state: PageSta
 }
 
 /** Screen readers announce every change of it, so it has no heights and no countdown. */
-function summaryOf({ picture, lost }: WatchState): readonly [tone: string, text: string] {
+function summaryOf({ picture, lost, linked }: WatchState): readonly [tone: string, text: string] {
   if (lost) return ['bad', 'Out of date']
   if (!picture) return ['', 'Connecting']
   const { headCount, height } = picture.report
@@ -71,7 +73,8 @@ function summaryOf({ picture, lost }: WatchState): readonly [tone: string, text:
   const faults = faultsInForce(picture).map(({ name, sides }) =>
     sides.length > 1 ? `a partition cuts ${sides.join(' from ')} nodes` : `fault “${name}” in force`,
   )
-  const chains = ['No node answers', 'One chain'][headCount] ?? `Split into ${headCount} chains`
+  const chains =
+    ['No node answers', linked.length > 0 ? 'No fork' : 'One chain'][headCount] ?? `Split into ${headCount} chains`
   const remarks = [...lag, ...faults]
   if (picture.progress?.halt) return ['bad', ['Halted', ...(headCount > 1 ? [chains] : []), ...remarks].join(' · ')]
   return [headCount === 1 && remarks.length === 0 ? 'good' : 'warn', [chains, ...remarks].join(' · ')]

@@ -167,9 +167,13 @@ class SeveralRuns {
 
   #show(index: number, progress: JournalProgress): void {
     this.#progress[index] = progress
-    const chains = this.#progress.map((own, at) => ({ ...own, testnet: this.#options.chains[at]!.target.testnet.name }))
+    const chains = this.#progress.map((own, at) => {
+      const { name } = this.#options.chains[at]!.target.testnet
+      return { ...own, testnet: name, faults: own.faults.filter(({ testnet = name }) => testnet === name) }
+    })
+    const { notes, faults, routes } = this.#progress[0]!
     const shown = this.#progress.find(({ phase }) => phase !== 'done') ?? progress
-    this.#options.onProgress?.({ ...shown, notes: this.#progress[0]!.notes, chains })
+    this.#options.onProgress?.({ ...shown, notes, faults, routes, chains })
   }
 
   /** Waits until a transfer has crossed each route. All records get the reason if that fails, or if one testnet is `unsteady`. */

@@ -1819,6 +1819,14 @@ spec:
                         minimum: 0
                         maximum: 5000
                         description: Number of nodes that it targets. From 0 to 5000.
+                      testnet:
+                        description: "With several testnets: the one that it hits. At most 63 characters."
+                        type: string
+                        maxLength: 63
+                      linkTo:
+                        description: "With `link`: the testnet at the other end. At most 63 characters."
+                        type: string
+                        maxLength: 63
                       state:
                         description: How far the fault has come.
                         type: string
@@ -1953,6 +1961,60 @@ spec:
                   required:
                     - intervalMs
                     - intervals
+                routes:
+                  description: The transfers in each direction of each bridge. At most 128 items.
+                  maxItems: 128
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      bridge:
+                        type: string
+                        maxLength: 63
+                        description: Name of the bridge. At most 63 characters.
+                      from:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        description: The source. At most 63 characters.
+                      to:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        description: The destination. At most 63 characters.
+                      sent:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                        description: Transfers that the source has. At least 0.
+                      arrived:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                        description: Those that were credited. At least 0.
+                      refunded:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                        description: Those that were refunded. At least 0.
+                      pending:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                        description: Those that await a payment or its acknowledgement. At least 0.
+                      isStale:
+                        type: boolean
+                        description: Whether the last reading failed.
+                    required:
+                      - bridge
+                      - from
+                      - to
+                      - sent
+                      - arrived
+                      - refunded
+                      - pending
+                      - isStale
+                  x-kubernetes-list-type: atomic
                 healTime:
                   description: Time from the end of the last fault until all nodes had the same head, such as `6.7s`. At most 16 characters.
                   type: string
