@@ -15,6 +15,7 @@ import { startEngine } from '../../containers/engines.ts'
 import { testImage } from '../../containers/images.ts'
 import { commandLine } from '../../local/command-line.ts'
 import type { Bench, Row } from '../row.ts'
+import { timesToChannel } from './open-channel.ts'
 
 const example = (...path: string[]): string => join(packageFolder(), 'examples', ...path)
 
@@ -62,10 +63,11 @@ async function inContainers(): Promise<string> {
 }
 
 export const bridgesBench: Bench = async ({ only, trials = 1, say }) => {
-  if (!(await exampled()) || !(await hasClient('geth'))) return []
+  const program = await exampled()
+  if (!program || !(await hasClient('geth'))) return []
   for (const folder of ['ibc/relayer', 'rollup'])
     await $`npm install --silent --no-package-lock --prefix ${example(folder)}`
-  const rows: Row[] = []
+  const rows: Row[] = only.test('open-channel') ? await timesToChannel(program, example('ibc/testnets.yaml')) : []
   for (const [name, [folder, experiment, expected, change]] of Object.entries(cases)) {
     if (!only.test(name)) continue
     const testnets = testnetsIn(readTestnet(example(folder, 'testnets.yaml'), undefined))

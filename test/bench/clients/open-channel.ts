@@ -1,0 +1,57 @@
+// The time from the command to an open IBC channel, against a script that does the same by hand.
+
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { $ } from 'zx'
+import { packageFolder } from '../../../foundation/package-folder.ts'
+import { commandLine, realNodes } from '../../local/command-line.ts'
+import { against, type Row } from '../row.ts'
+
+const SCRIPT = join(packageFolder(), '../shared/clients/ibc/try.sh')
+/** Gives the `timeout_commit` of the script, 900 ms. */
+const BLOCK_INTERVAL = '1100ms'
+
+/** Returns the seconds from the script's first command after its installation until its channel is open, as bash traces them. */
+async function timeScript(program: string): Promise<number> {
+  const run = $({ env: { ...process.env, IBCD: program, LC_ALL: 'C' }, quiet: true, timeout: '10m' })
+  const { stderr } = await run`bash -c ${`PS4='+$EPOCHREALTIME '; set -x; . "$0"`} ${SCRIPT}`
+  const timeOf = (command: string): number => {
+    const [, time] = new RegExp(`^\\++([\\d.]+) ${command}`, 'm').exec(stderr) ?? []
+    if (!time) throw new Error(`${SCRIPT} no longer runs ${command}`)
+    return Number(time)
+  }
+  return timeOf("echo 'the channel took") - timeOf('export .?WORDS')
+}
+
+/** Returns the times of a fresh start and of one from a saved testnet. Without the script they have no ratios. */
+export async function timesToChannel(program: string, file: string): Promise<Row[]> {
+  const byHand = existsSync(SCRIPT) ? await timeScript(program) : undefined
+  const cli = commandLine(realNodes)
+  const trellis = async (...args: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await cli.run(...args)
+    if (code !== 0) throw new Error(`trellis ${args[0]} ended with ${code}:\n${stderr}`)
+    return stdout
+  }
+  const timeUp = async (name: string, aim: string, ...args: string[]): Promise<Row> => {
+    const began = performance.now()
+    await trellis('up', ...args, '--detach')
+    const row = { name: `open-channel: ${name}`, value: (performance.now() - began) / 1_000, unit: 's', aim }
+    for (const testnet of ['hub', 'zone']) {
+      const [, rest] = /TRELLIS_REST_URL=\W?(http[\w:/.]+)/.exec(await trellis('env', testnet)) ?? []
+      const channels = await (await fetch(`${rest}/ibc/core/channel/v1/channels`)).text()
+      if (!channels.includes('STATE_OPEN')) throw new Error(`${testnet} has no open channel: ${channels}`)
+    }
+    return byHand ? against(byHand, { ...row, note: 'against try.sh' }) : { ...row, note: `${SCRIPT} is missing` }
+  }
+  try {
+    const text = readFileSync(file, 'utf8')
+      .replaceAll('protocol: cosmos', `$&, blockInterval: ${BLOCK_INTERVAL}`)
+      .replaceAll(' ./', ` ${dirname(file)}/`)
+    const fresh = await timeUp('fresh', '<= 0.5 x', cli.file('testnets.yaml', text))
+    await trellis('save', 'hub', 'saved.tgz')
+    await trellis('down', 'hub')
+    return [fresh, await timeUp('saved', '<= 0.2 x', '--from', 'saved.tgz')]
+  } finally {
+    await cli.remove()
+  }
+}
