@@ -2094,8 +2094,8 @@ spec:
                     - finding
                     - kind
                 verdict:
-                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 147 items.
-                  maxItems: 147
+                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 323 items.
+                  maxItems: 323
                   type: array
                   items:
                     type: string

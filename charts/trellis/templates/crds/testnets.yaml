@@ -3620,8 +3620,8 @@ spec:
                     - ready
                     - summary
                 groups:
-                  description: Node counts and addresses of each group. At most 80 items.
-                  maxItems: 80
+                  description: Node counts and addresses of each group. At most 88 items.
+                  maxItems: 88
                   type: array
                   items:
                     type: object
