@@ -42,7 +42,7 @@ export const bridgeSchema = z.strictObject({
     })
     .optional()
     .describe(
-      'Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. Not with `send` and the fields below.',
+      'Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. With Compose, the last of `client.exec.accounts` sends them, which the relayer must not use. Not with `send` and the fields below.',
     ),
   send: z
     .strictObject({ command: commandFields.command })

@@ -16,12 +16,12 @@ const MAX_ATTEMPTS = 3
 
 /** Returns the account that sends and receives the transfers of a run: the last of those for applications. @throws Error without it */
 export function transferAccount(variables: ChainVariables): CosmosAccount {
-  const {
-    TRELLIS_ACCOUNT_9_COSMOS_ADDRESS: address = variables.TRELLIS_ACCOUNT_9_ADDRESS,
-    TRELLIS_ACCOUNT_9_PRIVATE_KEY: privateKey,
-  } = variables
-  if (address && privateKey && variables.TRELLIS_CHAIN_DENOM) return { address, privateKey }
-  throw new Error(`\`ibc\` needs \`protocol: cosmos\`, which ${variables.TRELLIS_TESTNET} does not have`)
+  let last = 0
+  while (variables[`TRELLIS_ACCOUNT_${last + 1}_PRIVATE_KEY`]) last++
+  const field = (name: string) => variables[`TRELLIS_ACCOUNT_${last}_${name}`]
+  const [address, privateKey] = [field('COSMOS_ADDRESS') ?? field('ADDRESS'), field('PRIVATE_KEY')]
+  if (address && privateKey) return { address, privateKey }
+  throw new Error(`\`ibc\` needs \`protocol: cosmos\` or \`client.exec.accounts\` in ${variables.TRELLIS_TESTNET}`)
 }
 
 export class IbcChain {
@@ -31,6 +31,13 @@ export class IbcChain {
   #readHeight: number | undefined
   #next: Awaited<ReturnType<IbcState['account']>> | undefined
   #fee: ReturnType<typeof feeAtPrice>
+  #denom: string | undefined
+
+  /** Returns the staking denomination. Only a chain that Trellis has set up has it among its variables. */
+  async denom(variables: ChainVariables): Promise<string> {
+    this.#denom ??= variables.TRELLIS_CHAIN_DENOM ?? (await new IbcState(variables).stakingDenom())
+    return this.#denom
+  }
 
   /** Returns the newest state, and the steps in all blocks from the first call until that state. An index may lack some, so it reads blocks. */
   read(variables: ChainVariables, signal: AbortSignal): Promise<{ state: IbcState; steps: readonly PacketStep[] }> {
@@ -55,9 +62,10 @@ export class IbcChain {
     variables: ChainVariables,
     order: { channel: string; receiver: string; amount: number; timeoutMs: number },
   ): Promise<void> {
-    const { TRELLIS_RPC_URL: url = '', TRELLIS_CHAIN_ID: chainId = '', TRELLIS_CHAIN_DENOM: denom = '' } = variables
+    const { TRELLIS_RPC_URL: url = '', TRELLIS_CHAIN_ID: chainId = '' } = variables
     return this.#sending(async () => {
       const account = transferAccount(variables)
+      const denom = await this.denom(variables)
       const sign = (await transferSigner(account))!
       const transfer = MsgTransfer.fromPartial({
         ...{

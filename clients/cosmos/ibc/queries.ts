@@ -3,6 +3,7 @@
 import { QueryClientImpl as Accounts } from 'cosmjs-types/cosmos/auth/v1beta1/query'
 import { QueryClientImpl as Bank } from 'cosmjs-types/cosmos/bank/v1beta1/query'
 import { PageRequest } from 'cosmjs-types/cosmos/base/query/v1beta1/pagination'
+import { QueryClientImpl as Staking } from 'cosmjs-types/cosmos/staking/v1beta1/query'
 import { QueryClientImpl as Tokens } from 'cosmjs-types/ibc/applications/transfer/v1/query'
 import { State } from 'cosmjs-types/ibc/core/channel/v1/channel'
 import { QueryClientImpl as Channels } from 'cosmjs-types/ibc/core/channel/v1/query'
@@ -57,6 +58,10 @@ export class IbcState {
   async escrow(channel: string, denom: string): Promise<string> {
     const { escrowAddress: address } = await new Tokens(this.#rpc).EscrowAddress(end(channel))
     return (await new Bank(this.#rpc).Balance({ address, denom })).balance?.amount || '0'
+  }
+
+  async stakingDenom(): Promise<string> {
+    return (await new Staking(this.#rpc).Params()).params.bondDenom
   }
 
   async supply(denom: string): Promise<string> {

@@ -41,7 +41,7 @@ export function ibcRouteOpener() {
         async read(ends) {
           const [sender, receiver] = [transferAccount(ends.source).address, transferAccount(ends.destination).address]
           const [near, far] = await channelsOf(ends)
-          const denom = ends.source.TRELLIS_CHAIN_DENOM!
+          const denom = await chainOf(from).denom(ends.source)
           // ICS-20 names a voucher by the hash of its path.
           const voucher = `ibc/${hash('sha256', `${TRANSFER_PORT}/${far}/${denom}`).toUpperCase()}`
           const destination = await chainOf(to).read(ends.destination, ends.signal)
