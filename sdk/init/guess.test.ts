@@ -15,9 +15,9 @@ function node(service: string, api: string, said: object = {}, more = [{ port: 9
 }
 const guess = (services: ProbedService[]) => guessTestnet('2_My Net', { files: ['compose.yaml'] }, services)
 const groupsIn = (text: string): string[] =>
-  (parseResources(text, 'net.yaml', testnetKindIn('net.yaml'))[0]!.value as Testnet).spec.groups.map(
-    ({ role, containers }) => `${role} ${containers!.services}`,
-  )
+  parseResources(text, 'net.yaml', testnetKindIn('net.yaml'))
+    .flatMap(({ value }) => (value as Testnet).spec.groups)
+    .map(({ role, containers }) => `${role} ${containers!.services}`)
 
 test.each<[string, ProbedService[], ...string[]]>([
   ['roles', [node('full', 'cometbft'), node('v', 'cometbft', { isValidator: true })], 'validator v', 'full full'],
@@ -32,9 +32,18 @@ test.each<[string, ProbedService[], ...string[]]>([
     'validator z',
   ],
   ['pairs', [node('el1', 'ethereum'), node('el2', 'ethereum'), node('cl1', 'beacon')], 'validator cl1'],
-  ['two chains', ['a1', 'b10', 'b2'].map(it => node(it, 'bitcoin', { network: it[0] })), 'validator b2,b10'],
+  [
+    'two chains',
+    ['a1', 'b10', 'b2'].map(it => node(it, 'bitcoin', { network: it[0] })),
+    'validator b2,b10',
+    'validator a1',
+  ],
 ])('writes a valid Testnet for %s', (_, services, ...groups) => {
   expect(groupsIn(guess(services).text)).toEqual(groups)
+})
+
+test('says that a service with another API may be a further chain', () => {
+  expect(guess([node('a', 'cometbft'), node('b', 'ethereum')]).text).toContain('guessed: there is no further chain')
 })
 
 test('asks for the credentials of a usual port', () => {

@@ -1,4 +1,4 @@
-// Writes a Testnet from what the services of a Compose project have answered, and marks each guess. Pure.
+// Writes a Testnet for each chain from what the services of a Compose project have answered, and marks each guess. Pure.
 import { stringify } from 'yaml'
 import { API_VERSION } from '../../api/metadata.ts'
 import { apiProbes } from '../../clients/families/probes.ts'
@@ -29,8 +29,8 @@ const isNamed = (pattern: RegExp, { service, image }: ProbedService): boolean =>
 const firstOfEach = <T>(all: readonly T[], keyOf: (each: T) => unknown): T[] =>
   [...Map.groupBy(all, keyOf).values()].map(same => same[0]!)
 
-/** Returns the services of one chain, each with the port of its API. Without a known API, those of the commonest image. */
-function chooseNodes(services: readonly ProbedService[]): Candidate[] {
+/** Returns the services of each chain of one API, each with the port of its API. Without a known API, those of the commonest image. */
+function chooseChains(services: readonly ProbedService[]): Candidate[][] {
   const all = services.flatMap(each => each.ports.map(port => ({ ...each, ...port })))
   const unknown = all.filter(it => !it.node && !isNamed(BESIDE_CHAIN, it) && !isNamed(PROXY, it))
   const best = [
@@ -43,7 +43,11 @@ function chooseNodes(services: readonly ProbedService[]): Candidate[] {
     firstOfEach(best ?? [], it => it.service),
     ({ node, image }) => (node ? node.network : image),
   )
-  const [chain = []] = [...chains.values()].sort((a, b) => b.length - a.length)
+  const bySize = [...chains.values()].sort((a, b) => b.length - a.length)
+  return bySize.filter(([first], at) => at === 0 || first!.node).map(withoutProxies)
+}
+
+function withoutProxies(chain: readonly Candidate[]): Candidate[] {
   // Unlike a proxy, a node also listens for its peers.
   const suspicion = (it: Candidate): number =>
     2 * Number(isNamed(PROXY, it)) + Number(it.ports.every(({ node }) => node))
@@ -80,8 +84,43 @@ function clientLines(candidate: Candidate): string[] {
 /** `compose`: the field of that name. */
 export function guessTestnet(project: string, compose: object, probed: readonly ProbedService[]): GuessedTestnet {
   const services = firstOfEach(probed, it => it.service).sort((a, b) => compareNaturally(a.service, b.service))
-  const chosen = chooseNodes(services)
-  const nodes: Candidate[] = chosen.length > 0 ? chosen : services.map(each => ({ ...each, port: 0 }))
+  const chosen = chooseChains(services)
+  const chains: Candidate[][] = chosen.length > 0 ? chosen : [services.map(each => ({ ...each, port: 0 }))]
+  const { node: known, needsCredentials } = chains[0]![0]!
+  const names = new Set<string>()
+  const documents = chains.map(nodes => {
+    const title = chains[1] ? nodes[0]!.service.replace(/[\W_]*\d+$/, '') : project
+    const name = nodeNameFor(title.replace(/^[^a-z]*/i, '').slice(0, MAX_NAME_CHARS) || 'testnet', names)
+    names.add(name)
+    return testnetLines(name, compose, nodes, services).join('\n')
+  })
+  const others = services.filter(({ service }) => !known || !chains.flat().some(node => node.service === service))
+  const mayHaveMore = !known || others.some(({ ports }) => ports.some(({ node }) => node && node.probe !== known.probe))
+  const lines = [
+    documents.join('\n---\n'),
+    ...others.map(
+      ({ service, ports }) =>
+        `# ${known ? `guessed: ${service} is no node; it` : service} listens on ${ports.map(portText).join(', ') || 'no port'}`,
+    ),
+    ...(mayHaveMore
+      ? ['# guessed: there is no further chain; each needs its own Testnet (docs/guides/several-chains.md)']
+      : []),
+    ...(chains[1]
+      ? [
+          '# guessed: the chains are independent; otherwise add `bridges` or `dependsOn` (docs/guides/several-chains.md)',
+        ]
+      : []),
+  ]
+  const missing = needsCredentials ? 'The API asks for credentials' : 'No service answers a standard API'
+  return { text: `${lines.join('\n')}\n`, missing: known ? undefined : missing }
+}
+
+function testnetLines(
+  name: string,
+  compose: object,
+  nodes: readonly Candidate[],
+  services: readonly ProbedService[],
+): string[] {
   const { node: known, needsCredentials } = nodes[0]!
   const areRolesKnown = nodes.some(({ node }) => node?.isValidator)
   const isFull = ({ node }: Candidate): boolean => areRolesKnown && !node?.isValidator
@@ -100,11 +139,10 @@ export function guessTestnet(project: string, compose: object, probed: readonly 
     ]
     return [`    - name: ${name}`, ...fields.map(line => `      ${line}`)]
   })
-  const others = services.filter(({ service }) => !known || !nodes.some(node => node.service === service))
-  const lines = [
+  return [
     `apiVersion: ${API_VERSION}`,
     'kind: Testnet',
-    `metadata: ${inline({ name: nodeNameFor(project.replace(/^[^a-z]*/i, '').slice(0, MAX_NAME_CHARS) || 'testnet') })}`,
+    `metadata: ${inline({ name })}`,
     'spec:',
     `  compose: ${inline(compose)}`,
     ...Object.entries(known?.spec ?? likelyProbe(nodes[0]!)?.spec ?? {}).map(
@@ -118,13 +156,7 @@ export function guessTestnet(project: string, compose: object, probed: readonly 
       : []),
     '  groups: # guessed: each node connects to all others; otherwise write `peers` or `network.topology`',
     ...groups,
-    ...others.map(
-      ({ service, ports }) =>
-        `# ${known ? `guessed: ${service} is no node of this chain; it` : service} listens on ${ports.map(portText).join(', ') || 'no port'}`,
-    ),
   ]
-  const missing = needsCredentials ? 'The API asks for credentials' : 'No service answers a standard API'
-  return { text: `${lines.join('\n')}\n`, missing: known ? undefined : missing }
 }
 
 function portText({ port, scheme, needsCredentials, node }: ProbedPort): string {
