@@ -39,6 +39,7 @@ export const MAX_COMPOSE_SERVICES = 64
 const otherService = z.strictObject({
   name: z.string().max(63).describe('Its name in faults and verdicts.'),
   neededBy: z.array(z.string().max(63)).max(256).describe('The nodes that depend on it or name its address.'),
+  uses: z.array(z.string().max(127)).max(1_024).optional().describe('What it may use of other Testnets.'),
   mayFinish: z.boolean().describe('Whether its restart policy lets it end with exit code 0.'),
   allowsExits: z.boolean().describe('Whether `allowExits` names it.'),
   sharesNetwork: z.boolean().describe('Whether another container has the same network namespace.'),
@@ -50,6 +51,11 @@ export const composeSchema = z
     files: paths.describe('The Compose files, relative to this file. Later ones override earlier ones.'),
     profiles: names.optional().describe('The profiles to enable.'),
     envFiles: paths.optional().describe('Files with the variables that the Compose files use. Default: `.env`.'),
+    services: names
+      .optional()
+      .describe(
+        'If several Testnets have the same `files`: the services besides its nodes that belong to this one. By default, a service belongs to the last Testnet that it needs, by `depends_on` or an address, or else to the first that needs it. Testnets are ordered by `dependsOn`, and then by name.',
+      ),
     allowExits: names.optional().describe('The services that may end or crash, such as a load tool or a periodic job.'),
     connectOutside: z.boolean().optional().describe('Lets all services reach your network and the internet.'),
     others: z
@@ -57,6 +63,11 @@ export const composeSchema = z
       .max(MAX_COMPOSE_SERVICES)
       .optional()
       .describe('Trellis fills this in: the services that are no nodes.'),
+    startedBy: z
+      .string()
+      .max(63)
+      .optional()
+      .describe('Trellis fills this in: the Testnet that starts a shared project.'),
     subnets: names.optional().describe('Trellis fills this in: the fixed subnets, which allow one run at a time.'),
   })
   .describe('The Compose project that starts the nodes. Trellis changes none of its files and volumes.')

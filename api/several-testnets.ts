@@ -23,17 +23,29 @@ export type ForeignUse = ForeignName & { readonly by?: string }
 /** Returns all that the nodes and services of a testnet use of others. */
 export const foreignUses = ({ spec }: Pick<Testnet, 'spec'>): ForeignUse[] => [
   ...foreignNamesIn(spec.dependsOn),
-  ...(spec.services ?? []).flatMap(({ name, uses }) => foreignNamesIn(uses).map(use => ({ ...use, by: name }))),
+  ...(spec.compose?.others ?? spec.services ?? []).flatMap(({ name, uses }) =>
+    foreignNamesIn(uses).map(use => ({ ...use, by: name })),
+  ),
 ]
 
-/** Returns the names of the testnets that must run before this one starts. */
+/** Returns the names of the testnets that this one uses. */
 export const neededTestnets = (testnet: Pick<Testnet, 'spec'>): string[] => [
   ...new Set(foreignUses(testnet).map(use => use.testnet)),
 ]
 
+/** Returns the names of the testnets that must run before this one starts. Within a project, Compose keeps the order. */
+export function startsAfter({ metadata, spec }: Testnet): string[] {
+  const first = spec.compose?.startedBy
+  return first ? [first].filter(name => name !== metadata.name) : neededTestnets({ spec })
+}
+
+/** Returns the other testnets of its Compose project. */
+export const sharingProject = ({ spec: { compose }, others = [] }: Testnet): Testnet[] =>
+  others.filter(({ spec }) => compose?.startedBy && spec.compose?.startedBy === compose.startedBy)
+
 /** Returns the names of these testnets in the order in which they start, and a cycle that prevents it. */
 export const orderTestnets = (all: readonly Testnet[]) =>
-  dependencyOrder(new Map(all.map(each => [each.metadata.name, neededTestnets(each)])))
+  dependencyOrder(new Map(all.map(each => [each.metadata.name, startsAfter(each)])))
 
 /** Returns the testnet and then the others of its file, each by itself. */
 export const testnetsIn = <Document extends { readonly others?: readonly Document[] | undefined }>({

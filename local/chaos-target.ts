@@ -17,6 +17,7 @@ import { walletsOf } from '../testnet/wallets.ts'
 import { commandFaults } from './attached/faults.ts'
 import { controlNode, relayRows } from './control-client.ts'
 import { ordersInFiles } from './maintenance-orders.ts'
+import { neighbourRows } from './network/neighbours.ts'
 import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
 import { isAlive } from './process-identity.ts'
@@ -41,9 +42,14 @@ async function trueTimeTarget(folder: string, record: TestnetRecord, experiment:
   const target = userspaceTarget(folder, record)
   if (hasNamespaces(record) || record.engine?.appliesLinks) {
     // The wait for a common start would delay a fault by many blocks of a time lapse.
-    const { links, usesDelayLine } = await runLinks(folder, experiment, target.testnet, !record.timeLapse)
+    const { linksAt, usesDelayLine } = await runLinks(folder, experiment, target.testnet, !record.timeLapse)
     const note = 'this kernel has no netem, so a process of Trellis delays the packets'
-    return { target: { ...target, fidelity: 'kernel', links }, ...(usesDelayLine && { note }) }
+    const testnet = record.testnet as Testnet
+    const linksToOthers = testnet.spec.compose ? neighbourRows(testnet, folder, linksAt) : target.linksToOthers
+    return {
+      target: { ...target, fidelity: 'kernel', links: linksAt(folder), linksToOthers },
+      ...(usesDelayLine && { note }),
+    }
   }
   const { whyNoNamespaces: why } = record
   if (why === undefined) return { target }

@@ -76,7 +76,7 @@ export interface NodeSpec {
 export interface ServiceSpec extends Pick<NodeSpec, 'name' | 'group' | 'region' | 'peerId' | 'logLevel'> {
   readonly role: typeof SERVICE_ROLE
   readonly client: Omit<NonNullable<NodeSpec['client']>, 'publicKey'>
-  readonly settings: ServiceSettings & Partial<OtherService>
+  readonly settings: ServiceSettings & Partial<Omit<OtherService, 'uses'>>
   readonly joins?: undefined
   readonly attached?: undefined
 }

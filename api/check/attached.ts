@@ -49,6 +49,8 @@ const honouredWith = {
 }
 const withCompose = [
   'compose',
+  'dependsOn',
+  'bridges',
   'scripts',
   'chaos.watchWrites',
   'groups.client.dataPaths',

@@ -26,9 +26,10 @@ export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]
     )
   const { cycle = [] } = orderTestnets(all)
   const ofUses = foreignUses(testnet).flatMap(({ testnet: other, name, by }) => {
-    const path = by
-      ? ['spec', 'services', spec.services!.findIndex(it => it.name === by), 'uses']
-      : ['spec', 'dependsOn']
+    const path =
+      by && spec.services
+        ? ['spec', 'services', spec.services.findIndex(it => it.name === by), 'uses']
+        : ['spec', 'dependsOn']
     const used = others.get(other)?.spec
     if (!used) return unknown(path, other)
     const names = [...usableNodeNames(used), ...(used.services ?? []).map(service => service.name)]

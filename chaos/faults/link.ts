@@ -34,7 +34,10 @@ export const linkFault: FaultType<typeof schema, LinkAction> = {
     finds: 'Relayers and rollups that hang on a request, skip what they missed, or do it twice.',
     tookEffectWhen: 'it held back or delayed bytes',
     example: { file: 'examples/ibc/cut-off.yaml', on: 'examples/ibc/testnets.yaml' },
-    notes: ['The connections pass a relay of Trellis, which holds their bytes back. So none is refused or reset.'],
+    notes: [
+      'The connections pass a relay of Trellis, which holds their bytes back. So none is refused or reset.',
+      'Within one Compose project, the kernel drops or delays the packets instead.',
+    ],
     onlyOn: 'several testnets',
     requires: 'It needs [several Testnets](../../guides/several-chains.md), of which one uses the other.',
   },
@@ -63,7 +66,10 @@ export const linkFault: FaultType<typeof schema, LinkAction> = {
         targets: [target.testnet.name],
         store: target.linksToOthers!,
         item: (_, endsAt) => ({ id, endsAt, classes }),
-        counted: (testnet, status) => report(linkEvidence(testnet, status)),
+        counted: (testnet, status) => {
+          report(linkEvidence(testnet, status))
+          if (status.failure !== undefined) report({ failures: [{ node: testnet, message: status.failure }] })
+        },
       }),
     )
   },

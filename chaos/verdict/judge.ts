@@ -222,8 +222,8 @@ function judgeChain(history: RunHistory, own: readonly Finding[]): Verdict {
     experiment: record.experiment.name,
     testnet: record.testnet.name,
     ...conclude(history, findings, caveats, results.find(({ id }) => id === 'healed')!.answers[0]),
-    // The link to another testnet is always a relay.
-    fidelity: history.compiled.values().some(testnetLinkOf) ? 'userspace' : record.injector,
+    // The link to another testnet is a relay, except within a Compose project.
+    fidelity: history.compiled.values().some(testnetLinkOf) && !record.testnet.isListed ? 'userspace' : record.injector,
     ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
     ...(record.images && { images: record.images }),

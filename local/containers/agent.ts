@@ -25,6 +25,7 @@ const MAX_CONNECTIONS = 1_024
 const NOTICE_END_MS = 2_000
 
 export interface EngineEventDetails {
+  readonly [label: `${string}.${string}`]: string | undefined
   readonly signal?: string
   readonly exitCode?: string
   /** By the engine's clock. */

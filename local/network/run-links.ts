@@ -15,7 +15,8 @@ import { OPT_OUT } from './support.ts'
 const USE_RELAYS = `start the testnet with ${OPT_OUT} in its spec, so that relays inject the faults`
 
 export interface RunLinks {
-  readonly links: FaultStore<LinkRow>
+  /** Returns the store of the testnet in this folder. The rows of all such stores start together. */
+  readonly linksAt: (folder: string) => FaultStore<LinkRow>
   /** Whether a fault of the experiment needs the delay line. */
   readonly usesDelayLine: boolean
 }
@@ -39,7 +40,7 @@ export async function runLinks(
   const { reasons } = chooseInjector('kernel', needed, agents)
   if (reasons.length > 0) throw new PreflightFailed([`${reasons.join('; ')}; ${otherwise}`])
   const start = startsTogether ? new CommonStart(needed.size) : undefined
-  const links: FaultStore<LinkRow> = {
+  const storeAt = (folder: string): FaultStore<LinkRow> => ({
     put: async (node, row) => void (await askNetwork(folder, 'put', { node, row, startsAt: start?.of(row) })),
     end: (node, id, { liftedAt }) =>
       askNetwork(folder, 'end', { node, id, liftedAt }).catch(error => ({
@@ -49,8 +50,8 @@ export async function runLinks(
         failure: `it is unknown whether the kernel had its rules until the end: ${reasonOf(error)}`,
       })),
     inForce: async () => [],
-  }
+  })
   const classes = [...needed.values()].flat().flatMap(row => row.classes)
   const needsNetem = classes.some(({ link, direction }) => primitivesFor(link, direction).includes('netem'))
-  return { links: start?.awaitedBy(links) ?? links, usesDelayLine: hasDelayLine && needsNetem }
+  return { linksAt: at => start?.awaitedBy(storeAt(at)) ?? storeAt(at), usesDelayLine: hasDelayLine && needsNetem }
 }

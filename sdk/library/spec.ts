@@ -75,6 +75,13 @@ export interface TestnetDocument {
        */
       envFiles?: string[]
       /**
+       * If several Testnets have the same `files`: the services besides its nodes that belong to this one. By default, a service belongs to the last Testnet that it needs, by `depends_on` or an address, or else to the first that needs it. Testnets are ordered by `dependsOn`, and then by name. From 1 to 256 items.
+       *
+       * @minItems 1
+       * @maxItems 256
+       */
+      services?: string[]
+      /**
        * The services that may end or crash, such as a load tool or a periodic job. From 1 to 256 items.
        *
        * @minItems 1
@@ -102,6 +109,12 @@ export interface TestnetDocument {
          */
         neededBy: string[]
         /**
+         * What it may use of other Testnets. At most 1024 items.
+         *
+         * @maxItems 1024
+         */
+        uses?: string[]
+        /**
          * Whether its restart policy lets it end with exit code 0.
          */
         mayFinish: boolean
@@ -114,6 +127,10 @@ export interface TestnetDocument {
          */
         sharesNetwork: boolean
       }[]
+      /**
+       * Trellis fills this in: the Testnet that starts a shared project. At most 63 characters.
+       */
+      startedBy?: string
       /**
        * Trellis fills this in: the fixed subnets, which allow one run at a time. From 1 to 256 items.
        *
@@ -1839,7 +1856,7 @@ export interface TestnetDocument {
        */
       within?: string
       /**
-       * Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. Not with `send` and the fields below.
+       * Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. With Compose, the last of `client.exec.accounts` sends them, which the relayer must not use. Not with `send` and the fields below.
        */
       ibc?: {
         /**

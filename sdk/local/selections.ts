@@ -9,8 +9,13 @@ import { UsageError } from '../errors.ts'
 
 /** Also drops the images if the user wants processes. Changes nothing in the engine. @throws LocalError */
 export async function resolveSelections(testnet: Testnet, file: string, env: NodeJS.ProcessEnv): Promise<Testnet> {
-  if (testnet.others)
-    return joinTestnets(await Array.fromAsync(testnetsIn(testnet), each => resolveSelections(each, file, env)))
+  const all = await Array.fromAsync(testnetsIn(testnet), each => resolveWithoutCompose(each, env))
+  if (!all.some(({ spec }) => spec.compose)) return joinTestnets(all)
+  const { resolveProjects } = await import('../../local/containers/compose/resolve.ts')
+  return joinTestnets(await resolveProjects(all, file, env))
+}
+
+async function resolveWithoutCompose(testnet: Testnet, env: NodeJS.ProcessEnv): Promise<Testnet> {
   if (selectsPods(testnet.spec))
     throw new UsageError(
       `${testnet.metadata.name} selects pods, which needs a cluster`,
@@ -18,11 +23,7 @@ export async function resolveSelections(testnet: Testnet, file: string, env: Nod
     )
   if (env.TRELLIS_PROCESSES === '1' && namesImages(testnet.spec))
     return { ...testnet, spec: withoutImages(testnet.spec) }
-  if (!testnet.spec.groups[0]!.containers) return testnet
-  if (testnet.spec.compose) {
-    const { composeProjectOf, withComposeMembers } = await import('../../local/containers/compose/resolve.ts')
-    return withComposeMembers(testnet, (await composeProjectOf(testnet, file, env)).model)
-  }
+  if (!testnet.spec.groups[0]!.containers || testnet.spec.compose) return testnet
   return await (await import('../../local/containers/attached/find.ts')).resolveContainers(testnet, env)
 }
 
@@ -35,17 +36,15 @@ export async function readResolved(on: string, env: NodeJS.ProcessEnv): Promise<
 /** Also puts the nodes into the testnet as it is written, from which a search derives its own. */
 export async function resolveWritten<Given extends TestnetFile>(given: Given, file: string): Promise<Given> {
   const testnet = await resolveSelections(given.testnet, file, process.env)
-  // A search of several testnets does not derive its own, and resolves them for each run.
-  if (testnet === given.testnet || testnet.others) return { ...given, testnet }
-  const [{ groups, compose }, written] = [testnet.spec, given.written.spec as Testnet['spec']]
-  if (namesImages(given.testnet.spec))
-    return { ...given, testnet, written: { ...given.written, spec: withoutImages(written) } }
-  const resolved = groups.map(({ nodes, count }, index) => ({ ...written.groups[index], nodes, count }))
-  return {
-    ...given,
-    testnet,
-    written: { ...given.written, spec: { ...written, groups: resolved, ...(compose && { compose }) } },
-  }
+  const [before, after] = [testnetsIn(given.testnet), testnetsIn(testnet)]
+  const [first, ...others] = testnetsIn(given.written as Testnet).map((own, at) => {
+    const [{ spec }, written] = [after[at]!, own.spec]
+    if (spec === before[at]!.spec) return own
+    if (namesImages(before[at]!.spec)) return { ...own, spec: withoutImages(written) }
+    const groups = spec.groups.map(({ nodes, count }, index) => ({ ...written.groups[index], nodes, count }))
+    return { ...own, spec: { ...written, groups, ...(spec.compose && { compose: spec.compose }) } }
+  })
+  return { ...given, testnet, written: { ...first!, ...(others[0] && { others }) } }
 }
 
 /** Returns the field of a preview that says what a run would do with the testnet's Compose project. */

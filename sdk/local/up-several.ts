@@ -1,6 +1,6 @@
 // Starts the Testnets of one file, each under its own supervisor and as soon as those that it uses are ready. They stop together.
 
-import { foreignUses, joinTestnets, neededTestnets, orderTestnets, testnetsIn } from '../../api/several-testnets.ts'
+import { foreignUses, joinTestnets, orderTestnets, startsAfter, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { savedPart } from '../../local/saved/manifest.ts'
 import { stopTestnet } from '../../local/stop-testnet.ts'
@@ -32,8 +32,9 @@ export async function upSeveral(
   const starts = new Map<string, Promise<void>>()
   const start = async (testnet: Testnet): Promise<void> => {
     const { name } = testnet.metadata
-    await Promise.all(neededTestnets(testnet).map(other => starts.get(other)))
-    const used = await usedBy(testnet, started)
+    await Promise.all(startsAfter(testnet).map(other => starts.get(other)))
+    // The containers of a Compose project find each other by their own names.
+    const used = testnet.spec.compose ? [] : await usedBy(testnet, started)
     const own = { ...request, testnet, root, used, from: request.from && savedPart(request.from, name) }
     const named = {
       update: (text: string) => progress.update(`${name}: ${text}`),

@@ -42,10 +42,11 @@ export async function upHere(
 ): Promise<StartedTestnet & { readonly root: string }> {
   const { testnet: given, file, from, used, timeLapse } = request
   const hasImages = namesImages(given.spec)
-  const testnet =
-    hasImages || given.spec.compose
-      ? ({ ...given, ...withScripts({ testnet: given, written: given }, file, 'a container') } as Testnet)
-      : given
+  const shipping = (each: Testnet) =>
+    ({ ...each, ...withScripts({ testnet: each, written: each }, file, 'a container') }) as Testnet
+  // One testnet starts the containers of all in its Compose project.
+  const others = given.others?.map(each => (each.spec.compose ? shipping(each) : each))
+  const testnet = hasImages || given.spec.compose ? { ...shipping(given), ...(others && { others }) } : given
   const { name } = testnet.metadata
   assertNoNamespace(testnet)
   const unused = unusedFieldsText(testnet, hasImages || given.spec.compose ? 'containers' : 'processes')

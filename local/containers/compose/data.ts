@@ -26,7 +26,10 @@ export function bindSourceAt(path: string): BindSource {
   }
 }
 
-/** Returns the volumes, and a function that writes into the volume of the state. `Image` is the toolkit. */
+export const putState = (engine: Engine, writer: string, files: readonly ContainerFile[]) =>
+  putFiles(engine, writer, `${ROOT}/${STATE_VOLUME}`, files)
+
+/** Returns the volumes, and the container through which `putState` writes. `Image` is the toolkit. */
 export async function createFreshData(
   engine: Engine,
   Image: string,
@@ -76,6 +79,5 @@ export async function createFreshData(
 
   // The engine locks a container for each archive.
   for (const { key, from } of copies) await copy(key, from!).catch(engineFailure(`copy ${from!.path}`))
-  const putState = (files: readonly ContainerFile[]) => putFiles(engine, writer.id, `${ROOT}/${STATE_VOLUME}`, files)
-  return { volumes, putState }
+  return { volumes, writer: writer.id }
 }

@@ -1,5 +1,6 @@
 // Finds the nodes and the other services of a Testnet in its Compose project. It needs no engine.
 import { dirname, resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { formatPath } from '../../../api/errors.ts'
 import { didYouMean } from '../../../api/explain.ts'
 import { MAX_COMPOSE_SERVICES } from '../../../api/selection.ts'
@@ -8,6 +9,7 @@ import { withSelected } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
 import { readComposeProject } from './command.ts'
 import { bindSourceAt } from './data.ts'
+import { divideProject } from './division.ts'
 import {
   type ComposeModel,
   composeMembers,
@@ -19,17 +21,53 @@ import {
 } from './model.ts'
 import { planMounts } from './mounts.ts'
 
-/** `file` is that of the Testnet. @throws LocalError */
-export function composeProjectOf({ spec }: Testnet, file: string, env: NodeJS.ProcessEnv) {
-  const { files, profiles, envFiles } = spec.compose!
+function composeFilesOf({ spec }: Testnet, file: string) {
+  const { files, profiles, envFiles, connectOutside = false } = spec.compose!
   const absolute = (path: string): string => resolve(dirname(file), path)
-  return readComposeProject({ files: files.map(absolute), profiles, envFiles: envFiles?.map(absolute) }, env)
+  return {
+    files: files.map(absolute),
+    profiles: profiles?.toSorted(),
+    envFiles: envFiles?.map(absolute),
+    connectOutside,
+  }
 }
 
-/** Returns the testnet with its nodes, and with the fields of `compose` that Trellis fills in. Pure. @throws LocalError */
-export function withComposeMembers(testnet: Testnet, model: ComposeModel): Testnet {
+/** `file` is that of the Testnet. @throws LocalError */
+export const composeProjectOf = (testnet: Testnet, file: string, env: NodeJS.ProcessEnv) =>
+  readComposeProject(composeFilesOf(testnet, file), env)
+
+/** Resolves those with `compose`. Testnets that name the same Compose file are one project. @throws LocalError */
+export function resolveProjects(all: readonly Testnet[], file: string, env: NodeJS.ProcessEnv): Promise<Testnet[]> {
+  const projects = new Map<Testnet, ReturnType<typeof composeProjectOf>>()
+  return Array.fromAsync(all, async testnet => {
+    if (!testnet.spec.compose) return testnet
+    const own = composeFilesOf(testnet, file)
+    const sharing = all.filter(
+      it => it.spec.compose && composeFilesOf(it, file).files.some(path => own.files.includes(path)),
+    )
+    const odd = sharing.find(each => !isDeepStrictEqual(composeFilesOf(each, file), own))
+    if (odd)
+      throw new LocalError(
+        'refused',
+        `${testnet.metadata.name} and ${odd.metadata.name} share a Compose file, but would start it in different ways`,
+        'give both the same `files`, `profiles`, `envFiles` and `connectOutside`',
+      )
+    const { model } = await projects.getOrInsertComputed(sharing[0]!, () => readComposeProject(own, env))
+    return withComposeMembers(testnet, model, sharing)
+  })
+}
+
+/**
+ * Returns the testnet with its nodes, and with the fields of `compose` that Trellis fills in. Pure.
+ * `sharing`: all testnets of the project. @throws LocalError
+ */
+export function withComposeMembers(testnet: Testnet, model: ComposeModel, sharing = [testnet]): Testnet {
   const { groups, compose } = testnet.spec
-  const members = composeMembers(model, groups).filter(({ isSetup }) => !isSetup)
+  const withSetups = composeMembers(
+    model,
+    sharing.flatMap(({ spec }) => spec.groups),
+  )
+  const members = withSetups.filter(({ isSetup }) => !isSetup)
   const known = [...new Set(members.map(({ service }) => service))]
   const named = (path: string, services: readonly string[] = []) =>
     services.flatMap(wanted => {
@@ -37,16 +75,22 @@ export function withComposeMembers(testnet: Testnet, model: ComposeModel): Testn
       const fix = `${didYouMean(wanted, known) ?? `write one of ${known.join(', ')}`} (\`spec.compose.profiles\` enables more)`
       throw new LocalError('not-found', `${path}: the project keeps no service ${wanted} running`, fix)
     })
-  const found = groups.map(({ containers }, at) =>
-    named(`spec.groups[${at}].containers.services`, containers!.services),
-  )
-  const exiting = named('spec.compose.allowExits', compose!.allowExits)
+  const selections = sharing.map(({ metadata, spec }) => {
+    const top = sharing[1] ? `${metadata.name}: spec` : 'spec'
+    named(`${top}.compose.services`, spec.compose!.services)
+    return spec.groups.map(({ containers }, at) =>
+      named(`${top}.groups[${at}].containers.services`, containers!.services),
+    )
+  })
+  const found = selections[sharing.indexOf(testnet)]!
+  const exiting = sharing.flatMap(({ spec }) => named('spec.compose.allowExits', spec.compose!.allowExits))
+  const { startedBy, owners, usesOf } = divideProject(sharing, withSetups)
   const nodes = found.flat()
   for (const [first, second] of Map.groupBy(new Set(nodes), ({ namespace }) => namespace).values())
     if (second)
       throw unfitService(second.service, `shares its network with ${first!.service}, so no fault could part them`)
   const others = members
-    .filter(member => !nodes.includes(member))
+    .filter(member => !nodes.includes(member) && owners.get(member) === testnet.metadata.name)
     .map(member => {
       const beside = members.filter(other => other !== member && other.namespace === member.namespace)
       const neededBy = nodes.filter(node => needsMember(node, member)).map(({ name }) => name)
@@ -54,6 +98,7 @@ export function withComposeMembers(testnet: Testnet, model: ComposeModel): Testn
       return {
         name: member.name,
         neededBy,
+        ...(usesOf(member)[0] && { uses: usesOf(member) }),
         mayFinish,
         allowsExits: exiting.includes(member),
         sharesNetwork: beside.length > 0,
@@ -62,7 +107,8 @@ export function withComposeMembers(testnet: Testnet, model: ComposeModel): Testn
   if (others.length > MAX_COMPOSE_SERVICES)
     throw unfitService(others.at(-1)!.name, `is one of more than ${MAX_COMPOSE_SERVICES} that are no nodes`)
   const subnets = fixedSubnets(model)
-  const spec = { ...testnet.spec, compose: { ...compose!, others, ...(subnets.length > 0 && { subnets }) } }
+  const filled = { others, startedBy: sharing[1] && startedBy, ...(subnets.length > 0 && { subnets }) }
+  const spec = { ...testnet.spec, compose: { ...compose!, ...filled } }
   const sources = found.map(own =>
     own.map(({ name, key, written }) => ({ name, source: key, graceMs: gracePeriodMs(written) })),
   )

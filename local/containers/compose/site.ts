@@ -1,11 +1,14 @@
-// The site of a testnet whose containers Compose starts (ADR 117).
+// The site of a testnet whose containers Compose starts (ADR 117). Of several testnets in one project, the first starts and
+// removes all containers, and each supervises its own (ADR 125).
 
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { timeoutsOf } from '../../../api/exec.ts'
 import { POD_PORTS } from '../../../api/pod-layout.ts'
 import { SUPERVISOR_PORT } from '../../../api/pod-supervisor.ts'
 import { isAmongScripts, isPathWord } from '../../../api/scripts.ts'
+import { sharingProject } from '../../../api/several-testnets.ts'
 import type { Testnet } from '../../../api/testnet.ts'
 import { observerConfigs } from '../../../clients/observer/listed/configs.ts'
 import { pause } from '../../../foundation/pause.ts'
@@ -15,10 +18,18 @@ import { selectedPorts } from '../../../testnet/attached.ts'
 import { scriptPlace } from '../../../testnet/container-layout.ts'
 import { expand } from '../../../testnet/expand.ts'
 import { LocalError } from '../../errors.ts'
+import { memberNames, neighboursOf } from '../../network/neighbours.ts'
 import { readyTimeoutMs } from '../../ready-timeout.ts'
 import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
-import { nodeConfigFile, nodeFolder, projectSecretsFile, writeFileWhole } from '../../state-folder.ts'
+import {
+  nodeConfigFile,
+  nodeFolder,
+  projectSecretsFile,
+  readJson,
+  testnetFolder,
+  writeFileWhole,
+} from '../../state-folder.ts'
 import { programOutput } from '../../supervised-node.ts'
 import { withAddedFiles } from '../added-files.ts'
 import { EngineSession } from '../engine-session.ts'
@@ -26,7 +37,8 @@ import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { toolkitHasTracer } from '../toolkit.ts'
-import { OUTSIDE_ADVICE, SHOWN_LINES } from './command.ts'
+import { type ComposeProject, OUTSIDE_ADVICE, SHOWN_LINES } from './command.ts'
+import { putState } from './data.ts'
 import { deriveProject } from './derive.ts'
 import { entrypointConfig } from './entrypoint-config.ts'
 import {
@@ -40,31 +52,42 @@ import {
 } from './model.ts'
 import { writablePaths } from './mounts.ts'
 import { composeProjectOf } from './resolve.ts'
-import { prepareProject } from './start.ts'
+import { openProject, PROJECT_LABEL, type PreparedProject, prepareProject, SERVICE_LABEL } from './start.ts'
 import { effectiveProcess, STATE_MOUNT, withSupervisor } from './supervised-service.ts'
 
 /** Containers that share a network namespace have our ports this far apart. */
 const PORT_STEP = 10
 
+/** What the testnet that starts a project leaves in its folder for the others. */
+type SharedProject = PreparedProject & { readonly adminToken: string }
+
 export function composeSite(options: SiteOptions): NodeSite {
   const { folder, record, warn } = options
   const testnet = record.testnet as Testnet
-  const adminToken = randomBytes(32).toString('hex')
+  const testnets = [testnet, ...sharingProject(testnet)]
+  const { startedBy = record.name, connectOutside } = testnet.spec.compose!
+  const sharedFile = join(testnetFolder(dirname(folder), startedBy), 'project.json')
   const handles = new Map<string, SupervisedContainer>()
   /** The members whose containers were replaced, with the other build if they have one. */
   const builds = new Map<string, OtherBuild | undefined>()
   const hosts: Record<string, string> = {}
-  let expanded = expand(testnet)
+  const expansions = new Map(testnets.map(each => [each, expand(each)]))
   let model: ComposeModel
   let members: ComposeMember[]
-  let project: Awaited<ReturnType<typeof prepareProject>>
+  let shared: SharedProject
+  let project: ReturnType<typeof openProject>
 
-  const { scripts = [] } = testnet.spec
-  const scriptPath = (path: string): string => `.scripts/${scriptPlace(scripts, path)}`
-  const nodeOf = (name: string) => expanded.nodes.find(node => node.name === name)
+  const scriptPath = ({ metadata, spec }: Testnet, path: string): string =>
+    `.scripts/${metadata.name}/${scriptPlace(spec.scripts!, path)}`
+  const nodeOf = (name: string) =>
+    expansions
+      .values()
+      .flatMap(({ nodes }) => nodes)
+      .find(node => node.name === name)
   const memberOf = (name: string) => members.find(member => member.name === name)!
-  // The gate holds all traffic of a starting node, which may give up when its signer or its database is silent.
+  // The gate holds all traffic of a starting node, which may give up when its signer, its database or another chain is silent.
   const needsService = (node: string): boolean =>
+    testnet.spec.dependsOn !== undefined ||
     testnet.spec.compose!.others!.some(
       it => it.neededBy.includes(node) && handles.get(it.name)!.status.state !== 'stopped',
     )
@@ -79,7 +102,7 @@ export function composeSite(options: SiteOptions): NodeSite {
 
   function processOf({ name, written, image: own }: ComposeMember) {
     const { image = own, args = written.command ?? null } = builds.get(name) ?? {}
-    const { Config } = project.images.get(image)!
+    const { Config } = shared.images[image]!
     const { command, stopSignal } = effectiveProcess({ ...written, command: args }, Config)
     const { exec } = nodeOf(name)?.client?.settings ?? {}
     const stopTimeoutMs = Math.max(timeoutsOf(exec).stopTimeoutMs, nodeOf(name) ? 0 : gracePeriodMs(written))
@@ -87,8 +110,7 @@ export function composeSite(options: SiteOptions): NodeSite {
   }
 
   function derived(): ComposeModel {
-    const volumes = { ...project.place.volumes, tools: { Name: session.agent.toolsVolume! } }
-    return deriveProject(model, project.plan, { ...project.place, volumes }, (member, service) => {
+    return deriveProject(model, project.plan, shared.place, (member, service) => {
       if (member.isSetup) return service
       const [{ name }, { image, Config, start }] = [member, processOf(member)]
       // At first Compose decides when a service starts. Later its link rules must be in place before.
@@ -105,18 +127,19 @@ export function composeSite(options: SiteOptions): NodeSite {
     })
   }
 
-  /** Returns the configurations of these sidecars as files of the state, and keeps copies in the testnet's folder. */
-  function configFiles(nodes: readonly { readonly name: string }[]) {
+  /** Returns the configurations of these sidecars as files of the state, and keeps copies of its own in the testnet's folder. */
+  function configFiles(names: readonly string[], owner = testnet) {
+    const [expanded, { scripts = [] }, { adminToken }] = [expansions.get(owner)!, owner.spec, shared]
     const dataDirOf = (name: string): string => `${STATE_MOUNT}/${name}`
     const observers = observerConfigs(expanded, {
       dataDirOf,
       commandOf: (_, command) =>
         command.map((word, index) =>
-          isPathWord(word, index) && isAmongScripts(scripts, word) ? `${STATE_MOUNT}/${scriptPath(word)}` : word,
+          isPathWord(word, index) && isAmongScripts(scripts, word) ? `${STATE_MOUNT}/${scriptPath(owner, word)}` : word,
         ),
       urlOf: node => `http://127.0.0.1:${selectedPorts(node)!.api}`,
     })
-    return nodes.map(({ name }) => {
+    return names.map(name => {
       const member = memberOf(name)
       const { supervisor: _, ...ports } = portsOf(member)
       const config = entrypointConfig(expanded, {
@@ -130,8 +153,10 @@ export function composeSite(options: SiteOptions): NodeSite {
         tmpfs: tmpfsPaths(member.written),
       })
       const content = JSON.stringify(config)
-      mkdirSync(nodeFolder(folder, name), { recursive: true, mode: 0o700 })
-      writeFileSync(nodeConfigFile(folder, name), content, { mode: 0o600 })
+      if (owner === testnet) {
+        mkdirSync(nodeFolder(folder, name), { recursive: true, mode: 0o700 })
+        writeFileSync(nodeConfigFile(folder, name), content, { mode: 0o600 })
+      }
       return { path: `${name}.json`, content }
     })
   }
@@ -139,9 +164,9 @@ export function composeSite(options: SiteOptions): NodeSite {
   async function recreate(member: ComposeMember, build: OtherBuild | undefined): Promise<string> {
     const guest = members.find(other => other !== member && !other.isSetup && other.namespace === member.key)
     if (guest) throw new Error(`${guest.service} would lose the network of ${member.service}`)
-    if (build?.image) project.images.set(build.image, await ensureImage(session.engine, build.image))
+    if (build?.image) shared.images[build.image] = await ensureImage(session.engine, build.image)
     builds.set(member.name, build)
-    await project.putState(configFiles([member]))
+    await putState(session.engine, shared.writer, configFiles([member.name]))
     return (await project.up(derived(), ['--no-start', '--no-deps', '--force-recreate', member.key])).get(member.key)!
   }
 
@@ -169,6 +194,53 @@ export function composeSite(options: SiteOptions): NodeSite {
       }
   }
 
+  async function startProject(read: ComposeProject, signal: AbortSignal): Promise<Map<string, string>> {
+    const { engine, labels, agent } = session
+    const { place, ...prepared } = await prepareProject(engine, read, members, {
+      labels,
+      connectOutside,
+      signal,
+      progress: warn,
+    })
+    const volumes = { ...place.volumes, tools: { Name: agent.toolsVolume } }
+    shared = { ...prepared, place: { ...place, volumes }, adminToken: randomBytes(32).toString('hex') }
+    if (testnets[1]) writeFileSync(sharedFile, JSON.stringify(shared), { mode: 0o600 })
+    project = openProject(engine, read, members, shared, signal)
+    const files = testnets.flatMap(each => [
+      ...memberNames(each).map(path => ({ path, mode: 0o777 })),
+      ...(each.spec.scripts ?? []).map(({ path, text = '', executable }) => ({
+        path: scriptPath(each, path),
+        content: text,
+        mode: executable ? 0o555 : 0o444,
+      })),
+      ...configFiles(memberNames(each), each),
+    ])
+    await putState(engine, shared.writer, files)
+    return await project.up(derived(), ['--detach'])
+  }
+
+  function joinProject(read: ComposeProject, signal: AbortSignal): Promise<Map<string, string>> {
+    shared = readJson(sharedFile) as SharedProject
+    project = openProject(session.engine, read, members, shared, signal)
+    configFiles(memberNames(testnet))
+    session.events.on('container', (id, action) => {
+      if (id === shared.writer && /^(destroy|remove)$/.test(action) && !signal.aborted)
+        options.onLost(`the Compose project has ended with ${startedBy}`)
+    })
+    return project.ids()
+  }
+
+  /** Has the agent follow the addresses of the other testnets' containers, also through a replacement. It writes no rules there. */
+  async function trackNeighbours(ids: ReadonlyMap<string, string>): Promise<void> {
+    const neighbours = neighboursOf(testnet).flatMap(memberNames).map(memberOf)
+    session.events.on('container', (id, action, details) => {
+      const member = neighbours.find(({ key }) => key === details[SERVICE_LABEL])
+      if (member && action === 'start' && details[PROJECT_LABEL] === shared.place.project)
+        session.agent.track(member.name, id).catch(error => session.signal.aborted || options.onLost(error.message))
+    })
+    await Promise.all(neighbours.map(({ name, key }) => session.agent.track(name, ids.get(key)!)))
+  }
+
   async function open(signal: AbortSignal): Promise<void> {
     const opened = session.open()
     const [read] = await Promise.all([
@@ -177,30 +249,18 @@ export function composeSite(options: SiteOptions): NodeSite {
     ])
     model = read.model
     writeFileWhole(projectSecretsFile(folder), JSON.stringify(projectSecrets(model)))
-    members = composeMembers(model, testnet.spec.groups)
+    members = composeMembers(
+      model,
+      testnets.flatMap(({ spec }) => spec.groups),
+    )
     const names = new Set(members.flatMap(({ name, isSetup }) => (isSetup ? [] : name)))
-    if (names.symmetricDifference(handles).size > 0)
+    if (names.symmetricDifference(new Set(testnets.flatMap(memberNames))).size > 0)
       throw new LocalError(
         'refused',
         'the services of the Compose project have changed since it was read',
         'run it again',
       )
-    project = await prepareProject(session.engine, read, members, {
-      labels: session.labels,
-      connectOutside: testnet.spec.compose!.connectOutside,
-      signal,
-      progress: warn,
-    })
-    await project.putState([
-      ...record.nodes.map(({ name }) => ({ path: name, mode: 0o777 })),
-      ...scripts.map(({ path, text = '', executable }) => ({
-        path: scriptPath(path),
-        content: text,
-        mode: executable ? 0o555 : 0o444,
-      })),
-      ...configFiles(record.nodes),
-    ])
-    const ids = await project.up(derived(), ['--detach'])
+    const ids = await (startedBy === record.name ? startProject : joinProject)(read, signal)
     const connect = async (node: NodeRecord): Promise<void> => {
       const member = memberOf(node.name)
       const { http, admin } = portsOf(member)
@@ -213,14 +273,15 @@ export function composeSite(options: SiteOptions): NodeSite {
     // The states of the services decide which nodes get a gate.
     await Promise.all(record.nodes.filter(({ name }) => !nodeOf(name)).map(connect))
     await Promise.all(record.nodes.filter(({ name }) => nodeOf(name)).map(connect))
+    await trackNeighbours(ids)
     await untilAll(async ({ name }) => (await handles.get(name)!.readiness())?.state === 'ready', signal)
   }
 
   return {
     open: signal => open(signal).catch(engineFailure(`start ${record.name}`)),
     async identified(identified) {
-      expanded = identified
-      await project.putState(configFiles(expanded.nodes))
+      expansions.set(testnet, identified)
+      await putState(session.engine, shared.writer, configFiles(identified.nodes.map(({ name }) => name)))
       await untilAll(async ({ name, address: { host, http } }) => {
         const answer = fetch(`http://${host}:${http}/status`, { signal: AbortSignal.timeout(readyTimeoutMs(testnet)) })
         return (await answer.then(it => it.text()).catch(() => '')).includes(

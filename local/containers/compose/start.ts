@@ -14,12 +14,23 @@ import { deriveProject, type RunPlace } from './derive.ts'
 import { type ComposeMember, type ComposeModel, composeMembers, fixedSubnets } from './model.ts'
 import { planMounts } from './mounts.ts'
 
-const SERVICE_LABEL = 'com.docker.compose.service'
+export const PROJECT_LABEL = 'com.docker.compose.project'
+export const SERVICE_LABEL = 'com.docker.compose.service'
 
 interface StartTerms {
   readonly signal: AbortSignal
   readonly progress: (line: string) => void
 }
+
+export interface PreparedProject {
+  readonly images: Record<string, Awaited<ReturnType<typeof ensureImage>>>
+  readonly place: RunPlace
+  /** The container that has the volume of the state. */
+  readonly writer: string
+}
+
+const planWith = (model: ComposeModel, members: readonly ComposeMember[], images: PreparedProject['images']) =>
+  planMounts(model, members, bindSourceAt, ({ image }) => Object.keys(images[image]!.Config.Volumes ?? {}))
 
 /** Builds and pulls what `compose up` would, and creates the data. The agent must run, because it removes what has the labels. */
 export async function prepareProject(
@@ -27,8 +38,8 @@ export async function prepareProject(
   { model, run }: ComposeProject,
   members: readonly ComposeMember[],
   { labels, connectOutside, signal, progress }: StartTerms & Pick<RunPlace, 'labels' | 'connectOutside'>,
-) {
-  const { docker, env } = engine
+): Promise<PreparedProject> {
+  const { env } = engine
   const byImage = Map.groupBy(members, ({ image }) => image)
   const pull = ({ image, written: { pull_policy, platform } }: ComposeMember) => {
     const policy = ({ always: 'Always', never: 'Never' } as const)[`${pull_policy}`]
@@ -49,16 +60,23 @@ export async function prepareProject(
     const found = all.some(({ written }) => written.build) ? ensureImage(engine, image, 'Never') : pull(all[0]!)
     return [image, await found] as const
   })
-  const images = new Map(await Promise.all(pulled))
-  const plan = planMounts(model, members, bindSourceAt, ({ image }) =>
-    Object.keys(images.get(image)!.Config.Volumes ?? {}),
-  )
+  const images = Object.fromEntries(await Promise.all(pulled))
   const project = `trellis-${randomBytes(4).toString('hex')}`
-  const { volumes, putState } = await createFreshData(engine, await toolkitImage(engine), plan.volumes, {
-    project,
-    labels,
-  })
-  const list = () => docker.listContainers({ all: true, filters: { label: [`com.docker.compose.project=${project}`] } })
+  const wanted = planWith(model, members, images).volumes
+  const { volumes, writer } = await createFreshData(engine, await toolkitImage(engine), wanted, { project, labels })
+  return { images, writer, place: { project, labels, volumes, connectOutside } }
+}
+
+/** Returns the means to start the containers of a prepared project, which another process may have prepared. */
+export function openProject(
+  { docker, env }: Engine,
+  { model, run }: ComposeProject,
+  members: readonly ComposeMember[],
+  { images, place }: PreparedProject,
+  signal: AbortSignal,
+) {
+  const list = () => docker.listContainers({ all: true, filters: { label: [`${PROJECT_LABEL}=${place.project}`] } })
+  const ids = async () => new Map((await list()).map(({ Id, Labels }) => [Labels[SERVICE_LABEL]!, Id]))
 
   async function explain(error: unknown): Promise<never> {
     if (!(error instanceof LocalError)) throw error
@@ -84,9 +102,9 @@ export async function prepareProject(
   /** Runs `compose up`, and returns the ids of all containers by the keys of their members. @throws LocalError */
   async function up(derived: ComposeModel, args: readonly string[]): Promise<Map<string, string>> {
     await run(['up', ...args], { derived, env, signal }).catch(explain)
-    return new Map((await list()).map(({ Id, Labels }) => [Labels[SERVICE_LABEL]!, Id]))
+    return await ids()
   }
-  return { images, plan, place: { project, labels, volumes, connectOutside }, putState, up }
+  return { plan: planWith(model, members, images), up, ids }
 }
 
 /** Starts a project without supervisors, and tracks the containers for whose end no other waits. @throws LocalError */
@@ -97,12 +115,13 @@ export async function tryProject(files: ComposeFiles, terms: StartTerms & { read
   const [owner, testnet] = [randomBytes(6).toString('hex'), project.model.name]
   const agent = await EngineAgent.start(engine, { owner, testnet, progress, onLost: progress })
   try {
-    const { plan, place, up } = await prepareProject(engine, project, members, {
+    const prepared = await prepareProject(engine, project, members, {
       ...terms,
       labels: ownedLabels(owner, testnet),
       connectOutside: files.connectOutside,
     })
-    const ids = await up(deriveProject(project.model, plan, place), ['--detach'])
+    const { plan, up } = openProject(engine, project, members, prepared, terms.signal)
+    const ids = await up(deriveProject(project.model, plan, prepared.place), ['--detach'])
     const containers = members
       .filter(({ isSetup }) => !isSetup)
       .map(({ name, service, key, image, namespace, written: { ports = [] } }) => ({

@@ -142,6 +142,16 @@ spec:
                         minLength: 1
                         maxLength: 1024
                       x-kubernetes-list-type: atomic
+                    services:
+                      description: "If several Testnets have the same `files`: the services besides its nodes that belong to this one. By default, a service belongs to the last Testnet that it needs, by `depends_on` or an address, or else to the first that needs it. Testnets are ordered by `dependsOn`, and then by name. From 1 to 256 items."
+                      minItems: 1
+                      maxItems: 256
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
                     allowExits:
                       description: The services that may end or crash, such as a load tool or a periodic job. From 1 to 256 items.
                       minItems: 1
@@ -174,6 +184,14 @@ spec:
                               maxLength: 63
                             description: The nodes that depend on it or name its address. At most 256 items.
                             x-kubernetes-list-type: atomic
+                          uses:
+                            description: What it may use of other Testnets. At most 1024 items.
+                            maxItems: 1024
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 127
+                            x-kubernetes-list-type: atomic
                           mayFinish:
                             type: boolean
                             description: Whether its restart policy lets it end with exit code 0.
@@ -190,6 +208,10 @@ spec:
                           - allowsExits
                           - sharesNetwork
                       x-kubernetes-list-type: atomic
+                    startedBy:
+                      description: "Trellis fills this in: the Testnet that starts a shared project. At most 63 characters."
+                      type: string
+                      maxLength: 63
                     subnets:
                       description: "Trellis fills this in: the fixed subnets, which allow one run at a time. From 1 to 256 items."
                       minItems: 1
@@ -2960,7 +2982,7 @@ spec:
                           - rule: duration(self) <= duration('2h')
                             message: must be at most 2h
                       ibc:
-                        description: Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. Not with `send` and the fields below.
+                        description: Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. With Compose, the last of `client.exec.accounts` sends them, which the relayer must not use. Not with `send` and the fields below.
                         type: object
                         properties:
                           channel:
