@@ -82,6 +82,8 @@ export class SupervisorProcess {
 
   /** Asks the supervisor to stop the testnet, and kills the supervisor if it does not end in time. */
   stop(withinMs: number): void {
+    // It may be detached already, when another testnet of its file fails to start.
+    for (const handle of [this.#child, this.#child.channel]) handle?.ref()
     this.#child.kill('SIGTERM')
     setTimeout(() => this.#child.kill('SIGKILL'), withinMs).unref()
   }
