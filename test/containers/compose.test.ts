@@ -11,7 +11,7 @@ import { readRecord } from '../../local/record.ts'
 import { nodeLogFile } from '../../local/state-folder.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
-import { testImage } from './images.ts'
+import { makeImage, testImage } from './images.ts'
 
 const programs = await enginePrograms()
 if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
@@ -99,5 +99,29 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
   test("leaves nothing after SIGKILL, and has changed nothing of the user's", async () => {
     process.kill(readRecord(join(cli.home, 'net'))!.supervisor!.pid, 'SIGKILL')
     await expect.poll(inventory, { interval: 500, timeout: 60_000 }).toEqual(before)
+  })
+
+  test('cuts the link between two chains of one project, checks their bridge, and leaves nothing', async () => {
+    const fixtures = join(import.meta.dirname, '../fixtures')
+    await makeImage(own.engine, 'localhost/deposits:1', {
+      base: 'debian',
+      programs: { node: process.execPath },
+      files: { 'chain.mjs': join(fixtures, 'deposit-chain.mjs') },
+    })
+    const file = cli.file('link.yaml', experimentYaml('net', '{ name: cut, duration: 2s, link: { to: base } }'))
+    const { stdout, stderr } = await cli.run(
+      'chaos',
+      'run',
+      file,
+      '--on',
+      join(fixtures, 'compose-chains/testnets.yaml'),
+      '-o',
+      'json',
+    )
+    expect(stdout, stderr).toMatch(/were held back on the link to base/)
+    const { result, reason, fidelity }: Verdict = JSON.parse(stdout)
+    expect([result, fidelity], reason).toEqual(['passed', 'kernel'])
+    expect(reason).toContain('from base to net arrived once')
+    expect(await inventory()).toEqual(before)
   })
 })
