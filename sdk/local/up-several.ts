@@ -3,8 +3,8 @@
 import {
   foreignUses,
   joinTestnets,
-  neededTestnets,
   orderTestnets,
+  startsAfter,
   testnetsIn,
   type UsedProcess,
 } from '../../api/several-testnets.ts'
@@ -38,8 +38,9 @@ export async function upSeveral(
   const starts = new Map<string, Promise<void>>()
   const start = async (testnet: Testnet): Promise<void> => {
     const { name } = testnet.metadata
-    await Promise.all(neededTestnets(testnet).map(other => starts.get(other)))
-    const used = await usedBy(testnet, started)
+    await Promise.all(startsAfter(testnet).map(other => starts.get(other)))
+    // The containers of a Compose project find each other by their own names.
+    const used = testnet.spec.compose ? [] : await usedBy(testnet, started)
     const own = { ...request, testnet, root, used, from: request.from && savedPart(request.from, name) }
     const named = {
       update: (text: string) => progress.update(`${name}: ${text}`),
