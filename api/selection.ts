@@ -39,7 +39,7 @@ export const MAX_COMPOSE_SERVICES = 64
 const otherService = z.strictObject({
   name: z.string().max(63).describe('Its name in faults and verdicts.'),
   neededBy: z.array(z.string().max(63)).max(256).describe('The nodes that depend on it or name its address.'),
-  uses: z.array(z.string().max(127)).max(1_024).optional().describe('What it may use of other Testnets.'),
+  uses: z.array(z.string().max(127)).max(1_024).optional().describe('For one of `relayers`: what it uses.'),
   mayFinish: z.boolean().describe('Whether its restart policy lets it end with exit code 0.'),
   allowsExits: z.boolean().describe('Whether `allowExits` names it.'),
   sharesNetwork: z.boolean().describe('Whether another container has the same network namespace.'),
@@ -55,6 +55,12 @@ export const composeSchema = z
       .optional()
       .describe(
         'If several Testnets have the same `files`: the services besides its nodes that belong to this one. By default, a service belongs to the last Testnet that it needs, by `depends_on` or an address, or else to the first that needs it. Testnets are ordered by `dependsOn`, and then by name.',
+      ),
+    relayers: z
+      .record(z.string().max(63), names)
+      .optional()
+      .describe(
+        'The services that carry transfers to other Testnets of the project, each with the services that it uses on both chains, such as `{ hermes: [hub1, zone1] }`. They belong to this Testnet.',
       ),
     allowExits: names.optional().describe('The services that may end or crash, such as a load tool or a periodic job.'),
     connectOutside: z.boolean().optional().describe('Lets all services reach your network and the internet.'),

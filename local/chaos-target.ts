@@ -17,7 +17,7 @@ import { walletsOf } from '../testnet/wallets.ts'
 import { commandFaults } from './attached/faults.ts'
 import { controlNode, relayRows } from './control-client.ts'
 import { ordersInFiles } from './maintenance-orders.ts'
-import { neighbourRows } from './network/neighbours.ts'
+import { neighbourRows, whyNoLinkInProject } from './network/neighbours.ts'
 import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
 import { isAlive } from './process-identity.ts'
@@ -47,7 +47,13 @@ async function trueTimeTarget(folder: string, record: TestnetRecord, experiment:
     const testnet = record.testnet as Testnet
     const linksToOthers = testnet.spec.compose ? neighbourRows(testnet, folder, linksAt) : target.linksToOthers
     return {
-      target: { ...target, fidelity: 'kernel', links: linksAt(folder), linksToOthers },
+      target: {
+        ...target,
+        fidelity: 'kernel',
+        links: linksAt(folder),
+        linksToOthers,
+        whyNoFault: fault => whyNoLinkInProject(testnet, fault) ?? target.whyNoFault?.(fault),
+      },
       ...(usesDelayLine && { note }),
     }
   }

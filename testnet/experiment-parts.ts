@@ -1,6 +1,6 @@
 // Divides an experiment among the Testnets of one file. Each gets all faults, so that it knows their times. Pure.
 
-import { bridgesOf, neededTestnets, testnetsIn } from '../api/several-testnets.ts'
+import { bridgesOf, foreignUses, testnetsIn } from '../api/several-testnets.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { blockIntervalOf } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
@@ -31,7 +31,15 @@ export function experimentParts(experiment: ChaosExperiment, testnet: Testnet) {
 /** Returns the fault with the name of the testnet that makes it. A link belongs to the one that dials. */
 function withOwner(fault: FaultSpec, all: readonly Testnet[]): FaultSpec {
   const { link, select: { testnet = all[0]!.metadata.name } = {} } = fault
-  const isDialled = all.some(other => other.metadata.name === link?.to && neededTestnets(other).includes(testnet))
+  /** In a Compose project both may dial, and then a dependent chain must know of the fault. */
+  const needOf = (from: string | undefined, to: string | undefined): number => {
+    const uses = all
+      .filter(({ metadata }) => metadata.name === from)
+      .flatMap(foreignUses)
+      .filter(use => use.testnet === to)
+    return Number(uses.length > 0) + Number(uses.some(({ by }) => !by))
+  }
+  const isDialled = needOf(link?.to, testnet) > needOf(testnet, link?.to)
   if (link && isDialled) return { ...fault, select: { testnet: link.to }, link: { ...link, to: testnet } }
   return { ...fault, select: { ...fault.select, testnet } }
 }

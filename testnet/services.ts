@@ -22,10 +22,16 @@ export interface NodesAndServices {
 /** Returns all that runs in a testnet: its nodes, and then its services. */
 export const processesIn = ({ nodes, services = [] }: NodesAndServices): ProcessSpec[] => [...nodes, ...services]
 
-/** Returns the services of a testnet. One of a Compose project keeps its own command, and may talk to any node. */
+/** Returns the services of a testnet. One of a Compose project keeps its own command, and unless it is a relayer may talk to any node. */
 export function serviceSettingsOf({ services = [], compose, groups }: Testnet['spec']): ServiceSpec['settings'][] {
-  const uses = groups.flatMap(({ nodes = [] }) => nodes.map(({ name }) => name))
-  return compose?.others?.map(other => ({ ...other, command: [other.name], uses })) ?? services
+  const all = groups.flatMap(({ nodes = [] }) => nodes.map(({ name }) => name))
+  return (
+    compose?.others?.map(other => ({
+      ...other,
+      command: [other.name],
+      uses: all.filter(name => other.uses?.includes(name) ?? true),
+    })) ?? services
+  )
 }
 
 /** Returns the groups of the testnet, and then one for each service. */

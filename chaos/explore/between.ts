@@ -3,6 +3,7 @@
 import type { SearchKind } from '../../api/search.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { sample } from '../../foundation/random.ts'
+import { SHORTEST_MS } from '../faults/choices.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { inStages, type WrittenFault } from './candidate.ts'
 
@@ -18,8 +19,8 @@ export function drawBetween(
   kinds: readonly SearchKind[],
   chance: Chance,
 ): WrittenFault[] {
-  const time = ([least, most]: readonly [number, number]): string =>
-    `${Math.round(chance.between(least, most) * blockIntervalMs)}ms`
+  const time = ([least, most]: readonly [number, number], leastMs = 0): string =>
+    `${Math.max(leastMs, Math.round(chance.between(least, most) * blockIntervalMs))}ms`
   const forms = [
     ...[...new Set(uses.map(({ testnet }) => testnet))].flatMap(to => [
       { link: { to } },
@@ -34,7 +35,9 @@ export function drawBetween(
   ]
   const stages = forms.flatMap(form => {
     const kind = kinds.find(each => each in form)
-    return kind ? [[{ name: `${kind}-1`, at: time(BEGINS_BLOCKS), duration: time(LASTS_BLOCKS), ...form }]] : []
+    return kind
+      ? [[{ name: `${kind}-1`, at: time(BEGINS_BLOCKS), duration: time(LASTS_BLOCKS, SHORTEST_MS), ...form }]]
+      : []
   })
   return inStages(sample(stages, MAX_STAGES, chance.rng))
 }

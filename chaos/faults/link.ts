@@ -79,7 +79,10 @@ export const linkFault: FaultType<typeof schema, LinkAction> = {
     const { to, delayMs } = window.compiled.fault.action
     const bytes = counts.held + counts.delayed
     const did = `${byteText(bytes)} were ${delayMs ? 'delayed' : 'held back'} on the link to ${to}`
-    const text = bytes > 0 ? did : `the link to ${to} had no traffic; let the programs use the URLs in their variables`
+    const text =
+      bytes > 0
+        ? did
+        : `the link to ${to} had no traffic; outside of Compose, programs must use the URLs in their variables`
     return { holds: bytes > 0, text, lines: [], figures: {} }
   },
 }

@@ -3,6 +3,8 @@ import { dirname } from 'node:path'
 import type { LinkRow } from '../../api/link.ts'
 import { neededTestnets, sharingProject } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { testnetLinkOf } from '../../chaos/faults/link.ts'
+import type { CompiledFault } from '../../chaos/model/link-rules.ts'
 import type { ChaosTarget, FaultStore } from '../../chaos/target/target.ts'
 import { testnetFolder } from '../state-folder.ts'
 
@@ -15,6 +17,13 @@ export const neighboursOf = (own: Testnet): Testnet[] =>
   sharingProject(own).filter(
     other => neededTestnets(own).includes(other.metadata.name) || neededTestnets(other).includes(own.metadata.name),
   )
+
+/** Returns why the fault is a `link` for which not all containers can get rules. */
+export function whyNoLinkInProject(own: Testnet, fault: CompiledFault): string | undefined {
+  const other = sharingProject(own).find(({ metadata }) => metadata.name === testnetLinkOf(fault)?.to)
+  const sharing = other && [own, other].flatMap(({ spec }) => spec.compose!.others!).find(it => it.sharesNetwork)
+  return sharing && `${sharing.name} shares the network of another container: pause the relayer instead`
+}
 
 /** Returns the store for rows that name a testnet as their peer. `linksAt` returns the store of the testnet in a folder. */
 export function neighbourRows(

@@ -82,6 +82,16 @@ export interface TestnetDocument {
        */
       services?: string[]
       /**
+       * The services that carry transfers to other Testnets of the project, each with the services that it uses on both chains, such as `{ hermes: [hub1, zone1] }`. They belong to this Testnet.
+       */
+      relayers?: {
+        /**
+         * @minItems 1
+         * @maxItems 256
+         */
+        [k: string]: string[]
+      }
+      /**
        * The services that may end or crash, such as a load tool or a periodic job. From 1 to 256 items.
        *
        * @minItems 1
@@ -109,7 +119,7 @@ export interface TestnetDocument {
          */
         neededBy: string[]
         /**
-         * What it may use of other Testnets. At most 1024 items.
+         * For one of `relayers`: what it uses. At most 1024 items.
          *
          * @maxItems 1024
          */

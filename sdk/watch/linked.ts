@@ -1,9 +1,9 @@
 // What the screens show of each of several testnets that belong together (ADR 125). Pure.
 import type { RouteProgress } from '../../api/bridge.ts'
-import { faultsOn, type LinkedTestnet, type TestnetPicture, type WatchedExperiment } from './picture.ts'
+import { faultsOn, type LinkedTestnetRow, type TestnetPicture, type WatchedExperiment } from './picture.ts'
 
 /** Sums up the picture of a testnet. One whose feed is lost has none. */
-export function summarizeLinked(key: string, picture: TestnetPicture | undefined): LinkedTestnet {
+export function summarizeLinked(key: string, picture: TestnetPicture | undefined): LinkedTestnetRow {
   if (!picture) return { key, state: 'unreachable', tone: 'bad' }
   const { state, ready, nodes, height, finalized, headCount } = picture.report
   const known = { key, figures: { ready, nodes, height, finalized } }

@@ -127,7 +127,7 @@ export interface TestnetPicture {
 }
 
 /** One of several testnets that belong together. It has no heads, which could be mistaken for a fork of another. */
-export interface LinkedTestnet {
+export interface LinkedTestnetRow {
   readonly key: string
   readonly state: string
   readonly tone: 'good' | 'warn' | 'bad'
@@ -183,7 +183,7 @@ export type FeedEvent =
       readonly note: string
     }
   | { readonly kind: 'testnet'; readonly picture: TestnetPicture }
-  | { readonly kind: 'linked'; readonly testnet: LinkedTestnet }
+  | { readonly kind: 'linked'; readonly testnet: LinkedTestnetRow }
   | { readonly kind: 'detail'; readonly detail: NodeDetail }
   | {
       readonly kind: 'blocks'

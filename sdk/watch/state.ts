@@ -4,7 +4,7 @@ import { branchEventLines, type EventLine, eventLine, experimentLines } from './
 import {
   type FeedEvent,
   type LibraryEntry,
-  type LinkedTestnet,
+  type LinkedTestnetRow,
   type NodeDetail,
   type TestnetPicture,
   testnetKeyOf,
@@ -35,7 +35,7 @@ export interface WatchState {
   readonly library: readonly LibraryEntry[] | undefined
   readonly picture: TestnetPicture | undefined
   /** The testnet and those that belong to it, by name; empty for one that is alone. */
-  readonly linked: readonly LinkedTestnet[]
+  readonly linked: readonly LinkedTestnetRow[]
   /** The branches of the picture. */
   readonly branches: readonly HeadSummary[]
   /** Greatest minus lowest height, oldest first; null while no node answered. */
@@ -116,7 +116,9 @@ function shown<S extends WatchState>(state: S, picture: TestnetPicture): S {
   const { height, heads } = picture.report
   const linked = (picture.linked ?? [])
     .toSorted()
-    .map((key): LinkedTestnet => state.linked.find(each => each.key === key) ?? { key, state: 'asking', tone: 'warn' })
+    .map(
+      (key): LinkedTestnetRow => state.linked.find(each => each.key === key) ?? { key, state: 'asking', tone: 'warn' },
+    )
   const news = [...experimentLines(state.picture, picture), ...branchEventLines(state.branches, picture)]
   return {
     ...state,

@@ -2,7 +2,7 @@
 import type { RouteProgress } from '../../api/bridge.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { activeFaultsText, latestRoutes, transferCounts } from '../../sdk/watch/linked.ts'
-import type { LinkedTestnet } from '../../sdk/watch/picture.ts'
+import type { LinkedTestnetRow } from '../../sdk/watch/picture.ts'
 import { testnetNameOf, type WatchState } from '../../sdk/watch/state.ts'
 import { type ListColumn, numberColumn } from '../model/columns.ts'
 import { rule, type ScreenLine } from './line.ts'
@@ -18,7 +18,7 @@ const routeColumns: ListColumn<RouteProgress>[] = [
 export function linkedLines({ linked, testnet, picture }: WatchState, width: number, height: number): ScreenLine[] {
   if (linked.length === 0) return []
   const experiments = picture?.experiments ?? []
-  const columns: ListColumn<LinkedTestnet>[] = [
+  const columns: ListColumn<LinkedTestnetRow>[] = [
     {
       title: 'TESTNET',
       priority: 0,

@@ -1,5 +1,6 @@
 // The picture of the network. The list of nodes above it and the key below it give the same to keyboards and screen readers.
 import { useEffect, useMemo, useRef } from 'preact/hooks'
+import { isService } from '../../api/roles.ts'
 import { branchByNode, chainsOf } from '../../chaos/model/branches.ts'
 import { type NetworkLayout, networkLayout } from '../../chaos/report/html/network-layout.ts'
 import { plural } from '../../foundation/format.ts'
@@ -32,7 +33,7 @@ export function NetworkCard(props: NetworkProps) {
       )),
     [picture, branchOf],
   )
-  const silent = picture.nodes.filter(({ head }) => head === null).length
+  const silent = picture.nodes.filter(node => node.head === null && !isService(node)).length
   const cut = useMemo(() => cutInForce(faultsInForce(picture)), [picture])
   const links = [...state.links].flatMap(([a, peers]) => peers.map(b => [a, b] as const))
   const hasLinkBetweenChains = links.some(([a, b]) => branchOf.get(a) !== branchOf.get(b) && !cut?.areSeparated(a, b))

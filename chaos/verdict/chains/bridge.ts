@@ -27,7 +27,7 @@ import {
   unlessExcused,
 } from '../answer.ts'
 import { hasEndedProcess } from '../durability/lost-blocks.ts'
-import { carriersOf, connectorsOf, explainExpiry } from './expiry.ts'
+import { connectorsOf, explainExpiry, testnetsOnRoute } from './expiry.ts'
 
 /** Returns the results of all bridges. `chains` has the histories of all testnets of the run. */
 export function checkBridges(routes: readonly RouteRecord[], chains: ReadonlyMap<string, RunHistory>): NamedResult[] {
@@ -100,7 +100,7 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   )
   if (readings.length < 2) return [unproven]
   const { at, expired = [] } = readings.at(-1)!
-  const carriers = carriersOf(route, all)
+  const onRoute = testnetsOnRoute(route, all)
   /** Returns the answer on something that is wrong in the last reading, and that first showed at `seenAt`. */
   const verdictOn = (
     said: Statement,
@@ -109,10 +109,10 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   ): Answer => {
     const begun = Math.max(since, seenAt)
     if (changedAt === at || at < begun + withinMs) return doubts('too-short', said)
-    if (!isLate) return unlessDataWasTaken(fails('proof', said), ends, carriers)
+    if (!isLate) return unlessDataWasTaken(fails('proof', said), ends, onRoute)
     const down = keptDown(route, all)
     if (down.length > 0) return doubts('missing-data', `${said.text}, but a fault keeps ${listed(down)} down`)
-    const answers = carriers.map(({ history }) =>
+    const answers = onRoute.map(({ history }) =>
       missedLimit(history, { from: begun, to: at, missedMs: at - begun - withinMs }, said),
     )
     // A longer wait makes up for the time that the machine has lost.
@@ -173,11 +173,11 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
 function unlessDataWasTaken(
   proof: Answer,
   ends: readonly RunHistory[],
-  carriers: ReturnType<typeof carriersOf>,
+  onRoute: ReturnType<typeof testnetsOnRoute>,
 ): Answer {
   const answers = [
     ...ends.map(history => unlessExcused(history, proof, ['chain'])),
-    ...carriers.flatMap(({ history, services }) =>
+    ...onRoute.flatMap(({ history, services }) =>
       services[0] ? unlessExcused(history, { ...proof, suspects: services }, ['disk']) : [],
     ),
   ]

@@ -29,7 +29,7 @@ export function connectorsOf({ from, to }: Ends, all: readonly RunHistory[]): Se
 }
 
 /** Returns the histories of both ends and of each testnet that has a connector, with the services among its connectors. */
-export function carriersOf(route: Ends, all: readonly RunHistory[]) {
+export function testnetsOnRoute(route: Ends, all: readonly RunHistory[]) {
   const connectors = connectorsOf(route, all)
   return all.flatMap(history => {
     const { name: testnet, nodes } = history.record.testnet
@@ -46,15 +46,16 @@ export function explainExpiry(
 ): Answer {
   const ends = all.filter(({ record }) => [route.from, route.to].includes(record.testnet.name))
   const connectors = connectorsOf(route, all)
+  const relaysTo = (from: string, to: string): boolean =>
+    all.some(
+      ({ record: { testnet } }) =>
+        testnet.name === from && testnet.uses?.some(use => use.testnet === to && connectors.has(`${from}/${use.by}`)),
+    )
   const faults = all.flatMap(({ windows, record: { testnet } }) =>
     windows
       .filter(({ record, compiled }) => {
         const [link, { traits, outage }] = [testnetLinkOf(compiled), compiled]
-        if (link)
-          return (
-            !link.delayMs &&
-            (testnet.uses ?? []).some(use => use.testnet === link.to && connectors.has(`${testnet.name}/${use.by}`))
-          )
+        if (link) return !link.delayMs && (relaysTo(testnet.name, link.to) || relaysTo(link.to, testnet.name))
         const isBlocking =
           outage === 'throughout' ||
           keepsNodesDown(traits) ||
@@ -83,7 +84,7 @@ export function explainExpiry(
     at: client.to,
     arose: client,
   })
-  return carriersOf(route, all).reduce((answer, { history }) => unlessExcused(history, answer), failure)
+  return testnetsOnRoute(route, all).reduce((answer, { history }) => unlessExcused(history, answer), failure)
 }
 
 /** Returns the times from one new height of a chain to the next. */

@@ -1,5 +1,5 @@
 # Hermes 1.13.2, between the first node in `uses` and the first one of another testnet. Put `hermes` on your PATH, and write
-# `from: ./hermes` in ../testnets.yaml. If your chains need other fees, change `gas_price`.
+# `from: ./hermes` in ../testnets.yaml. For other fees or coin types, change `gas_price` or the 118.
 apiVersion: trellis.dev/v1alpha1
 kind: Preset
 metadata: { name: hermes }
@@ -8,7 +8,7 @@ spec:
     prepare:
       - [hermes, --config, config.toml, keys, add, --overwrite, --chain, '{TRELLIS_CHAIN_ID}', --mnemonic-file, mnemonic,
          --hd-path, "m/44'/118'/0'/0/{TRELLIS_RELAYER_ACCOUNT}"]
-      - [hermes, --config, config.toml, keys, add, --overwrite, --chain, '{TRELLIS_OTHER_CHAIN_ID}', --mnemonic-file, mnemonic,
+      - [hermes, --config, config.toml, keys, add, --overwrite, --chain, '{TRELLIS_OTHER_CHAIN_ID}', --mnemonic-file, other-mnemonic,
          --hd-path, "m/44'/118'/0'/0/{TRELLIS_RELAYER_ACCOUNT}"]
       - [hermes, --config, config.toml, create, channel, --new-client-connection, --yes,
          --a-chain, '{TRELLIS_CHAIN_ID}', --a-port, transfer, --b-chain, '{TRELLIS_OTHER_CHAIN_ID}', --b-port, transfer]
@@ -17,6 +17,7 @@ spec:
       # With this file `trellis save` keeps the service, so a restored one opens no second channel.
       outputs.json: '{}'
       mnemonic: '{TRELLIS_ACCOUNT_0_MNEMONIC}'
+      other-mnemonic: '{TRELLIS_OTHER_ACCOUNT_0_MNEMONIC}'
       config.toml: |
         [mode]
         clients = { enabled = true, refresh = true }

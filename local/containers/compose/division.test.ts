@@ -9,6 +9,7 @@ type Services = ComposeModel['services']
 type Specs = Record<string, object>
 const dials = (...hosts: string[]) => ({ command: hosts.map(host => `http://${host}`) })
 const listing = (...services: string[]) => ({ compose: { files: ['c.yaml'], services } })
+const relaying = (...x: string[]) => ({ compose: { files: ['c.yaml'], relayers: { x } } })
 const bridges = [{ name: 'way', to: 'b', ibc: {} }]
 
 /** The testnets a, b and c have the nodes a1, b1 and c1. */
@@ -23,14 +24,23 @@ const resolved = (services: Services, all: Testnet[]) =>
   all.map(each => withComposeMembers(each, { name: 'p', services: { a1: {}, b1: {}, c1: {}, ...services } }, all))
 
 test.each<[string, Services, Specs, string]>([
-  ['the last chain that it needs', { x: dials('a1', 'b1') }, {}, 'b a/a1'],
-  ['the dependent chain', { x: dials('a1', 'b1') }, { a: { dependsOn: ['b/b1'] } }, 'a b/b1'],
-  ['a chain behind a proxy', { x: dials('a1', 'lb'), lb: dials('c1') }, {}, 'c a/a1'],
+  ['the last chain that it needs', { x: dials('a1', 'b1') }, {}, 'b'],
+  ['the dependent chain', { x: dials('a1', 'b1') }, { a: { dependsOn: ['b/b1'] } }, 'a'],
+  ['a chain behind a proxy', { x: dials('a1', 'lb'), lb: dials('c1') }, {}, 'c'],
   ['the chain that needs it', { x: {}, y: dials('x'), b1: dials('y') }, {}, 'b'],
   ['the first of two that need it', { x: {}, a1: dials('x'), b1: dials('x') }, { b: { dependsOn: ['a/x'] } }, 'a'],
-  ['the chain whose network it shares', { x: { network_mode: 'service:a1', ...dials('b1') } }, {}, 'a b/b1'],
-  ['the Testnet that lists it', { x: dials('a1', 'c1') }, { a: listing('x') }, 'a c/c1'],
-  ['that Testnet, as the relayer of its bridge', { x: {} }, { a: { ...listing('x'), bridges } }, 'a b/b1'],
+  ['the chain whose network it shares', { x: { network_mode: 'service:a1', ...dials('b1') } }, {}, 'a'],
+  ['the Testnet that lists it', { x: dials('a1', 'c1') }, { a: listing('x') }, 'a'],
+  ['that Testnet, as the relayer of its bridge', { x: {} }, { a: { ...relaying('a1', 'b1'), bridges } }, 'a b/b1'],
+  [
+    'the chain that it dials, after a setup of both',
+    {
+      x: { ...dials('a1'), depends_on: { init: { condition: 'service_completed_successfully' } } },
+      init: dials('a1', 'b1'),
+    },
+    {},
+    'a',
+  ],
 ])('a service belongs to %s', (_, services, specs, expected) => {
   const all = resolved(services, testnets(specs))
   const owners = all.filter(({ spec }) => spec.compose!.others!.some(({ name }) => name === 'x'))
@@ -47,7 +57,10 @@ test.each<[string, Services, Specs]>([
   ['b depends on a/c1, which does not run', {}, { b: { dependsOn: ['a/c1'] } }],
   ['b/b1 needs a/x', { x: dials('a1'), b1: dials('x') }, {}],
   ['a1 shares its network with another testnet', { b1: { network_mode: 'service:a1' } }, {}],
-  ['no service that connects a and b', { x: dials('a1') }, { a: { bridges } }],
+  ['nothing connects a and b', { x: dials('a1', 'b1') }, { a: { ...listing('x'), bridges } }],
+  ['the relayer x uses no node of a', { x: {} }, { a: relaying('b1') }],
+  ['b/b1 dials a/a1', { b1: dials('a1') }, {}],
+  ['b/x dials a/a1', { b1: dials('x'), x: dials('a1') }, { b: listing('x') }],
 ])('refuses with "%s"', (message, services, specs) => {
   expect(() => resolved(services, testnets(specs))).toThrow(message)
 })

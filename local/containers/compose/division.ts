@@ -5,13 +5,13 @@ import type { Testnet } from '../../../api/testnet.ts'
 import { dependencyOrder } from '../../../foundation/dependency-order.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { LocalError } from '../../errors.ts'
-import { type ComposeMember, needsMember, unfitService } from './model.ts'
+import { type ComposeMember, dialsMember, needsMember, unfitService } from './model.ts'
 
 const LIST_IT = 'in `spec.compose.services` of the Testnet to which it belongs'
 const refusal = (what: string, fix: string) => new LocalError('refused', what, fix)
 const nodeServices = ({ spec }: Testnet): string[] => spec.groups.flatMap(({ containers }) => containers!.services!)
 
-/** Returns the testnet that starts the project, that of each member, and what each service uses of the others. @throws LocalError */
+/** Returns the testnet that starts the project, that of each member, and what each relayer uses. @throws LocalError */
 export function divideProject(testnets: readonly Testnet[], members: readonly ComposeMember[]) {
   // The order of the file must not count, because a search changes it.
   const sorted = testnets.toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
@@ -27,11 +27,11 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
   const ownersOf = (some: readonly ComposeMember[]) => order.filter(name => some.some(it => owners.get(it) === name))
   const beside = (member: ComposeMember) => running.filter(({ namespace }) => namespace === member.namespace)
 
-  /** Returns all that a service needs, also through other services. */
-  function reach(service: ComposeMember): ComposeMember[] {
+  /** Returns all that a service needs, also through these other members. */
+  function reach(service: ComposeMember, among: readonly ComposeMember[]): ComposeMember[] {
     const reached = new Set([service])
     for (const from of reached)
-      if (!nodes.includes(from)) for (const to of members) if (needsMember(from, to)) reached.add(to)
+      if (!nodes.includes(from)) for (const to of among) if (needsMember(from, to)) reached.add(to)
     return running.filter(member => reached.has(member))
   }
 
@@ -41,7 +41,10 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
     for (const service of unowned()) {
       const owner =
         ownersOf(beside(service))[0] ??
-        ownersOf(reach(service).filter(member => named.has(member))).at(-1) ??
+        // One setup may prepare all chains, so it counts only if nothing else shows a chain.
+        [running, members]
+          .map(among => ownersOf(reach(service, among).filter(member => named.has(member))).at(-1))
+          .find(Boolean) ??
         (order[1] ? ownersOf(running.filter(member => needsMember(member, service))) : order)[0]
       if (owner) owners.set(service, owner)
     }
@@ -70,17 +73,29 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
             `${fullName(node)} needs ${fullName(service)}, a service of another testnet`,
             `add that to \`spec.dependsOn\` of ${name}, or list ${service.service} ${LIST_IT}`,
           )
+    // The order of starts alone makes no chain depend on another.
+    const dialled = new Set(nodes.filter(member => !foreign.includes(member)))
+    for (const from of dialled)
+      for (const to of running.filter(member => dialsMember(from, member)))
+        if (!foreign.includes(to)) dialled.add(to)
+        else if (!upstream.get(name)!.includes(owners.get(to)!))
+          throw refusal(
+            `${fullName(from)} dials ${fullName(to)}, so its chain may wait for that`,
+            `add it to \`spec.dependsOn\` of ${name}`,
+          )
   }
 
   const bridges = bridgesOf(joinTestnets(testnets)).filter(({ from, to }) => order.includes(from) && order.includes(to))
+  // Only the user knows what is a relayer. A guess would let a fault on a mere monitor excuse stuck transfers.
+  const relayers = new Map(testnets.flatMap(({ spec }) => Object.entries(spec.compose!.relayers ?? {})))
   function usedBy(service: ComposeMember): ComposeMember[] {
-    const [own, reached] = [owners.get(service), reach(service)]
-    const shown = ownersOf(reached).filter(name => name !== own)
-    // A relayer may have its addresses in a file of its own, so it may talk to any node of a chain.
-    const bridged = bridges.flatMap(({ from, to }) => (from === own ? to : to === own ? from : []))
-    const mayRelay = named.has(service) && !nodes.some(node => needsMember(node, service))
-    const chains = !shown[0] && mayRelay ? bridged : shown
-    return [...new Set([...reached, ...nodes])].filter(member => chains.includes(owners.get(member)!))
+    const all = running.filter(member => relayers.get(service.service)?.includes(member.service))
+    if (all[0] && !all.some(member => nodes.includes(member) && owners.get(member) === owners.get(service)))
+      throw refusal(
+        `the relayer ${service.service} uses no node of ${owners.get(service)}`,
+        'add one in `spec.compose.relayers`',
+      )
+    return all
   }
   const used = new Map(services.map(service => [service, usedBy(service)]))
   const connected = [
@@ -91,17 +106,20 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
   const loose = bridges.find(({ from, to }) => !connected.some(ends => ends.includes(from) && ends.includes(to)))
   if (loose)
     throw refusal(
-      `the Compose file shows no service that connects ${loose.from} and ${loose.to} for the bridge ${loose.name}`,
-      'list its relayer in `spec.compose.services` of one of them, or write `dependsOn`',
+      `nothing connects ${loose.from} and ${loose.to} for the bridge ${loose.name}`,
+      'name its relayer in `spec.compose.relayers` of one of them, or write `dependsOn`',
     )
-  return { startedBy: order[0]!, owners, usesOf: (service: ComposeMember) => used.get(service)!.map(fullName) }
+  const usesOf = (service: ComposeMember): string[] =>
+    used.get(service)!.map(member => (owners.get(member) === owners.get(service) ? member.name : fullName(member)))
+  return { startedBy: order[0]!, owners, usesOf }
 }
 
 /** Returns the testnet of each member that a Testnet names. @throws LocalError */
 function namedOwners(testnets: readonly Testnet[], members: readonly ComposeMember[]): Map<ComposeMember, string> {
   const owners = new Map<ComposeMember, string>()
   for (const testnet of testnets) {
-    const [{ name }, own] = [testnet.metadata, [...nodeServices(testnet), ...(testnet.spec.compose!.services ?? [])]]
+    const [{ name }, { services = [], relayers = {} }] = [testnet.metadata, testnet.spec.compose!]
+    const own = [...nodeServices(testnet), ...services, ...Object.keys(relayers)]
     for (const member of members.filter(({ service }) => own.includes(service)))
       if (owners.getOrInsert(member, name) !== name)
         throw refusal(

@@ -181,9 +181,12 @@ const wordsOf = ({ entrypoint, command, environment = {} }: ComposeService): str
   [entrypoint, command, Object.values(environment)].flat().join(' ')
 
 /** Whether the file shows that one member needs the other: by `depends_on`, or by its address in a command or a variable. */
-export function needsMember({ written }: ComposeMember, other: ComposeMember): boolean {
+export const needsMember = (member: ComposeMember, other: ComposeMember): boolean =>
+  other.service in (member.written.depends_on ?? {}) || dialsMember(member, other)
+
+export function dialsMember({ written }: ComposeMember, other: ComposeMember): boolean {
   const joined = Object.values(other.written.networks ?? {})
   const hosts = [...other.hostNames, ...joined.flatMap(it => [it?.aliases ?? [], it?.ipv4_address ?? []].flat())]
   const named = wordsOf(written).matchAll(/(?<=:\/\/|@)[\w.-]+|[\w.-]+(?=:\d)/g)
-  return other.service in (written.depends_on ?? {}) || named.some(([host]) => hosts.includes(host))
+  return named.some(([host]) => hosts.includes(host))
 }

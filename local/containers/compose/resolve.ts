@@ -78,6 +78,7 @@ export function withComposeMembers(testnet: Testnet, model: ComposeModel, sharin
   const selections = sharing.map(({ metadata, spec }) => {
     const top = sharing[1] ? `${metadata.name}: spec` : 'spec'
     named(`${top}.compose.services`, spec.compose!.services)
+    named(`${top}.compose.relayers`, Object.entries(spec.compose!.relayers ?? {}).flat(2))
     return spec.groups.map(({ containers }, at) =>
       named(`${top}.groups[${at}].containers.services`, containers!.services),
     )

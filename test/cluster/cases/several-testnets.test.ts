@@ -31,7 +31,7 @@ test.skipIf(notOurMachines)(
     const { stdout: input } = await cli.run('plan', twoChainsFile(cli, IMAGE), '--resolved')
     await $({ input, quiet: true })`${given.kubectl} --kubeconfig ${given.kubeconfig} -n ${space.name} apply -f -`
     const chaos = new Experiments(space.running('net'))
-    await chaos.apply('cut', { faults: [{ name: 'cut', duration: '4s', link: { to: 'base' } }] })
+    await chaos.apply('cut', { faults: [{ name: 'cut', duration: '2s', link: { to: 'base' } }] })
     const { phase, message } = await chaos.untilOver('cut', 400_000)
     expect(`${phase}: ${message}`).toMatch(/^Passed: .* transfers .* arrived once/)
   },

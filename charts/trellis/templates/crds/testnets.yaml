@@ -152,6 +152,18 @@ spec:
                         minLength: 1
                         maxLength: 253
                       x-kubernetes-list-type: atomic
+                    relayers:
+                      description: "The services that carry transfers to other Testnets of the project, each with the services that it uses on both chains, such as `{ hermes: [hub1, zone1] }`. They belong to this Testnet."
+                      type: object
+                      additionalProperties:
+                        minItems: 1
+                        maxItems: 256
+                        type: array
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                        x-kubernetes-list-type: atomic
                     allowExits:
                       description: The services that may end or crash, such as a load tool or a periodic job. From 1 to 256 items.
                       minItems: 1
@@ -185,7 +197,7 @@ spec:
                             description: The nodes that depend on it or name its address. At most 256 items.
                             x-kubernetes-list-type: atomic
                           uses:
-                            description: What it may use of other Testnets. At most 1024 items.
+                            description: "For one of `relayers`: what it uses. At most 1024 items."
                             maxItems: 1024
                             type: array
                             items:
