@@ -37,7 +37,9 @@ export function checkBridges(routes: readonly RouteRecord[], chains: ReadonlyMap
     const answers = own.flatMap(route => judgeRoute(route, ends, [...chains.values()]))
     const transfers = own.flatMap(transfersOf)
     const count = (has: (transfer: SeenTransfer) => unknown): number => transfers.filter(has).length
-    const figures = { arrived: count(it => it.arrived.length), refunded: count(it => it.refunded.length) }
+    const paidOnce = (how: 'arrived' | 'refunded'): number =>
+      count(it => it[how].length === 1 && it.arrived.length + it.refunded.length === 1)
+    const figures = { arrived: paidOnce('arrived'), refunded: paidOnce('refunded') }
     const refunds =
       figures.refunded > 0 ? ` and ${figures.refunded} ${figures.refunded > 1 ? 'were' : 'was'} refunded` : ''
     const way = own.length > 1 ? `between ${from} and ${to}` : `from ${from} to ${to}`

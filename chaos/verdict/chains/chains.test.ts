@@ -217,3 +217,8 @@ describe('a pod that Kubernetes has evicted', () => {
   test('prevents a pass if it ran the commands of the bridge', () =>
     expect(outcomeOf(twoChains([route({})], all(), evicted('bridge0')))).toMatch(/^inconclusive: .*bridge0/))
 })
+
+test('a transfer that was paid twice counts neither as arrived once nor as refunded', () => {
+  const [finding] = judge(twoChains([route({ 25: transfer({ refunded: ['5'] }) })])).findings
+  expect(finding!.figures).toMatchObject({ arrived: 1, refunded: 0 })
+})
