@@ -9,6 +9,8 @@ export interface SeenTransfer extends Transfer {
   readonly changedAt: number
   /** When the source no longer had it; absent if it has it now, or never had. */
   readonly goneAt?: number | undefined
+  /** Since when it has had more than one payment. */
+  readonly overpaidAt?: number | undefined
 }
 
 /** Returns the transfers as the last reading showed them, in the order in which they appeared. */
@@ -18,7 +20,8 @@ export function transfersOf({ readings }: Pick<RouteRecord, 'readings'>): SeenTr
     for (const transfer of transfers) {
       const before = known.get(transfer.id)
       const goneAt = transfer.sent !== undefined ? undefined : before?.sent === undefined ? before?.goneAt : at
-      known.set(transfer.id, { ...transfer, seenAt: before?.seenAt ?? at, changedAt: at, goneAt })
+      const overpaidAt = transfer.arrived.length + transfer.refunded.length > 1 ? (before?.overpaidAt ?? at) : undefined
+      known.set(transfer.id, { ...transfer, seenAt: before?.seenAt ?? at, changedAt: at, goneAt, overpaidAt })
     }
   return [...known.values()]
 }

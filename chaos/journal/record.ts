@@ -363,7 +363,7 @@ export const routeRecordSchema = z.object({
   withinMs: millis,
   hasTotals: z.boolean(),
   /** `at`: when it began. */
-  sends: z.array(z.object({ at: millis, failure: message.optional() })).max(MAX_TRANSFERS),
+  sends: z.array(z.object({ at: millis, amount: z.int().optional(), failure: message.optional() })).max(MAX_TRANSFERS),
   /** `at`: when it was requested. `transfers` has only those that have changed. */
   readings: z.array(bridgeStateSchema.extend({ at: millis, failure: message.optional() })).max(MAX_TRANSFERS),
 })

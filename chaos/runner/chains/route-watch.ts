@@ -21,7 +21,7 @@ const LEAST_PERIOD_MS = 1_000
 const CALL_WITHIN_MS = 30_000
 /** During the faults, one of so many transfers has a short timeout. */
 const URGENT_EVERY = 3
-/** Amounts differ, so that two wrong payments seldom cancel each other. */
+/** Amounts differ, so that each transfer shows its send, and two wrong payments seldom cancel each other. */
 const FIRST_AMOUNT = 1_001
 
 export interface RouteEnd {
@@ -74,11 +74,9 @@ export class RouteWatch {
     if (!this.isSending || readings.every(({ failure }) => failure)) return
     const { record, recorder, now } = this.#first
     const isUrgent = record.phases.at(-1)?.phase === 'inject' && sends.length % URGENT_EVERY === 0
-    const at = now()
-    const outcome = await this.#route
-      .send({ amount: FIRST_AMOUNT + sends.length, isUrgent }, this.#endsNow(signal))
-      .then(() => ({}), failureOf)
-    if (!signal.aborted) recorder.append({ kind: 'route-send', route: this.#number, send: { at, ...outcome } })
+    const [at, amount] = [now(), FIRST_AMOUNT + sends.length]
+    const outcome = await this.#route.send({ amount, isUrgent }, this.#endsNow(signal)).then(() => ({}), failureOf)
+    if (!signal.aborted) recorder.append({ kind: 'route-send', route: this.#number, send: { at, amount, ...outcome } })
   }
 
   async #read(signal: AbortSignal): Promise<void> {

@@ -63,10 +63,20 @@ export function healedSince(ends: readonly RunHistory[]): number | undefined {
   return times.every(at => at !== undefined) ? Math.max(...times) : undefined
 }
 
-/** Returns the transfers that show whether the route works after this time: those that appeared after a send since then. */
+/**
+ * Returns the transfers that were sent after this time, and so show whether the route works since then. A chain may list a transfer
+ * long after its send. So its amount tells which send it was, or where the amounts are not ours, its place in the order.
+ */
 export function probesOf(route: RouteRecord, since: number): SeenTransfer[] {
-  const sentAt = route.sends.find(({ at, failure }) => at >= since && !failure)?.at ?? Infinity
-  return transfersOf(route).filter(({ seenAt, sent }) => seenAt > sentAt && sent !== undefined)
+  const sends = route.sends.filter(({ failure }) => !failure)
+  const later = sends.filter(({ at }) => at >= since)
+  const ofRun = transfersOf(route).filter(({ seenAt }) => seenAt > (route.readings.find(it => !it.failure)?.at ?? 0))
+  const withAmountOf = (some: typeof sends): SeenTransfer[] => {
+    const amounts = new Set(some.map(({ amount }) => amount))
+    return ofRun.filter(({ sent }) => amounts.has(Number(sent)))
+  }
+  const found = withAmountOf(sends).length > 0 ? withAmountOf(later) : ofRun.slice(sends.length - later.length)
+  return found.filter(({ seenAt, sent }) => seenAt > (later[0]?.at ?? Infinity) && sent !== undefined)
 }
 
 /** Tells whether a later reading shows that the transfers up to this time need nothing more. `source` is the history of `from`. */
@@ -130,15 +140,22 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     `transfer ${id}${(sent ?? arrived[0]) ? ` of ${sent ?? arrived[0]}` : ''} from ${from} to ${to}`
   const wrong = transfers.flatMap(transfer => {
     const why = whyWrong(transfer, route, source)
-    return why ? verdictOn({ text: `${named(transfer)} ${why}`, at: transfer.changedAt }, transfer, false) : []
+    const at = transfer.overpaidAt ?? transfer.changedAt
+    return why ? verdictOn({ text: `${named(transfer)} ${why}`, at }, { seenAt: at, changedAt: at }, false) : []
   })
-  const ofTotals = judgeTotals(route, readings, transfers, said =>
-    verdictOn(said, { seenAt: since, changedAt: since }, false),
+  const ofTotals = judgeTotals(route, readings, transfers, (said, seenAt) =>
+    verdictOn(said, { seenAt, changedAt: seenAt }, false),
   )
   const changes = transfers.filter(({ changedAt, seenAt }) => changedAt === at && seenAt <= lastOwnAt)
   const unsettled =
     changes.length > 0 ? [doubts('too-short', `${named(changes[0]!)} was read only once in its last state`)] : []
+  if (route.readings.slice(-2).every(({ failure }) => failure)) unsettled.push(unproven)
   if (expired.length > 0) {
+    const skipped = waiting.find(({ seenAt }) => expired.every(client => seenAt + withinMs < client.from))
+    if (skipped)
+      unsettled.push(
+        doubts('missing-data', `${named(skipped)} was overdue before the light client got its last header`),
+      )
     const ids = waiting.map(({ id }) => id)
     const stuck = `${plural(ids.length, 'packet')} from ${from} cannot be relayed${ids[0] ? ` (${listed(ids, 3)})` : ''}`
     return [
@@ -187,12 +204,17 @@ function unlessDataWasTaken(
 }
 
 /** Returns a doubt if the source made blocks during the faults, and took no transfer. They have then hardly tested the route. */
-function unlessSentInFaults({ from, to, sends }: RouteRecord, { faults, rounds, blocksBetween }: RunHistory): Answer[] {
+function unlessSentInFaults(route: RouteRecord, { faults, rounds, blocksBetween }: RunHistory): Answer[] {
+  const { from, to, sends } = route
   const during = sends.filter(({ at }) => isWithin([faults!], at))
   const blocks = blocksBetween(heightAt(rounds, faults!.from), heightAt(rounds, faults!.to))
-  if (blocks < DEEP_BLOCKS || faults!.to - faults!.from < RESPONDS_WITHIN_MS || during.some(({ failure }) => !failure))
-    return []
-  const why = during.at(-1)?.failure ?? 'one `send` took longer than they did'
+  const isListed =
+    probesOf(route, faults!.from).length > probesOf(route, faults!.to).length ||
+    transfersOf(route).some(({ goneAt }) => goneAt)
+  const wasTaken = isListed && during.some(({ failure }) => !failure)
+  if (blocks < DEEP_BLOCKS || faults!.to - faults!.from < RESPONDS_WITHIN_MS || wasTaken) return []
+  const why =
+    during.at(-1)?.failure ?? (during[0] ? `${from} lists none of them` : 'one `send` took longer than they did')
   return [doubts('missing-data', `no transfer from ${from} to ${to} was sent during the faults: ${why}`)]
 }
 
@@ -209,7 +231,7 @@ function whyWrong(transfer: SeenTransfer, { from }: RouteRecord, history: RunHis
   const { sent, arrived, refunded, goneAt } = transfer
   const [verb, payments] = arrived.length > 0 ? ['credited', arrived] : ['refunded', refunded]
   if (!isPaid(transfer) && sent === undefined)
-    return goneAt === undefined || mayDropBlocks(history) ? undefined : `is gone from ${from}, and was never paid`
+    return goneAt === undefined || mayDropBlocks(history) ? undefined : `is gone from ${from}, and is not paid`
   if (!isPaid(transfer))
     return isInFlight(transfer) ? undefined : `is settled on ${from}, but was neither credited nor refunded`
   if (goneAt !== undefined)
@@ -225,24 +247,32 @@ function judgeTotals(
   route: RouteRecord,
   readings: RouteRecord['readings'],
   transfers: readonly SeenTransfer[],
-  verdictOn: (said: Statement) => Answer,
+  verdictOn: (said: Statement, wrongSince: number) => Answer,
 ): Answer[] {
-  const { from, to, hasTotals } = route
+  const { from, to, hasTotals, sends, withinMs } = route
   if (!hasTotals) return []
   const [before, last] = readings.slice(-2)
   const { locked = '', issued = '' } = last!.totals ?? {}
   const unpaid = transfers.filter(transfer => !isPaid(transfer) && (transfer.sent !== undefined || transfer.isPending))
   const isStill = last!.transfers.length === 0 && before!.totals?.locked === locked && before!.totals.issued === issued
-  if (!isStill || unpaid.some(({ sent }) => !sent))
+  // Totals that keep changing without any transfer never come to rest.
+  const isIdle = transfers.every(({ changedAt }) => changedAt + withinMs <= last!.at) && last!.totals !== undefined
+  if (!(isStill || isIdle) || unpaid.some(({ sent }) => !sent))
     return [
       doubts('too-short', `the totals of ${from} and ${to} could not be compared, because transfers were on their way`),
     ]
   const inFlight = unpaid.reduce((sum, { sent }) => sum + BigInt(sent!), 0n)
   if (BigInt(locked) === BigInt(issued) + inFlight) return []
+  const equalAt = readings.findLast(
+    ({ totals }) => totals && BigInt(totals.locked) === BigInt(totals.issued) + inFlight,
+  )?.at
   return [
-    verdictOn({
-      text: `${from} holds ${locked} in escrow, but ${to} has issued ${issued}${inFlight ? `, and ${inFlight} are on their way` : ''}`,
-    }),
+    verdictOn(
+      {
+        text: `${from} holds ${locked} in escrow, but ${to} has issued ${issued}${inFlight ? `, and ${inFlight} are on their way` : ''}`,
+      },
+      Math.max(equalAt ?? 0, sends.findLast(({ failure }) => !failure)?.at ?? 0),
+    ),
   ]
 }
 

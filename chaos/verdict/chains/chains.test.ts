@@ -25,7 +25,7 @@ const transfer = (fields: Partial<Transfer> = {}): Transfer => ({
   refunded: [],
   ...fields,
 })
-const probe = transfer({ id: '8' })
+const probe = transfer({ id: '8', sent: '6', arrived: ['6'] })
 
 /** Returns a route that is read every second, and has these changes at their seconds. The chains heal at 41 s. */
 function route(
@@ -33,7 +33,7 @@ function route(
   more: (second: number) => Partial<Reading> = () => ({}),
   end = 60,
 ): RouteRecord {
-  const seen: typeof changes = { 46: probe, ...changes }
+  const seen: typeof changes = { 25: transfer(), 46: probe, ...changes }
   const readings = Array.from({ length: end }, (_, second) => ({
     at: second * 1_000,
     transfers: seen[second] ? [seen[second]] : [],
@@ -46,7 +46,10 @@ function route(
     to: 'zone',
     withinMs: 10_000,
     hasTotals,
-    sends: [{ at: 24_000 }, { at: 45_000 }],
+    sends: [
+      { at: 24_000, amount: 5 },
+      { at: 45_000, amount: 6 },
+    ],
     readings,
   }
 }
@@ -66,6 +69,9 @@ const unpaid = transfer({ arrived: [] })
 const dropped = transfer({ sent: undefined })
 const totals = (locked: string, issued: string) => () => ({ totals: { locked, issued } })
 const expired = () => ({ expired: [{ id: 'client-0', testnet: 'zone', from: 19_000, to: 39_000 }] })
+const listedLate = (sent: string) => (second: number) => ({
+  transfers: second === 46 ? [transfer({ sent, arrived: [sent] })] : [],
+})
 const bft = testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 1 })
 const stands = (until: number): RecordChange => grows({ gapAfter: pausing(20_000, until * 1_000), end: 70_000 })
 const halted = all(stands(41), bft, paused(names))
@@ -116,6 +122,38 @@ test.each<[string, RouteRecord, RegExp]>([
     { ...route({}), sends: [{ at: 24_000, failure: 'it hung' }, { at: 45_000 }] },
     /^inconclusive: .* during the faults: it hung$/,
   ],
+  [
+    'is listed only after the heal, and no later one is',
+    route({}, listedLate('5')),
+    /^inconclusive: .* shows no new transfer/,
+  ],
+  ['is listed that late, without amounts', route({}, listedLate('')), /^inconclusive: .* shows no new transfer/],
+  [
+    'was taken during the faults, but is never listed',
+    route({}, second => (second === 25 ? { transfers: [] } : {})),
+    /^inconclusive: .* lists none of them$/,
+  ],
+  [
+    'is credited again and again',
+    route({}, second => (second > 46 ? { transfers: [transfer({ arrived: Array(second).fill('5') })] } : {})),
+    /^failed: .* credited 59 times$/,
+  ],
+  ['has lost its block too recently to be taken back', route({ 57: dropped }), /^inconclusive/],
+  [
+    'cannot be read at the end',
+    route({}, second => (second > 49 ? { failure: 'refused' } : {})),
+    /^inconclusive: .* refused$/,
+  ],
+  [
+    'leaves vouchers that keep growing',
+    route({}, second => totals('5', String(second))()),
+    /^failed: hub holds 5 in escrow/,
+  ],
+  [
+    'leaves totals that have only just begun to differ',
+    route({}, second => totals('5', second > 56 ? '6' : '5')()),
+    /^inconclusive/,
+  ],
   ['leaves equal totals', route({}, totals('5', '5')), /^passed/],
   ['leaves too many vouchers', route({}, totals('5', '6')), /^failed: hub holds 5 in escrow, but zone has issued 6$/],
   [
@@ -137,6 +175,8 @@ describe('a light client that a halt let expire', () => {
         /client-0 on zone expired because hub stood still for 2\d.* \(fault cut\); 1 packet from hub cannot be relayed \(7\)/,
       ),
     }))
+  test('does not excuse a packet that was overdue before', () =>
+    expect(judge(twoChains([route({ 2: { ...unpaid, id: '1' } }, expired)], halted)).findings[0]!.passed).toBeNull())
   test('does not excuse an escrow that lacks those packets', () => expect(findingWith('5').passed).toBe(false))
 })
 
