@@ -99,7 +99,8 @@ function claim(experiment: string): () => void {
 function openJournal(name: string) {
   const paths = { journal: join(folder, `${name}.jsonl`), verdict: join(folder, `${name}.json`) }
   const { append } = journalInto(line => appendFileSync(paths.journal, line))
-  append({ kind: 'run', record: healthyRun() })
+  const record = healthyRun()
+  append({ kind: 'run', record: { ...record, testnet: { ...record.testnet, name: 'net' } } })
   listRun(folder, paths)
   return { append, ...paths }
 }

@@ -27,6 +27,12 @@ type LinkAction = { readonly kind: 'link'; readonly to: string; readonly delayMs
 export const testnetLinkOf = (compiled: CompiledFault | undefined): LinkAction | undefined =>
   compiled?.fault.action.kind === 'link' ? (compiled.fault.action as LinkAction) : undefined
 
+/** Returns the testnets that a written fault names. */
+export const testnetsNamedBy = (fault: {
+  readonly select?: { readonly testnet?: string | undefined } | undefined
+  readonly link?: z.infer<typeof schema> | undefined
+}): string[] => [fault.select?.testnet, fault.link?.to].filter(name => name !== undefined)
+
 export const linkFault: FaultType<typeof schema, LinkAction> = {
   meaning: 'Cuts or delays all connections between the selected testnet and another one of its file.',
   page: {

@@ -10,6 +10,7 @@ import { checkShared } from '../../chaos/experiment/document.ts'
 import { healWithinMs } from '../../chaos/experiment/resolve.ts'
 import { usesEndpoints, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
 import { compile } from '../../chaos/faults/compile.ts'
+import { testnetsNamedBy } from '../../chaos/faults/link.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
 import { isLasting, lengthOf } from '../../chaos/model/link-rules.ts'
 import { healLimitMs, latestStarts, runLength, waitForOthersMs } from '../../chaos/model/run-length.ts'
@@ -175,9 +176,9 @@ export type TestnetStanding =
 export function unlinkedName({ spec }: ValidExperiment, world: ChaosWorld): string | undefined {
   const all = [world, ...(world.linked ?? [])]
   return [
-    ...spec.faults.flatMap(({ select, link }) => [select?.testnet, link?.to]),
+    ...spec.faults.flatMap(testnetsNamedBy),
     ...all.flatMap(({ storedTestnet }) => namedTestnets({ spec: Object(storedTestnet?.spec) })),
-  ].find(name => name && !all.some(({ testnet }) => testnet === name))
+  ].find(name => !all.some(({ testnet }) => testnet === name))
 }
 
 /** The first of these that one of several testnets has counts for all. */
