@@ -143,9 +143,11 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     const at = transfer.overpaidAt ?? transfer.changedAt
     return why ? verdictOn({ text: `${named(transfer)} ${why}`, at }, { seenAt: at, changedAt: at }, false) : []
   })
-  const ofTotals = judgeTotals(route, readings, transfers, (said, seenAt) =>
-    verdictOn(said, { seenAt, changedAt: seenAt }, false),
-  )
+  // A wrong transfer explains the totals, and names the money. So the run must not end for them before it has failed too.
+  const isExplained = wrong.length > 0 && wrong.every(({ holds }) => holds === null)
+  const ofTotals = isExplained
+    ? []
+    : judgeTotals(route, readings, transfers, (said, seenAt) => verdictOn(said, { seenAt, changedAt: seenAt }, false))
   const changes = transfers.filter(({ changedAt, seenAt }) => changedAt === at && seenAt <= lastOwnAt)
   const unsettled =
     changes.length > 0 ? [doubts('too-short', `${named(changes[0]!)} was read only once in its last state`)] : []

@@ -154,6 +154,11 @@ test.each<[string, RouteRecord, RegExp]>([
     route({}, second => totals('5', second > 56 ? '6' : '5')()),
     /^inconclusive/,
   ],
+  [
+    'explains wrong totals, and still has time',
+    route({ 55: transfer({ arrived: ['5', '5'] }) }, totals('5', '10')),
+    /^inconclusive: .* credited 2 times/,
+  ],
   ['leaves equal totals', route({}, totals('5', '5')), /^passed/],
   ['leaves too many vouchers', route({}, totals('5', '6')), /^failed: hub holds 5 in escrow, but zone has issued 6$/],
   [
