@@ -10,21 +10,21 @@ const chainOf = (gapsMs: readonly number[], limit: number) => async (rate: numbe
 }
 
 test.each([
-  { blocks: 'at even intervals', gapsMs: [1_000], sustained: 200 },
-  { blocks: 'of a lottery', gapsMs: [100, 4_000, 300, 200, 400], sustained: 200 },
-  { blocks: 'that are too rare', gapsMs: [5_000], sustained: 0 },
-])('a chain with a limit of 250 and blocks $blocks sustains $sustained', async ({ gapsMs, sustained }) => {
-  expect(await highestSustained([100, 200, 300, 400], chainOf(gapsMs, 250), () => {})).toBe(sustained)
+  { blocks: 'at even intervals', gapsMs: [1_000], limit: 250 },
+  { blocks: 'at even intervals', gapsMs: [1_000], limit: 5_300 },
+  { blocks: 'of a lottery', gapsMs: [100, 4_000, 300, 200, 400], limit: 730 },
+])('finds the limit of $limit of a chain with blocks $blocks', async ({ gapsMs, limit }) => {
+  const found = await highestSustained(chainOf(gapsMs, limit), () => {})
+  expect(found).toBeGreaterThan(0.9 * limit)
+  expect(found).toBeLessThanOrEqual(limit)
 })
 
-test('a chain that falls behind slowly counts with what it commits', async () => {
-  expect(await highestSustained([200, 260], chainOf([1_000], 250), () => {})).toBe(250)
-})
+test('a chain whose blocks are too rare gets an error, and no figure', () =>
+  expect(highestSustained(chainOf([5_000], 250), () => {})).rejects.toThrow('does not even sustain'))
 
-test('reports a step that throws and goes on, until two fail in a row', async () => {
+test('reports a step that throws, and tries its rate once more', async () => {
   const lines: string[] = []
-  const offer = (rate: number) => (rate === 200 ? chainOf([1_000], 250)(rate) : Promise.reject(new Error('no answer')))
-  expect(await highestSustained([100, 200, 300, 400, 500], offer, line => lines.push(line))).toBe(200)
-  expect(lines).toHaveLength(4)
-  expect(lines[0]).toBe('100 tx/s failed: no answer')
+  const offer = (rate: number) => (lines[0] ? chainOf([1_000], 2_000)(rate) : Promise.reject(new Error('no answer')))
+  expect(await highestSustained(offer, line => lines.push(line))).toBe(2_000)
+  expect(lines[0]).toBe('1000 tx/s failed: no answer')
 })

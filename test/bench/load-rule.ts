@@ -7,8 +7,9 @@ const JUDGED_MS = 15_000
 /** A lottery with a block a second makes fewer in one of 1,000 runs. */
 const MIN_BLOCKS = 5
 const MAX_BACKLOG_MS = 2_000
-/** One failed step may be bad luck. */
-const MAX_FAILURES_IN_A_ROW = 2
+/** The search ends when a sustained rate and a failed one are this close. */
+const CLOSE_ENOUGH = 1.1
+const RATES = { least: 10, first: 1_000, most: 100_000 }
 
 /** A block of the main chain, as one node saw it. */
 export interface LoadedBlock {
@@ -31,21 +32,30 @@ function judgeLoad(rate: number, chain: readonly LoadedBlock[]) {
   }
 }
 
-/** Returns what the chain commits a second at the highest of these rising rates that it sustains; 0 if none. A step that throws has failed. */
+/**
+ * Returns what the chain commits a second at the highest rate that it sustains, which it finds by bisection. A step that throws has failed.
+ * @throws Error when the chain sustains no load at all
+ */
 export async function highestSustained(
-  rates: readonly number[],
   offer: (rate: number) => Promise<readonly LoadedBlock[]>,
   say: (line: string) => void,
 ): Promise<number> {
-  let [sustained, failures] = [0, 0]
-  for (const rate of rates) {
+  async function carriedAt(rate: number): Promise<number | undefined> {
     const { carried, isSustained, text } = await offer(rate).then(
       chain => judgeLoad(rate, chain),
       (error: Error) => ({ carried: 0, isSustained: false, text: error.message }),
     )
     say(`${rate} tx/s ${isSustained ? 'sustained' : 'failed'}: ${text}`)
-    if (isSustained) [sustained, failures] = [carried, 0]
-    else if (++failures === MAX_FAILURES_IN_A_ROW) break
+    return isSustained ? carried : undefined
   }
-  return sustained
+  let [sustained, failed, best] = [0, Number.POSITIVE_INFINITY, 0]
+  for (let rate = RATES.first; failed > CLOSE_ENOUGH * sustained && rate <= RATES.most; ) {
+    if (rate < RATES.least) throw new Error(`the chain does not even sustain ${failed} transactions a second`)
+    // A bisection never returns to a failed rate, and one failure may be bad luck.
+    const carried = (await carriedAt(rate)) ?? (await carriedAt(rate))
+    if (carried === undefined) failed = rate
+    else [sustained, best] = [rate, Math.max(best, carried)]
+    rate = Math.round(Number.isFinite(failed) ? (sustained + failed) / 2 : 2 * rate)
+  }
+  return best
 }

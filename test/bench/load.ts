@@ -1,11 +1,13 @@
 // Four miners, a block a second, and a load node that offers signed transactions at a fixed rate.
 import { setTimeout as delay } from 'node:timers/promises'
 import { scrape } from '../support/metrics.ts'
-import { Network, untilAgreed } from '../support/network.ts'
+import { Network, type NetworkOptions, until, untilAgreed } from '../support/network.ts'
 import { NodeEvents } from '../support/node-events.ts'
 import { LOAD_MS, type LoadedBlock } from './load-rule.ts'
+import { cpuSeconds } from './process-usage.ts'
 
 const STATUS_EVERY_MS = 200
+const WARM_UP_MS = 10_000
 
 const testnet = (rate: number): string => `
 apiVersion: trellis.dev/v1alpha1
@@ -51,8 +53,44 @@ export const overload = (rate: number) =>
     return { slowestMs, blocks: (await mainChain(network, events)).filter(({ at }) => at >= from) }
   })
 
-async function underLoad<T>(rate: number, measure: (network: Network, events: NodeEvents) => Promise<T>): Promise<T> {
-  const network = await Network.create(testnet(rate))
+/** Returns the CPU time of all nodes for each committed transaction, in microseconds, with the build in that folder. */
+export const cpuPerTransaction = (rate: number, checkout: string): Promise<number> =>
+  underLoad(
+    rate,
+    async (network, events) => {
+      // At a block, so that the same share of the load waits at both ends.
+      async function readAtNextBlock() {
+        const { height } = (await network.status('miner-0')).head
+        await until(
+          'the next block',
+          LOAD_MS,
+          async () => (await network.status('miner-0')).head.height > height,
+          STATUS_EVERY_MS,
+        )
+        const seconds = await Promise.all(network.nodes.map(node => cpuSeconds(node.process?.pid)))
+        return {
+          seconds: seconds.reduce((sum, each) => sum + each),
+          committed: transactionsIn(await mainChain(network, events)),
+        }
+      }
+      await delay(WARM_UP_MS)
+      const before = await readAtNextBlock()
+      await delay(LOAD_MS)
+      const after = await readAtNextBlock()
+      return (1e6 * (after.seconds - before.seconds)) / (after.committed - before.committed)
+    },
+    { checkout },
+  )
+
+export const transactionsIn = (blocks: readonly { readonly transactions: number }[]): number =>
+  blocks.reduce((sum, block) => sum + block.transactions, 0)
+
+export async function underLoad<T>(
+  rate: number,
+  measure: (network: Network, events: NodeEvents) => Promise<T>,
+  options?: NetworkOptions,
+): Promise<T> {
+  const network = await Network.create(testnet(rate), options)
   const events = new NodeEvents()
   try {
     await network.start('miner-0', 'miner-1', 'miner-2', 'miner-3')
@@ -68,7 +106,7 @@ async function underLoad<T>(rate: number, measure: (network: Network, events: No
 }
 
 /** The block events of one miner that lead to its head, the oldest first. */
-async function mainChain(network: Network, events: NodeEvents) {
+export async function mainChain(network: Network, events: NodeEvents) {
   const { recent } = await network.status('miner-0')
   const blocks = events.heard.flatMap(({ node, event }) =>
     node === 'miner-0' && event.kind === 'block' ? [event] : [],

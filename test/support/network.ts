@@ -42,24 +42,27 @@ export interface NetworkOptions {
   readonly layered?: boolean
   /** Flags of Node itself. */
   readonly execArgv?: readonly string[]
+  /** The folder of another build, whose nodes run instead. */
+  readonly checkout?: string
+  readonly env?: NodeJS.ProcessEnv
 }
 
 export class Network {
   readonly expanded: ExpandedTestnet
   readonly directory: string
   readonly #nodes: Map<string, TestNode>
-  readonly #execArgv: readonly string[]
+  readonly #options: NetworkOptions
 
   private constructor(
     expanded: ExpandedTestnet,
     directory: string,
     nodes: Map<string, TestNode>,
-    execArgv: readonly string[],
+    options: NetworkOptions,
   ) {
     this.expanded = expanded
     this.directory = directory
     this.#nodes = nodes
-    this.#execArgv = execArgv
+    this.#options = options
   }
 
   /** Writes the configurations of a Testnet (YAML); no process runs yet. */
@@ -89,7 +92,7 @@ export class Network {
       const own = files.get(spec.name) ?? []
       nodes.set(spec.name, { name: spec.name, config, client, peer, dataDir, files: own, process: undefined })
     }
-    return new Network(expanded, directory, nodes, options.execArgv ?? [])
+    return new Network(expanded, directory, nodes, options)
   }
 
   get nodes(): TestNode[] {
@@ -114,7 +117,7 @@ export class Network {
   }
 
   /** Starts a process; it may still fail. `flags` are those of Node itself. */
-  launch(name: string, flags = this.#execArgv): Promise<void> {
+  launch(name: string, flags = this.#options.execArgv ?? []): Promise<void> {
     return this.#spawn(this.node(name), flags)
   }
 
@@ -208,8 +211,13 @@ export class Network {
     const log = await open(join(this.directory, node.name, 'node.log'), 'a')
     node.process = spawn(
       process.execPath,
-      [...nodeFlags, ...flags, join(root, 'dist/node.js'), ...node.files.flatMap(file => ['--config', file])],
-      { stdio: ['ignore', log.fd, log.fd], env: nodeEnvironment(process.env) },
+      [
+        ...nodeFlags,
+        ...flags,
+        join(this.#options.checkout ?? root, 'dist/node.js'),
+        ...node.files.flatMap(file => ['--config', file]),
+      ],
+      { stdio: ['ignore', log.fd, log.fd], env: nodeEnvironment({ ...process.env, ...this.#options.env }) },
     )
     await log.close()
   }

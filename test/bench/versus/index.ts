@@ -4,7 +4,7 @@ import { packageFolder } from '../../../foundation/package-folder.ts'
 import { prepareChain } from '../../support/prepared-chain.ts'
 import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'
 import { largestSize } from '../ladder.ts'
-import { offerLoad, overload } from '../load.ts'
+import { cpuPerTransaction, offerLoad, overload, transactionsIn } from '../load.ts'
 import { highestSustained, LOAD_MS } from '../load-rule.ts'
 import { figure } from '../report.ts'
 import { type Bench, percentile, type Row } from '../row.ts'
@@ -12,12 +12,16 @@ import { syncSeconds } from '../sync.ts'
 import { checkoutOf, healSeconds, importMicroseconds, quickstartCost } from './builds.ts'
 import { crowdSizes, crowdTrial } from './crowd.ts'
 import { buildPeers, cometbftLoad, cometbftSync, pubsubDelivery } from './peers.ts'
+import { workPerTransaction } from './work.ts'
 
 /** The build from which the aims were set. */
 const OLDER_COMMIT = '3724c63'
 const SYNC_BLOCKS = 2_000
-const rates = [1_000, 1_500, 2_000, 2_500, 3_000, 4_000, 5_000]
-const OVERLOAD_RATE = 10_000
+/** The same for the aims on load. */
+const BEFORE_LOAD_AIMS = 'ee3a2048'
+/** Both builds sustain it on two slow cores. */
+const MODEST_RATE = 600
+const OVERLOAD_FACTOR = 5
 
 const beside = (name: string, value: number, row: Omit<Row, 'peer' | 'ratio'>): Row => ({
   ...row,
@@ -51,20 +55,35 @@ const importCost: Bench = async () => [
 ]
 
 const load: Bench = async ({ say }) => {
-  const value = await highestSustained(rates, offerLoad, line => say(`Trellis, ${line}`))
-  const theirs = await highestSustained(rates, cometbftLoad, line => say(`CometBFT, ${line}`))
-  const note = `offered ${rates.join(', ')}`
-  return [beside('CometBFT', theirs, { name: 'sustained load', note, value, unit: 'transactions/s', aim: '>= 1.5' })]
+  const value = await highestSustained(offerLoad, line => say(`Trellis, ${line}`))
+  const theirs = await highestSustained(cometbftLoad, line => say(`CometBFT, ${line}`))
+  const { slowestMs, blocks } = await overload(Math.round(OVERLOAD_FACTOR * value))
+  const unit = 'transactions/s'
+  return [
+    beside('CometBFT', theirs, { name: 'sustained load', value, unit, aim: '>= 1.5' }),
+    beside('sustained', value, {
+      name: `committed when ${OVERLOAD_FACTOR} times that is offered`,
+      value: (1_000 * transactionsIn(blocks)) / LOAD_MS,
+      unit,
+      aim: '>= 0.8',
+    }),
+    beside('block interval', 1_000, {
+      name: 'slowest status answer meanwhile',
+      value: slowestMs,
+      unit: 'ms',
+      aim: '<= 1',
+    }),
+  ]
 }
 
-const statusUnderOverload: Bench = async ({ say }) => {
-  const { slowestMs, blocks } = await overload(OVERLOAD_RATE)
-  const transactions = blocks.reduce((sum, block) => sum + block.transactions, 0)
-  const note = `${blocks.length} blocks with ${transactions} transactions in ${LOAD_MS / 1_000} s`
-  say(note)
-  const name = `slowest status answer at ${OVERLOAD_RATE} transactions/s`
-  return [{ name, note, value: slowestMs, unit: 'ms', aim: '<= 1000 ms' }]
-}
+const cpu: Bench = async () => [
+  beside(`commit ${BEFORE_LOAD_AIMS}:`, await cpuPerTransaction(MODEST_RATE, await checkoutOf(BEFORE_LOAD_AIMS)), {
+    name: `CPU time of all nodes for a committed transaction, at ${MODEST_RATE} a second`,
+    value: await cpuPerTransaction(MODEST_RATE, packageFolder()),
+    unit: 'µs',
+    aim: '<= 0.6',
+  }),
+]
 
 const delivery: Bench = async options => {
   const aims = { small: { 50: '<= 1', 99: '<= 1.1' }, large: { 50: '<= 1.2', 99: '<= 1.2' } }
@@ -135,7 +154,8 @@ const parts: Readonly<Record<string, Bench>> = {
   sync,
   import: importCost,
   load,
-  overload: statusUnderOverload,
+  cpu,
+  work: workPerTransaction,
   delivery,
   nodes,
   ...Object.fromEntries(stacks.map(stack => [`heal-${stack}`, heal(stack)])),
