@@ -177,7 +177,8 @@ async function round(watched: WatchedTestnet, { blocks: blockCount, emit, signal
   const experiments = localExperiments(watched.runs, watched.name)
   // Written by `up` from a checked document.
   watched.follower ??= ChainFollower.of(record.testnet as Testnet)
-  const linked = testnetsIn(record.testnet as Testnet).map(({ metadata }) => metadata.name)
+  const document = record.testnet as Testnet | undefined
+  const linked = document?.others ? testnetsIn(document).map(({ metadata }) => metadata.name) : [record.name]
   watched.show({ at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments, linked }, emit)
   followNodes(watched, record, emit, signal)
   const count = blockCount()
