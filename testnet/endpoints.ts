@@ -1,12 +1,13 @@
 // The URLs at which applications reach a node, wherever it runs, and what they need to know of its chain. Pure.
 
-import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints } from '../api/access.ts'
+import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints, ServedChain } from '../api/access.ts'
 import { hasListedNodes, listedNodeValues } from '../api/attached.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { fill } from '../api/placeholders.ts'
 import { selectsPods } from '../api/pod-members.ts'
 import { APPLICATION_ACCOUNTS, FUNDED_RUN_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../clients/presets/endpoints.ts'
+import { secretsIn } from '../foundation/secret-fields.ts'
 import { clientOf } from './expand.ts'
 import { chainIdOf } from './genesis.ts'
 import { derive } from './identity.ts'
@@ -81,10 +82,14 @@ export async function chainAccess(testnet: Testnet, reported: ChainParameters): 
   return { testnet: name, chainId, parameters, accounts }
 }
 
-/** Returns the keys and passwords among the variables of `trellis env`. */
-export const commandSecrets = (testnet: Testnet, { accounts }: ChainAccess): string[] => [
+/** Returns the keys and passwords among the variables of `trellis env`, with those in the outputs of the given `nodes`. */
+export const commandSecrets = (
+  testnet: Testnet,
+  { accounts, nodes = [] }: ChainAccess & Partial<ServedChain>,
+): string[] => [
   apiPassword(seedOf(testnet)),
   ...accounts.flatMap(({ privateKey, mnemonic }) => [privateKey, ...(mnemonic ? [mnemonic] : [])]),
+  ...secretsIn(nodes.map(({ outputs }) => outputs)),
 ]
 
 const ownAccounts = (testnet: Testnet): ApplicationAccount[] =>

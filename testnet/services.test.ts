@@ -11,6 +11,7 @@ import { parseResources } from '../chaos/experiment/resources.ts'
 import { type ChaosExperiment, experimentSchema } from '../chaos/experiment/schema.ts'
 import { compile } from '../chaos/faults/compile.ts'
 import { rowsOf } from '../chaos/model/link-rules.ts'
+import { chainAccess, commandSecrets } from './endpoints.ts'
 import { expand, placements } from './expand.ts'
 import { testnetFacts } from './facts.ts'
 
@@ -99,4 +100,13 @@ test.each(['ponder', 'ethers'])('the experiment of the examples fits %s.yaml', n
   const read = (file: string) =>
     parseResources(readFileSync(new URL(`../examples/services/${file}.yaml`, import.meta.url), 'utf8'), file)[0]!.value
   expect(checkAgainst(read('reorg') as ChaosExperiment, 'indexed', placements(read(name) as Testnet))).toEqual([])
+})
+
+test('the secrets of a command include the secret outputs of services', async () => {
+  const outputs = { adminPassword: 'open-sesame', contract: 'registry' }
+  const chain = await chainAccess(testnet, {})
+  expect(commandSecrets(testnet, { ...chain, nodes: [{ name: 'indexer', endpoints: {}, outputs }] })).toEqual([
+    ...commandSecrets(testnet, chain),
+    'open-sesame',
+  ])
 })

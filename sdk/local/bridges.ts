@@ -4,14 +4,16 @@ import { spawn } from 'node:child_process'
 import { environmentAt } from '../../api/access.ts'
 import type { ChainVariables } from '../../api/bridge.ts'
 import { variablesOfOther } from '../../api/several-testnets.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import type { BridgeCommands } from '../../clients/checks/bridge.ts'
 import { bridgeOutput } from '../../clients/checks/bridge-output.ts'
 import { withNode } from '../../foundation/node-command.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { absoluteWord } from '../../local/relative-words.ts'
+import { commandSecrets } from '../../testnet/endpoints.ts'
 import { defaultNode } from '../model/access.ts'
 import { askAccess } from './access.ts'
-import { secretsInVariables, withoutStale } from './commands.ts'
+import { withoutStale } from './commands.ts'
 
 /** Returns the variables that name their testnet, those of each testnet at one of its nodes, and the secrets among them. */
 export async function variablesOfChains(
@@ -24,7 +26,7 @@ export async function variablesOfChains(
   )
   return {
     named,
-    secrets: all.flatMap((access, index) => secretsInVariables(testnets[index]!.record, access)),
+    secrets: all.flatMap((access, index) => commandSecrets(testnets[index]!.record.testnet as Testnet, access)),
     at: all.map(access => (node: string) => ({
       ...named,
       ...environmentAt(access, access.nodes.find(({ name }) => name === node)!),

@@ -20,12 +20,6 @@ const STALE = /^TRELLIS_(ACCOUNT_|CHAIN_|.*_URL$)/
 export const withoutStale = (env: NodeJS.ProcessEnv) =>
   Object.fromEntries(Object.entries(env).filter(([name]) => !STALE.test(name)))
 
-/** Returns the secrets among the variables that a command gets of this testnet. */
-export const secretsInVariables = (record: TestnetRecord, access: TestnetAccess): string[] => [
-  ...commandSecrets(record.testnet as Testnet, access),
-  ...secretsIn(access.nodes.map(it => it.outputs)),
-]
-
 /** `ofOthers`: the variables of the other testnets of the run. */
 export function localCommands(folder: string, record: TestnetRecord, env: NodeJS.ProcessEnv, ofOthers = {}): Commands {
   const inherited = withoutStale(env)
@@ -39,7 +33,7 @@ export function localCommands(folder: string, record: TestnetRecord, env: NodeJS
     // Once, because a node that a fault has stopped would delay the start of a step.
     prepare: async () => {
       access = await askAccess(folder, record)
-      secrets.push(...secretsInVariables(record, access))
+      secrets.push(...commandSecrets(record.testnet as Testnet, access))
     },
     sender: (request, node) =>
       requestSender(
