@@ -12,7 +12,7 @@ import { HttpError } from '../../runtime/http/errors.ts'
 import type { PodReference } from '../../runtime/network/protocol.ts'
 import { isOptedIn, isSelected, nodeContainerName } from '../attach/members.ts'
 import { AGENT_AUDIENCE } from '../chaos/names.ts'
-import { experiments } from '../chaos/stored-experiment.ts'
+import { experiments, testnetsOfRun } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
 import { ApiError, ConnectionError } from '../runtime/api-error.ts'
 import { type ApiResource, type KubeObject, type ObjectName, type Pod, resources } from '../runtime/resource.ts'
@@ -64,12 +64,11 @@ export class AgentAdmission {
     const isItsAccount = job?.spec?.template.spec?.serviceAccountName === account
     const experiment = job && isItsAccount ? await this.#ownerOf(job, experiments) : undefined
     if (!experiment) throw forbidden(`pod ${namespace}/${reference.name} is not the runner of an experiment`)
-    const { metadata, spec, status } = experiment
+    const { metadata, status } = experiment
     const notAfter = Date.parse(status?.plan?.endsBy ?? '')
     if (!(notAfter > Date.now()) || endPhases.some(phase => phase === status?.phase))
       throw forbidden(`experiment ${namespace}/${metadata.name} is not in progress`)
-    const named = [{ name: (spec as { testnet: string }).testnet }, ...(status?.plan?.others ?? [])]
-    const found = await Array.fromAsync(named, async ({ name }) => {
+    const found = await Array.fromAsync(testnetsOfRun(experiment), async name => {
       const testnet = await this.#get(testnets, { namespace, name })
       if (!testnet) throw forbidden(`there is no Testnet ${namespace}/${name}`)
       const selecting = (testnet.spec as { groups: TestnetGroup[] }).groups.filter(({ pods }) => pods)

@@ -24,6 +24,7 @@ import { problemLines } from '../stored-document.ts'
 import { specDigest } from '../testnet/experiment-hold.ts'
 import { madeAt } from '../testnet/pods.ts'
 import { checkStored, testnets } from '../testnet/stored-testnet.ts'
+import type { StoredTestnet } from '../testnet/world.ts'
 
 /** The stored objects do not allow the run to begin. The message says what is wrong and how to fix it. */
 export class InvalidInputError extends Error {
@@ -99,10 +100,8 @@ async function readTestnet(
   const checked = checkStored(isPlanned ? { ...found, spec: tryParseJson(planned.spec) } : found)
   if (!checked.valid) throw new InvalidInputError(`testnet ${name.name} is invalid: ${checked.problems.join('; ')}`)
   const { metadata, spec } = checked.valid
-  const present = checkStored(found).valid
-  const real = [found.status?.specDigest, present && specDigest(present.spec)]
   // Someone may have written the plan who may not change the Testnet, and its texts reach the commands of bridges.
-  if (isLinked && !real.includes(specDigest(spec)))
+  if (isLinked && !specDigestsOf(found).includes(specDigest(spec)))
     throw new InvalidInputError(
       `the plan has a spec that Testnet ${name.name} does not have: create the experiment again`,
     )
@@ -120,6 +119,12 @@ async function readTestnet(
     testnetGeneration: metadata.generation,
     startedAt: madeAt(checked.valid),
   }
+}
+
+/** Returns the digests of the spec that the Testnet runs with, and of the one that it has now. */
+function specDigestsOf(found: StoredTestnet): (string | undefined)[] {
+  const { valid } = checkStored(found)
+  return [found.status?.specDigest, valid && specDigest(valid.spec)]
 }
 
 export interface Secrets {

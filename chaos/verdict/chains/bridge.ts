@@ -70,7 +70,8 @@ export function healedSince(ends: readonly RunHistory[]): number | undefined {
 export function probesOf(route: RouteRecord, since: number): SeenTransfer[] {
   const sends = route.sends.filter(({ failure }) => !failure)
   const later = sends.filter(({ at }) => at >= since)
-  const ofRun = transfersOf(route).filter(({ seenAt }) => seenAt > (route.readings.find(it => !it.failure)?.at ?? 0))
+  const firstReadAt = route.readings.find(({ failure }) => !failure)?.at ?? 0
+  const ofRun = transfersOf(route).filter(({ seenAt }) => seenAt > firstReadAt)
   const withAmountOf = (some: typeof sends): SeenTransfer[] => {
     const amounts = new Set(some.map(({ amount }) => amount))
     return ofRun.filter(({ sent }) => amounts.has(Number(sent)))

@@ -45,7 +45,7 @@ const cases: Readonly<Record<string, readonly [string, string, RegExp, Change?]>
   'double-credit': ['ibc', 'kill-relayer', /^failed: .* was credited 2 times/, inHub('double-credit')],
   'no-credit': ['ibc', 'kill-relayer', /^failed: .* neither credited nor refunded/, inHub('no-credit')],
   'refund-delivered': ['ibc', 'kill-relayer', /^failed: .* both credited and refunded/, inHub('refund-delivered')],
-  'dead-block': ['rollup', 'reorg', /^failed: .* was credited, but (no longer exists|does not exist)/, hasty],
+  'dead-block': ['rollup', 'reorg', /^failed: .* was credited, but no longer exists/, hasty],
 }
 
 /** Two small chains in Docker, whose link is cut. */

@@ -17,9 +17,9 @@ import { workPerTransaction } from './work.ts'
 /** The build from which the aims were set. */
 const OLDER_COMMIT = '3724c63'
 const SYNC_BLOCKS = 2_000
-/** The same for the aims on load. */
+/** The build from which the aims on load were set. */
 const BEFORE_LOAD_AIMS = 'ee3a2048'
-/** Both builds sustain it on two slow cores. */
+/** Transactions a second. It must be a rate that both builds sustain. */
 const MODEST_RATE = 600
 const OVERLOAD_FACTOR = 5
 
