@@ -149,7 +149,7 @@ function sendOutcome(answer: BatchResult<'submissions'>): Pick<SentTransaction, 
   return {
     outcome: kind === 'busy' ? 'unknown' : 'failed',
     reason,
-    ...(reason === 'pool-full' && { isPoolFull: true }),
+    ...(['pool-full', 'overloaded'].includes(reason) && { isPoolFull: true }),
   }
 }
 

@@ -30,10 +30,11 @@ async function setUp(bounds: Partial<ChainBounds> = {}) {
     equivocations: [] as Equivocation[],
     orphans: [] as string[],
   }
+  const verifier = new Verifier()
   const importer = new Importer({
     chain,
     store,
-    verifier: new Verifier(),
+    verifier,
     now: () => clock.now,
     alreadyVerified: () => false,
     events: {
@@ -47,7 +48,7 @@ async function setUp(bounds: Partial<ChainBounds> = {}) {
       },
     },
   })
-  return { chain, store, importer, events }
+  return { chain, store, importer, events, verifier }
 }
 
 const hashOf = (block: Block) => blockHash(block.header.message)
@@ -181,4 +182,16 @@ test('accepts two blocks of a producer that floods one parent', async () => {
   // Synchronisation imports further ones, if a chain grows on them.
   expect(await importer.import(blocks[9]!, hashOf(blocks[9]!), 'sync:peer', 0)).toEqual({ kind: 'imported' })
   expect(await receive(importer, makeBlock(chain, rival!, { parent: chain.genesisHash }))).toMatchObject(['ok', {}])
+})
+
+test('a competing block needs no second verification of a transaction, unless its signature differs', async () => {
+  const { chain, importer, verifier } = await setUp()
+  const paid = signTransaction(account!, chain.domain, {})
+  const forged = { ...paid, signature: new Uint8Array(64) }
+  const [first, second] = [miner!, rival!].map(key => makeBlock(chain, key, { candidates: [paid] }))
+  const wrong = [miner!, rival!].map(key => makeBlock(chain, key, { candidates: [forged] }))
+  const verify = vi.spyOn(verifier, 'verify')
+  for (const block of [first!, second!]) expect(await receive(importer, block)).toEqual(['ok', { kind: 'imported' }])
+  expect(verify.mock.calls.flatMap(([jobs]) => jobs).filter(job => job.signature === paid.signature)).toHaveLength(1)
+  for (const block of wrong) expect(await receive(importer, block)).toMatchObject(['ok', { code: 'bad-signature' }])
 })

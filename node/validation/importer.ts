@@ -11,6 +11,7 @@ import {
   type Equivocation,
   encodeBody,
   encodeHeader,
+  equalBytes,
   type Hash,
   type InvalidCode,
   type Reorg,
@@ -26,6 +27,8 @@ import type { Verifier } from './verifier.ts'
 
 /** Hashes of refused blocks remembered, so that a new signature over one does not make us execute it again. */
 const MAX_REFUSED = 1_024
+/** A competing block has mostly the transactions of the latest few, which the pool has dropped. */
+const VERIFIED_BLOCKS = 3
 
 export type ImportOutcome =
   | { readonly kind: 'imported' | 'known' }
@@ -79,6 +82,8 @@ export class Importer {
   /** The transactions of the block executed last: decoding them again would cost as much as the execution. */
   #executed: { readonly hash: Hash; readonly transactions: readonly SignedTransaction[] } | undefined
   readonly #refused = new Set<Hash>()
+  /** The signatures of those blocks, by the ids of their transactions. */
+  #verified: ReadonlyMap<Hash, Uint8Array>[] = []
   #tail: Promise<unknown> = Promise.resolve()
   readonly #adopting = new Set<Promise<void>>()
   readonly #checking = new Set<Promise<unknown>>()
@@ -207,9 +212,18 @@ export class Importer {
   }
 
   async #verifyTransactions(block: CheckedBlock): Promise<Extract<ImportOutcome, { kind: 'invalid' }> | undefined> {
-    const { jobs } = this.#parts.chain.bodySignatureJobs(block, this.#parts.alreadyVerified)
-    if (await this.#parts.verifier.verify(jobs)) return undefined
-    return { kind: 'invalid', code: 'bad-signature', message: 'a transaction signature is invalid' }
+    const { chain, verifier, alreadyVerified } = this.#parts
+    const { ids, jobs } = chain.bodySignatureJobs(
+      block,
+      (id, signature) =>
+        alreadyVerified(id, signature) ||
+        this.#verified.some(known => known.has(id) && equalBytes(known.get(id)!, signature)),
+    )
+    if (!(await verifier.verify(jobs)))
+      return { kind: 'invalid', code: 'bad-signature', message: 'a transaction signature is invalid' }
+    const signatures = new Map(ids.map((id, index) => [id, block.transactions[index]!.signature]))
+    this.#verified = [signatures, ...this.#verified].slice(0, VERIFIED_BLOCKS)
+    return undefined
   }
 
   /**

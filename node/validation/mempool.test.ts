@@ -4,7 +4,13 @@ import { ed25519Key, ed25519Network, signTransaction } from '../../test/fixtures
 import { Chain, decodeBody, encodeBody, encodeTransaction, type SignedTransaction } from '../chain/index.ts'
 import { Pool } from '../chain/pool.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES } from '../port/stack.ts'
-import { MAX_BYTES_IN_PROGRESS, MAX_WAITING_GOSSIP_BYTES, Mempool, splitIntoMessages } from './mempool.ts'
+import {
+  MAX_BYTES_IN_PROGRESS,
+  MAX_UNVERIFIED,
+  MAX_WAITING_GOSSIP_BYTES,
+  Mempool,
+  splitIntoMessages,
+} from './mempool.ts'
 import { Verifier } from './verifier.ts'
 
 const network = await ed25519Network(1, 2)
@@ -18,9 +24,9 @@ function setUp() {
   const outcomes: string[] = []
   let verified = 0
   class Counting extends Verifier {
-    override verify(jobs: Parameters<Verifier['verify']>[0]) {
+    override verify(...[jobs, options]: Parameters<Verifier['verify']>) {
       verified += jobs.length
-      return super.verify(jobs)
+      return super.verify(jobs, options)
     }
   }
   const mempool = new Mempool({
@@ -158,4 +164,14 @@ test('takes few bytes from empty accounts, and the paying transactions beside th
   expect(await mempool.onGossip(encodeBody([free(1, 100), pay(0, 20_000)]))).toBe('ignore')
   expect(sent.map(bytes => decodeBody(bytes).length)).toEqual([1])
   expect(outcomes.slice(1)).toEqual(['gossip free-limit', 'gossip free-limit', 'gossip accepted'])
+})
+
+test('refuses a client while too many transactions wait for their verification, and takes it afterwards', async () => {
+  const { mempool, pay } = setUp()
+  onTestFinished(() => mempool.stop())
+  const [first, second] = [pay(0), pay(1)]
+  const waiting = Array.from({ length: MAX_UNVERIFIED }, () => mempool.submit(first, 'http'))
+  expect(await mempool.submit(second, 'http')).toMatchObject({ kind: 'refused', code: 'overloaded' })
+  await Promise.all(waiting)
+  expect(await mempool.submit(second, 'http')).toMatchObject({ kind: 'accepted' })
 })

@@ -42,15 +42,18 @@ export const MAX_WAITING_GOSSIP_BYTES = 6 * 2 ** 20
 const STALLED_AFTER_BLOCKS = 3
 /** Published again at one time: half of what the smallest send queue of a stack holds. */
 const MAX_REPEATED = { count: 2_048, bytes: 1_048_576 }
+/** Transactions of clients that may wait for their verification: about half a second of work on a slow core. */
+export const MAX_UNVERIFIED = 4_096
 const MAX_OWN_SENDERS = 8_192
 
 export type TransactionSource = 'gossip' | 'http' | 'load'
+type SubmitRefusal = Refusal | 'bad-signature' | 'overloaded'
 /** The result for a transaction that was offered to the pool. */
-export type TransactionOutcome = 'accepted' | 'known' | 'bad-signature' | 'malformed' | 'free-limit' | Refusal
+export type TransactionOutcome = 'accepted' | 'known' | 'malformed' | 'free-limit' | SubmitRefusal
 
 export type SubmitResult =
   | { readonly kind: 'accepted' | 'known'; readonly id: Hash }
-  | { readonly kind: 'refused'; readonly id: Hash; readonly code: Refusal | 'bad-signature' }
+  | { readonly kind: 'refused'; readonly id: Hash; readonly code: SubmitRefusal }
 
 export class Mempool {
   readonly #pool: Pool
@@ -65,6 +68,7 @@ export class Mempool {
   readonly #freeLimit: FreeRelayLimit | undefined
   /** The accounts that have sent through this node. It repeats only their transactions, so not all nodes repeat each. */
   readonly #ownSenders = new Set<string>()
+  #unverified = 0
   #timer: NodeJS.Timeout | undefined
   #flushedAt = Number.NEGATIVE_INFINITY
   /** The best transactions of the pool when `repeatStalled` last looked. */
@@ -104,16 +108,24 @@ export class Mempool {
   async #submit(transaction: SignedTransaction, source: 'http' | 'load'): Promise<SubmitResult> {
     const id = transactionId(transaction, this.#domain)
     if (this.#pool.has(id)) return { kind: 'known', id }
-    const code = this.#pool.refusal(transaction, this.#account)
-    if (code) return { kind: 'refused', id, code }
     // This node has just signed its load itself.
-    if (source === 'http' && !(await this.#verifier.verify([transactionJob(transaction, this.#domain)])))
-      return { kind: 'refused', id, code: 'bad-signature' }
+    const code =
+      this.#pool.refusal(transaction, this.#account) ?? (source === 'http' && (await this.#verify(transaction)))
+    if (code) return { kind: 'refused', id, code }
     const added = this.#pool.add(transaction, this.#account)
     if (added.kind !== 'added') return added
     dropOldest(this.#ownSenders.add(toHex(transaction.message.sender)), MAX_OWN_SENDERS)
     this.#spread(transaction)
     return { kind: 'accepted', id }
+  }
+
+  /** Returns why a client's transaction is refused. */
+  async #verify(transaction: SignedTransaction): Promise<SubmitRefusal | undefined> {
+    if (this.#unverified >= MAX_UNVERIFIED) return 'overloaded'
+    this.#unverified++
+    const isSigned = await this.#verifier.verify([transactionJob(transaction, this.#domain)], { forPool: true })
+    this.#unverified--
+    return isSigned ? undefined : 'bad-signature'
   }
 
   /** A gossip message of transactions: accepted when the pool took at least one, rejected when one it wanted is forged. */
@@ -174,7 +186,7 @@ export class Mempool {
     }
     for (const part of [wanted.slice(0, VERIFY_FIRST), wanted.slice(VERIFY_FIRST)]) {
       const jobs = part.map(transaction => transactionJob(transaction, this.#domain))
-      if (await this.#verifier.verify(jobs)) continue
+      if (await this.#verifier.verify(jobs, { forPool: true })) continue
       this.#offered('gossip', 'bad-signature')
       return 'reject'
     }

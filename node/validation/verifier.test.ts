@@ -91,3 +91,10 @@ test('the signatures of one block go to a thread that runs, but do not start one
   await own.verify(good(1))
   expect(await messagesOfThread()).toBe(1)
 })
+
+test('a vote and a block overtake all signatures for the pool, also single ones', async () => {
+  const verifier = new Verifier([])
+  const forPool = Promise.race(many.map(each => verifier.verify([each], { forPool: true }))).then(() => 'pool')
+  const ofChain = Promise.all([verifier.verify(good(1)), verifier.verify(many)]).then(() => 'chain')
+  expect(await Promise.race([forPool, ofChain])).toBe('chain')
+})

@@ -29,11 +29,12 @@ interface Slice {
   readonly jobs: readonly SignatureJob[]
 }
 
-/** The limits of the importer and of gossip bound its queues. */
+/** The limits of the importer and of the mempool bound its queues. */
 export class Verifier {
   readonly #threads: readonly SignatureThread[]
   readonly #urgent: Slice[] = []
   readonly #bulk: Slice[] = []
+  readonly #forPool: Slice[] = []
   #waitingJobs = 0
 
   constructor(threads: readonly SignatureThread[] = signatureThreads()) {
@@ -42,13 +43,13 @@ export class Verifier {
 
   /**
    * True when every signature is valid. After an invalid one the rest is skipped. Each result is an event of its own, so that
-   * one caller has acted on it before the next continues.
+   * one caller has acted on it before the next continues. Signatures `forPool` wait for those of blocks, votes and sync.
    */
-  verify(jobs: readonly SignatureJob[]): Promise<boolean> {
+  verify(jobs: readonly SignatureJob[], { forPool = false } = {}): Promise<boolean> {
     if (jobs.length === 0) return Promise.resolve(true)
     return new Promise(resolve => {
       const request = { resolve, open: jobs.length, isForged: false }
-      const queue = jobs.length <= URGENT_JOBS ? this.#urgent : this.#bulk
+      const queue = forPool ? this.#forPool : jobs.length <= URGENT_JOBS ? this.#urgent : this.#bulk
       for (let at = 0; at < jobs.length; at += SLICE_JOBS)
         queue.push({ request, jobs: jobs.slice(at, at + SLICE_JOBS) })
       if (this.#waitingJobs === 0) setImmediate(() => this.#work())
@@ -60,7 +61,7 @@ export class Verifier {
     for (const thread of this.#threads) this.#feed(thread)
     // Some of both, so that a flood of small requests does not stop the import of blocks.
     for (const slice of this.#take(this.#urgent, SLICE_JOBS)) settle(slice, areSigned(slice.jobs))
-    void verifyTogether(this.#take(this.#bulk, JOBS_PER_TURN), areSigned)
+    void verifyTogether(this.#take(this.#bulk[0] ? this.#bulk : this.#forPool, JOBS_PER_TURN), areSigned)
     if (this.#waitingJobs > 0) setImmediate(() => this.#work())
   }
 
@@ -68,6 +69,9 @@ export class Verifier {
     if (thread.pending === 0 && this.#waitingJobs < (thread.isRunning ? SLICE_JOBS : MIN_JOBS_FOR_THREADS)) return
     while (thread.pending < MESSAGES_PER_THREAD && this.#bulk.length > 0)
       void verifyTogether(this.#take(this.#bulk, JOBS_PER_MESSAGE), jobs => thread.verify(jobs))
+    // One message at a time, because a block could not overtake it there.
+    if (thread.pending === 0)
+      void verifyTogether(this.#take(this.#forPool, JOBS_PER_MESSAGE), jobs => thread.verify(jobs))
   }
 
   /** Removes slices until they have `enough` signatures, and leaves out those of requests that have failed. */
