@@ -93,7 +93,7 @@ export class Ledger {
       payloads,
       now,
       clock,
-      alreadyVerified: this.pool.holds,
+      pooled: id => this.pool.get(id),
       events: {
         onImported: (record, block, from, receivedAt) => {
           // Before the index is written: until the block arrives, other miners may build a rival.
@@ -137,7 +137,8 @@ export class Ledger {
       account: address => chain.account(address),
       publish: (topic, bytes) => this.#publish(topic, bytes),
       relaysAllFree: context.config.defences?.freeRelayLimit === false,
-      offered: (source, outcome) => metrics.get('trellis_node_transactions_received_total').inc({ source, outcome }),
+      offered: (source, outcome, count) =>
+        metrics.get('trellis_node_transactions_received_total').inc({ source, outcome }, count),
     })
     this.readers = serveReaders(chain, store, this.pool)
   }
@@ -235,6 +236,8 @@ export class Ledger {
 
   async runMaintenance(): Promise<void> {
     this.importer.expireOrphans()
+    // Not during a reorg, whose transactions may be missing until it returns them.
+    await this.importer.exclusive(async () => this.pool.releaseStuck(address => this.chain.account(address)))
     this.mempool.repeatStalled(this.chain.head.height)
     await this.importer.exclusive(() => this.#snapshots.save())
   }
@@ -277,6 +280,8 @@ export class Ledger {
 
   async #deliver(block: Block): Promise<void> {
     const hash = blockHash(block.header.message)
+    // The store and gossip then use the same encoding.
+    encodeBlockForImport(block)
     const outcome = await this.importer.checkBodyAndImport(block, hash, 'self', this.#context.now())
     if (outcome.kind === 'invalid')
       this.#context.log.error('own block rejected', { hash, code: outcome.code, reason: outcome.message })

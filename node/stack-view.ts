@@ -1,5 +1,5 @@
 // What a network stack may read of the chain and the pool.
-import { decodeHeader, encodeTransaction, headerJobs, joinBlock } from './chain/index.ts'
+import { decodeHeader, headerJobs, joinBlock } from './chain/index.ts'
 import type { Ledger } from './ledger.ts'
 import type { StackView } from './port/stack.ts'
 
@@ -22,10 +22,7 @@ export function stackViewOf({ chain, pool, store, verifier }: ChainReader): Stac
       const [header, body] = await Promise.all([store.header(hash), store.body(hash)])
       return header && body && joinBlock(header, body)
     },
-    transaction: id => {
-      const waiting = pool.get(id)
-      return waiting && encodeTransaction(waiting)
-    },
+    transaction: id => pool.get(id),
     pooled: () => pool.all(),
     head: () => chain.head,
     locator: () => chain.locator(),

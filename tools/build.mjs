@@ -8,6 +8,7 @@ import { takeInventory } from './notices/bundled.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
 import { printProgress } from './progress-lines.mjs'
 import { stubs } from './stubs.ts'
+import { NATIVE_ZEBRA, ZEBRA_FOLDER } from './zebra-sources.ts'
 
 const OUT_FOLDER = 'dist'
 const STAMP_FILE = 'node_modules/.cache/build-stamp'
@@ -142,6 +143,7 @@ async function bundleInParts(name, own = {}) {
 
 // A node loads only its own network stack.
 await bundleInParts('node')
+replaceFile(join(OUT_FOLDER, NATIVE_ZEBRA), readFileSync(join(ZEBRA_FOLDER, NATIVE_ZEBRA)))
 await bundle({
   entryPoints: {
     'node-webrtc': '@libp2p/webrtc',

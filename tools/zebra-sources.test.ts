@@ -1,10 +1,14 @@
+import { hash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import licenses from '../node/validation/zebra/third-party.json' with { type: 'json' }
 import built from '../node/validation/zebra/wasm.json' with { type: 'json' }
-import { zebraSourceHash } from './zebra-sources.ts'
+import { NATIVE_ZEBRA, ZEBRA_FOLDER, zebraSourceHash } from './zebra-sources.ts'
 
-test('wasm.json was compiled from the present crate', () => {
+test('both builds were compiled from the present crate', () => {
   expect(built.sources, 'run `node tools/build-zebra.ts`').toBe(zebraSourceHash())
+  expect(hash('sha256', readFileSync(join(ZEBRA_FOLDER, NATIVE_ZEBRA)))).toBe(built.nativeHash)
 })
 
 test('third-party.json has the licences of the present Cargo.lock, and of every crate that the module names', () => {

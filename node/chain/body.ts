@@ -2,14 +2,8 @@
 
 import { MAX_TRANSACTIONS_PER_BLOCK, MIN_TRANSACTION_BYTES } from './bounds.ts'
 import { equalBytes } from './hex.ts'
-import { bodyRoot, transactionId, transactionRoot } from './roots.ts'
-import type { Block, Hash, Invalid, SignatureJob, SignedHeader, SignedTransaction } from './types.ts'
-
-/**
- * True when this signature of this transaction was verified before. The id alone is not enough: a block may carry a known
- * transaction with a broken signature, and a node that skipped it would accept a block that the others refuse.
- */
-export type SignatureLookup = (id: Hash, signature: Uint8Array) => boolean
+import { bodyRoot, transactionRoot } from './roots.ts'
+import type { Block, Invalid, SignatureJob, SignedHeader, SignedTransaction } from './types.ts'
 
 const OFFSET_BYTES = 4
 
@@ -54,22 +48,6 @@ export class CheckedBlock implements Block {
 export type BodyVerdict = { readonly kind: 'ok'; readonly block: CheckedBlock } | Invalid
 
 const invalid = (code: Invalid['code'], message: string): Invalid => ({ kind: 'invalid', code, message })
-
-/** Ids of all transactions, in order, and the signatures that are not verified yet. */
-export function bodyJobs(
-  transactions: readonly SignedTransaction[],
-  genesis: Uint8Array,
-  alreadyVerified: SignatureLookup = () => false,
-): { ids: Hash[]; jobs: SignatureJob[] } {
-  const ids: Hash[] = []
-  const jobs: SignatureJob[] = []
-  for (const signed of transactions) {
-    const id = transactionId(signed, genesis)
-    ids.push(id)
-    if (!alreadyVerified(id, signed.signature)) jobs.push(transactionJob(signed, genesis))
-  }
-  return { ids, jobs }
-}
 
 /** The sender's signature over the transaction. */
 export const transactionJob = ({ message, signature }: SignedTransaction, genesis: Uint8Array): SignatureJob => ({

@@ -3,7 +3,7 @@ import type { Genesis } from '../../api/node-config.ts'
 import { type State, stateRoot } from './accounts.ts'
 import { bytesInBody } from './body.ts'
 import { MAX_TRANSACTIONS_PER_BLOCK } from './bounds.ts'
-import { absorb, type MergedBlock, Overlay } from './execute.ts'
+import { absorb, type Execution, type MergedBlock, Overlay } from './execute.ts'
 import { childDifficulty, type ParentFacts } from './header-rules.ts'
 import { fromHex } from './hex.ts'
 import { bodyRoot } from './roots.ts'
@@ -36,9 +36,9 @@ export function buildBlock(
   { producer, ticket, timestamp, candidates }: BuildRequest,
   genesis: Pick<Genesis, 'maxBlockBytes' | 'blockIntervalMs'>,
   domain: Uint8Array,
-): UnsignedBlock {
+): UnsignedBlock & { readonly execution: Execution } {
   const overlay = new Overlay(state)
-  if (merging) absorb(overlay, merging.blocks)
+  const absorbed = absorb(overlay, merging?.blocks ?? [])
   const transactions: SignedTransaction[] = []
   let bytes = 0
   for (const candidate of candidates) {
@@ -48,6 +48,7 @@ export function buildBlock(
     bytes += size
     transactions.push(candidate)
   }
+  const execution = { kind: 'executed', state: overlay.state(), absorbed } as const
   const header: Header = {
     parents: [parent.root, ...(merging?.tips.map(fromHex) ?? [])],
     height: parent.height + 1,
@@ -55,8 +56,8 @@ export function buildBlock(
     producer,
     difficulty: childDifficulty(parent, genesis.blockIntervalMs),
     ticket,
-    stateRoot: stateRoot(overlay.state()),
+    stateRoot: stateRoot(execution.state),
     bodyRoot: bodyRoot(transactions, domain),
   }
-  return { header, transactions }
+  return { header, transactions, execution }
 }

@@ -11,6 +11,7 @@ import {
   signTransaction,
 } from '../../test/fixtures/node/chain.ts'
 import type { CheckedBlock } from './body.ts'
+import { transactionJob } from './body.ts'
 import type { ChainBounds } from './bounds.ts'
 import { Chain } from './chain.ts'
 import { blockHash, bodyRoot, headerSigningRoot } from './roots.ts'
@@ -70,7 +71,10 @@ test('a chain of real signatures grows, pays and finalizes', async () => {
     const made = nextBlock(chain, network.validators, { candidates: [transfer] })
     const block = checked(chain, decodeBlock(encodeBlock(made)))
     const header = chain.checkHeader(block.header, LATER)
-    const jobs = [...(header.kind === 'ok' ? header.jobs : []), ...chain.bodySignatureJobs(block).jobs]
+    const jobs = [
+      ...(header.kind === 'ok' ? header.jobs : []),
+      ...block.transactions.map(signed => transactionJob(signed, chain.domain)),
+    ]
     expect(jobs).toHaveLength(3)
     expect(jobs.every(verified)).toBe(true)
     expect(inserted(chain.insert(block)).head).toMatchObject({ reverted: [], applied: [chain.head.hash] })
@@ -178,12 +182,6 @@ describe('bodies', () => {
     expect(built.transactions).toHaveLength(2)
     expect(small.checkBody({ ...built, transactions: big })).toMatchObject({ code: 'oversized' })
   })
-  test('lists the signatures that are not verified yet, among them that of a known id with another signature', () => {
-    const { ids, jobs } = chain.bodySignatureJobs(good)
-    expect(jobs).toHaveLength(2)
-    const verifiedFirst = (id: Hash, signature: Uint8Array) => id === ids[0] && signature === first.signature
-    expect(chain.bodySignatureJobs(good, verifiedFirst)).toMatchObject({ jobs: { length: 1 } })
-  })
   test.each([
     ['a nonce out of turn', [pay({ nonce: 1 })], 'bad-nonce'],
     ['a nonce twice', [first, first], 'bad-nonce'],
@@ -240,7 +238,7 @@ test('a DAG is another network than a chain of the same configuration', () => {
   expect(new Chain({ ...genesis, consensus: 'dag' }).genesisHash).not.toBe(new Chain(genesis).genesisHash)
 })
 
-test('tips are the ends of branches above finality, and a slice has all blocks of some heights', () => {
+test('tips are the ends of branches above finality', () => {
   const chain = new Chain(genesis)
   expect(chain.tips()).toHaveLength(1)
   const [first] = extend(chain, 3)
@@ -250,8 +248,6 @@ test('tips are the ends of branches above finality, and a slice has all blocks o
   const [short] = extend(chain, 1, { parent: root, producer: 2 })
   expect(chain.tips()).toHaveLength(3)
   expect([chain.tips()[0], chain.tips()[2]]).toEqual([chain.head.hash, blockHash(short!.header.message)])
-  expect(chain.slice(1, 2).map(({ height }) => height)).toEqual([1, 2, 2, 2])
-  expect(chain.slice(2, 9, 3)).toHaveLength(3)
   finalize(chain, chain.head.height + 1)
   expect(chain.tips()).toHaveLength(1)
 })

@@ -2,8 +2,8 @@
 // and returns what they changed. The head is a function of the set of blocks and votes it was given, not of their order.
 import type { Genesis } from '../../api/node-config.ts'
 import { type Account, emptyState, getAccount, type State, stateRoot } from './accounts.ts'
-import { type BodyVerdict, bodyJobs, CheckedBlock, type SignatureLookup } from './body.ts'
-import { type ChainBounds, defaultChainBounds, MAX_HEADERS } from './bounds.ts'
+import { type BodyVerdict, CheckedBlock } from './body.ts'
+import { type ChainBounds, defaultChainBounds } from './bounds.ts'
 import { type BuildRequest, buildBlock, type UnsignedBlock } from './build.ts'
 import { Dag } from './dag.ts'
 import { absorb, type Execution, execute, Overlay } from './execute.ts'
@@ -27,6 +27,7 @@ import type {
   Checkpoint,
   Equivocation,
   Hash,
+  Header,
   HeaderTail,
   HeaderVerdict,
   Insertion,
@@ -76,6 +77,8 @@ export class Chain {
   #head!: BlockRecord
   /** The state `account` last read. */
   #accounts!: State
+  /** The block that `build` made last, so that `insert` does not execute it again. */
+  #built: { readonly header: Header; readonly execution: Execution } | undefined
 
   /**
    * Starts at genesis, or at the finalized block of a snapshot of the same testnet.
@@ -167,13 +170,6 @@ export class Chain {
     const others = this.#tree.tipsFrom(this.finalized.height).filter(({ hash }) => hash !== this.#head.hash)
     return [this.#head, ...others.sort((a, b) => (this.#better(a, b) ? -1 : 1))].map(({ hash }) => hash)
   }
-  /**
-   * Blocks of the heights `lowest` to `highest`, parents first, at most `max`: all branches above finality, and below it the
-   * main chain with what it merged, as far as that is in memory. The store has the rest (Store.blocksAbove).
-   */
-  slice(lowest: number, highest: number, max: number = MAX_HEADERS): BlockRecord[] {
-    return this.#tree.between(lowest, highest).slice(0, max)
-  }
   locator(): Hash[] {
     return locator(this.#tree, this.#head, this.genesisHash)
   }
@@ -208,11 +204,6 @@ export class Chain {
   /** Checks that the body is the one the header names and not too large; its transactions are not checked. */
   checkBody(block: Block): BodyVerdict {
     return CheckedBlock.check(block, this.genesis.maxBlockBytes, this.domain)
-  }
-
-  /** The ids of a block's transactions, and the signatures to verify: all but those that `alreadyVerified` knows. */
-  bodySignatureJobs(block: CheckedBlock, alreadyVerified?: SignatureLookup): ReturnType<typeof bodyJobs> {
-    return bodyJobs(block.transactions, this.domain, alreadyVerified)
   }
 
   /**
@@ -334,7 +325,9 @@ export class Chain {
     const state = this.#states.get(parent.hash)
     if (!state) throw new RangeError(`state of ${parent.hash} is not in memory: replay missingStates() first`)
     const merging = this.#dag?.mergingOn(this.#tree.get(parent.hash)!)
-    return buildBlock(parent, state, merging, request, this.genesis, this.domain)
+    const { header, transactions, execution } = buildBlock(parent, state, merging, request, this.genesis, this.domain)
+    this.#built = { header, execution }
+    return { header, transactions }
   }
 
   /** Cheap checks of a vote; `ok` and `early` give the signature to verify before `addVote`, or before it is kept. */
@@ -424,6 +417,7 @@ export class Chain {
     if (!state) return { kind: 'missing-state', replay: this.missingStates(parent) }
     const merged = this.#dag?.blocksOf(set, bodies) ?? []
     if (!Array.isArray(merged)) return merged
+    if (this.#built?.header === block.header.message) return this.#built.execution
     const { producer, stateRoot: expected } = block.header.message
     const executed = execute(state, block.transactions, producer, merged)
     if (executed.kind === 'invalid') return executed

@@ -1,7 +1,14 @@
 // Bytes as lowercase hex: map keys and JSON.
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 
-export const toHex = (bytes: Uint8Array): string => bytesToHex(bytes)
+/** V8 moves a small array out of its heap when native code reads it, which costs ten times as much as this copy. */
+const word = new Uint8Array(32)
+
+export function toHex(bytes: Uint8Array): string {
+  if (bytes.length !== word.length) return bytesToHex(bytes)
+  word.set(bytes)
+  return bytesToHex(word)
+}
 /** Throws RangeError when the text is not hex. */
 export const fromHex = (text: string): Uint8Array => hexToBytes(text)
 

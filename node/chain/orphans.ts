@@ -30,8 +30,6 @@ export class Orphans {
   readonly #bounds: OrphanBounds
   /** The orphans, in order of arrival. */
   readonly #orphans = new Map<Hash, Orphan>()
-  readonly #children = new Map<Hash, Set<Hash>>()
-  readonly #perPeer = new Map<string, number>()
   #bytes = 0
 
   constructor(bounds: Partial<OrphanBounds> = {}) {
@@ -52,11 +50,9 @@ export class Orphans {
   add(orphan: Orphan): boolean {
     if (this.#orphans.has(orphan.hash)) return true
     if (orphan.bytes > this.#bounds.maxBytes) return false
-    if ((this.#perPeer.get(orphan.from) ?? 0) >= this.#bounds.maxPerPeer) return false
+    if ([...this.#orphans.values()].filter(({ from }) => from === orphan.from).length >= this.#bounds.maxPerPeer)
+      return false
     this.#orphans.set(orphan.hash, orphan)
-    const siblings = this.#children.get(orphan.parent) ?? new Set()
-    this.#children.set(orphan.parent, siblings.add(orphan.hash))
-    this.#perPeer.set(orphan.from, (this.#perPeer.get(orphan.from) ?? 0) + 1)
     this.#bytes += orphan.bytes
     for (const hash of this.#orphans.keys()) {
       if (this.#orphans.size <= this.#bounds.maxCount && this.#bytes <= this.#bounds.maxBytes) break
@@ -67,7 +63,7 @@ export class Orphans {
 
   /** Orphans that name this block as their parent. */
   children(parent: Hash): Orphan[] {
-    return [...(this.#children.get(parent) ?? [])].map(hash => this.#orphans.get(hash)!)
+    return [...this.#orphans.values()].filter(orphan => orphan.parent === parent)
   }
 
   /** Removes one. */
@@ -76,12 +72,6 @@ export class Orphans {
     if (!orphan) return undefined
     this.#orphans.delete(hash)
     this.#bytes -= orphan.bytes
-    const siblings = this.#children.get(orphan.parent)!
-    siblings.delete(hash)
-    if (siblings.size === 0) this.#children.delete(orphan.parent)
-    const left = this.#perPeer.get(orphan.from)! - 1
-    if (left > 0) this.#perPeer.set(orphan.from, left)
-    else this.#perPeer.delete(orphan.from)
     return orphan
   }
 

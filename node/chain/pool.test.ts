@@ -118,13 +118,6 @@ describe('selection', () => {
   })
 })
 
-test('only the signature that was verified counts as verified', () => {
-  const signed = pay(0, 0, 1)
-  const { pool } = filled([signed])
-  expect(pool.holds(idOf(signed), signed.signature)).toBe(true)
-  expect(pool.holds(idOf(signed), new Uint8Array(64))).toBe(false)
-})
-
 const transaction = fc
   .tuple(fc.nat({ max: 2 }), fc.nat({ max: 6 }), fc.nat({ max: 30 }), fc.nat({ max: 300 }))
   .map(([by, nonce, fee, size]) => pay(by, nonce, fee, { payload: new Uint8Array(size) }))
@@ -142,7 +135,7 @@ test('keeps its bounds and counters on any input, and one transaction a sender a
           for (const id of result.evicted) alive.delete(id)
           if (result.replaced) alive.delete(result.replaced)
         }
-        expect([...pool.ids()].sort()).toEqual([...alive.keys()].sort())
+        expect(pool.all().map(idOf).sort()).toEqual([...alive.keys()].sort())
         expect(pool.count).toBeLessThanOrEqual(bounds.maxCount)
         expect(pool.bytes).toBeLessThanOrEqual(bounds.maxBytes)
         expect(pool.bytes).toBe([...alive.values()].reduce((sum, one) => sum + transactionBytes(one), 0))
@@ -152,6 +145,35 @@ test('keeps its bounds and counters on any input, and one transaction a sender a
     }),
     { numRuns: 100 },
   )
+})
+
+test('never evicts what it has accepted from a client, whatever others pay', () => {
+  fc.assert(
+    fc.property(fc.array(fc.tuple(transaction, fc.boolean()), { minLength: 20, maxLength: 60 }), list => {
+      const pool = new Pool(domain, { maxCount: 6, maxBytes: 1_500 })
+      const kept = new Set<Hash>()
+      for (const [signed, isOfClient] of list) {
+        const before = pool.all().map(idOf).sort()
+        const result = pool.add(signed, rich, isOfClient)
+        if (result.kind !== 'added') expect(pool.all().map(idOf).sort()).toEqual(before)
+        else if (result.replaced) kept.delete(result.replaced)
+        if (result.kind === 'added' && isOfClient) kept.add(result.id)
+        expect([...kept].filter(id => !pool.has(id))).toEqual([])
+        expect(pool.count).toBeLessThanOrEqual(6)
+        expect(pool.bytes).toBeLessThanOrEqual(1_500)
+      }
+    }),
+  )
+})
+
+test('clients get half of the pool, and what no block can include does not keep its room', () => {
+  const pool = new Pool(domain, { maxCount: 4 })
+  const [sound, afterGap, later] = [pay(0, 0, 1), pay(1, 5, 2), pay(0, 1, 1)]
+  for (const signed of [sound, afterGap]) pool.add(signed, rich, true)
+  expect(pool.add(later, rich, true)).toMatchObject({ code: 'pool-full' })
+  for (const nonce of [0, 1]) expect(pool.add(pay(2, nonce, 9), rich)).toMatchObject({ kind: 'added' })
+  pool.releaseStuck(rich)
+  expect(pool.add(later, rich, true)).toMatchObject({ kind: 'added', evicted: [idOf(afterGap)] })
 })
 
 const start: State = keys.reduce((state, { publicKey }) => setAccount(state, publicKey, rich()), emptyState)
@@ -231,10 +253,13 @@ test('reorgs lose no valid transaction, and every selection can be executed', ()
         return new Set(blocks.flat().map(idOf))
       }
       function slotTaken(sender: Uint8Array, nonce: number, id: Hash): boolean {
-        return [...pool.ids()].some(other => {
-          const message = pool.get(other)!.message
-          return other !== id && message.nonce === nonce && toHex(message.sender) === toHex(sender)
-        })
+        return pool
+          .all()
+          .map(idOf)
+          .some(other => {
+            const message = pool.get(other)!.message
+            return other !== id && message.nonce === nonce && toHex(message.sender) === toHex(sender)
+          })
       }
     }),
     { numRuns: 150 },

@@ -3,7 +3,7 @@
 import TinyQueue from 'tinyqueue'
 import type { Account } from './accounts.ts'
 import { transactionBytes } from './body.ts'
-import { equalBytes, toHex } from './hex.ts'
+import { toHex } from './hex.ts'
 import { transactionId } from './roots.ts'
 import type { Address, Hash, SignedTransaction } from './types.ts'
 
@@ -49,6 +49,8 @@ interface Entry {
   readonly fee: number
   readonly nonce: number
   readonly bytes: number
+  /** This node has accepted it from a client or taken it back from a block, and does not evict it. */
+  readonly isKept: boolean
 }
 
 /** What the pool holds of one sender. */
@@ -59,6 +61,7 @@ interface Queue {
 }
 
 const cheaper = (a: Entry, b: Entry): number => a.fee - b.fee || (a.id > b.id ? -1 : 1)
+const evictedFirst = (a: Entry, b: Entry): number => Number(a.isKept) - Number(b.isKept) || cheaper(a, b)
 const dearer = (a: Entry, b: Entry): number => cheaper(b, a)
 
 export class Pool {
@@ -67,8 +70,9 @@ export class Pool {
   readonly #byId = new Map<Hash, Entry>()
   readonly #queues = new Map<Address, Queue>()
   /** Candidates for eviction: every sender's last entry, and outdated ones that are skipped when they come up. */
-  #tails = new TinyQueue<Entry>([], cheaper)
+  #tails = new TinyQueue<Entry>([], evictedFirst)
   #bytes = 0
+  readonly #kept = { count: 0, bytes: 0 }
 
   /** `domain` is Chain.domain. */
   constructor(domain: Uint8Array, bounds: Partial<PoolBounds> = {}) {
@@ -82,22 +86,18 @@ export class Pool {
   get bytes(): number {
     return this.#bytes
   }
+  /** Kept transactions get half of the pool, so that clients cannot keep out those of the network. */
+  get canKeepMore(): boolean {
+    return 2 * this.#kept.count < this.#bounds.maxCount && 2 * this.#kept.bytes < this.#bounds.maxBytes
+  }
   has(id: Hash): boolean {
     return this.#byId.has(id)
   }
   get(id: Hash): SignedTransaction | undefined {
     return this.#byId.get(id)?.signed
   }
-  /** True when the pool has the transaction with this signature, which was verified then. Fits Chain.bodySignatureJobs. */
-  readonly holds = (id: Hash, signature: Uint8Array): boolean => {
-    const entry = this.#byId.get(id)
-    return entry !== undefined && equalBytes(entry.signed.signature, signature)
-  }
   all(): SignedTransaction[] {
     return Array.from(this.#byId.values(), ({ signed }) => signed)
-  }
-  ids(): IterableIterator<Hash> {
-    return this.#byId.keys()
   }
 
   /** The nonce a sender's next transaction should have, after those in the pool without a gap. */
@@ -117,19 +117,19 @@ export class Pool {
     return message.amount + message.fee > balance ? 'insufficient-balance' : undefined
   }
 
-  /** Adds a transaction whose signature was verified, or returns why it is refused. */
-  add(signed: SignedTransaction, view: AccountReader): AddResult {
-    const entry = this.#entryOf(signed)
+  /** Adds a transaction whose signature was verified, or returns why it is refused. One that `isKept` is not evicted. */
+  add(signed: SignedTransaction, view: AccountReader, isKept = false): AddResult {
+    const entry = this.#entryOf(signed, isKept)
     const { id } = entry
     if (this.#byId.has(id)) return { kind: 'known', id }
-    const code = this.refusal(signed, view)
+    const code = isKept && !this.canKeepMore ? 'pool-full' : this.refusal(signed, view)
     return code ? { kind: 'refused', id, code } : this.#place(entry)
   }
 
-  #entryOf(signed: SignedTransaction): Entry {
+  #entryOf(signed: SignedTransaction, isKept: boolean): Entry {
     const { sender, fee, nonce } = signed.message
     const id = transactionId(signed, this.#domain)
-    return { id, sender: toHex(sender), signed, fee, nonce, bytes: transactionBytes(signed) }
+    return { id, sender: toHex(sender), signed, fee, nonce, bytes: transactionBytes(signed), isKept }
   }
 
   #place(entry: Entry): AddResult {
@@ -146,8 +146,9 @@ export class Pool {
     }
     this.#insert(entry)
     const evicted = this.#evict()
-    if (!this.#byId.has(id)) {
-      // It was the cheapest itself. What was evicted before it is put back: a refusal changes nothing.
+    if (evicted.some(other => other === entry || other.isKept)) {
+      // What was evicted is put back: a refusal changes nothing.
+      if (this.has(id)) this.#remove(entry)
       for (const other of rival ? [rival, ...evicted] : evicted) if (other !== entry) this.#insert(other)
       return { kind: 'refused', id, code: 'pool-full' }
     }
@@ -155,7 +156,7 @@ export class Pool {
   }
 
   #insert(entry: Entry): void {
-    const { id, sender, nonce, bytes } = entry
+    const { id, sender, nonce } = entry
     let queue = this.#queues.get(sender)
     if (!queue) {
       queue = { address: entry.signed.message.sender, entries: new Map(), highest: nonce }
@@ -164,15 +165,23 @@ export class Pool {
     queue.entries.set(nonce, entry)
     queue.highest = Math.max(queue.highest, nonce)
     this.#byId.set(id, entry)
-    this.#bytes += bytes
+    this.#count(entry, 1)
     if (queue.highest === nonce) this.#pushTail(entry)
   }
 
-  #remove({ id, sender, nonce, bytes }: Entry): void {
+  #count({ bytes, isKept }: Entry, sign: 1 | -1): void {
+    this.#bytes += sign * bytes
+    if (!isKept) return
+    this.#kept.count += sign
+    this.#kept.bytes += sign * bytes
+  }
+
+  #remove(entry: Entry): void {
+    const { id, sender, nonce } = entry
     const queue = this.#queues.get(sender)!
     queue.entries.delete(nonce)
     this.#byId.delete(id)
-    this.#bytes -= bytes
+    this.#count(entry, -1)
     if (queue.entries.size === 0) {
       this.#queues.delete(sender)
     } else if (nonce === queue.highest) {
@@ -181,8 +190,8 @@ export class Pool {
     }
   }
 
-  #isTail({ id, sender, nonce }: Entry): boolean {
-    return this.#byId.has(id) && this.#queues.get(sender)!.highest === nonce
+  #isTail(entry: Entry): boolean {
+    return this.#byId.get(entry.id) === entry && this.#queues.get(entry.sender)!.highest === entry.nonce
   }
 
   #pushTail(entry: Entry): void {
@@ -190,7 +199,7 @@ export class Pool {
     // Outdated entries pile up while nothing is evicted: start over with the senders' present tails.
     if (this.#tails.length <= 2 * this.#byId.size + 64) return
     const tails = [...this.#queues.values()].map(({ entries, highest }) => entries.get(highest)!)
-    this.#tails = new TinyQueue(tails, cheaper)
+    this.#tails = new TinyQueue(tails, evictedFirst)
   }
 
   /** Drops the cheapest last entries of senders until the bounds hold: what is left can still be included. */
@@ -240,6 +249,19 @@ export class Pool {
     }
   }
 
+  /** Call it regularly. Once clients are refused, what no block can include may be evicted: it would hold its room for ever. */
+  releaseStuck(view: AccountReader): void {
+    if (this.canKeepMore) return
+    const includable = new Set(this.select(view, Number.POSITIVE_INFINITY))
+    for (const entry of [...this.#byId.values()])
+      if (entry.isKept && !includable.has(entry.signed)) this.#mark(entry, false)
+  }
+
+  #mark(entry: Entry, isKept: boolean): void {
+    this.#remove(entry)
+    this.#insert({ ...entry, isKept })
+  }
+
   /** The head jumped over blocks: takes out the transactions whose nonces those used. */
   dropExecuted(view: AccountReader): void {
     for (const sender of this.#queues.keys()) this.#dropStale(sender, view)
@@ -262,25 +284,20 @@ export class Pool {
     const returned: Hash[] = []
     const dropped: Hash[] = []
     for (const signed of reverted) {
-      const entry = this.#entryOf(signed)
+      const entry = this.#entryOf(signed, true)
       if (included.has(entry.id)) continue
-      // Gossip may have brought it back before the reorg did.
-      const back =
-        this.has(entry.id) ||
-        (entry.nonce >= view(signed.message.sender).nonce && this.#place(entry).kind !== 'refused')
-      ;(back ? returned : dropped).push(entry.id)
+      // Gossip may have brought it back before the reorg did, and then it was not kept.
+      if (this.has(entry.id)) this.#mark(this.#byId.get(entry.id)!, true)
+      else if (entry.nonce >= view(signed.message.sender).nonce) this.#place(entry)
+      ;(this.has(entry.id) ? returned : dropped).push(entry.id)
     }
-    // A later return may have pushed out an earlier one when the pool is full.
-    return {
-      returned: returned.filter(id => this.has(id)),
-      dropped: [...dropped, ...returned.filter(id => !this.has(id))],
-    }
+    return { returned, dropped }
   }
 
   #dropStale(sender: Address, view: AccountReader): void {
     const queue = this.#queues.get(sender)
     if (!queue) return
     const { nonce } = view(queue.address)
-    for (const entry of [...queue.entries.values()]) if (entry.nonce < nonce) this.#remove(entry)
+    for (const entry of queue.entries.values()) if (entry.nonce < nonce) this.#remove(entry)
   }
 }

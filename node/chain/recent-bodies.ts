@@ -1,5 +1,4 @@
-// Bodies of the latest blocks of a DAG. A block that merges them executes them again, and its producer cannot wait for the
-// disk. Bounded by encoded bytes; older ones are in the store.
+// Decoded bodies of the latest blocks, for merges and reorgs. They are bounded by encoded bytes; older ones are in the store.
 import { bytesInBody } from './body.ts'
 import type { Hash, SignedTransaction } from './types.ts'
 
@@ -23,8 +22,13 @@ export class RecentBodies {
     const bytes = transactions.reduce((sum, signed) => sum + bytesInBody(signed), 256)
     this.#bodies.set(hash, { transactions, bytes })
     this.#bytes += bytes
+    this.dropUntil(() => this.#bytes <= this.#maxBytes)
+  }
+
+  /** Drops the oldest bodies, up to the first that is still needed. */
+  dropUntil(isNeeded: (hash: Hash) => boolean): void {
     for (const oldest of this.#bodies.keys()) {
-      if (this.#bytes <= this.#maxBytes) break
+      if (isNeeded(oldest)) break
       this.delete(oldest)
     }
   }

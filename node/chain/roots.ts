@@ -58,6 +58,8 @@ interface TransactionDigest {
   readonly genesis: Uint8Array
   readonly root: Uint8Array
   readonly id: Hash
+  /** Its leaf in a body, which competing blocks need again. */
+  leaf: { readonly signature: Uint8Array; readonly root: Uint8Array } | undefined
 }
 /** A hidden property, which a changed copy does not inherit. A WeakMap of all transactions made an import a tenth slower. */
 const DIGEST = Symbol('digest')
@@ -67,11 +69,14 @@ function digestOf(
   genesis: Uint8Array,
 ): TransactionDigest {
   const known = message[DIGEST]
-  if (known?.genesis === genesis) return known
+  return known?.genesis === genesis ? known : hashTransaction(message, genesis)
+}
+
+function hashTransaction(message: Transaction, genesis: Uint8Array): TransactionDigest {
   rootBytes.set(genesis, KIND_BYTES)
   const end = transactionType.value_serializeToBytes(rootOutput, KIND_BYTES + ROOT_BYTES, message)
   const root = digest(rootBytes.subarray(0, end))
-  const value = { genesis, root, id: toHex(root) }
+  const value = { genesis, root, id: toHex(root), leaf: undefined }
   Object.defineProperty(message, DIGEST, { value, configurable: true })
   return value
 }
@@ -96,7 +101,11 @@ export function bodyLeaf(id: Uint8Array, signature: Uint8Array): Uint8Array {
 /** Root of the body: an SSZ list with the leaf of each transaction, so it binds the signatures too. */
 export const bodyRoot = (body: readonly SignedTransaction[], genesis: Uint8Array): Uint8Array =>
   bodyRootsType.hashTreeRoot(
-    body.map(({ message, signature }) => bodyLeaf(transactionRoot(message, genesis), signature)),
+    body.map(({ message, signature }) => {
+      const known = digestOf(message, genesis)
+      if (known.leaf?.signature !== signature) known.leaf = { signature, root: bodyLeaf(known.root, signature) }
+      return known.leaf.root
+    }),
   )
 
 /** What the producer signs for its block. */

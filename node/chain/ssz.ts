@@ -11,6 +11,7 @@ import {
   type ValueOf,
 } from '@chainsafe/ssz'
 import { MAX_GENESIS_ACCOUNTS, MAX_VALIDATORS } from '../../api/genesis-limits.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import {
   MAX_BLOCK_BYTES,
   MAX_BODY_BYTES,
@@ -166,8 +167,18 @@ const bodyBytes = new WeakMap<readonly SignedTransaction[], Uint8Array>()
 
 export const encodeBody = (body: readonly SignedTransaction[]): Uint8Array =>
   bodyBytes.get(body) ?? bodyType.serialize(writable(body))
+
+let lastBody: { readonly bytes: Uint8Array; readonly body: readonly SignedTransaction[] } | undefined
+
+/** Like `encodeBlockForImport`, for a message of transactions. */
+export function encodeBodyForImport(body: readonly SignedTransaction[]): Uint8Array {
+  lastBody = { bytes: encodeBody(body), body }
+  return lastBody.bytes
+}
+
 /** The bytes must not change afterwards. Throws DecodeError. */
 export function decodeBody(bytes: Uint8Array): readonly SignedTransaction[] {
+  if (lastBody?.bytes === bytes) return lastBody.body
   const body = decode('body', bodyType, MAX_BODY_BYTES, bytes)
   for (const signed of body) exactTransaction(signed)
   bodyBytes.set(body, bytes)
@@ -176,27 +187,32 @@ export function decodeBody(bytes: Uint8Array): readonly SignedTransaction[] {
 
 export const encodeBlock = (block: Block): Uint8Array => blockType.serialize(writable(block))
 
-/** The last result of `encodeBlockForImport`. Only one, because decoded transactions take four times their bytes. */
-let lastEncoded: { readonly bytes: Uint8Array; readonly block: Block } | undefined
+/** The latest blocks, which compact relay reads again. They are few, because decoded transactions take four times their bytes. */
+const decodedBlocks = new Map<Uint8Array, Block>()
+const MAX_DECODED_BLOCKS = 4
+
+function remember(bytes: Uint8Array, block: Block): void {
+  bodyBytes.set(block.transactions, bytes.subarray(bodyOffset(bytes)))
+  dropOldest(decodedBlocks.set(bytes, block), MAX_DECODED_BLOCKS)
+}
 
 /**
  * For a block of pooled transactions that this node will decode next. `decodeBlock` then returns those transactions, which are
  * hashed already. The bytes must not change afterwards.
  */
 export function encodeBlockForImport(block: Block): Uint8Array {
-  const bytes = encodeBlock(block)
-  bodyBytes.set(block.transactions, bytes.subarray(bodyOffset(bytes)))
-  lastEncoded = { bytes, block }
+  const bytes = joinBlock(encodeHeader(block.header), encodeBody(block.transactions))
+  remember(bytes, block)
   return bytes
 }
 
 /** The bytes must not change afterwards. Throws DecodeError. */
 export function decodeBlock(bytes: Uint8Array): Block {
-  if (lastEncoded?.bytes === bytes) return lastEncoded.block
+  if (decodedBlocks.has(bytes)) return decodedBlocks.get(bytes)!
   const block = decode('block', blockType, MAX_BLOCK_BYTES, bytes)
   exactHeader(block.header)
   for (const signed of block.transactions) exactTransaction(signed)
-  bodyBytes.set(block.transactions, bytes.subarray(bodyOffset(bytes)))
+  remember(bytes, block)
   return block
 }
 

@@ -21,10 +21,6 @@ export class StateCache {
     this.#bounds = bounds
   }
 
-  get size(): number {
-    return this.#states.size
-  }
-
   get(hash: Hash): State | undefined {
     return this.#states.get(hash)
   }

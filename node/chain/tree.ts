@@ -90,15 +90,6 @@ export class BlockTree {
     return tips
   }
 
-  /** All blocks of these heights, both included, parents before their children. */
-  between(lowest: number, highest: number): BlockRecord[] {
-    const found: BlockRecord[] = []
-    for (const { record } of this.#entries.values()) {
-      if (record.height >= lowest && record.height <= highest) found.push(record)
-    }
-    return found.sort(byHeight)
-  }
-
   /** The selected parent has to be there. What was merged below finality is not: a snapshot has the main chain alone. */
   add(record: BlockRecord): void {
     this.#entries.set(record.hash, { record, children: [], mergers: 0 })

@@ -7,12 +7,15 @@ export const HASH_KEY_BYTES = 16
 export const MAX_KEYED_HASH_BYTES = 6
 
 const digest = Buffer.alloc(8)
+/** A copy is cheaper, as in chain/hex.ts. */
+const input = Buffer.alloc(64)
 
 /**
  * The first `width` bytes of SipHash-2-4 over the signature, little endian. A valid signature stands for the whole transaction;
  * its id does not cover the signature.
  */
 export function keyedHash({ signature }: SignedTransaction, key: Uint8Array, width: number): number {
-  sodium.crypto_shorthash(digest, signature as Buffer, key as Buffer)
+  input.set(signature)
+  sodium.crypto_shorthash(digest, input, key as Buffer)
   return digest.readUIntLE(0, width)
 }

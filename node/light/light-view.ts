@@ -9,15 +9,7 @@ import type {
   Submission,
   TransactionView,
 } from '../../runtime/http/view.ts'
-import {
-  DecodeError,
-  decodeTransaction,
-  type Hash,
-  type SignedTransaction,
-  toHex,
-  transactionId,
-  transactionJob,
-} from '../chain/index.ts'
+import { type Hash, type SignedTransaction, toHex, transactionId, transactionJob } from '../chain/index.ts'
 import { Pool } from '../chain/pool.ts'
 import { BaseView, type BaseViewParts } from '../observe/base-view.ts'
 import { readHeader, summaryOf } from '../observe/block-view.ts'
@@ -91,14 +83,7 @@ export class LightView extends BaseView implements NodeReader {
   }
 
   /** Forwards a transaction to the network when, by the account's proof and the signature, a pool would take it. */
-  async submit(bytes: Uint8Array): Promise<Submission> {
-    let transaction: SignedTransaction
-    try {
-      transaction = decodeTransaction(bytes)
-    } catch (error) {
-      if (error instanceof DecodeError) return { kind: 'malformed', reason: error.message }
-      throw error
-    }
+  protected async take(transaction: SignedTransaction): Promise<Submission> {
     const { ledger } = this.#parts
     const { domain } = ledger.chain
     const id = transactionId(transaction, domain)

@@ -1,7 +1,8 @@
 // What full and light nodes alike show of themselves over HTTP.
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { NatCounters, NodeStatus, PeerStatus } from '../../api/observation.ts'
-import type { EquivocationView } from '../../runtime/http/view.ts'
+import type { EquivocationView, Submission } from '../../runtime/http/view.ts'
+import { DecodeError, decodeTransaction, type SignedTransaction } from '../chain/index.ts'
 import type { Ledger } from '../ledger.ts'
 import type { Network } from '../network.ts'
 import { topics } from '../port/stack.ts'
@@ -28,7 +29,7 @@ export interface BaseViewParts {
   readonly now: () => number
 }
 
-export class BaseView {
+export abstract class BaseView {
   readonly #parts: BaseViewParts
   readonly #startedWith: NonNullable<NodeStatus['startedWith']>
 
@@ -48,6 +49,17 @@ export class BaseView {
 
   storeFailure(): string | undefined {
     return this.#parts.storeFailure()
+  }
+
+  protected abstract take(transaction: SignedTransaction): Promise<Submission>
+
+  async submit(bytes: Uint8Array): Promise<Submission> {
+    try {
+      return this.take(decodeTransaction(bytes))
+    } catch (error) {
+      if (error instanceof DecodeError) return { kind: 'malformed', reason: error.message }
+      throw error
+    }
   }
 
   status(): NodeStatus {

@@ -20,7 +20,7 @@ it('keeps both headers of a producer that built twice on one parent', async () =
     store,
     verifier: new Verifier(),
     now: () => Number.MAX_SAFE_INTEGER,
-    alreadyVerified: () => false,
+    pooled: () => undefined,
     events: {
       onImported: () => {},
       onHead: () => {},

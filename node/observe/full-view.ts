@@ -10,7 +10,7 @@ import type {
   Submission,
   TransactionView,
 } from '../../runtime/http/view.ts'
-import { DecodeError, decodeBody, decodeTransaction, fromHex, type Hash, toHex, transactionId } from '../chain/index.ts'
+import { decodeBody, fromHex, type Hash, type SignedTransaction, toHex, transactionId } from '../chain/index.ts'
 import { describeTransfer } from '../chain/wallet.ts'
 import type { Ledger } from '../ledger.ts'
 import { storedExecutions } from '../store/replay.ts'
@@ -95,16 +95,9 @@ export class FullView extends BaseView implements NodeReader {
     return { parent: block.parents[0] ?? '', height: block.height, transfers }
   }
 
-  async submit(bytes: Uint8Array): Promise<Submission> {
-    try {
-      const result = await this.#parts.ledger.mempool.submit(decodeTransaction(bytes), 'http')
-      return result.kind === 'refused'
-        ? { kind: 'refused', id: result.id, reason: result.code }
-        : { kind: result.kind, id: result.id }
-    } catch (error) {
-      if (error instanceof DecodeError) return { kind: 'malformed', reason: error.message }
-      throw error
-    }
+  protected async take(transaction: SignedTransaction): Promise<Submission> {
+    const result = await this.#parts.ledger.mempool.submit(transaction, 'http')
+    return result.kind === 'refused' ? { kind: 'refused', id: result.id, reason: result.code } : result
   }
 
   async #detail(hash: Hash): Promise<BlockDetail | undefined> {

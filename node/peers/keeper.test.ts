@@ -52,3 +52,32 @@ test('the wait after a failed dial is known until one succeeds', () => {
   keeper.connected(connection('boot'), 2_000)
   expect(keeper.sinceFailure('boot', 3_000)).toBeNull()
 })
+
+test('after a cut it dials one lost peer a second, and waits longer once one is back, however often that one returns', () => {
+  const lost = ['a', 'b', 'c', 'd']
+  const keeper = new PeerKeeper({ self: 'me', bootstrap: [], static: [], limits, rng: () => 0.5 })
+  keeper.discovered(
+    lost.map(id => ({ id, addresses })),
+    'exchange',
+    'near',
+  )
+  for (const id of lost) {
+    keeper.connected(connection(id), 0)
+    keeper.disconnected(connection(id), 50_000)
+    keeper.dialEnded(id, false, 51_000)
+  }
+  const dialsAt = (now: number, ...peers: string[]) =>
+    keeper.plan(['near', ...peers].map(connection), now).connect.map(({ peer }) => {
+      keeper.dialEnded(peer.id, false, now)
+      return peer.id
+    })
+  const dials = [60_000, 60_500, 61_000, 62_000, 63_000].map(now => dialsAt(now))
+  expect(dials.map(ids => ids.length)).toEqual([1, 0, 1, 1, 1])
+  expect(dials.flat().sort()).toEqual(lost)
+  const later = [64_000, 65_000, 66_000].map(now => {
+    keeper.dialEnded('a', false, now)
+    keeper.connected(connection('a'), now)
+    return dialsAt(now, 'a').length
+  })
+  expect(later).toEqual([0, 0, 1])
+})

@@ -54,6 +54,7 @@ export class PeerKeeper {
   readonly #dropping = new Set<PeerId>()
   #savedAnchors: readonly PeerId[]
   #lastSeekAt = Number.NEGATIVE_INFINITY
+  #foundAt = Number.NEGATIVE_INFINITY
   #lastFeelerAt: number | null = null
   #lastTrimAt = Number.NEGATIVE_INFINITY
 
@@ -86,6 +87,7 @@ export class PeerKeeper {
   connected(peer: PeerInfo, now: number): void {
     this.#dropping.delete(peer.id)
     this.#connected.set(peer.id, peer)
+    if (this.book.get(peer.id)?.failures) this.#foundAt = now
     this.book.succeeded(peer.id, now)
   }
 
@@ -189,6 +191,7 @@ export class PeerKeeper {
       colliding: this.book.colliding(),
       scouts: this.#search.scouts,
       lastSeekAt: this.#lastSeekAt,
+      hasFound: this.#foundAt >= this.#lastSeekAt,
       lastFeelerAt: this.#lastFeelerAt,
       lastTrimAt: this.#lastTrimAt,
     }
@@ -197,7 +200,7 @@ export class PeerKeeper {
   #record(result: PeerPlan, now: number): PeerPlan {
     for (const { peer, reason } of result.connect) {
       this.#dialling.add(peer.id)
-      if (reason === 'seek lost') this.#lastSeekAt = now
+      if (reason === 'seek lost' || (reason !== 'static' && this.book.get(peer.id)?.failures)) this.#lastSeekAt = now
       if (reason === 'feeler') this.#lastFeelerAt = now
     }
     for (const { peer, reason } of result.disconnect) {

@@ -22,10 +22,12 @@ export const OUTBOUND_SLACK = 2
 /** An excess outbound peer is disconnected after this; one at a time. */
 export const TRIM_AFTER_MS = 30_000
 /**
- * With enough peers, one lost peer is dialled this often. Without that a partition of a large network would never heal: each
- * side fills its slots with its own nodes.
+ * One lost peer is dialled this often, also with enough peers. Without that a partition of a large network would never heal: each
+ * side fills its slots with its own nodes. With more, handshakes would take the CPU time that the missed blocks need (ADR 127).
  */
 export const SEEK_INTERVAL_MS = 1_000
+/** The interval once a lost peer is back, whose blocks come first. */
+export const SEEK_AFTER_RETURN_MS = 3_000
 /** How long lost peers are dialled. */
 const LOST_MEMORY_MS = 86_400_000
 /** With enough peers, an address is tested this often (Bitcoin's feeler): one that collides, is untried or was full. */
@@ -54,7 +56,10 @@ export interface PolicyState {
   readonly colliding: readonly PeerId[]
   /** See partition-search.ts. */
   readonly scouts: ReadonlySet<PeerId>
+  /** When a lost peer, or one that had failed, was last dialled. */
   readonly lastSeekAt: number
+  /** Whether such a peer has connected since. */
+  readonly hasFound?: boolean
   readonly lastFeelerAt: number
   readonly lastTrimAt: number
 }
@@ -152,6 +157,10 @@ function dials(
   const alone = connected.length === 0
   const urgent = (entry: BookEntry) =>
     entry.source === 'static' || (few && entry.lastSuccess !== null) || (alone && entry.source === 'bootstrap')
+  const maySeek =
+    now - state.lastSeekAt >= (state.hasFound ? SEEK_AFTER_RETURN_MS : SEEK_INTERVAL_MS) &&
+    pending.filter(entry => entry.failures > 0 && isLost(entry, now) && !pinned(entry.id) && !isBehindNat(entry))
+      .length < OUTBOUND_SLACK
 
   const outbound = dialled.filter(peer => !pinned(peer.id)).length
   const underway = [...state.dialling].filter(id => !pinned(id)).length
@@ -193,10 +202,12 @@ function dials(
   let retries = othersLeft
     ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length
     : MAX_DIALS
+  if (!alone) retries = Math.min(retries, Number(maySeek))
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
     for (const entry of entries) {
       if (need <= 0 || free() <= 0) return
-      if (!mayDial(entry) || !isWanted(entry) || (entry.failures > 0 && retries <= 0)) continue
+      if (!mayDial(entry) || !isWanted(entry)) continue
+      if (entry.failures > 0 && (retries <= 0 || (!alone && isLost(entry, now)))) continue
       if (isNewBootstrap(entry) && bootstrapSlots-- <= 0) continue
       dial(entry, reason)
       if (entry.failures > 0) retries--
@@ -222,10 +233,10 @@ function dials(
   fill(due, 'reconnect', hasTurnedAway)
 
   const spare = limits.outbound + OUTBOUND_SLACK - outbound - underway - picked.length
-  if (few || spare <= 0 || free() <= 0) return picked
-  const sought = toSeek(state, allowed.filter(mayDial), now).slice(0, Math.min(spare, free()))
+  if ((alone && few) || spare <= 0 || free() <= 0) return picked
+  const sought = maySeek ? toSeek(state, allowed.filter(mayDial), now).slice(0, Math.min(spare, free())) : []
   if (sought.length > 0) for (const entry of sought) dial(entry, 'seek lost')
-  else if (now - state.lastFeelerAt >= FEELER_INTERVAL_MS) {
+  else if (!few && now - state.lastFeelerAt >= FEELER_INTERVAL_MS) {
     const open = due.filter(mayDial)
     const tested = open.find(({ id }) => state.colliding.includes(id)) ?? open.find(entry => !wasPeer(entry))
     if (tested !== undefined) dial(tested, 'feeler')
@@ -248,19 +259,18 @@ function byPriority(entries: readonly BookEntry[], few: boolean): [readonly Book
  * a node that has lost peers behind NAT returns to a bootstrap node, as they do.
  */
 function toSeek(state: PolicyState, allowed: readonly BookEntry[], now: number): BookEntry[] {
-  if (now - state.lastSeekAt < SEEK_INTERVAL_MS) return []
-  const isLost = ({ lostAt }: BookEntry) => lostAt !== null && now - lostAt < LOST_MEMORY_MS
   const needsBootstrap =
-    state.entries.some(entry => isLost(entry) && isBehindNat(entry)) &&
+    state.entries.some(entry => isLost(entry, now) && isBehindNat(entry)) &&
     !state.entries.some(entry => isBootstrap(entry) && state.connected.some(({ id }) => id === entry.id))
   const due = allowed.filter(
-    entry => (isLost(entry) || (needsBootstrap && isBootstrap(entry))) && isDue(entry, now, true),
+    entry => (isLost(entry, now) || (needsBootstrap && isBootstrap(entry))) && isDue(entry, now, true),
   )
   return [due.filter(entry => !isBehindNat(entry)), due.filter(isBehindNat)]
     .filter(entries => entries.length > 0)
     .map(entries => entries.reduce(longestUntried))
 }
 
+const isLost = ({ lostAt }: BookEntry, now: number): boolean => lostAt !== null && now - lostAt < LOST_MEMORY_MS
 const isBootstrap = ({ source }: BookEntry): boolean => source === 'bootstrap'
 const wasPeer = (entry: BookEntry): boolean => entry.lastSuccess !== null && !hasTurnedAway(entry)
 const refusals = ({ failures, earlyDisconnects = 0 }: BookEntry): number => failures + earlyDisconnects

@@ -15,11 +15,13 @@ test('searches without results become as rare as those of a node with enough pee
   expect(searches(new SearchPace(), 0, 100, false)).toEqual([0, 30, 60, 90])
 })
 
-test('a new peer makes the next search immediate', () => {
+test('a new peer makes the next search immediate, and one that returns does not', () => {
   const pace = new SearchPace()
   searches(pace, 0, 60)
-  pace.hasten(61_000)
+  pace.hasten(61_000, 'new')
   expect(searches(pace, 60, 75)).toEqual([61, 63, 67, 75])
+  pace.hasten(76_000, 'new')
+  expect(searches(pace, 76, 85)).toEqual([])
 })
 
 test('nodes that start together do not search together', () => {

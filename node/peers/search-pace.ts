@@ -1,13 +1,17 @@
 // How often a node searches for peers: often while it wants more and searches find some, and not at the same moment as all
 // other nodes.
+
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Rng } from '../../foundation/random.ts'
 
 export const EAGER_INTERVAL_MS = 2_000
 export const CALM_INTERVAL_MS = 30_000
 /** Searches are spread by this fraction, so that nodes started together do not ask together. */
 const JITTER = 0.25
+const MAX_MET = 256
 
 export class SearchPace {
+  readonly #met = new Set<string>()
   #nextAt = 0
   #eagerMs = EAGER_INTERVAL_MS
 
@@ -23,8 +27,10 @@ export class SearchPace {
     return true
   }
 
-  /** A new peer may know others: search no later than `at`. */
-  hasten(at: number): void {
+  /** A new peer may know others: search no later than `at`. One that only returns, as after a partition, has been asked. */
+  hasten(at: number, peer: string): void {
+    if (this.#met.has(peer)) return
+    dropOldest(this.#met.add(peer), MAX_MET)
     this.#nextAt = Math.min(this.#nextAt, at)
     this.#eagerMs = EAGER_INTERVAL_MS
   }

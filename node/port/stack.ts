@@ -95,8 +95,8 @@ export interface StackView {
   mainHeaders(from: number, count: number): Promise<readonly SignedHeader[]>
   /** The encoded block. */
   block(hash: Hash): Promise<Uint8Array | undefined>
-  /** The encoded transaction, while it is in the pool. */
-  transaction(id: Hash): Uint8Array | undefined
+  /** The transaction, while it is in the pool. */
+  transaction(id: Hash): SignedTransaction | undefined
   /** All transactions of the pool. */
   pooled(): readonly SignedTransaction[]
   head(): Checkpoint

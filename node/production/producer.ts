@@ -83,10 +83,6 @@ export class Producer {
     this.#late = undefined
   }
 
-  get active(): boolean {
-    return this.#since !== undefined
-  }
-
   /** The fork choice has a new head: the wait on the old one is void, unless it is nearly over in a DAG. */
   headMoved(): void {
     if (this.#since === undefined) return

@@ -52,7 +52,7 @@ class GossipValidator {
       store,
       verifier,
       now: () => Number.MAX_SAFE_INTEGER,
-      alreadyVerified: pool.holds,
+      pooled: id => pool.get(id),
       events: {
         onImported: record => void this.votes.blockImported(record.hash),
         onHead: (_, reverted, applied) => pool.reorg(reverted, applied, address => chain.account(address)),

@@ -56,10 +56,6 @@ export class Contacts {
     this.#parts = parts
   }
 
-  has(peer: PeerId): boolean {
-    return this.#contacts.has(peer)
-  }
-
   statusOf(peer: PeerId): Status | null {
     return this.#contacts.get(peer)?.status ?? null
   }

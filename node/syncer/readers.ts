@@ -25,7 +25,7 @@ export function serveReaders(chain: Chain, store: Store, pool: Pool): Omit<Serve
     ...serveHeaders(chain, store),
     body: hash => store.body(hash),
     transaction: id => pool.get(id),
-    bestTransactions: max => best(chain, pool, max),
+    bestTransactions: max => pool.select(address => chain.account(address), chain.genesis.maxBlockBytes).take(max),
     snapshot: request => snapshots.answer(request),
     prove: request => {
       if (request.kind === 'account') return accountProof(chain, request)
@@ -101,12 +101,4 @@ async function sharedBlock(chain: Chain, store: Store, locator: readonly Hash[])
     if ((await store.mainAt(height)) === hash) return { hash, height }
   }
   return undefined
-}
-
-function* best(chain: Chain, pool: Pool, max: number) {
-  let count = 0
-  for (const transaction of pool.select(address => chain.account(address), chain.genesis.maxBlockBytes)) {
-    if (count++ >= max) return
-    yield transaction
-  }
 }

@@ -67,7 +67,7 @@ async function start(
     store,
     verifier,
     now: Date.now,
-    alreadyVerified: () => false,
+    pooled: () => undefined,
     events: {
       onImported: (record, _, from) => {
         imports!.push(from)
@@ -160,7 +160,6 @@ const describe =
       height: n.chain.head.height,
       offences: n.offences,
       wrong: n.wrong,
-      usage: n.syncer.usage,
       peers: n.stack.peers().length,
     }))
 

@@ -15,7 +15,7 @@ import { RequestLimits } from '../sync/limits.ts'
 import { baseCapability, baseHeightOf, LIGHT, type Status, SYNC_PROTOCOL_VERSION } from '../sync/messages.ts'
 import type { SyncOffence } from '../sync/offences.ts'
 import type { ReputationBudget } from '../sync/reputation-budget.ts'
-import { checkedHeight, createState, stepSync, targetHeight, usage } from '../sync/scheduler.ts'
+import { checkedHeight, createState, stepSync, targetHeight } from '../sync/scheduler.ts'
 import { type ServeReaders, serve } from '../sync/serve.ts'
 import type { StatusVerdict } from '../sync/status.ts'
 import type { ImportOutcome } from '../validation/importer.ts'
@@ -162,11 +162,6 @@ export class Syncer {
   #isStartingFromSnapshot(): boolean {
     const { height } = this.#parts.chain.head
     return this.#state.isHeld || (height > 0 && height === this.#parts.base?.() && targetHeight(this.#state) > height)
-  }
-
-  /** The sizes that named limits bound. */
-  get usage(): ReturnType<typeof usage> {
-    return usage(this.#state)
   }
 
   /** The newest status of a peer; null before the handshake. */

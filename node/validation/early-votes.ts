@@ -9,12 +9,6 @@ export class EarlyVotes {
   readonly #byTarget = new Map<Hash, SignedVote[]>()
   readonly #counts = new Map<Address, number>()
 
-  get count(): number {
-    let count = 0
-    for (const votes of this.#byTarget.values()) count += votes.length
-    return count
-  }
-
   /**
    * False when the vote is known or its validator has its share. Votes for targets up to `finalizedHeight` are dropped
    * first.

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
 import { certify, ed25519Network, makeBlock, signTransaction, type TestKey } from '../../test/fixtures/node/chain.ts'
 import { type Block, blockHash, Chain, type ChainBounds, type Equivocation, type Reorg } from '../chain/index.ts'
+import type { SignedTransaction } from '../chain/types.ts'
 import { Store } from '../store/store.ts'
 import { Importer, type ImportOutcome } from './importer.ts'
 import { Verifier } from './verifier.ts'
@@ -18,7 +19,7 @@ afterEach(async () => {
   for (const close of closers.splice(0).reverse()) await close()
 })
 
-async function setUp(bounds: Partial<ChainBounds> = {}) {
+async function setUp(bounds: Partial<ChainBounds> = {}, pooled?: SignedTransaction) {
   const directory = await mkdtemp(join(tmpdir(), 'trellis-importer-'))
   closers.push(() => rm(directory, { recursive: true }))
   const chain = new Chain(network.genesis, bounds)
@@ -36,7 +37,7 @@ async function setUp(bounds: Partial<ChainBounds> = {}) {
     store,
     verifier,
     now: () => clock.now,
-    alreadyVerified: () => false,
+    pooled: () => pooled,
     events: {
       onImported: record => events.blocks.push(record.hash),
       onHead: change => events.heads.push(change),
@@ -194,4 +195,11 @@ test('a competing block needs no second verification of a transaction, unless it
   for (const block of [first!, second!]) expect(await receive(importer, block)).toEqual(['ok', { kind: 'imported' }])
   expect(verify.mock.calls.flatMap(([jobs]) => jobs).filter(job => job.signature === paid.signature)).toHaveLength(1)
   for (const block of wrong) expect(await receive(importer, block)).toMatchObject(['ok', { code: 'bad-signature' }])
+})
+
+test('a transaction of the pool is verified again if a block has it with another signature', async () => {
+  const paid = signTransaction(account!, new Chain(network.genesis).domain, {})
+  const { chain, importer } = await setUp({}, paid)
+  const block = makeBlock(chain, miner!, { candidates: [{ ...paid, signature: new Uint8Array(64) }] })
+  expect(await receive(importer, block)).toMatchObject(['ok', { code: 'bad-signature' }])
 })

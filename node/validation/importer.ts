@@ -1,6 +1,7 @@
 // The only way for a block into the chain, from gossip, sync or our own producer. Cheap checks come first, signatures are
 // verified in parallel, and blocks are executed in order. A block is on disk before the chain shows it to other parts.
 import { setImmediate } from 'node:timers/promises'
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import {
   type Block,
@@ -18,8 +19,10 @@ import {
   type SignedTransaction,
   toHex,
   transactionId,
+  transactionJob,
 } from '../chain/index.ts'
 import { type Orphan, Orphans } from '../chain/orphans.ts'
+import { RecentBodies } from '../chain/recent-bodies.ts'
 import type { Payloads } from '../execution/payloads.ts'
 import { executedBy, replayTo, revertedWith, withBodies } from '../store/replay.ts'
 import type { MainBlock, Store } from '../store/store.ts'
@@ -27,8 +30,10 @@ import type { Verifier } from './verifier.ts'
 
 /** Hashes of refused blocks remembered, so that a new signature over one does not make us execute it again. */
 const MAX_REFUSED = 1_024
+/** Encoded bytes of the blocks that stay decoded until they are final. */
+const MAX_RECENT_BYTES = 4 * 1_048_576
 /** A competing block has mostly the transactions of the latest few, which the pool has dropped. */
-const VERIFIED_BLOCKS = 3
+const RIVAL_BLOCKS = 3
 
 export type ImportOutcome =
   | { readonly kind: 'imported' | 'known' }
@@ -62,8 +67,8 @@ export interface ImporterParts {
   readonly now: () => number
   /** What header timestamps are compared with; `now` when absent. */
   readonly clock?: () => number
-  /** True when this transaction was verified with this signature before (it is in the pool). */
-  readonly alreadyVerified: (id: Hash, signature: Uint8Array) => boolean
+  /** Returns a transaction of the pool, whose signature was verified. */
+  readonly pooled: (id: Hash) => SignedTransaction | undefined
 }
 
 /**
@@ -79,11 +84,9 @@ export class Importer {
   readonly #orphans = new Orphans()
   /** Blocks on their way into the chain, until they are executed. */
   readonly #inFlight = new Map<Hash, { readonly block: CheckedBlock; readonly outcome: Promise<ImportOutcome> }>()
-  /** The transactions of the block executed last: decoding them again would cost as much as the execution. */
-  #executed: { readonly hash: Hash; readonly transactions: readonly SignedTransaction[] } | undefined
+  /** What the latest blocks executed. Decoding and hashing that again would cost as much as the execution. */
+  readonly #executed = new RecentBodies(MAX_RECENT_BYTES)
   readonly #refused = new Set<Hash>()
-  /** The signatures of those blocks, by the ids of their transactions. */
-  #verified: ReadonlyMap<Hash, Uint8Array>[] = []
   #tail: Promise<unknown> = Promise.resolve()
   readonly #adopting = new Set<Promise<void>>()
   readonly #checking = new Set<Promise<unknown>>()
@@ -179,7 +182,7 @@ export class Importer {
     ready.catch(() => undefined)
     const turn = this.#tail.then(async () => {
       const result = (await ready) ?? (await this.#execute(block, hash, from, receivedAt))
-      if (result.kind === 'invalid') this.#refuse(hash)
+      if (result.kind === 'invalid') dropOldest(this.#refused.add(hash), MAX_REFUSED)
       return result
     })
     this.#tail = turn.catch(() => undefined)
@@ -212,18 +215,18 @@ export class Importer {
   }
 
   async #verifyTransactions(block: CheckedBlock): Promise<Extract<ImportOutcome, { kind: 'invalid' }> | undefined> {
-    const { chain, verifier, alreadyVerified } = this.#parts
-    const { ids, jobs } = chain.bodySignatureJobs(
-      block,
-      (id, signature) =>
-        alreadyVerified(id, signature) ||
-        this.#verified.some(known => known.has(id) && equalBytes(known.get(id)!, signature)),
-    )
-    if (!(await verifier.verify(jobs)))
-      return { kind: 'invalid', code: 'bad-signature', message: 'a transaction signature is invalid' }
-    const signatures = new Map(ids.map((id, index) => [id, block.transactions[index]!.signature]))
-    this.#verified = [signatures, ...this.#verified].slice(0, VERIFIED_BLOCKS)
-    return undefined
+    const { chain, verifier, pooled } = this.#parts
+    const idOf = (signed: SignedTransaction): Hash => transactionId(signed, chain.domain)
+    const forkHeight = chain.commonAncestor(parentsOf(block)[0]!, chain.head.hash)?.height ?? chain.head.height
+    const rivals = chain.recent(Math.min(RIVAL_BLOCKS, chain.head.height - forkHeight))
+    const ofRivals = new Map(rivals.flatMap(({ hash }) => this.#executed.get(hash) ?? []).map(it => [idOf(it), it]))
+    const unverified = block.transactions.filter(signed => {
+      const known = pooled(idOf(signed)) ?? ofRivals.get(idOf(signed))
+      // An id does not cover the signature. A node that skipped a broken one would accept a block that the others refuse.
+      return !known || !equalBytes(known.signature, signed.signature)
+    })
+    if (await verifier.verify(unverified.map(signed => transactionJob(signed, chain.domain)))) return undefined
+    return { kind: 'invalid', code: 'bad-signature', message: 'a transaction signature is invalid' }
   }
 
   /**
@@ -265,11 +268,9 @@ export class Importer {
     }
     events.onImported(result.record, block, from, receivedAt)
     if (result.equivocation) events.onEquivocation(result.equivocation)
-    if (result.head) {
-      this.#executed = { hash, transactions: [...result.absorbed, ...block.transactions] }
-      await this.headMoved(result.head)
-      this.#executed = undefined
-    }
+    this.#executed.dropUntil(other => (chain.get(other)?.height ?? 0) > chain.finalized.height)
+    this.#executed.set(hash, [...result.absorbed, ...block.transactions])
+    if (result.head) await this.headMoved(result.head)
     this.#adopt(hash)
     return { kind: 'imported' }
   }
@@ -281,11 +282,12 @@ export class Importer {
     const broken = await replayTo(chain, store, chain.head.hash)
     if (broken !== undefined) throw new Error(`state of head ${chain.head.hash} cannot be rebuilt: ${broken}`)
     const reverted: SignedTransaction[] = []
-    for (const hash of change.reverted) reverted.push(...(await revertedWith(store, hash, chain.domain)))
+    for (const hash of change.reverted)
+      reverted.push(...(this.#executed.get(hash) ?? (await revertedWith(store, hash, chain.domain))))
     const applied: SignedTransaction[] = []
     const blocks: MainBlock[] = []
     for (const hash of change.applied) {
-      const transactions = await this.#executedBy(hash)
+      const transactions = this.#executed.get(hash) ?? (await executedBy(chain, store, hash))
       applied.push(...transactions)
       const ids = transactions.map(transaction => transactionId(transaction, chain.domain))
       blocks.push({ hash, merged: chain.get(hash)?.merged ?? [], transactions: ids })
@@ -293,11 +295,6 @@ export class Importer {
     await store.setMain(change.ancestor.height + 1, blocks, change.ancestor.height + change.reverted.length)
     if (payloads) await payloads.follow()
     events.onHead(change, reverted, applied)
-  }
-
-  async #executedBy(hash: Hash): Promise<readonly SignedTransaction[]> {
-    const fresh = this.#executed
-    return fresh?.hash === hash ? fresh.transactions : executedBy(this.#parts.chain, this.#parts.store, hash)
   }
 
   /** Other blocks of the same producer on the same parent. */
@@ -310,13 +307,6 @@ export class Importer {
       if (parentsOf(other)[0] === parent && toHex(other.header.message.producer) === producer) count++
     }
     return count
-  }
-
-  #refuse(hash: Hash): void {
-    this.#refused.add(hash)
-    if (this.#refused.size <= MAX_REFUSED) return
-    const oldest = this.#refused.values().next().value
-    if (oldest !== undefined) this.#refused.delete(oldest)
   }
 
   async #importOrphan(orphan: Orphan): Promise<void> {

@@ -1,7 +1,14 @@
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ed25519Key, ed25519Network, signTransaction } from '../../test/fixtures/node/chain.ts'
-import { Chain, decodeBody, encodeBody, encodeTransaction, type SignedTransaction } from '../chain/index.ts'
+import {
+  Chain,
+  decodeBody,
+  encodeBody,
+  encodeTransaction,
+  type SignedTransaction,
+  transactionId,
+} from '../chain/index.ts'
 import { Pool } from '../chain/pool.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES } from '../port/stack.ts'
 import {
@@ -78,7 +85,7 @@ test('transactions returned by a reorg are sent in such messages', () => {
   const { chain, pool, mempool, sent, pay } = setUp()
   const all = Array.from({ length: 200 }, (_, nonce) => pay(nonce, 1_024))
   for (const transaction of all) pool.add(transaction, address => chain.account(address))
-  mempool.respread([...pool.ids()])
+  mempool.respread(pool.all().map(signed => transactionId(signed, new Chain(network.genesis).domain)))
   expect(sent.flatMap(bytes => decodeBody(bytes))).toHaveLength(200)
   for (const bytes of sent) expect(bytes.length).toBeLessThanOrEqual(MAX_TRANSACTION_MESSAGE_BYTES)
 })

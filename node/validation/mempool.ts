@@ -5,14 +5,14 @@ import { bytesInBody } from '../chain/body.ts'
 import {
   decodeBody,
   decodeTransaction,
-  encodeBody,
   type Hash,
   type SignedTransaction,
   toHex,
   transactionId,
   transactionJob,
 } from '../chain/index.ts'
-import type { AccountReader, AddResult, Pool, Refusal } from '../chain/pool.ts'
+import type { AccountReader, Pool, Refusal } from '../chain/pool.ts'
+import { encodeBodyForImport } from '../chain/ssz.ts'
 import { MAX_FILTERED, POOL_FILTER, poolFilterOf } from '../gossip/pool-filter.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES, type PeerId, type Stack, type ValidationResult } from '../port/stack.ts'
 import { encodePoolRequest } from '../sync/messages.ts'
@@ -61,7 +61,7 @@ export class Mempool {
   readonly #domain: Uint8Array
   readonly #account: AccountReader
   readonly #publish: (topic: 'transaction', bytes: Uint8Array) => Promise<unknown>
-  readonly #offered: (source: TransactionSource, outcome: TransactionOutcome) => void
+  readonly #offered: (source: TransactionSource, outcome: TransactionOutcome, count?: number) => void
   readonly #batch: SignedTransaction[] = []
   readonly #batchGapMs: number
   readonly #admission = new Admission(MAX_BYTES_IN_PROGRESS)
@@ -82,8 +82,8 @@ export class Mempool {
     readonly blockIntervalMs: number
     readonly account: AccountReader
     readonly publish: (topic: 'transaction', bytes: Uint8Array) => Promise<unknown>
-    /** Called for every transaction, for the metrics. */
-    readonly offered: (source: TransactionSource, outcome: TransactionOutcome) => void
+    /** Counts transactions for the metrics, by default one. */
+    readonly offered: (source: TransactionSource, outcome: TransactionOutcome, count?: number) => void
     /** Switches the defence off, for comparison (docs/guides/byzantine.md). */
     readonly relaysAllFree?: boolean
   }) {
@@ -110,9 +110,9 @@ export class Mempool {
     if (this.#pool.has(id)) return { kind: 'known', id }
     // This node has just signed its load itself.
     const code =
-      this.#pool.refusal(transaction, this.#account) ?? (source === 'http' && (await this.#verify(transaction)))
+      source === 'http' && (this.#pool.refusal(transaction, this.#account) ?? (await this.#verify(transaction)))
     if (code) return { kind: 'refused', id, code }
-    const added = this.#pool.add(transaction, this.#account)
+    const added = this.#pool.add(transaction, this.#account, true)
     if (added.kind !== 'added') return added
     dropOldest(this.#ownSenders.add(toHex(transaction.message.sender)), MAX_OWN_SENDERS)
     this.#spread(transaction)
@@ -121,6 +121,7 @@ export class Mempool {
 
   /** Returns why a client's transaction is refused. */
   async #verify(transaction: SignedTransaction): Promise<SubmitRefusal | undefined> {
+    if (!this.#pool.canKeepMore) return 'pool-full'
     if (this.#unverified >= MAX_UNVERIFIED) return 'overloaded'
     this.#unverified++
     const isSigned = await this.#verifier.verify([transactionJob(transaction, this.#domain)], { forPool: true })
@@ -194,8 +195,9 @@ export class Mempool {
     for (const transaction of wanted) {
       const result = this.#pool.add(transaction, this.#account)
       if (result.kind === 'added') taken.push(transaction)
-      this.#offered('gossip', outcomeOf(result))
+      else this.#offered('gossip', result.kind === 'refused' ? result.code : 'known')
     }
+    if (taken.length > 0) this.#offered('gossip', 'accepted', taken.length)
     if (admitsFree !== false) return taken.length > 0 ? 'accept' : 'ignore'
     // One paying transaction must not carry free ones past the limit.
     this.#publishAll(taken)
@@ -242,12 +244,9 @@ export class Mempool {
 
   #publishAll(transactions: readonly SignedTransaction[]): void {
     for (const batch of splitIntoMessages(transactions))
-      void this.#publish('transaction', encodeBody(batch)).catch(() => undefined)
+      void this.#publish('transaction', encodeBodyForImport(batch)).catch(() => undefined)
   }
 }
-
-const outcomeOf = (result: AddResult): TransactionOutcome =>
-  result.kind === 'refused' ? result.code : result.kind === 'added' ? 'accepted' : 'known'
 
 /** The transactions in messages within the limits; peers would punish a longer or larger one. */
 export function* splitIntoMessages(

@@ -8,6 +8,7 @@ import { signingKey } from '../../foundation/ed25519.ts'
 import type { SignatureJob } from '../chain/types.ts'
 import { areSigned, JOBS_BEFORE_BATCHES } from './signature.ts'
 import { isValidBatch } from './zebra/index.ts'
+import { loadNativeZebra } from './zebra/native.ts'
 
 const { BASE, ZERO, Fn, Fp } = ed25519.Point
 const smallOrder = ED25519_TORSION_SUBGROUP.map(hex => ed25519.Point.fromHex(hex))
@@ -59,6 +60,7 @@ beforeAll(() => void areSigned(Array.from({ length: JOBS_BEFORE_BATCHES }, () =>
 describe.each<[string, (job: SignatureJob) => boolean]>([
   ['alone', job => areSigned([job])],
   ['in a batch', job => areSigned(good.toSpliced(60, 0, job))],
+  ['in a batch in WebAssembly', job => isValidBatch(good.toSpliced(60, 0, job))],
   ['as in a browser', job => isValidBatch([job])],
 ])('a signature that is verified %s', (_, verify) => {
   test.each(accepted)('is accepted: %s', (_, jobs) => expect(jobs.map(verify)).not.toContain(false))
@@ -86,4 +88,8 @@ test('two errors that cancel each other in a plain sum do not pass as a batch', 
   }
   expect(isValidBatch([shifted(good[0]!, 0n), shifted(good[3]!, 0n)])).toBe(true)
   expect(isValidBatch([shifted(good[0]!, 1n), shifted(good[3]!, -1n)])).toBe(false)
+})
+
+test('the native build loads on Linux on x86-64, and only there', () => {
+  expect(loadNativeZebra() !== undefined).toBe(process.platform === 'linux' && process.arch === 'x64')
 })

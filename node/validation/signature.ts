@@ -2,22 +2,26 @@
 import sodium from 'sodium-native'
 import type { SignatureJob } from '../chain/types.ts'
 import { isValidBatch, isWellFormed } from './zebra/index.ts'
+import { loadNativeZebra } from './zebra/native.ts'
 
-/** From so many signatures on, a batch is as fast as libsodium even when all keys differ. With few keys it is up to three times faster. */
-const MIN_BATCH_JOBS = 128
-/** Compiling zebra costs as much as it would save on about so many signatures. One reorg after a partition has fewer. */
+const native = loadNativeZebra()
+
+/** From so many signatures on, a batch is as fast as libsodium even when all keys differ. */
+const MIN_BATCH_JOBS = { native: 3, webAssembly: 128 }
+/** Compiling WebAssembly costs as much as it would save on about so many signatures. One reorg after a partition has fewer. */
 export const JOBS_BEFORE_BATCHES = 2_000
 
 let jobsOfLargeCalls = 0
 
 /** True when every signature is valid. */
 export function areSigned(jobs: readonly SignatureJob[]): boolean {
-  if (jobs.length >= MIN_BATCH_JOBS) {
+  if (native && jobs.length >= MIN_BATCH_JOBS.native) return isValidBatch(jobs, native)
+  if (jobs.length >= MIN_BATCH_JOBS.webAssembly) {
     jobsOfLargeCalls += jobs.length
     if (jobsOfLargeCalls > JOBS_BEFORE_BATCHES) return isValidBatch(jobs)
   }
   // libsodium accepts nothing that the rule refuses, but it refuses some valid signatures that have a part of small order.
-  return jobs.every(job => isWellFormed(job) && (passesLibsodium(job) || isValidBatch([job])))
+  return jobs.every(job => isWellFormed(job) && (passesLibsodium(job) || isValidBatch([job], native)))
 }
 
 const passesLibsodium = ({ publicKey, message, signature }: SignatureJob): boolean =>

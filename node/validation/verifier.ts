@@ -12,7 +12,7 @@ const JOBS_PER_MESSAGE = 1_000
 /** Messages that a thread gets ahead, so that it stays busy during a long turn of the event loop. */
 const MESSAGES_PER_THREAD = 4
 /** The main thread verifies fewer waiting signatures sooner than a thread starts. */
-const MIN_JOBS_FOR_THREADS = 512
+const MIN_JOBS_FOR_THREADS = 1_536
 /** Requests up to this size come first: they are headers and votes, which other nodes wait for. */
 const URGENT_JOBS = 4
 

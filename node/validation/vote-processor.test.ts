@@ -30,7 +30,7 @@ async function setUp() {
     store,
     verifier,
     now: () => network.genesis.time + 86_400_000,
-    alreadyVerified: () => false,
+    pooled: () => undefined,
     events: {
       onImported: record => void processor.blockImported(record.hash),
       onHead: () => undefined,

@@ -11,6 +11,8 @@ export interface HealParts {
   readonly connected: number
   /** The first block of the other side that is imported anywhere. */
   readonly fetched: number
+  /** The first node changes to the other side's chain. */
+  readonly reorged: number
   /** Every node has the same head. */
   readonly healed: number
 }
@@ -32,7 +34,8 @@ export function healParts(record: RunRecord): HealParts | undefined {
     .flatMap(({ node, event: { at, change, peer } }) =>
       at >= end && change === 'connected' && crossing(node, peer) ? [at] : [],
     )
-  return { connected: Math.min(fetched, first(connections)), fetched, healed }
+  const reorged = first(history.events('reorg').flatMap(({ event: { at } }) => (at - end >= fetched ? [at] : [])))
+  return { connected: Math.min(fetched, first(connections)), fetched, reorged, healed }
 }
 
 /** Whether a node and a peer were on different sides. */

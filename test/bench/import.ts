@@ -22,7 +22,7 @@ export async function importAll({ expanded }: PreparedChain, encoded: readonly E
     store,
     verifier,
     now: Date.now,
-    alreadyVerified: () => false,
+    pooled: () => undefined,
     events: {
       onImported: none,
       onHead: none,

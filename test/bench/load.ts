@@ -1,5 +1,6 @@
 // Four miners, a block a second, and a load node that offers signed transactions at a fixed rate.
 import { setTimeout as delay } from 'node:timers/promises'
+import type { StackName } from '../../api/stacks.ts'
 import { scrape } from '../support/metrics.ts'
 import { Network, type NetworkOptions, until, untilAgreed } from '../support/network.ts'
 import { NodeEvents } from '../support/node-events.ts'
@@ -9,12 +10,12 @@ import { cpuSeconds } from './process-usage.ts'
 const STATUS_EVERY_MS = 200
 const WARM_UP_MS = 10_000
 
-const testnet = (rate: number): string => `
+const testnet = (rate: number, stack: StackName = 'gossipsub'): string => `
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata: { name: load }
 spec:
-  network: { topology: { shape: full } }
+  network: { stack: ${stack}, topology: { shape: full } }
   load: { rate: ${rate}, payload: 64B, accounts: 512 }
   groups: [{ name: miner, role: miner, count: 4 }, { name: load, role: load }]
 `
@@ -88,9 +89,9 @@ export const transactionsIn = (blocks: readonly { readonly transactions: number 
 export async function underLoad<T>(
   rate: number,
   measure: (network: Network, events: NodeEvents) => Promise<T>,
-  options?: NetworkOptions,
+  options?: NetworkOptions & { readonly stack?: StackName },
 ): Promise<T> {
-  const network = await Network.create(testnet(rate), options)
+  const network = await Network.create(testnet(rate, options?.stack), options)
   const events = new NodeEvents()
   try {
     await network.start('miner-0', 'miner-1', 'miner-2', 'miner-3')

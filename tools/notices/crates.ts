@@ -1,9 +1,9 @@
-// Writes node/validation/zebra/third-party.json, the licences of the Rust code in wasm.json. It is committed, so that a release
+// Writes node/validation/zebra/third-party.json, the licences of the Rust code in its builds. It is committed, so that a release
 // needs neither cargo nor the network. tools/build-zebra.ts runs this; `node tools/notices/crates.ts` does it without compiling.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { $ } from 'zx'
-import { ZEBRA_FOLDER, ZEBRA_TARGET, zebraSourceHash } from '../zebra-sources.ts'
+import { CARGO_TARGETS, ZEBRA_FOLDER, zebraSourceHash } from '../zebra-sources.ts'
 import { readLicenseFiles } from './bundled.ts'
 import { INVENTORY_FILE, type ThirdParty } from './text.ts'
 
@@ -21,7 +21,7 @@ const run = $({ cwd: ZEBRA_FOLDER, quiet: true })
 async function describeCrates(): Promise<ThirdParty[]> {
   const { packages } = (await run`cargo metadata --locked --format-version 1`).json<{ packages: Crate[] }>()
   // Cargo.lock also has macros, build tools and crates for other targets, of which nothing is in the module.
-  const tree = await run`cargo tree --locked --target ${ZEBRA_TARGET} --edges normal,no-proc-macro --prefix none`
+  const tree = await run`cargo tree --locked ${CARGO_TARGETS} --edges normal,no-proc-macro --prefix none`
   const linked = new Set(tree.lines().map(line => line.split(' ', 2).join(' ')))
   return packages
     .filter(({ name, version, source }) => source !== null && linked.has(`${name} v${version}`))

@@ -7,7 +7,7 @@ import { encodeBlockForImport } from '../../chain/ssz.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { MessageId } from '../flood.ts'
 import { type CompactBlock, decodeRelayMessage, encodeRelayMessage, type RelayMessage } from './messages.ts'
-import { blockIn, bodyLengthOf, CompactSender } from './sender.ts'
+import { blockIn, bodyLengthOf, CompactSender, type RelayedBlock } from './sender.ts'
 import { matchShortIds, type PartialBody } from './short-ids.ts'
 
 /** Each further peer that offers an incomplete block is asked this much later, so a silent peer cannot hold a block back. */
@@ -55,7 +55,7 @@ export class CompactRelay {
   readonly #sender: CompactSender
   readonly #searches = new RateLimiter<PeerId>(searchRate, MAX_SEARCHING_PEERS)
   /** What is known about an encoded block, while gossip keeps it. */
-  readonly #known = new WeakMap<Uint8Array, { readonly id: MessageId; readonly lacked: readonly SignedTransaction[] }>()
+  readonly #known = new WeakMap<Uint8Array, RelayedBlock>()
   /** The latest at the end. */
   #offers: Offer[] = []
   /** The latest first. */
@@ -72,7 +72,7 @@ export class CompactRelay {
     if (block.length < MIN_COMPACT_BLOCK_BYTES) return undefined
     const known = this.#known.get(block) ?? { id: this.#init.idOf(block), lacked: [] }
     this.#known.set(block, known)
-    return this.#sender.offer(known.id, block, known.lacked, to)
+    return this.#sender.offer(block, known, to)
   }
 
   /** Handles a message of the peer's relay. The caller limits their rate. */
@@ -169,7 +169,11 @@ export class CompactRelay {
       offer.body = body.map(() => undefined)
       return false
     }
-    this.#known.set(block, { id, lacked: this.#stillLacking(offer, received) })
+    this.#known.set(block, {
+      id,
+      lacked: this.#stillLacking(offer, received),
+      ...(!offer.isAsked && { matched: compact }),
+    })
     this.#remember(block)
     const offers = new Set([offer, ...this.#offersOf(id)])
     this.#offers = this.#offers.filter(other => !offers.has(other))

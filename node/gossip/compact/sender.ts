@@ -3,7 +3,7 @@ import { bytesInBody } from '../../chain/body.ts'
 import { type Block, decodeBlock, encodeBody, equalBytes, type SignedTransaction } from '../../chain/index.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { MessageId } from '../flood.ts'
-import { encodeRelayMessage, MAX_PREFILLED_BYTES } from './messages.ts'
+import { type CompactBlock, encodeRelayMessage, MAX_PREFILLED_BYTES } from './messages.ts'
 import { shortIdsOf } from './short-ids.ts'
 
 /** Blocks kept for requests, which come a round trip after the block was sent. */
@@ -20,6 +20,14 @@ interface SentBlock {
   readonly answersLeft: Map<PeerId, number>
 }
 
+export interface RelayedBlock {
+  readonly id: MessageId
+  /** The transactions that this node did not have. */
+  readonly lacked: readonly SignedTransaction[]
+  /** The short ids by which this node found all transactions. They are passed on. */
+  readonly matched?: Pick<CompactBlock, 'width' | 'shortIds'>
+}
+
 export const bodyLengthOf = (transactions: readonly SignedTransaction[]): number =>
   transactions.reduce((sum, transaction) => sum + bytesInBody(transaction), 0)
 
@@ -33,9 +41,10 @@ export class CompactSender {
     this.#poolCount = poolCount
   }
 
-  /** The encoded compact block; undefined when the whole block is better. `lacked`: what this node did not have of it. */
-  offer(id: MessageId, bytes: Uint8Array, lacked: readonly SignedTransaction[], to: PeerId): Uint8Array | undefined {
-    const { compact, answersLeft } = this.#sent.get(id) ?? this.#keep(id, bytes, this.#compactOf(id, bytes, lacked))
+  /** The encoded compact block; undefined when the whole block is better. */
+  offer(bytes: Uint8Array, known: RelayedBlock, to: PeerId): Uint8Array | undefined {
+    const { compact, answersLeft } =
+      this.#sent.get(known.id) ?? this.#keep(known.id, bytes, this.#compactOf(bytes, known))
     if (compact && !answersLeft.has(to)) answersLeft.set(to, ANSWERS_PER_PEER)
     return compact
   }
@@ -52,7 +61,7 @@ export class CompactSender {
     return encodeRelayMessage({ kind: 'answer', id, body })
   }
 
-  #compactOf(id: MessageId, bytes: Uint8Array, lacked: readonly SignedTransaction[]): Uint8Array | undefined {
+  #compactOf(bytes: Uint8Array, { id, lacked, matched }: RelayedBlock): Uint8Array | undefined {
     const block = blockIn(bytes)
     if (!block) return undefined
     const { header, transactions } = block
@@ -60,7 +69,8 @@ export class CompactSender {
     if (transactions.every(({ message }) => equalBytes(message.sender, header.message.producer))) return undefined
     // A part of them would not save the round trip.
     const prefilled = bodyLengthOf(lacked) <= MAX_PREFILLED_BYTES ? lacked : []
-    return encodeRelayMessage({ kind: 'block', id, header, prefilled, ...shortIdsOf(block, id, this.#poolCount()) })
+    const { width, shortIds } = matched ?? shortIdsOf(block, id, this.#poolCount())
+    return encodeRelayMessage({ kind: 'block', id, header, prefilled, width, shortIds })
   }
 
   #keep(id: MessageId, bytes: Uint8Array, compact: Uint8Array | undefined): SentBlock {

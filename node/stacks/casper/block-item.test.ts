@@ -34,10 +34,7 @@ const block: Block = {
   transactions,
 }
 const content = encodeBlockItem(block, genesis)
-const pool = (own: readonly SignedTransaction[]) => {
-  const byId = new Map(own.map(signed => [transactionId(signed, genesis), encodeTransaction(signed)]))
-  return (id: string) => byId.get(id)
-}
+const pool = (own: readonly SignedTransaction[]) => (id: string) => own.find(it => transactionId(it, genesis) === id)
 const assemble = (own: readonly SignedTransaction[]) => new BlockAssembly(decodeBlockItem(content), genesis, pool(own))
 
 test('a node that has the transactions needs only the item', () => {

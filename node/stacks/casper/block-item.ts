@@ -5,7 +5,6 @@ import {
   bodyRoot,
   decodeHeader,
   decodeTransaction,
-  encodeBlock,
   encodeHeader,
   equalBytes,
   fromHex,
@@ -17,6 +16,7 @@ import {
   toHex,
   transactionId,
 } from '../../chain/index.ts'
+import { encodeBlockForImport } from '../../chain/ssz.ts'
 
 const ID_BYTES = 32
 const type = new ContainerType({
@@ -53,13 +53,10 @@ export class BlockAssembly {
   readonly #genesis: Uint8Array
   readonly #found: (SignedTransaction | undefined)[]
 
-  constructor(item: BlockItem, genesis: Uint8Array, pooled: (id: Hash) => Uint8Array | undefined) {
+  constructor(item: BlockItem, genesis: Uint8Array, pooled: (id: Hash) => SignedTransaction | undefined) {
     this.#item = item
     this.#genesis = genesis
-    this.#found = item.transactions.map(id => {
-      const bytes = pooled(id)
-      return bytes && decodeTransaction(bytes)
-    })
+    this.#found = item.transactions.map(pooled)
   }
 
   /** Indices of the missing transactions in the block. */
@@ -85,9 +82,9 @@ export class BlockAssembly {
    */
   finish(): Uint8Array | undefined {
     const { header } = this.#item
-    const transactions = this.#found as SignedTransaction[]
+    const transactions = [...this.#found] as SignedTransaction[]
     if (!equalBytes(bodyRoot(transactions, this.#genesis), header.message.bodyRoot)) return undefined
-    return encodeBlock({ header, transactions })
+    return encodeBlockForImport({ header, transactions })
   }
 
   /** Removes all transactions: every one is missing again. */

@@ -56,10 +56,10 @@ export class Discovery {
   }
 
   /** A new peer may know others: searches soon if the node wants more peers. */
-  connected(): void {
+  connected(peer: PeerId): void {
     if (this.#init.connections.size > this.#init.wanted) return
     const soon = this.#init.now() + TICK_MS
-    for (const pace of Object.values(this.#paces)) pace.hasten(soon)
+    for (const pace of Object.values(this.#paces)) pace.hasten(soon, peer)
   }
 
   #tick(): void {

@@ -24,6 +24,9 @@ import { guardedWebSockets } from './web-sockets.ts'
 /** Deadline for all handshakes of a connection: TCP, Noise, Yamux and protocol. */
 const UPGRADE_TIMEOUT_MS = 10_000
 
+/** libp2p otherwise creates three loggers for every stream. */
+const silent = Object.assign(() => {}, { enabled: false, trace() {}, error() {}, newScope: () => silent })
+
 export interface Host {
   readonly libp2p: Libp2p
   readonly router: GossipSubRouter
@@ -53,6 +56,7 @@ export async function createHost(
   const libp2p = await createLibp2p({
     start: false,
     privateKey,
+    ...(!process.env.DEBUG && { logger: { forComponent: () => silent } }),
     addresses: light ? {} : { listen: listenAddresses(config.listen), announce },
     transports: [
       wrap(

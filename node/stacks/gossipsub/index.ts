@@ -154,7 +154,7 @@ class GossipsubStack implements Stack {
       if (!event.detail.direct) return
       this.#connections.opened(event.detail)
       this.#liveness?.opened(event.detail)
-      this.#discovery?.connected()
+      this.#discovery?.connected(event.detail.remotePeer.toString())
     })
     await serveStream(libp2p, this.#names.method, this.#limits, events)
     await this.#liveness.start()

@@ -6,15 +6,15 @@ import {
   decodeBlock,
   decodeHeader,
   decodeTransaction,
-  encodeBody,
   equalBytes,
   fromHex,
   type Hash,
   headerOfBlock,
-  joinBlock,
   type SignedTransaction,
+  toHex,
   transactionId,
 } from '../../chain/index.ts'
+import { encodeBlockForImport } from '../../chain/ssz.ts'
 import type { StackView } from '../../port/stack.ts'
 import { BLOCK_OVERHEAD_BYTES } from '../limits.ts'
 import { itemsOf, MAX_CHUNK_BYTES, MAX_CHUNK_MESSAGE_BYTES, ungrouped, ZSTD } from './chunks.ts'
@@ -63,18 +63,18 @@ export class BlockFetch {
   /** Undefined when the block cannot be assembled from our pool. */
   async #withPool(link: PeerLink, hash: Hash, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const stripped = await this.#item(link, hash, true, signal)
-    const { header, deployHashes, youngDeploys } = decoded(() => blockWithoutDeploys.deserialize(stripped))
-    const { message } = decoded(() => decodeHeader(header))
-    if (blockHash(message) !== hash) throw new CallFailed('malformed', 'the peer sent another block')
+    const { header: encoded, deployHashes, youngDeploys } = decoded(() => blockWithoutDeploys.deserialize(stripped))
+    const header = decoded(() => decodeHeader(encoded))
+    if (blockHash(header.message) !== hash) throw new CallFailed('malformed', 'the peer sent another block')
     const young = new Map<Hash, SignedTransaction>()
     for (const bytes of youngDeploys) {
       const deploy = decoded(() => decodeTransaction(bytes))
       young.set(transactionId(deploy, this.#domain), deploy)
     }
     const transactions = await this.#deploys(link, hash, deployHashes, young, signal)
-    if (transactions === undefined || !equalBytes(bodyRoot(transactions, this.#domain), message.bodyRoot))
+    if (transactions === undefined || !equalBytes(bodyRoot(transactions, this.#domain), header.message.bodyRoot))
       return undefined
-    return joinBlock(header, encodeBody(transactions))
+    return encodeBlockForImport({ header, transactions })
   }
 
   /** Whether the body matches the header. A peer can combine a valid header with another body. */
@@ -106,11 +106,7 @@ export class BlockFetch {
     young: ReadonlyMap<Hash, SignedTransaction>,
     signal: AbortSignal,
   ): Promise<SignedTransaction[] | undefined> {
-    const deploys = hashes.map(bytes => {
-      const hash = bytes.toString('hex')
-      const pooled = this.#init.stackView.transaction(hash)
-      return pooled === undefined ? young.get(hash) : decodeTransaction(pooled)
-    })
+    const deploys = hashes.map(toHex).map(hash => this.#init.stackView.transaction(hash) ?? young.get(hash))
     const missing = hashes.filter((_, index) => deploys[index] === undefined)
     if (missing.length > MAX_MISSING) return undefined
     if (missing.length > 0) {

@@ -9,6 +9,7 @@ import {
   type Hash,
   headerOfBlock,
   type SignedHeader,
+  type SignedTransaction,
   toHex,
   transactionId,
 } from '../../chain/index.ts'
@@ -80,9 +81,11 @@ export class DagServer {
   /** Deploys from the pool, or from the block that includes them. Unknown ones are sent empty. */
   async *deploys(hashes: readonly Buffer[], block: Hash | undefined, options: ChunkOptions): AsyncGenerator<Chunk> {
     if (hashes.length > MAX_DEPLOYS) throw new CallRefused(status.INVALID_ARGUMENT, `more than ${MAX_DEPLOYS} deploys`)
-    const included = block === undefined ? new Map<Hash, Uint8Array>() : await this.#deploysOf(block)
-    for (const hash of hashes.map(toHex))
-      yield* chunksOf(included.get(hash) ?? this.#stackView.transaction(hash) ?? new Uint8Array(0), options)
+    const included = block === undefined ? undefined : await this.#deploysOf(block)
+    for (const hash of hashes.map(toHex)) {
+      const deploy = included?.get(hash) ?? this.#stackView.transaction(hash)
+      yield* chunksOf(deploy ? encodeTransaction(deploy) : new Uint8Array(0), options)
+    }
   }
 
   /** Peers take NOT_FOUND or a missing ancestor for a lie, because a node with a block usually has all below it. */
@@ -125,10 +128,10 @@ export class DagServer {
     })
   }
 
-  async #deploysOf(hash: Hash): Promise<Map<Hash, Uint8Array>> {
+  async #deploysOf(hash: Hash): Promise<Map<Hash, SignedTransaction>> {
     const bytes = await this.#stackView.block(hash)
     const transactions = bytes === undefined ? [] : decodeBlock(bytes).transactions
-    return new Map(transactions.map(signed => [transactionId(signed, this.#domain), encodeTransaction(signed)]))
+    return new Map(transactions.map(signed => [transactionId(signed, this.#domain), signed]))
   }
 }
 

@@ -4,13 +4,13 @@ import {
   DecodeError,
   decodeBody,
   decodeTransaction,
-  encodeBody,
   fromHex,
   type Hash,
   MAX_TRANSACTION_BYTES,
   type SignedTransaction,
   transactionId,
 } from '../../chain/index.ts'
+import { encodeBodyForImport } from '../../chain/ssz.ts'
 import { Offers } from '../../gossip/offers.ts'
 import type { PeerId, StackEvents, StackView } from '../../port/stack.ts'
 import { fetchDeploys } from './block-fetch.ts'
@@ -74,7 +74,7 @@ export class Deploys {
     for (const [other, missing] of this.#offers.missed(hashes.filter(hash => !found.has(hash))))
       void this.#fetch(other, missing)
     if (deploys.length === 0) return
-    const verdict = await this.#init.events.onGossip('transaction', encodeBody(deploys), peer)
+    const verdict = await this.#init.events.onGossip('transaction', encodeBodyForImport(deploys), peer)
     if (verdict === 'accept') await this.#relay([...found])
     else this.#offers.settle([...found], this.#init.now())
   }

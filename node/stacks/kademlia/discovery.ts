@@ -60,7 +60,7 @@ export class Discovery {
     if (link.info.direction === 'inbound') events.onDiscovered([addressOf(link.contact)], 'exchange', link.contact.peer)
     if (!lookups) return
     // This lookup counts as a search, so the next one waits for the usual interval.
-    this.#pace.hasten(now() + EAGER_INTERVAL_MS)
+    this.#pace.hasten(now() + EAGER_INTERVAL_MS, link.contact.peer)
     void this.#lookup(link, identity.id)
   }
 

@@ -31,7 +31,7 @@ import { DagServer } from './dag-server.ts'
 import { Deploys } from './deploys.ts'
 import { Discovery } from './discovery.ts'
 import { Downloader } from './downloader.ts'
-import { FreshView } from './fresh-blocks.ts'
+import { withFreshBlocks } from './fresh-blocks.ts'
 import { NodeIdentity } from './identity.ts'
 import { peerRates } from './limits.ts'
 import { type PeerLink, PeerLinks } from './peer-links.ts'
@@ -208,7 +208,7 @@ class KademliaStack implements Stack {
   }
 
   #assemble(events: StackEvents, nodeView: StackView): Parts {
-    const stackView = new FreshView(nodeView)
+    const stackView = withFreshBlocks(nodeView)
     const { config, genesisHash, now = Date.now, rng = Math.random } = this.#options
     const { network, genesis } = config
     const { sender } = this.#identity

@@ -264,7 +264,7 @@ export class WebsocketNode implements Stack {
   #connected(peer: Peer, { record }: Version): void {
     this.#events.onConnected(peer.info)
     this.#reportMesh()
-    this.#pace.hasten(this.#now() + SEARCH_TICK_MS)
+    this.#pace.hasten(this.#now() + SEARCH_TICK_MS, peer.info.id)
     if (record !== undefined) void this.#learnRecord(peer, record)
   }
 

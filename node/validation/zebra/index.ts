@@ -1,4 +1,4 @@
-// The rule for signatures of blocks, votes and transactions, checked for many at once by ed25519-zebra in WebAssembly (ADR 20).
+// The rule for signatures of blocks, votes and transactions, checked for many at once by ed25519-zebra (ADR 20).
 import type { SignatureJob } from '../../chain/types.ts'
 import { isStrictPoint, POINT_BYTES } from './points.ts'
 import built from './wasm.json' with { type: 'json' }
@@ -7,35 +7,37 @@ const SIGNATURE_BYTES = 64
 const LENGTH_BYTES = 4
 
 /** What lib.rs exports. */
-interface Zebra {
-  readonly memory: { readonly buffer: ArrayBuffer }
-  input(length: number): number
+export interface Zebra {
+  /** Returns the memory that `verify` reads. It is valid until the next call. */
+  input(length: number): Uint8Array
   verify(): number
 }
 
 /** The types of Node.js lack this global. */
 declare const WebAssembly: {
   readonly Module: new (code: Uint8Array) => object
-  readonly Instance: new (module: object) => { readonly exports: Zebra }
+  readonly Instance: new (
+    module: object,
+  ) => { exports: { memory: { buffer: ArrayBuffer }; input(length: number): number; verify(): number } }
 }
 
 /** Compiled when it is first needed: a node at rest never verifies a batch. */
-let zebra: Zebra | undefined
+let portable: Zebra | undefined
 
 /**
  * True when every signature satisfies the cofactored equation of ZIP 215. Stricter than ZIP 215, and as libsodium, it refuses a key
  * or an R of small order or not in its canonical encoding. The result for a signature does not depend on the others.
  */
-export function isValidBatch(jobs: readonly SignatureJob[]): boolean {
+export function isValidBatch(jobs: readonly SignatureJob[], zebra?: Zebra): boolean {
   if (!jobs.every(isWellFormed)) return false
-  zebra ??= instantiate()
+  zebra ??= inWebAssembly()
   const length = jobs.reduce(
     (sum, { message }) => sum + POINT_BYTES + SIGNATURE_BYTES + LENGTH_BYTES + message.length,
     0,
   )
-  let at = zebra.input(length)
-  // Only now: `input` may have replaced the buffer with a larger one.
-  const [bytes, view] = [new Uint8Array(zebra.memory.buffer), new DataView(zebra.memory.buffer)]
+  const bytes = zebra.input(length)
+  const view = new DataView(bytes.buffer, bytes.byteOffset)
+  let at = 0
   for (const { publicKey, signature, message } of jobs) {
     bytes.set(publicKey, at)
     bytes.set(signature, at + POINT_BYTES)
@@ -54,5 +56,12 @@ export const isWellFormed = ({ publicKey, signature }: SignatureJob): boolean =>
   isStrictPoint(publicKey) &&
   isStrictPoint(signature)
 
-const instantiate = (): Zebra =>
-  new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(built.base64, 'base64'))).exports
+function inWebAssembly(): Zebra {
+  if (portable) return portable
+  const module = new WebAssembly.Module(Buffer.from(built.base64, 'base64'))
+  const { input, verify, memory } = new WebAssembly.Instance(module).exports
+  // `input` may replace the buffer with a larger one, so it is called first.
+  const viewAt = (at: number, length: number) => new Uint8Array(memory.buffer, at, length)
+  portable = { input: length => viewAt(input(length), length), verify }
+  return portable
+}

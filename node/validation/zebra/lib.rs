@@ -1,4 +1,4 @@
-//! Gives WebAssembly's caller the batch verification of ed25519-zebra. index.ts is that caller.
+//! Exports the batch verification of ed25519-zebra to index.ts.
 
 use ed25519_zebra::{Signature, VerificationKeyBytes, batch};
 use rand_chacha::{ChaCha20Rng, rand_core::SeedableRng};

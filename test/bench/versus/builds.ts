@@ -1,12 +1,9 @@
 // The import and the quickstart of this checkout or of an older commit, each run with its own code.
 import { existsSync } from 'node:fs'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { $ } from 'zx'
-import type { StackName } from '../../../api/stacks.ts'
-import type { Verdict } from '../../../api/verdict.ts'
-import { figureOf } from '../../../chaos/report/outcome.ts'
 import { cacheFolder } from '../../../foundation/cache-folder.ts'
 import { findByArgument } from '../../../local/process-identity.ts'
 import type { TestnetReport } from '../../../sdk/model/testnet-summary.ts'
@@ -39,24 +36,15 @@ export async function importMicroseconds(checkout: string): Promise<number> {
 interface Quickstart {
   readonly convergedAfterSeconds: number
   readonly nodePids: readonly number[]
-  /** Resolves to the standard output, whatever the exit code. */
-  trellis(...args: string[]): Promise<string>
 }
 
-async function withQuickstart<T>(
-  checkout: string,
-  stack: StackName,
-  use: (running: Quickstart) => Promise<T>,
-): Promise<T> {
+async function withQuickstart<T>(checkout: string, use: (running: Quickstart) => Promise<T>): Promise<T> {
   const { root, remove } = temporaryRoot()
   const run = $({ cwd: checkout, env: { ...process.env, TRELLIS_HOME: join(root, 'state') }, quiet: true })
   const trellis = async (...args: string[]) => (await run({ nothrow: true })`bin/trellis ${args}`).stdout
-  const file = join(root, 'quickstart.yaml')
-  const example = await readFile(join(checkout, 'examples/quickstart.yaml'), 'utf8')
-  await writeFile(file, example.replace('stack: gossipsub', `stack: ${stack}`))
   try {
     const began = performance.now()
-    await run`bin/trellis up ${file} --detach`
+    await run`bin/trellis up examples/quickstart.yaml --detach`
     await until('it converges', { withinMs: 120_000, everyMs: 250 }, async () => {
       const [{ conditions }] = JSON.parse(await trellis('status', 'quickstart', '-o', 'json')) as [TestnetReport]
       return conditions.some(({ name, holds }) => name === 'Converged' && holds)
@@ -65,7 +53,7 @@ async function withQuickstart<T>(
     const nodePids = findByArgument(argument => argument.startsWith(root) && argument.endsWith('config.json')).map(
       ({ pid }) => pid,
     )
-    return await use({ convergedAfterSeconds, nodePids, trellis })
+    return await use({ convergedAfterSeconds, nodePids })
   } finally {
     await trellis('down', 'quickstart')
     remove()
@@ -77,8 +65,8 @@ export async function quickstartCost(checkout: string) {
   // The lottery decides when the first blocks come, and the first start of a build fills its cache of compiled code.
   const earlier: number[] = []
   while (earlier.length < STARTS - 1)
-    earlier.push(await withQuickstart(checkout, 'gossipsub', async running => running.convergedAfterSeconds))
-  return await withQuickstart(checkout, 'gossipsub', async ({ convergedAfterSeconds, nodePids }) => {
+    earlier.push(await withQuickstart(checkout, async running => running.convergedAfterSeconds))
+  return await withQuickstart(checkout, async ({ convergedAfterSeconds, nodePids }) => {
     await delay(WARM_UP_MS)
     const before = await Promise.all(nodePids.map(cpuSeconds))
     await delay(WATCH_MS)
@@ -90,11 +78,3 @@ export async function quickstartCost(checkout: string) {
     }
   })
 }
-
-/** Seconds to one head after examples/partition-halves.yaml. @throws Error unless the run passes */
-export const healSeconds = (checkout: string, stack: StackName): Promise<number> =>
-  withQuickstart(checkout, stack, async ({ trellis }) => {
-    const verdict = JSON.parse(await trellis('chaos', 'run', 'examples/partition-halves.yaml', '-o', 'json')) as Verdict
-    if (verdict.result !== 'passed') throw new Error(`${stack}: ${verdict.result}: ${verdict.reason}`)
-    return figureOf(verdict, 'healed', 'tookMs')! / 1_000
-  })

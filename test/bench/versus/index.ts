@@ -1,5 +1,5 @@
 // Trellis beside other projects and beside an older build of itself, in turns on the same cores.
-import { type StackName, stacks } from '../../../api/stacks.ts'
+import { stacks } from '../../../api/stacks.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { prepareChain } from '../../support/prepared-chain.ts'
 import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'
@@ -7,10 +7,10 @@ import { largestSize } from '../ladder.ts'
 import { cpuPerTransaction, offerLoad, overload, transactionsIn } from '../load.ts'
 import { highestSustained, LOAD_MS } from '../load-rule.ts'
 import { figure } from '../report.ts'
-import { type Bench, percentile, type Row } from '../row.ts'
+import { type Bench, median, percentile, type Row } from '../row.ts'
 import { syncSeconds } from '../sync.ts'
-import { checkoutOf, healSeconds, importMicroseconds, quickstartCost } from './builds.ts'
-import { crowdSizes, crowdTrial } from './crowd.ts'
+import { checkoutOf, importMicroseconds, quickstartCost } from './builds.ts'
+import { crowdOf, crowdSizes, crowdTrial, cutInHalves, quickstartOn } from './heal.ts'
 import { buildPeers, cometbftLoad, cometbftSync, pubsubDelivery } from './peers.ts'
 import { workPerTransaction } from './work.ts'
 
@@ -127,16 +127,26 @@ const quickstart: Bench = async () => {
   ]
 }
 
+const healSteps = { connected: 'connection', fetched: 'block', reorged: 'reorg' } as const
+
 const heal =
-  (stack: StackName): Bench =>
-  async () => [
-    {
-      name: `quickstart: heal on ${stack}`,
-      value: await healSeconds(packageFolder(), stack),
-      unit: 's',
-      aim: '<= 2 s',
-    },
-  ]
+  (what: string, testnet: string): Bench =>
+  async ({ say, trials = 5 }) => {
+    async function measure(build: string, checkout: string) {
+      const runs = await Array.fromAsync(cutInHalves(checkout, testnet, trials))
+      for (const { seconds, problem = 'passed' } of runs) say(`${what}, ${build}: ${figure(seconds)} s, ${problem}`)
+      return { runs, seconds: median(runs.map(({ seconds }) => seconds)) }
+    }
+    const older = await measure(BEFORE_LOAD_AIMS, await checkoutOf(BEFORE_LOAD_AIMS))
+    const { runs, seconds } = await measure('this build', packageFolder())
+    const steps = Object.entries(healSteps).map(([part, step]) => {
+      const times = runs.flatMap(({ parts }) => parts?.[part as keyof typeof healSteps] ?? [])
+      return `first ${step} after ${Math.round(median(times))} ms`
+    })
+    const note = `${runs.filter(({ problem }) => !problem).length} of ${trials} passed; ${steps.join(', ')}`
+    const row = { name: `median heal of ${what}`, note, value: seconds, unit: 's', aim: '<= 0.5' }
+    return [beside(`commit ${BEFORE_LOAD_AIMS}:`, older.seconds, row)]
+  }
 
 const nodes: Bench = async ({ say }) => [
   {
@@ -155,10 +165,11 @@ const parts: Readonly<Record<string, Bench>> = {
   import: importCost,
   load,
   cpu,
-  work: workPerTransaction,
+  ...Object.fromEntries(stacks.map(stack => [`work-${stack}`, () => workPerTransaction(stack)])),
   delivery,
   nodes,
-  ...Object.fromEntries(stacks.map(stack => [`heal-${stack}`, heal(stack)])),
+  ...Object.fromEntries(stacks.map(stack => [`heal-${stack}`, heal(`8 nodes on ${stack}`, quickstartOn(stack))])),
+  'heal-20': heal('20 nodes', crowdOf(20)),
 }
 const needingPeers = [sync, load, delivery]
 
@@ -168,7 +179,7 @@ export const versus: Bench = async options => {
   const rows: Row[] = []
   for (const [partName, part] of chosen) {
     const measured = await part(options).catch((error: Error): Row[] => {
-      // The other parts take twenty minutes, so their figures are kept.
+      // The other parts take an hour, so their figures are kept.
       options.say(`${partName} failed: ${error.stack}`)
       process.exitCode = 1
       return [{ name: `${partName} failed`, value: Number.NaN, unit: '' }]

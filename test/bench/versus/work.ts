@@ -1,38 +1,62 @@
 // How often the whole network does each step for one transaction. V8 counts the calls, so the node needs no counters.
+
+import { readFileSync } from 'node:fs'
 import { mkdtempDisposable, readdir, readFile } from 'node:fs/promises'
 import type { Profiler } from 'node:inspector'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { StackName } from '../../../api/stacks.ts'
+import { MIN_BYTES_IN_BODY } from '../../../node/chain/body.ts'
+import { scrape } from '../../support/metrics.ts'
 import { mainChain, transactionsIn, underLoad } from '../load.ts'
 import { LOAD_MS } from '../load-rule.ts'
-import { against, type Bench } from '../row.ts'
+import { against, type Row } from '../row.ts'
 
 const RATE = 300
 
-/** `calls` of the function make one step. Every node needs it once, or with `isOfReceivers` all but the sender. */
+/** A transaction of the load, as an element of a body. */
+const TRANSACTION_BYTES = MIN_BYTES_IN_BODY + 64
+
+/**
+ * `calls` of the function make one step, and `containing` tells it from others of its name. `least` is what so many nodes need,
+ * by default one step each.
+ */
 const steps = [
-  { step: 'decoded', of: 'exactTransaction', isOfReceivers: true },
-  { step: 'verified', of: 'transactionJob', isOfReceivers: true },
+  // A transaction has three numbers. It is encoded for gossip, and by each node for its id and for the stored block.
+  {
+    step: 'encoded',
+    of: 'value_serializeToBytes',
+    containing: 'setUint16',
+    calls: 3,
+    least: (nodes: number) => 1 + 2 * nodes,
+  },
+  { step: 'decoded', of: 'exactTransaction', least: (nodes: number) => nodes - 1 },
+  { step: 'hashed into its id', of: 'hashTransaction' },
   { step: "hashed into a body's root", of: 'bodyLeaf' },
-  { step: 'hashed into a short id', of: 'keyedHash' },
-  { step: "followed by a lookup in the state's tree", of: 'getAccount' },
+  { step: 'hashed into a short id', of: 'keyedHash', only: ['gossipsub', 'websocket'] },
+  { step: 'verified', of: 'transactionJob', least: (nodes: number) => nodes - 1 },
   { step: 'executed', of: '#credit', calls: 2 },
 ]
 
-export const workPerTransaction: Bench = async () => {
+export async function workPerTransaction(stack: StackName): Promise<Row[]> {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'trellis-work-'))
-  const { nodes, committed } = await underLoad(
+  const { nodes, committed, sentBytes } = await underLoad(
     RATE,
     async (network, events) => {
       await delay(LOAD_MS)
       const committed = transactionsIn(await mainChain(network, events))
       events.stop()
+      const metrics = await Promise.all(network.nodes.map(({ client }) => scrape(client.endpoint.statusUrl)))
+      const sentBytes = metrics.reduce(
+        (sum, read) => sum + read('trellis_node_protocol_bytes_total', { direction: 'out' }),
+        0,
+      )
       // V8 writes the counts only at an orderly exit.
       await Promise.all(network.nodes.map(({ name }) => network.kill(name, 'SIGTERM')))
-      return { nodes: network.nodes.length, committed }
+      return { nodes: network.nodes.length, committed, sentBytes }
     },
-    { env: { NODE_V8_COVERAGE: folder.path } },
+    { stack, env: { NODE_V8_COVERAGE: folder.path } },
   )
   const scripts = await Array.fromAsync(
     await readdir(folder.path),
@@ -40,13 +64,27 @@ export const workPerTransaction: Bench = async () => {
       JSON.parse(await readFile(join(folder.path, file), 'utf8')).result,
   )
   const functions = Map.groupBy(
-    scripts.flat().flatMap(script => script.functions),
+    scripts.flat().flatMap(({ url, functions }) => functions.map(it => ({ ...it, url }))),
     it => it.functionName,
   )
-  return steps.map(({ step, of, calls = 1, isOfReceivers }) => {
-    const count = functions.get(of)?.reduce((sum, { ranges }) => sum + ranges[0]!.count, 0)
-    if (!count) throw new Error(`no node called ${of}; if it has another name now, write that here`)
-    const name = `a transaction among ${nodes} nodes is ${step}`
-    return against(isOfReceivers ? nodes - 1 : nodes, { name, value: count / calls / committed, unit: 'times' })
-  })
+  const row = (step: string, count: number, least: number): Row =>
+    against(least, {
+      name: `among ${nodes} nodes on ${stack}, a transaction is ${step}`,
+      value: count / committed,
+      unit: 'times',
+    })
+  const counted = steps
+    .filter(({ only }) => only?.includes(stack) ?? true)
+    .map(({ step, of, containing = '', calls = 1, least }) => {
+      const count = functions
+        .get(of)
+        ?.filter(({ url, ranges: [whole] }) =>
+          readFileSync(new URL(url), 'utf8').slice(whole!.startOffset, whole!.endOffset).includes(containing),
+        )
+        .reduce((sum, { ranges }) => sum + ranges[0]!.count, 0)
+      if (!count) throw new Error(`no node called ${of}; if it has another name now, write that here`)
+      return row(step, count / calls, least?.(nodes) ?? nodes)
+    })
+  // This is all traffic, in units of a transaction. Each byte that is sent is encrypted once.
+  return [...counted, row('encrypted and sent', sentBytes / TRANSACTION_BYTES, nodes - 1)]
 }

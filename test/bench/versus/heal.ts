@@ -1,0 +1,76 @@
+// Cuts testnets in halves for 20 s, on two cores, and measures how they heal.
+
+import { readFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import type { StackName } from '../../../api/stacks.ts'
+import type { Verdict } from '../../../api/verdict.ts'
+import { parseRunRecord } from '../../../chaos/journal/record-file.ts'
+import { figureOf } from '../../../chaos/report/outcome.ts'
+import { packageFolder } from '../../../foundation/package-folder.ts'
+import { commandLine, realNodes } from '../../local/command-line.ts'
+import { healParts } from '../heal-parts.ts'
+import type { SizeTrial } from '../ladder.ts'
+
+export const crowdSizes = [12, 20, 30, 40, 50]
+const AGREE_WITHIN_MS = 10_000
+
+/** The quickstart's miners and load, with full nodes for the rest. */
+export const crowdOf = (nodes: number): string => `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: quickstart }
+spec:
+  chain: { blockInterval: 1s, finality: { checkpointInterval: 4 } }
+  load: { rate: 20, payload: 128B }
+  groups:
+    - { name: boot, role: bootstrap }
+    - { name: miner, role: miner, count: 6 }
+    - { name: full, role: full, count: ${nodes - 8} }
+    - { name: load, role: load }
+`
+
+const halves = `apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata: { name: halves }
+spec:
+  testnet: quickstart
+  steadyState: { within: 120s }
+  faults: [{ name: halves, duration: 20s, partition: { shape: halves } }]
+  heal: { within: 30s }
+`
+
+export const quickstartOn = (stack: StackName): string =>
+  readFileSync(join(packageFolder(), 'examples/quickstart.yaml'), 'utf8').replace('stack: gossipsub', `stack: ${stack}`)
+
+/** Cuts one testnet so many times with the build in that folder. A run without a pass has a `problem`, and one without a heal takes for ever. */
+export async function* cutInHalves(checkout: string, testnet: string, runs: number) {
+  const cli = commandLine(realNodes, join(checkout, 'bin/trellis'))
+  try {
+    // The supervisor and its nodes inherit the cores.
+    const pin = availableParallelism() > 2 ? 'taskset -pc 0,1 $$ && ' : ''
+    const up = await cli.shell(`${pin}'${checkout}/bin/trellis' up ${cli.file('testnet.yaml', testnet)} --detach`).ended
+    if (up.code !== 0) throw new Error(up.stderr.trim())
+    for (let run = 0; run < runs; run++) {
+      const args = ['chaos', 'run', cli.file('halves.yaml', halves), '--record', 'record.json', '-o', 'json']
+      const { stdout, stderr } = await cli.start(args).ended
+      if (stdout === '') throw new Error(stderr.trim())
+      const verdict = JSON.parse(stdout) as Verdict
+      yield {
+        seconds: (figureOf(verdict, 'healed', 'tookMs') ?? Number.POSITIVE_INFINITY) / 1_000,
+        problem: verdict.result === 'passed' ? undefined : `${verdict.result}: ${verdict.reason}`,
+        // Older builds write other records.
+        parts: checkout === packageFolder() ? healParts(parseRunRecord(cli.read('record.json'))) : undefined,
+      }
+    }
+  } finally {
+    await cli.remove()
+  }
+}
+
+/** A size passes if its nodes converge, and agree again within 10 s. */
+export const crowdTrial: SizeTrial = async nodes => {
+  const runs = await Array.fromAsync(cutInHalves(packageFolder(), crowdOf(nodes), 1)).catch(String)
+  if (typeof runs === 'string') return runs
+  const { problem, seconds } = runs[0]!
+  return problem ?? (1_000 * seconds <= AGREE_WITHIN_MS ? seconds : `one head after ${seconds} s`)
+}
