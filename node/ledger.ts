@@ -236,8 +236,6 @@ export class Ledger {
 
   async runMaintenance(): Promise<void> {
     this.importer.expireOrphans()
-    // Not during a reorg, whose transactions may be missing until it returns them.
-    await this.importer.exclusive(async () => this.pool.releaseStuck(address => this.chain.account(address)))
     this.mempool.repeatStalled(this.chain.head.height)
     await this.importer.exclusive(() => this.#snapshots.save())
   }
@@ -280,8 +278,6 @@ export class Ledger {
 
   async #deliver(block: Block): Promise<void> {
     const hash = blockHash(block.header.message)
-    // The store and gossip then use the same encoding.
-    encodeBlockForImport(block)
     const outcome = await this.importer.checkBodyAndImport(block, hash, 'self', this.#context.now())
     if (outcome.kind === 'invalid')
       this.#context.log.error('own block rejected', { hash, code: outcome.code, reason: outcome.message })

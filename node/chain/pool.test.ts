@@ -157,7 +157,9 @@ test('never evicts what it has accepted from a client, whatever others pay', () 
         const result = pool.add(signed, rich, isOfClient)
         if (result.kind !== 'added') expect(pool.all().map(idOf).sort()).toEqual(before)
         else if (result.replaced) kept.delete(result.replaced)
-        if (result.kind === 'added' && isOfClient) kept.add(result.id)
+        const { sender } = signed.message
+        const isLive = pool.all().some(({ message: it }) => it.sender === sender && it.nonce === 0 && it.fee > 0)
+        if (result.kind === 'added' && isOfClient && isLive && !result.replaced) kept.add(result.id)
         expect([...kept].filter(id => !pool.has(id))).toEqual([])
         expect(pool.count).toBeLessThanOrEqual(6)
         expect(pool.bytes).toBeLessThanOrEqual(1_500)
@@ -166,14 +168,33 @@ test('never evicts what it has accepted from a client, whatever others pay', () 
   )
 })
 
-test('clients get half of the pool, and what no block can include does not keep its room', () => {
+test('own senders get half of the pool, and may still raise a fee', () => {
   const pool = new Pool(domain, { maxCount: 4 })
-  const [sound, afterGap, later] = [pay(0, 0, 1), pay(1, 5, 2), pay(0, 1, 1)]
-  for (const signed of [sound, afterGap]) pool.add(signed, rich, true)
-  expect(pool.add(later, rich, true)).toMatchObject({ code: 'pool-full' })
-  for (const nonce of [0, 1]) expect(pool.add(pay(2, nonce, 9), rich)).toMatchObject({ kind: 'added' })
-  pool.releaseStuck(rich)
-  expect(pool.add(later, rich, true)).toMatchObject({ kind: 'added', evicted: [idOf(afterGap)] })
+  const kinds = [pay(0, 0, 1), pay(0, 1, 1), pay(1, 0, 9), pay(0, 1, 5)].map(signed => pool.add(signed, rich, true))
+  expect(kinds).toMatchObject([{ kind: 'added' }, { kind: 'added' }, { code: 'pool-full' }, { kind: 'added' }])
+  expect(pool.add(pay(2, 0, 1), rich)).toMatchObject({ kind: 'added' })
+})
+
+test.each([
+  ['follows a gap', [pay(0, 5, 1)], 0],
+  ['pays nothing', [pay(0, 0, 0)], 0],
+  ['follows a gap once a block has taken the first', [pay(0, 0, 1), pay(0, 5, 1)], 1],
+])("a client's transaction holds no room if it %s", (_, own, executed) => {
+  const pool = new Pool(domain, { maxCount: 4 })
+  for (const signed of own) pool.add(signed, rich, true)
+  pool.reorg([], own.slice(0, executed), () => ({ ...rich(), nonce: executed }))
+  for (const nonce of [0, 1, 2, 3]) expect(pool.add(pay(1, nonce, 9), rich)).toMatchObject({ kind: 'added' })
+})
+
+test('a reorg that returns more than the pool holds leaves the lowest nonces', () => {
+  const pool = new Pool(domain, { maxCount: 4 })
+  pool.add(pay(0, 6, 1), () => ({ ...rich(), nonce: 6 }), true)
+  pool.reorg(
+    [4, 5, 2, 3, 0, 1].map(nonce => pay(0, nonce, 1)),
+    [],
+    rich,
+  )
+  expect([...pool.select(rich, 1e6)].map(({ message }) => message.nonce)).toEqual([0, 1, 2, 3])
 })
 
 const start: State = keys.reduce((state, { publicKey }) => setAccount(state, publicKey, rich()), emptyState)

@@ -1,6 +1,7 @@
 // Transactions waiting for a block. Bounded by count, bytes and per sender; one transaction a sender and nonce, so two in
 // the pool never exclude each other. Signatures are verified before `add`.
 import TinyQueue from 'tinyqueue'
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Account } from './accounts.ts'
 import { transactionBytes } from './body.ts'
 import { toHex } from './hex.ts'
@@ -25,6 +26,7 @@ const defaultPoolBounds: PoolBounds = {
 
 /** A transaction takes another's place only when it pays at least 110 % of its fee. */
 const REPLACE_PERCENT = 110
+const MAX_OWN_SENDERS = 8_192
 
 export type Refusal =
   | 'stale-nonce'
@@ -49,8 +51,6 @@ interface Entry {
   readonly fee: number
   readonly nonce: number
   readonly bytes: number
-  /** This node has accepted it from a client or taken it back from a block, and does not evict it. */
-  readonly isKept: boolean
 }
 
 /** What the pool holds of one sender. */
@@ -58,11 +58,20 @@ interface Queue {
   readonly address: Uint8Array
   readonly entries: Map<number, Entry>
   highest: number
+  bytes: number
+  /** Its entries are not evicted. */
+  isKept: boolean
 }
 
 const cheaper = (a: Entry, b: Entry): number => a.fee - b.fee || (a.id > b.id ? -1 : 1)
-const evictedFirst = (a: Entry, b: Entry): number => Number(a.isKept) - Number(b.isKept) || cheaper(a, b)
 const dearer = (a: Entry, b: Entry): number => cheaper(b, a)
+
+/** Whether a block can include the entry now, and earns a fee. Keeping other queues would let anybody hold room for ever. */
+function paysNext(entry: Entry | undefined, view: AccountReader): boolean {
+  if (!entry || entry.fee === 0) return false
+  const { nonce, balance } = view(entry.signed.message.sender)
+  return entry.nonce === nonce && entry.signed.message.amount + entry.fee <= balance
+}
 
 export class Pool {
   readonly #domain: Uint8Array
@@ -70,9 +79,11 @@ export class Pool {
   readonly #byId = new Map<Hash, Entry>()
   readonly #queues = new Map<Address, Queue>()
   /** Candidates for eviction: every sender's last entry, and outdated ones that are skipped when they come up. */
-  #tails = new TinyQueue<Entry>([], evictedFirst)
+  #tails = new TinyQueue<Entry>([], cheaper)
   #bytes = 0
   readonly #kept = { count: 0, bytes: 0 }
+  /** The accounts that have sent through this node. */
+  readonly ownSenders = new Set<Address>()
 
   /** `domain` is Chain.domain. */
   constructor(domain: Uint8Array, bounds: Partial<PoolBounds> = {}) {
@@ -85,10 +96,6 @@ export class Pool {
   }
   get bytes(): number {
     return this.#bytes
-  }
-  /** Kept transactions get half of the pool, so that clients cannot keep out those of the network. */
-  get canKeepMore(): boolean {
-    return 2 * this.#kept.count < this.#bounds.maxCount && 2 * this.#kept.bytes < this.#bounds.maxBytes
   }
   has(id: Hash): boolean {
     return this.#byId.has(id)
@@ -117,22 +124,38 @@ export class Pool {
     return message.amount + message.fee > balance ? 'insufficient-balance' : undefined
   }
 
-  /** Adds a transaction whose signature was verified, or returns why it is refused. One that `isKept` is not evicted. */
-  add(signed: SignedTransaction, view: AccountReader, isKept = false): AddResult {
-    const entry = this.#entryOf(signed, isKept)
-    const { id } = entry
+  /** Adds a transaction whose signature was verified, or returns why it is refused. Those of own senders are not evicted (ADR 127). */
+  add(signed: SignedTransaction, view: AccountReader, isOwn = false): AddResult {
+    const entry = this.#entryOf(signed)
+    const { id, sender } = entry
     if (this.#byId.has(id)) return { kind: 'known', id }
-    const code = isKept && !this.canKeepMore ? 'pool-full' : this.refusal(signed, view)
-    return code ? { kind: 'refused', id, code } : this.#place(entry)
+    const code = this.refusal(signed, view)
+    if (code) return { kind: 'refused', id, code }
+    if (isOwn && !this.ownSenders.has(sender)) dropOldest(this.ownSenders.add(sender), MAX_OWN_SENDERS)
+    const queue = this.#queues.get(sender)
+    const isKept =
+      queue?.isKept ||
+      (this.ownSenders.has(sender) && paysNext(queue?.entries.get(view(queue.address).nonce) ?? entry, view))
+    return isKept && !this.#canKeep(entry, queue)
+      ? { kind: 'refused', id, code: 'pool-full' }
+      : this.#place(entry, isKept)
   }
 
-  #entryOf(signed: SignedTransaction, isKept: boolean): Entry {
+  /** Own senders get half of the pool, so that they cannot keep out the transactions of the network. */
+  #canKeep(entry: Entry, queue: Queue | undefined): boolean {
+    const [rival, joining] = [queue?.entries.get(entry.nonce), queue?.isKept ? undefined : queue]
+    const count = this.#kept.count + (joining?.entries.size ?? 0) + (rival ? 0 : 1)
+    const bytes = this.#kept.bytes + (joining?.bytes ?? 0) + entry.bytes - (rival?.bytes ?? 0)
+    return 2 * count <= this.#bounds.maxCount && 2 * bytes <= this.#bounds.maxBytes
+  }
+
+  #entryOf(signed: SignedTransaction): Entry {
     const { sender, fee, nonce } = signed.message
     const id = transactionId(signed, this.#domain)
-    return { id, sender: toHex(sender), signed, fee, nonce, bytes: transactionBytes(signed), isKept }
+    return { id, sender: toHex(sender), signed, fee, nonce, bytes: transactionBytes(signed) }
   }
 
-  #place(entry: Entry): AddResult {
+  #place(entry: Entry, isKept: boolean): AddResult {
     const { id, sender, nonce } = entry
     const queue = this.#queues.get(sender)
     const rival = queue?.entries.get(nonce)
@@ -145,10 +168,10 @@ export class Pool {
       return { kind: 'refused', id, code: 'sender-limit' }
     }
     this.#insert(entry)
+    if (isKept) this.#setKept(this.#queues.get(sender)!, true)
     const evicted = this.#evict()
-    if (evicted.some(other => other === entry || other.isKept)) {
-      // What was evicted is put back: a refusal changes nothing.
-      if (this.has(id)) this.#remove(entry)
+    if (!this.#byId.has(id)) {
+      // It was the cheapest itself. What was evicted before it is put back: a refusal changes nothing.
       for (const other of rival ? [rival, ...evicted] : evicted) if (other !== entry) this.#insert(other)
       return { kind: 'refused', id, code: 'pool-full' }
     }
@@ -156,32 +179,24 @@ export class Pool {
   }
 
   #insert(entry: Entry): void {
-    const { id, sender, nonce } = entry
+    const { id, sender, nonce, bytes } = entry
     let queue = this.#queues.get(sender)
     if (!queue) {
-      queue = { address: entry.signed.message.sender, entries: new Map(), highest: nonce }
+      queue = { address: entry.signed.message.sender, entries: new Map(), highest: nonce, bytes: 0, isKept: false }
       this.#queues.set(sender, queue)
     }
     queue.entries.set(nonce, entry)
     queue.highest = Math.max(queue.highest, nonce)
     this.#byId.set(id, entry)
-    this.#count(entry, 1)
+    this.#count(queue, 1, bytes)
     if (queue.highest === nonce) this.#pushTail(entry)
   }
 
-  #count({ bytes, isKept }: Entry, sign: 1 | -1): void {
-    this.#bytes += sign * bytes
-    if (!isKept) return
-    this.#kept.count += sign
-    this.#kept.bytes += sign * bytes
-  }
-
-  #remove(entry: Entry): void {
-    const { id, sender, nonce } = entry
+  #remove({ id, sender, nonce, bytes }: Entry): void {
     const queue = this.#queues.get(sender)!
     queue.entries.delete(nonce)
     this.#byId.delete(id)
-    this.#count(entry, -1)
+    this.#count(queue, -1, -bytes)
     if (queue.entries.size === 0) {
       this.#queues.delete(sender)
     } else if (nonce === queue.highest) {
@@ -190,8 +205,25 @@ export class Pool {
     }
   }
 
-  #isTail(entry: Entry): boolean {
-    return this.#byId.get(entry.id) === entry && this.#queues.get(entry.sender)!.highest === entry.nonce
+  #count(queue: Queue, count: number, bytes: number): void {
+    this.#bytes += bytes
+    queue.bytes += bytes
+    if (!queue.isKept) return
+    this.#kept.count += count
+    this.#kept.bytes += bytes
+  }
+
+  #setKept(queue: Queue, isKept: boolean): void {
+    const change = Number(isKept) - Number(queue.isKept)
+    queue.isKept = isKept
+    this.#kept.count += change * queue.entries.size
+    this.#kept.bytes += change * queue.bytes
+    if (change < 0) this.#pushTail(queue.entries.get(queue.highest)!)
+  }
+
+  #mayEvict({ id, sender, nonce }: Entry): boolean {
+    const queue = this.#queues.get(sender)
+    return this.#byId.has(id) && !queue!.isKept && queue!.highest === nonce
   }
 
   #pushTail(entry: Entry): void {
@@ -199,7 +231,7 @@ export class Pool {
     // Outdated entries pile up while nothing is evicted: start over with the senders' present tails.
     if (this.#tails.length <= 2 * this.#byId.size + 64) return
     const tails = [...this.#queues.values()].map(({ entries, highest }) => entries.get(highest)!)
-    this.#tails = new TinyQueue(tails, evictedFirst)
+    this.#tails = new TinyQueue(tails, cheaper)
   }
 
   /** Drops the cheapest last entries of senders until the bounds hold: what is left can still be included. */
@@ -207,8 +239,9 @@ export class Pool {
     const evicted: Entry[] = []
     while (this.#byId.size > this.#bounds.maxCount || this.#bytes > this.#bounds.maxBytes) {
       const entry = this.#tails.pop()
-      if (!entry) break
-      if (!this.#isTail(entry)) continue
+      // Only a reorg can bring more to keep than the whole pool holds.
+      if (!entry) for (const queue of this.#queues.values()) this.#setKept(queue, false)
+      if (!entry || !this.#mayEvict(entry)) continue
       this.#remove(entry)
       evicted.push(entry)
     }
@@ -249,19 +282,6 @@ export class Pool {
     }
   }
 
-  /** Call it regularly. Once clients are refused, what no block can include may be evicted: it would hold its room for ever. */
-  releaseStuck(view: AccountReader): void {
-    if (this.canKeepMore) return
-    const includable = new Set(this.select(view, Number.POSITIVE_INFINITY))
-    for (const entry of [...this.#byId.values()])
-      if (entry.isKept && !includable.has(entry.signed)) this.#mark(entry, false)
-  }
-
-  #mark(entry: Entry, isKept: boolean): void {
-    this.#remove(entry)
-    this.#insert({ ...entry, isKept })
-  }
-
   /** The head jumped over blocks: takes out the transactions whose nonces those used. */
   dropExecuted(view: AccountReader): void {
     for (const sender of this.#queues.keys()) this.#dropStale(sender, view)
@@ -284,14 +304,20 @@ export class Pool {
     const returned: Hash[] = []
     const dropped: Hash[] = []
     for (const signed of reverted) {
-      const entry = this.#entryOf(signed, true)
+      const entry = this.#entryOf(signed)
       if (included.has(entry.id)) continue
-      // Gossip may have brought it back before the reorg did, and then it was not kept.
-      if (this.has(entry.id)) this.#mark(this.#byId.get(entry.id)!, true)
-      else if (entry.nonce >= view(signed.message.sender).nonce) this.#place(entry)
-      ;(this.has(entry.id) ? returned : dropped).push(entry.id)
+      // Gossip may have brought it back before the reorg did.
+      const back =
+        this.has(entry.id) ||
+        (entry.nonce >= view(signed.message.sender).nonce &&
+          this.#place(entry, this.ownSenders.has(entry.sender)).kind !== 'refused')
+      ;(back ? returned : dropped).push(entry.id)
     }
-    return { returned, dropped }
+    // A later return may have pushed out an earlier one when the pool is full.
+    return {
+      returned: returned.filter(id => this.has(id)),
+      dropped: [...dropped, ...returned.filter(id => !this.has(id))],
+    }
   }
 
   #dropStale(sender: Address, view: AccountReader): void {
@@ -299,5 +325,6 @@ export class Pool {
     if (!queue) return
     const { nonce } = view(queue.address)
     for (const entry of queue.entries.values()) if (entry.nonce < nonce) this.#remove(entry)
+    if (queue.entries.size > 0 && !paysNext(queue.entries.get(nonce), view)) this.#setKept(queue, false)
   }
 }

@@ -22,7 +22,7 @@ export class RecentBodies {
     const bytes = transactions.reduce((sum, signed) => sum + bytesInBody(signed), 256)
     this.#bodies.set(hash, { transactions, bytes })
     this.#bytes += bytes
-    this.dropUntil(() => this.#bytes <= this.#maxBytes)
+    this.dropUntil(oldest => oldest === hash || this.#bytes <= this.#maxBytes)
   }
 
   /** Drops the oldest bodies, up to the first that is still needed. */

@@ -162,11 +162,13 @@ export function decodeHeaders(bytes: Uint8Array): readonly SignedHeader[] {
   return headers
 }
 
-/** The bytes that bodies were decoded from. The encoding is canonical, so they are stored and forwarded as they are. */
+/** The bytes of bodies, which must not change. The encoding is canonical, so they are stored and forwarded as they are. */
 const bodyBytes = new WeakMap<readonly SignedTransaction[], Uint8Array>()
 
-export const encodeBody = (body: readonly SignedTransaction[]): Uint8Array =>
-  bodyBytes.get(body) ?? bodyType.serialize(writable(body))
+export function encodeBody(body: readonly SignedTransaction[]): Uint8Array {
+  if (!bodyBytes.has(body)) bodyBytes.set(body, bodyType.serialize(writable(body)))
+  return bodyBytes.get(body)!
+}
 
 let lastBody: { readonly bytes: Uint8Array; readonly body: readonly SignedTransaction[] } | undefined
 
@@ -185,7 +187,8 @@ export function decodeBody(bytes: Uint8Array): readonly SignedTransaction[] {
   return body
 }
 
-export const encodeBlock = (block: Block): Uint8Array => blockType.serialize(writable(block))
+export const encodeBlock = (block: Block): Uint8Array =>
+  joinBlock(encodeHeader(block.header), encodeBody(block.transactions))
 
 /** The latest blocks, which compact relay reads again. They are few, because decoded transactions take four times their bytes. */
 const decodedBlocks = new Map<Uint8Array, Block>()
@@ -201,7 +204,7 @@ function remember(bytes: Uint8Array, block: Block): void {
  * hashed already. The bytes must not change afterwards.
  */
 export function encodeBlockForImport(block: Block): Uint8Array {
-  const bytes = joinBlock(encodeHeader(block.header), encodeBody(block.transactions))
+  const bytes = encodeBlock(block)
   remember(bytes, block)
   return bytes
 }

@@ -13,8 +13,8 @@ import { LightLedger } from '../light/light-ledger.ts'
 import type { NodeContext } from '../node-context.ts'
 import { restoreHeaders } from '../store/restore.ts'
 import { Store } from '../store/store.ts'
-import { BaseView, type BaseViewParts } from './base-view.ts'
 import { readHeader } from './block-view.ts'
+import { FullView, type FullViewParts } from './full-view.ts'
 
 const { genesis, validators } = await ed25519Network(1, 0, { checkpointInterval: 2 })
 
@@ -47,7 +47,7 @@ async function setUp(role: string) {
   const certificate = encodeCertificate(certify(validators, chain.domain, { source: at(2), target: at(4) }))
   const network = { stack: { peers: () => [], mesh: () => [] }, syncer: { progress: {} }, peering: {} }
   const unused = { reorgs: now, partitionSuspected: now, lagMs: now, storeFailure: () => undefined }
-  const view = new BaseView({ config, ledger, network, now, ...unused } as unknown as BaseViewParts)
+  const view = new FullView({ config, ledger, network, now, ...unused } as unknown as FullViewParts)
   let event = 0
   observer.events.subscribe(({ event: seen }) => {
     if (seen.kind === 'finalized') event = seen.height

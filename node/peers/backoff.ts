@@ -4,7 +4,7 @@ import { type BookEntry, FREE_EARLY_DISCONNECTS, hasTurnedAway } from './address
 
 const BACKOFF_BASE_MS = 250
 export const BACKOFF_CAP_MS = 60_000
-/** For peers that once worked, while we have too few: a healed network reconnects within this, however long it was cut. */
+/** For peers that once worked, while we have too few: a heal must not take longer because the cut was long. */
 export const URGENT_CAP_MS = 500
 
 /** Enough for TCP, Noise, Yamux and the gater over an unknown path. */

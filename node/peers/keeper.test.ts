@@ -81,3 +81,23 @@ test('after a cut it dials one lost peer a second, and waits longer once one is 
   })
   expect(later).toEqual([0, 0, 1])
 })
+
+test.each([
+  ['new addresses compete for the slots', 4, 20],
+  ['very many are lost', 100, 0],
+])('lost peers are dialled side by side when %s', (_, lost, fresh) => {
+  const keeper = new PeerKeeper({ self: 'me', bootstrap: [], static: [], limits, rng: () => 0.5 })
+  const ids = Array.from({ length: lost + fresh }, (_, index) => `peer-${index}`)
+  keeper.discovered(
+    ids.map(id => ({ id, addresses })),
+    'exchange',
+    'near',
+  )
+  for (const id of ids.slice(0, lost)) {
+    keeper.connected(connection(id), 0)
+    keeper.disconnected(connection(id), 50_000)
+    keeper.dialEnded(id, false, 51_000)
+  }
+  const { connect } = keeper.plan([connection('near')], 60_000)
+  expect(connect.filter(({ reason }) => reason === 'reconnect').length).toBeGreaterThanOrEqual(3)
+})

@@ -157,10 +157,6 @@ function dials(
   const alone = connected.length === 0
   const urgent = (entry: BookEntry) =>
     entry.source === 'static' || (few && entry.lastSuccess !== null) || (alone && entry.source === 'bootstrap')
-  const maySeek =
-    now - state.lastSeekAt >= (state.hasFound ? SEEK_AFTER_RETURN_MS : SEEK_INTERVAL_MS) &&
-    pending.filter(entry => entry.failures > 0 && isLost(entry, now) && !pinned(entry.id) && !isBehindNat(entry))
-      .length < OUTBOUND_SLACK
 
   const outbound = dialled.filter(peer => !pinned(peer.id)).length
   const underway = [...state.dialling].filter(id => !pinned(id)).length
@@ -202,12 +198,17 @@ function dials(
   let retries = othersLeft
     ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length
     : MAX_DIALS
-  if (!alone) retries = Math.min(retries, Number(maySeek))
+  const lost = state.entries.filter(entry => entry.failures > 0 && isLost(entry, now) && !pinned(entry.id))
+  // Otherwise an attacker's new addresses would get the slots first, or its lost ones would take most of the turns.
+  const isPaced = !alone && !othersLeft && lost.length <= MAX_DIALS
+  const isSeeking = lost.filter(entry => pending.includes(entry) && !isBehindNat(entry)).length >= OUTBOUND_SLACK
+  const maySeek = !isSeeking && now - state.lastSeekAt >= (state.hasFound ? SEEK_AFTER_RETURN_MS : SEEK_INTERVAL_MS)
+  if (isPaced) retries = Math.min(retries, Number(maySeek))
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
     for (const entry of entries) {
       if (need <= 0 || free() <= 0) return
       if (!mayDial(entry) || !isWanted(entry)) continue
-      if (entry.failures > 0 && (retries <= 0 || (!alone && isLost(entry, now)))) continue
+      if (entry.failures > 0 && (retries <= 0 || (isPaced && isLost(entry, now)))) continue
       if (isNewBootstrap(entry) && bootstrapSlots-- <= 0) continue
       dial(entry, reason)
       if (entry.failures > 0) retries--
@@ -233,7 +234,7 @@ function dials(
   fill(due, 'reconnect', hasTurnedAway)
 
   const spare = limits.outbound + OUTBOUND_SLACK - outbound - underway - picked.length
-  if ((alone && few) || spare <= 0 || free() <= 0) return picked
+  if ((few && !isPaced) || spare <= 0 || free() <= 0) return picked
   const sought = maySeek ? toSeek(state, allowed.filter(mayDial), now).slice(0, Math.min(spare, free())) : []
   if (sought.length > 0) for (const entry of sought) dial(entry, 'seek lost')
   else if (!few && now - state.lastFeelerAt >= FEELER_INTERVAL_MS) {

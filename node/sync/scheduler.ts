@@ -204,17 +204,3 @@ function reportProgress(state: SyncState): SyncEffect[] {
   state.syncing = syncing
   return [{ kind: 'progress', state: syncing ? 'started' : 'finished', target: targetHeight(state) }]
 }
-
-/** The sizes that named limits bound, for metrics and assertions. */
-export function usage(state: SyncState) {
-  let ahead = 0
-  for (const entry of state.tree.entries.values()) if (entry.state !== 'wanted') ahead++
-  return {
-    peers: state.peers.size,
-    pendingHeaders: state.tree.entries.size,
-    bodiesAhead: ahead,
-    bodyBytes: state.heldBytes + state.reservedBytes,
-    importing: state.importing,
-    requests: state.requests.size,
-  }
-}

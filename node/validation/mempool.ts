@@ -1,6 +1,5 @@
 // Takes transactions from clients and peers: verifies each once, adds it to the pool, and publishes them in batches.
 
-import { dropOldest } from '../../foundation/bounded-map.ts'
 import { bytesInBody } from '../chain/body.ts'
 import {
   decodeBody,
@@ -44,7 +43,6 @@ const STALLED_AFTER_BLOCKS = 3
 const MAX_REPEATED = { count: 2_048, bytes: 1_048_576 }
 /** Transactions of clients that may wait for their verification: about half a second of work on a slow core. */
 export const MAX_UNVERIFIED = 4_096
-const MAX_OWN_SENDERS = 8_192
 
 export type TransactionSource = 'gossip' | 'http' | 'load'
 type SubmitRefusal = Refusal | 'bad-signature' | 'overloaded'
@@ -66,8 +64,6 @@ export class Mempool {
   readonly #batchGapMs: number
   readonly #admission = new Admission(MAX_BYTES_IN_PROGRESS)
   readonly #freeLimit: FreeRelayLimit | undefined
-  /** The accounts that have sent through this node. It repeats only their transactions, so not all nodes repeat each. */
-  readonly #ownSenders = new Set<string>()
   #unverified = 0
   #timer: NodeJS.Timeout | undefined
   #flushedAt = Number.NEGATIVE_INFINITY
@@ -114,14 +110,12 @@ export class Mempool {
     if (code) return { kind: 'refused', id, code }
     const added = this.#pool.add(transaction, this.#account, true)
     if (added.kind !== 'added') return added
-    dropOldest(this.#ownSenders.add(toHex(transaction.message.sender)), MAX_OWN_SENDERS)
     this.#spread(transaction)
     return { kind: 'accepted', id }
   }
 
   /** Returns why a client's transaction is refused. */
   async #verify(transaction: SignedTransaction): Promise<SubmitRefusal | undefined> {
-    if (!this.#pool.canKeepMore) return 'pool-full'
     if (this.#unverified >= MAX_UNVERIFIED) return 'overloaded'
     this.#unverified++
     const isSigned = await this.#verifier.verify([transactionJob(transaction, this.#domain)], { forPool: true })
@@ -214,13 +208,13 @@ export class Mempool {
 
   /**
    * Publishes again what the producers seem to lack; call it regularly with the height of the head. Gossip sends a transaction
-   * once, and if that is lost, no later one of its sender can be included.
+   * once, and if that is lost, no later one of its sender can be included. A node repeats only those of its own senders.
    */
   repeatStalled(height: number): void {
-    if (this.#ownSenders.size === 0 || height < this.#waiting.height + STALLED_AFTER_BLOCKS) return
+    if (this.#pool.ownSenders.size === 0 || height < this.#waiting.height + STALLED_AFTER_BLOCKS) return
     const best = [...this.#pool.select(this.#account, MAX_REPEATED.bytes).take(MAX_REPEATED.count)]
     const stalled = best.filter(transaction => this.#waiting.transactions.has(transaction))
-    this.#publishAll(stalled.filter(({ message }) => this.#ownSenders.has(toHex(message.sender))))
+    this.#publishAll(stalled.filter(({ message }) => this.#pool.ownSenders.has(toHex(message.sender))))
     this.#waiting = { height, transactions: new Set(best) }
   }
 

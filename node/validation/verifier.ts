@@ -94,7 +94,14 @@ async function verifyTogether(
   verify: (jobs: readonly SignatureJob[]) => boolean | Promise<boolean>,
 ): Promise<void> {
   const areAllValid = slices.length > 1 && (await verify(slices.flatMap(({ jobs }) => jobs)))
-  for (const slice of slices) if (!slice.request.isForged) settle(slice, areAllValid || (await verify(slice.jobs)))
+  async function settleAll(ofRequest: readonly Slice[]): Promise<void> {
+    for (const slice of ofRequest) if (!slice.request.isForged) settle(slice, areAllValid || (await verify(slice.jobs)))
+  }
+  await Promise.all(
+    Map.groupBy(slices, ({ request }) => request)
+      .values()
+      .map(settleAll),
+  )
 }
 
 function settle({ request, jobs }: Slice, isValid: boolean): void {

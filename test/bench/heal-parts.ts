@@ -5,7 +5,7 @@ import { healOf } from '../../chaos/history/heal.ts'
 import type { RunHistory } from '../../chaos/history/history.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 
-/** Milliseconds after the end of the fault. */
+/** Milliseconds after the end of the fault. A step that was not needed has the time of the heal. */
 export interface HealParts {
   /** The first connection between the sides; of one that outlived the cut the first block over it. */
   readonly connected: number

@@ -118,11 +118,11 @@ export const nodeBugs: Readonly<Record<string, NodeBug>> = {
     edit: ['peers/score.ts', "'sync-no-answer': 1,", "'sync-no-answer': 50,"],
   },
   'never-redials': {
-    what: 'a peer is given up after six failed dials',
+    what: 'a peer is given up after two failed dials',
     edit: [
       'peers/backoff.ts',
       'return lastAttempt === null ||',
-      'if (failures >= 6) return false\n  return lastAttempt === null ||',
+      'if (failures >= 2) return false\n  return lastAttempt === null ||',
     ],
   },
   'crashes-in-a-deep-reorg': {

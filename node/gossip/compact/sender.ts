@@ -24,7 +24,7 @@ export interface RelayedBlock {
   readonly id: MessageId
   /** The transactions that this node did not have. */
   readonly lacked: readonly SignedTransaction[]
-  /** The short ids by which this node found all transactions. They are passed on. */
+  /** The short ids by which this node found all transactions. */
   readonly matched?: Pick<CompactBlock, 'width' | 'shortIds'>
 }
 
@@ -69,7 +69,7 @@ export class CompactSender {
     if (transactions.every(({ message }) => equalBytes(message.sender, header.message.producer))) return undefined
     // A part of them would not save the round trip.
     const prefilled = bodyLengthOf(lacked) <= MAX_PREFILLED_BYTES ? lacked : []
-    const { width, shortIds } = matched ?? shortIdsOf(block, id, this.#poolCount())
+    const { width, shortIds } = shortIdsOf(block, id, this.#poolCount(), matched)
     return encodeRelayMessage({ kind: 'block', id, header, prefilled, width, shortIds })
   }
 

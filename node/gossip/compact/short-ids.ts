@@ -17,12 +17,14 @@ export function shortIdsOf(
   { transactions }: Block,
   id: MessageId,
   poolCount: number,
+  received?: Pick<CompactBlock, 'width' | 'shortIds'>,
 ): Pick<CompactBlock, 'width' | 'shortIds'> {
+  const isRare = (range: number): boolean => (transactions.length * poolCount) / range <= MAX_COLLISION_RATE
+  if (received && isRare(256 ** received.width)) return received
   const key = keyOf(id)
   const hashes = transactions.map(transaction => keyedHash(transaction, key, MAX_KEYED_HASH_BYTES))
   const suffices = (range: number): boolean =>
-    (hashes.length * poolCount) / range <= MAX_COLLISION_RATE &&
-    new Set(hashes.map(hash => hash % range)).size === hashes.length
+    isRare(range) && new Set(hashes.map(hash => hash % range)).size === hashes.length
   let width = MIN_SHORT_ID_BYTES
   while (width < MAX_KEYED_HASH_BYTES && !suffices(256 ** width)) width++
   const shortIds = Buffer.alloc(width * hashes.length)

@@ -14,6 +14,7 @@ import type { SizeTrial } from '../ladder.ts'
 
 export const crowdSizes = [12, 20, 30, 40, 50]
 const AGREE_WITHIN_MS = 10_000
+const HEAL_WITHIN_MS = 30_000
 
 /** The quickstart's miners and load, with full nodes for the rest. */
 export const crowdOf = (nodes: number): string => `apiVersion: trellis.dev/v1alpha1
@@ -36,31 +37,30 @@ spec:
   testnet: quickstart
   steadyState: { within: 120s }
   faults: [{ name: halves, duration: 20s, partition: { shape: halves } }]
-  heal: { within: 30s }
+  heal: { within: ${HEAL_WITHIN_MS}ms }
 `
 
 export const quickstartOn = (stack: StackName): string =>
   readFileSync(join(packageFolder(), 'examples/quickstart.yaml'), 'utf8').replace('stack: gossipsub', `stack: ${stack}`)
 
-/** Cuts one testnet so many times with the build in that folder. A run without a pass has a `problem`, and one without a heal takes for ever. */
-export async function* cutInHalves(checkout: string, testnet: string, runs: number) {
+/** Starts the testnet with the build in that folder, and cuts it. A run without a heal counts with the time that it was given. */
+export async function cutInHalves(checkout: string, testnet: string) {
   const cli = commandLine(realNodes, join(checkout, 'bin/trellis'))
   try {
     // The supervisor and its nodes inherit the cores.
     const pin = availableParallelism() > 2 ? 'taskset -pc 0,1 $$ && ' : ''
     const up = await cli.shell(`${pin}'${checkout}/bin/trellis' up ${cli.file('testnet.yaml', testnet)} --detach`).ended
     if (up.code !== 0) throw new Error(up.stderr.trim())
-    for (let run = 0; run < runs; run++) {
-      const args = ['chaos', 'run', cli.file('halves.yaml', halves), '--record', 'record.json', '-o', 'json']
-      const { stdout, stderr } = await cli.start(args).ended
-      if (stdout === '') throw new Error(stderr.trim())
-      const verdict = JSON.parse(stdout) as Verdict
-      yield {
-        seconds: (figureOf(verdict, 'healed', 'tookMs') ?? Number.POSITIVE_INFINITY) / 1_000,
-        problem: verdict.result === 'passed' ? undefined : `${verdict.result}: ${verdict.reason}`,
-        // Older builds write other records.
-        parts: checkout === packageFolder() ? healParts(parseRunRecord(cli.read('record.json'))) : undefined,
-      }
+    const args = ['chaos', 'run', cli.file('halves.yaml', halves), '--record', 'record.json', '-o', 'json']
+    const { stdout, stderr } = await cli.start(args).ended
+    if (stdout === '') throw new Error(stderr.trim())
+    const verdict = JSON.parse(stdout) as Verdict
+    return {
+      seconds: (figureOf(verdict, 'healed', 'tookMs') ?? HEAL_WITHIN_MS) / 1_000,
+      hasFailed: verdict.result === 'failed',
+      problem: verdict.result === 'passed' ? undefined : `${verdict.result}: ${verdict.reason}`,
+      // Older builds write other records.
+      parts: checkout === packageFolder() ? healParts(parseRunRecord(cli.read('record.json'))) : undefined,
     }
   } finally {
     await cli.remove()
@@ -69,8 +69,8 @@ export async function* cutInHalves(checkout: string, testnet: string, runs: numb
 
 /** A size passes if its nodes converge, and agree again within 10 s. */
 export const crowdTrial: SizeTrial = async nodes => {
-  const runs = await Array.fromAsync(cutInHalves(packageFolder(), crowdOf(nodes), 1)).catch(String)
-  if (typeof runs === 'string') return runs
-  const { problem, seconds } = runs[0]!
+  const run = await cutInHalves(packageFolder(), crowdOf(nodes)).catch(String)
+  if (typeof run === 'string') return run
+  const { problem, seconds } = run
   return problem ?? (1_000 * seconds <= AGREE_WITHIN_MS ? seconds : `one head after ${seconds} s`)
 }

@@ -133,19 +133,25 @@ const heal =
   (what: string, testnet: string): Bench =>
   async ({ say, trials = 5 }) => {
     async function measure(build: string, checkout: string) {
-      const runs = await Array.fromAsync(cutInHalves(checkout, testnet, trials))
-      for (const { seconds, problem = 'passed' } of runs) say(`${what}, ${build}: ${figure(seconds)} s, ${problem}`)
-      return { runs, seconds: median(runs.map(({ seconds }) => seconds)) }
+      const run = await cutInHalves(checkout, testnet)
+      say(`${what}, ${build}: ${figure(run.seconds)} s, ${run.problem ?? 'passed'}`)
+      return run
     }
-    const older = await measure(BEFORE_LOAD_AIMS, await checkoutOf(BEFORE_LOAD_AIMS))
-    const { runs, seconds } = await measure('this build', packageFolder())
+    const older: number[] = []
+    const runs: Awaited<ReturnType<typeof measure>>[] = []
+    while (runs.length < trials) {
+      older.push((await measure(BEFORE_LOAD_AIMS, await checkoutOf(BEFORE_LOAD_AIMS))).seconds)
+      runs.push(await measure('this build', packageFolder()))
+      if (runs.at(-1)!.hasFailed) throw new Error(runs.at(-1)!.problem)
+    }
+    const seconds = median(runs.map(run => run.seconds))
     const steps = Object.entries(healSteps).map(([part, step]) => {
       const times = runs.flatMap(({ parts }) => parts?.[part as keyof typeof healSteps] ?? [])
       return `first ${step} after ${Math.round(median(times))} ms`
     })
     const note = `${runs.filter(({ problem }) => !problem).length} of ${trials} passed; ${steps.join(', ')}`
     const row = { name: `median heal of ${what}`, note, value: seconds, unit: 's', aim: '<= 0.5' }
-    return [beside(`commit ${BEFORE_LOAD_AIMS}:`, older.seconds, row)]
+    return [beside(`commit ${BEFORE_LOAD_AIMS}:`, median(older), row)]
   }
 
 const nodes: Bench = async ({ say }) => [
