@@ -219,6 +219,15 @@ export function decodeBlock(bytes: Uint8Array): Block {
   return block
 }
 
+/** Decodes a block, or returns undefined when the bytes are none. */
+export function blockIn(bytes: Uint8Array): Block | undefined {
+  try {
+    return decodeBlock(bytes)
+  } catch {
+    return undefined
+  }
+}
+
 /** An encoded block of its encoded header and body, as the store keeps them. */
 export function joinBlock(header: Uint8Array, body: Uint8Array): Uint8Array {
   const block = new Uint8Array(2 * OFFSET_BYTES + header.length + body.length)

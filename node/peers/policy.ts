@@ -26,8 +26,8 @@ export const TRIM_AFTER_MS = 30_000
  * side fills its slots with its own nodes. With more, handshakes would take the CPU time that the missed blocks need (ADR 127).
  */
 export const SEEK_INTERVAL_MS = 1_000
-/** The interval once a lost peer is back, whose blocks come first. */
-export const SEEK_AFTER_RETURN_MS = 3_000
+/** The interval while such a dial is in flight, and once a lost peer is back, whose blocks come first. */
+const SLOW_SEEK_MS = 3_000
 /** How long lost peers are dialled. */
 const LOST_MEMORY_MS = 86_400_000
 /** With enough peers, an address is tested this often (Bitcoin's feeler): one that collides, is untried or was full. */
@@ -201,8 +201,8 @@ function dials(
   const lost = state.entries.filter(entry => entry.failures > 0 && isLost(entry, now) && !pinned(entry.id))
   // Otherwise an attacker's new addresses would get the slots first, or its lost ones would take most of the turns.
   const isPaced = !alone && !othersLeft && lost.length <= MAX_DIALS
-  const isSeeking = lost.filter(entry => pending.includes(entry) && !isBehindNat(entry)).length >= OUTBOUND_SLACK
-  const maySeek = !isSeeking && now - state.lastSeekAt >= (state.hasFound ? SEEK_AFTER_RETURN_MS : SEEK_INTERVAL_MS)
+  const isSeeking = lost.some(entry => pending.includes(entry) && !isBehindNat(entry))
+  const maySeek = now - state.lastSeekAt >= (isSeeking || state.hasFound ? SLOW_SEEK_MS : SEEK_INTERVAL_MS)
   if (isPaced) retries = Math.min(retries, Number(maySeek))
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
     for (const entry of entries) {

@@ -139,7 +139,10 @@ test('a store that lost only what it had not synced is opened', async () => {
   writeFileSync(file(/^SYNCED$/), new Uint8Array(3))
   cut(file(/^CHECKSUMS$/), 0.5)
   const store = (await opened()) as Store
-  expect([await store.slot('last-vote'), await store.has(hash(BLOCKS + 40))]).toEqual([Uint8Array.of(7), false])
+  expect([await store.slot('last-vote'), Boolean(await store.header(hash(BLOCKS + 40)))]).toEqual([
+    Uint8Array.of(7),
+    false,
+  ])
   await store.close()
 })
 
@@ -158,7 +161,7 @@ test('a log that cannot be read for a while is not lost', async () => {
   rmSync(log, { recursive: true })
   renameSync(`${log}.away`, log)
   const store = (await opened()) as Store
-  expect(await store.has(hash(BLOCKS + 40))).toBe(true)
+  expect(Boolean(await store.header(hash(BLOCKS + 40)))).toBe(true)
   await store.close()
 })
 
@@ -181,7 +184,7 @@ test('a store opens after a build without the seal has written to it', async () 
   await db.compactRange('a', 'z')
   await db.close()
   const store = (await opened()) as Store
-  expect(await store.has(hash(999))).toBe(true)
+  expect(Boolean(await store.header(hash(999)))).toBe(true)
   await store.close()
 })
 

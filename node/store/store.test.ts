@@ -49,7 +49,7 @@ describe('store', () => {
     const again = await Store.open(directory, genesis)
     expect([...(await again.header(hash(3)))!]).toEqual([1, 3])
     expect([...(await again.body(hash(12)))!]).toEqual([2, 12])
-    expect(await again.has(hash(9))).toBe(false)
+    expect(await again.header(hash(9))).toBeUndefined()
     const seen = await Array.fromAsync(again.blocksAbove(1))
     expect(seen).toEqual([
       { hash: hash(2), height: 2 },

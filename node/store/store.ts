@@ -205,10 +205,6 @@ export class Store {
     return await this.#get(`t:${hash}`)
   }
 
-  async has(hash: Hash): Promise<boolean> {
-    return (await this.header(hash)) !== undefined
-  }
-
   /**
    * Makes `blocks`, at heights `fromHeight` and up, the end of the main chain, and remembers where their transactions
    * are. Heights up to `oldHeight` that are no longer reached are forgotten.

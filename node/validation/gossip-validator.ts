@@ -3,7 +3,8 @@
 // then lets the stack forward it.
 
 import type { Observer } from '../../runtime/observe/observer.ts'
-import { type Block, blockHash, decodeBlock, type Hash, toHex } from '../chain/index.ts'
+import { type Block, blockHash, type Hash, toHex } from '../chain/index.ts'
+import { blockIn } from '../chain/ssz.ts'
 import type { PeerId, Topic, ValidationResult } from '../port/stack.ts'
 import { Admission } from './admission.ts'
 import type { Importer, ImportOutcome } from './importer.ts'
@@ -61,7 +62,7 @@ export class GossipValidator {
   /** Imports a block that the stack fetched because others build on it; resolves when the chain took or refused it. */
   async onFetchedBlock(bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {
     const { importer, observer, now, offended } = this.#parts
-    const block = decoded(bytes)
+    const block = blockIn(bytes)
     const outcome = block
       ? await importer.checkAndImport(block, blockHash(block.header.message), `sync:${from}`, now())
       : malformed
@@ -102,7 +103,7 @@ export class GossipValidator {
   async #onGossipedBlock(bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {
     const { importer, observer, now, sawBlock, failed } = this.#parts
     const receivedAt = now()
-    const block = decoded(bytes)
+    const block = blockIn(bytes)
     if (block === undefined) {
       observer.rejected(malformed, from)
       return 'reject'
@@ -125,7 +126,7 @@ export class GossipValidator {
         )
         return 'accept'
       case 'orphan':
-        importer.keepOrphan({ block, hash, parent: checked.parent, bytes: bytes.length, from })
+        importer.keepOrphan({ block, hash, parent: checked.parent, bytes: bytes.length, from, at: receivedAt })
         return 'ignore'
       case 'invalid':
         observer.rejected(checked, from)
@@ -140,11 +141,3 @@ export class GossipValidator {
 }
 
 const malformed = { kind: 'invalid', code: 'malformed', message: 'the message is not a block' } as const
-
-function decoded(bytes: Uint8Array): Block | undefined {
-  try {
-    return decodeBlock(bytes)
-  } catch {
-    return undefined
-  }
-}

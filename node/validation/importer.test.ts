@@ -74,7 +74,8 @@ test('is settled when all blocks are executed that have arrived, in any state', 
     const hash = hashOf(block)
     const checked = await importer.check(block, hash)
     if (checked.kind === 'ok') void importer.import(checked.block, hash, 'peer', 0)
-    if (checked.kind === 'orphan') importer.keepOrphan({ block, hash, parent: checked.parent, bytes: 1, from: 'peer' })
+    if (checked.kind === 'orphan')
+      importer.keepOrphan({ at: clock.now, block, hash, parent: checked.parent, bytes: 1, from: 'peer' })
   }
   for (const block of blocks) void arrive(block)
   await importer.settled()
@@ -102,7 +103,7 @@ test('a block with an invalid transaction is forwarded once, never stored, and i
   const forged = { ...paid, signature: new Uint8Array(64) }
   const block = makeBlock(chain, miner!, { candidates: [forged] })
   expect(await receive(importer, block)).toMatchObject(['ok', { kind: 'invalid', code: 'bad-signature' }])
-  expect(await store.has(hashOf(block))).toBe(false)
+  expect(Boolean(await store.header(hashOf(block)))).toBe(false)
   expect(chain.has(hashOf(block))).toBe(false)
   expect(await importer.check(block, hashOf(block))).toEqual({ kind: 'known' })
 })
@@ -150,7 +151,7 @@ test('orphans are checked when their parent arrives, and a forged header is the 
     [badBody, 'forwarder'],
   ] as const) {
     expect(await importer.check(block, hashOf(block))).toMatchObject({ kind: 'orphan' })
-    importer.keepOrphan({ block, hash: hashOf(block), parent: hashOf(parent), bytes: 1_000, from })
+    importer.keepOrphan({ at: clock.now, block, hash: hashOf(block), parent: hashOf(parent), bytes: 1_000, from })
   }
   expect((await receive(importer, parent))[1]).toEqual({ kind: 'imported' })
   await vi.waitFor(() => {
@@ -165,7 +166,14 @@ test('orphans whose parent never comes expire', async () => {
   const parent = makeBlock(maker, miner!)
   maker.insert(parent)
   const orphan = makeBlock(maker, miner!)
-  importer.keepOrphan({ block: orphan, hash: hashOf(orphan), parent: hashOf(parent), bytes: 1_000, from: 'peer' })
+  importer.keepOrphan({
+    at: clock.now,
+    block: orphan,
+    hash: hashOf(orphan),
+    parent: hashOf(parent),
+    bytes: 1_000,
+    from: 'peer',
+  })
   importer.expireOrphans()
   expect(importer.orphans).toBe(1)
   clock.now += 200_000

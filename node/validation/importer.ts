@@ -142,11 +142,7 @@ export class Importer {
   }
 
   /** Keeps a block until the parent that `check` missed arrives, or the pool's bounds push it out. */
-  keepOrphan(orphan: Omit<Orphan, 'at'>): void {
-    this.#keepOrphan({ ...orphan, at: this.#parts.now() })
-  }
-
-  #keepOrphan(orphan: Orphan): void {
+  keepOrphan(orphan: Orphan): void {
     const { hash, parent, block, from } = orphan
     if (!this.#orphans.add(orphan)) return
     // The parent may have arrived since `check` missed it.
@@ -314,7 +310,7 @@ export class Importer {
     const { events } = this.#parts
     const checked = await this.check(block, hash)
     // A block of a DAG may lack several parents.
-    if (checked.kind === 'orphan') this.#keepOrphan({ ...orphan, parent: checked.parent })
+    if (checked.kind === 'orphan') this.keepOrphan({ ...orphan, parent: checked.parent })
     if (checked.kind === 'invalid') events.onBadOrphan(checked, from, true)
     if (checked.kind !== 'ok') return
     const outcome = await this.import(checked.block, hash, from, at)

@@ -53,13 +53,23 @@ export type SubmitResult =
   | { readonly kind: 'accepted' | 'known'; readonly id: Hash }
   | { readonly kind: 'refused'; readonly id: Hash; readonly code: SubmitRefusal }
 
+export interface MempoolParts {
+  readonly pool: Pool
+  readonly verifier: Verifier
+  /** Genesis hash as bytes. */
+  readonly domain: Uint8Array
+  readonly blockIntervalMs: number
+  readonly account: AccountReader
+  readonly publish: (topic: 'transaction', bytes: Uint8Array) => Promise<unknown>
+  /** Counts transactions for the metrics, by default one. */
+  readonly offered: (source: TransactionSource, outcome: TransactionOutcome, count?: number) => void
+  /** Switches the defence off, for comparison (docs/guides/byzantine.md). */
+  readonly relaysAllFree?: boolean
+}
+
 export class Mempool {
+  readonly #parts: MempoolParts
   readonly #pool: Pool
-  readonly #verifier: Verifier
-  readonly #domain: Uint8Array
-  readonly #account: AccountReader
-  readonly #publish: (topic: 'transaction', bytes: Uint8Array) => Promise<unknown>
-  readonly #offered: (source: TransactionSource, outcome: TransactionOutcome, count?: number) => void
   readonly #batch: SignedTransaction[] = []
   readonly #batchGapMs: number
   readonly #admission = new Admission(MAX_BYTES_IN_PROGRESS)
@@ -70,45 +80,29 @@ export class Mempool {
   /** The best transactions of the pool when `repeatStalled` last looked. */
   #waiting = { height: 0, transactions: new Set<SignedTransaction>() }
 
-  constructor(parts: {
-    readonly pool: Pool
-    readonly verifier: Verifier
-    /** Genesis hash as bytes. */
-    readonly domain: Uint8Array
-    readonly blockIntervalMs: number
-    readonly account: AccountReader
-    readonly publish: (topic: 'transaction', bytes: Uint8Array) => Promise<unknown>
-    /** Counts transactions for the metrics, by default one. */
-    readonly offered: (source: TransactionSource, outcome: TransactionOutcome, count?: number) => void
-    /** Switches the defence off, for comparison (docs/guides/byzantine.md). */
-    readonly relaysAllFree?: boolean
-  }) {
+  constructor(parts: MempoolParts) {
+    this.#parts = parts
     this.#freeLimit = parts.relaysAllFree ? undefined : new FreeRelayLimit()
     this.#pool = parts.pool
-    this.#verifier = parts.verifier
-    this.#domain = parts.domain
     this.#batchGapMs = Math.min(MAX_BATCH_GAP_MS, parts.blockIntervalMs / 2)
-    this.#account = parts.account
-    this.#publish = parts.publish
-    this.#offered = parts.offered
   }
 
   /** Takes a transaction of our own load or of a client. */
   async submit(transaction: SignedTransaction, source: 'http' | 'load'): Promise<SubmitResult> {
     const result = await this.#submit(transaction, source)
     // The sender of the load counts its own.
-    if (source === 'http') this.#offered(source, result.kind === 'refused' ? result.code : result.kind)
+    if (source === 'http') this.#parts.offered(source, result.kind === 'refused' ? result.code : result.kind)
     return result
   }
 
   async #submit(transaction: SignedTransaction, source: 'http' | 'load'): Promise<SubmitResult> {
-    const id = transactionId(transaction, this.#domain)
+    const id = transactionId(transaction, this.#parts.domain)
     if (this.#pool.has(id)) return { kind: 'known', id }
     // This node has just signed its load itself.
     const code =
-      source === 'http' && (this.#pool.refusal(transaction, this.#account) ?? (await this.#verify(transaction)))
+      source === 'http' && (this.#pool.refusal(transaction, this.#parts.account) ?? (await this.#verify(transaction)))
     if (code) return { kind: 'refused', id, code }
-    const added = this.#pool.add(transaction, this.#account, true)
+    const added = this.#pool.add(transaction, this.#parts.account, true)
     if (added.kind !== 'added') return added
     this.#spread(transaction)
     return { kind: 'accepted', id }
@@ -118,7 +112,9 @@ export class Mempool {
   async #verify(transaction: SignedTransaction): Promise<SubmitRefusal | undefined> {
     if (this.#unverified >= MAX_UNVERIFIED) return 'overloaded'
     this.#unverified++
-    const isSigned = await this.#verifier.verify([transactionJob(transaction, this.#domain)], { forPool: true })
+    const isSigned = await this.#parts.verifier.verify([transactionJob(transaction, this.#parts.domain)], {
+      forPool: true,
+    })
     this.#unverified--
     return isSigned ? undefined : 'bad-signature'
   }
@@ -137,7 +133,7 @@ export class Mempool {
       transactions = []
     }
     if (transactions.length === 0 || transactions.length > MAX_BATCH) {
-      this.#offered('gossip', 'malformed')
+      this.#parts.offered('gossip', 'malformed')
       return 'reject'
     }
     return this.#take(transactions)
@@ -145,7 +141,7 @@ export class Mempool {
 
   /** Asks a new peer for the best of its pool: gossip does not repeat what was sent before we were connected. */
   async pull(stack: Pick<Stack, 'request'>, peer: PeerId, capabilities: readonly string[]): Promise<void> {
-    const best = this.#pool.select(this.#account, Number.POSITIVE_INFINITY).take(MAX_FILTERED)
+    const best = this.#pool.select(this.#parts.account, Number.POSITIVE_INFINITY).take(MAX_FILTERED)
     const request =
       capabilities.includes(POOL_FILTER) && this.#pool.count > 0
         ? poolFilterOf([...best], Math.random)
@@ -168,30 +164,30 @@ export class Mempool {
     const wanted: SignedTransaction[] = []
     let admitsFree: boolean | undefined
     const isOverFreeLimit = ({ message }: SignedTransaction): boolean => {
-      if (!this.#freeLimit || message.fee > 0 || this.#account(message.sender).balance > 0) return false
+      if (!this.#freeLimit || message.fee > 0 || this.#parts.account(message.sender).balance > 0) return false
       admitsFree ??= this.#freeLimit.admits(transactions, performance.now())
       return !admitsFree
     }
     for (const transaction of transactions) {
-      const known = this.#pool.has(transactionId(transaction, this.#domain))
-      const refusal = known ? 'known' : this.#pool.refusal(transaction, this.#account)
-      if (refusal) this.#offered('gossip', refusal)
-      else if (isOverFreeLimit(transaction)) this.#offered('gossip', 'free-limit')
+      const known = this.#pool.has(transactionId(transaction, this.#parts.domain))
+      const refusal = known ? 'known' : this.#pool.refusal(transaction, this.#parts.account)
+      if (refusal) this.#parts.offered('gossip', refusal)
+      else if (isOverFreeLimit(transaction)) this.#parts.offered('gossip', 'free-limit')
       else wanted.push(transaction)
     }
     for (const part of [wanted.slice(0, VERIFY_FIRST), wanted.slice(VERIFY_FIRST)]) {
-      const jobs = part.map(transaction => transactionJob(transaction, this.#domain))
-      if (await this.#verifier.verify(jobs, { forPool: true })) continue
-      this.#offered('gossip', 'bad-signature')
+      const jobs = part.map(transaction => transactionJob(transaction, this.#parts.domain))
+      if (await this.#parts.verifier.verify(jobs, { forPool: true })) continue
+      this.#parts.offered('gossip', 'bad-signature')
       return 'reject'
     }
     const taken: SignedTransaction[] = []
     for (const transaction of wanted) {
-      const result = this.#pool.add(transaction, this.#account)
+      const result = this.#pool.add(transaction, this.#parts.account)
       if (result.kind === 'added') taken.push(transaction)
-      else this.#offered('gossip', result.kind === 'refused' ? result.code : 'known')
+      else this.#parts.offered('gossip', result.kind === 'refused' ? result.code : 'known')
     }
-    if (taken.length > 0) this.#offered('gossip', 'accepted', taken.length)
+    if (taken.length > 0) this.#parts.offered('gossip', 'accepted', taken.length)
     if (admitsFree !== false) return taken.length > 0 ? 'accept' : 'ignore'
     // One paying transaction must not carry free ones past the limit.
     this.#publishAll(taken)
@@ -212,7 +208,7 @@ export class Mempool {
    */
   repeatStalled(height: number): void {
     if (this.#pool.ownSenders.size === 0 || height < this.#waiting.height + STALLED_AFTER_BLOCKS) return
-    const best = [...this.#pool.select(this.#account, MAX_REPEATED.bytes).take(MAX_REPEATED.count)]
+    const best = [...this.#pool.select(this.#parts.account, MAX_REPEATED.bytes).take(MAX_REPEATED.count)]
     const stalled = best.filter(transaction => this.#waiting.transactions.has(transaction))
     this.#publishAll(stalled.filter(({ message }) => this.#pool.ownSenders.has(toHex(message.sender))))
     this.#waiting = { height, transactions: new Set(best) }
@@ -238,7 +234,7 @@ export class Mempool {
 
   #publishAll(transactions: readonly SignedTransaction[]): void {
     for (const batch of splitIntoMessages(transactions))
-      void this.#publish('transaction', encodeBodyForImport(batch)).catch(() => undefined)
+      void this.#parts.publish('transaction', encodeBodyForImport(batch)).catch(() => undefined)
   }
 }
 

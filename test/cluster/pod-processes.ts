@@ -2,6 +2,7 @@
 // anybody. For clusters that the harness made.
 import { readdir, readFile } from 'node:fs/promises'
 import type { ClusterPlan } from './cluster-plan.ts'
+import { sendSignal } from '../../foundation/signals.ts'
 
 /** Pids of the pod's processes but the one that holds its namespaces. */
 async function processesOf(plan: ClusterPlan, uid: string): Promise<number[]> {
@@ -28,6 +29,7 @@ export async function processesIn({ cgroup }: ClusterPlan, uid: string): Promise
 /** All of these pods at one moment, which it returns, milliseconds since the epoch. Those that run nothing are left out. */
 export async function crashAll(plan: ClusterPlan, uids: readonly string[]): Promise<number> {
   const pids = (await Promise.all(uids.map(uid => processesOf(plan, uid)))).flat()
-  for (const pid of pids) process.kill(pid, 'SIGKILL')
+  // A short-lived child may have ended since, and the others end with the first process of their container.
+  for (const pid of pids) sendSignal(pid, 'SIGKILL')
   return Date.now()
 }

@@ -3,11 +3,11 @@
 import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/stacks.ts'
 import { RateLimiter } from '../../../foundation/rate-limiter.ts'
 import { DecodeError, decodeBody, type SignedTransaction } from '../../chain/index.ts'
-import { encodeBlockForImport } from '../../chain/ssz.ts'
+import { blockIn, encodeBlockForImport } from '../../chain/ssz.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { MessageId } from '../flood.ts'
 import { type CompactBlock, decodeRelayMessage, encodeRelayMessage, type RelayMessage } from './messages.ts'
-import { blockIn, bodyLengthOf, CompactSender, type RelayedBlock } from './sender.ts'
+import { bodyLengthOf, CompactSender, type RelayedBlock } from './sender.ts'
 import { matchShortIds, type PartialBody } from './short-ids.ts'
 
 /** Each further peer that offers an incomplete block is asked this much later, so a silent peer cannot hold a block back. */

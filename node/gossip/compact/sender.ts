@@ -1,6 +1,7 @@
 // The sending half of compact relay: decides how a block is sent, and keeps it to answer requests for its transactions.
 import { bytesInBody } from '../../chain/body.ts'
-import { type Block, decodeBlock, encodeBody, equalBytes, type SignedTransaction } from '../../chain/index.ts'
+import { decodeBlock, encodeBody, equalBytes, type SignedTransaction } from '../../chain/index.ts'
+import { blockIn } from '../../chain/ssz.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { MessageId } from '../flood.ts'
 import { type CompactBlock, encodeRelayMessage, MAX_PREFILLED_BYTES } from './messages.ts'
@@ -83,14 +84,5 @@ export class CompactSender {
       this.#keptBytes -= block.bytes.length
     }
     return sent
-  }
-}
-
-/** Undefined when the bytes are no block: a stack gossips whatever its node publishes. */
-export function blockIn(bytes: Uint8Array): Block | undefined {
-  try {
-    return decodeBlock(bytes)
-  } catch {
-    return undefined
   }
 }

@@ -3,7 +3,6 @@ import {
   blockHash,
   bodyRoot,
   DecodeError,
-  decodeBlock,
   decodeHeader,
   decodeTransaction,
   equalBytes,
@@ -14,7 +13,7 @@ import {
   toHex,
   transactionId,
 } from '../../chain/index.ts'
-import { encodeBlockForImport } from '../../chain/ssz.ts'
+import { blockIn, encodeBlockForImport } from '../../chain/ssz.ts'
 import type { StackView } from '../../port/stack.ts'
 import { BLOCK_OVERHEAD_BYTES } from '../limits.ts'
 import { itemsOf, MAX_CHUNK_BYTES, MAX_CHUNK_MESSAGE_BYTES, ungrouped, ZSTD } from './chunks.ts'
@@ -78,13 +77,9 @@ export class BlockFetch {
   }
 
   /** Whether the body matches the header. A peer can combine a valid header with another body. */
-  hasOwnBody(block: Uint8Array): boolean {
-    try {
-      const { header, transactions } = decodeBlock(block)
-      return equalBytes(bodyRoot(transactions, this.#domain), header.message.bodyRoot)
-    } catch {
-      return false
-    }
+  hasOwnBody(bytes: Uint8Array): boolean {
+    const block = blockIn(bytes)
+    return !!block && equalBytes(bodyRoot(block.transactions, this.#domain), block.header.message.bodyRoot)
   }
 
   async #item(link: PeerLink, hash: Hash, excludeDeployBodies: boolean, signal: AbortSignal): Promise<Buffer> {
