@@ -4,7 +4,7 @@
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { announcedAddress } from '../../../runtime/wire/addresses.ts'
 import { Wire } from '../../../runtime/wire/wire.ts'
-import { blockHash, headerOfBlock } from '../../chain/index.ts'
+import { blockHash, type Checkpoint, headerOfBlock } from '../../chain/index.ts'
 import { sweepDelayOf } from '../../gossip/announce-delay.ts'
 import {
   type Method,
@@ -189,9 +189,9 @@ class KademliaStack implements Stack {
     return this.#parts?.synchronizer.progress ?? { state: 'idle' as const, target: 0, checked: 0 }
   }
 
-  checkClaim(peer: PeerId, height: number): void {
+  checkClaim(peer: PeerId, head: Checkpoint): void {
     const link = this.#links.get(peer)
-    if (link !== undefined) void this.#parts?.synchronizer.checkClaim(link, height)
+    if (link !== undefined) void this.#parts?.synchronizer.checkClaim(link, head)
   }
 
   resumeSync(): void {

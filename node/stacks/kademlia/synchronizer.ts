@@ -1,7 +1,7 @@
 // Keeps the node's DAG in sync with its peers: requests the tips of every new peer, and of a random one every few
 // seconds, which finds the blocks that gossip missed. Source: CasperLabs' specification, "Syncing the DAG".
 import { type Rng, sample } from '../../../foundation/random.ts'
-import type { Hash } from '../../chain/index.ts'
+import type { Checkpoint, Hash } from '../../chain/index.ts'
 import type { PeerId, StackEvents, SyncProgress } from '../../port/stack.ts'
 import { Announcements } from './announcements.ts'
 import type { BlockFetch } from './block-fetch.ts'
@@ -44,6 +44,7 @@ export class Synchronizer {
   readonly #stopped = new AbortController()
   /** Peers whose claim is being checked. */
   readonly #checking = new Set<PeerId>()
+  readonly #pulling = new Set<PeerLink>()
   /** A peer has sent its tips, so we know whether we are behind. */
   #hasTips = false
   #timer: NodeJS.Timeout | undefined
@@ -94,7 +95,8 @@ export class Synchronizer {
   async pull(link: PeerLink): Promise<void> {
     const { stackView, downloader, events } = this.#init
     const { peer } = link.contact
-    if (events.isSyncHeld?.()) return
+    if (events.isSyncHeld?.() || this.#pulling.has(link)) return
+    this.#pulling.add(link)
     try {
       const tips = await this.#tips(link)
       const top = tips.reduce<HeaderSummary | undefined>((a, b) => (a && a.height >= b.height ? a : b), undefined)
@@ -112,12 +114,14 @@ export class Synchronizer {
     } catch (error) {
       reportFailure(events, peer, error)
     }
+    this.#pulling.delete(link)
   }
 
-  /** Reports a peer whose own tips are far below the head that its status claims. */
-  async checkClaim(link: PeerLink, height: number): Promise<void> {
-    const { stackView, events } = this.#init
+  /** Pulls from a peer whose status has an unknown head, as after its reorg. Reports it if its own tips are far below that head. */
+  async checkClaim(link: PeerLink, { hash, height }: Checkpoint): Promise<void> {
+    const { stackView, downloader, events } = this.#init
     const { peer } = link.contact
+    if (!stackView.hasBlock(hash) && !downloader.get(hash)) void this.pull(link)
     if (height <= stackView.height + CLAIM_TOLERANCE || this.#checking.has(peer)) return
     this.#checking.add(peer)
     try {
