@@ -27,13 +27,13 @@ function dueIn(tick: number, { order }: StrategyContext): number {
 
 /** The most expensive request: as many bodies as are allowed. */
 function bodyRequests(context: StrategyContext, reading: Pick<HostileRequest, 'pauseMs'>): Strategy {
-  const hashes = context.stackView.locator()
-  const bytes = encodeBodiesRequest(
-    Array.from({ length: MAX_BODIES_PER_REQUEST }, (_, at) => hashes[at % hashes.length]!),
-  )
-  return {
-    requests: tick => Array.from({ length: dueIn(tick, context) }, () => ({ method: 'bodies', bytes, ...reading })),
+  function request(): HostileRequest {
+    // The attack may have begun before the first block arrived.
+    const known = context.stackView.locator()
+    const hashes = Array.from({ length: MAX_BODIES_PER_REQUEST }, (_, at) => known[at % known.length]!)
+    return { method: 'bodies', bytes: encodeBodiesRequest(hashes), ...reading }
   }
+  return { requests: tick => Array(dueIn(tick, context)).fill(request()) }
 }
 
 export const requestFlood = (context: StrategyContext): Strategy => bodyRequests(context, {})

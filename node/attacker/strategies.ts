@@ -64,16 +64,15 @@ const withhold = ({ acted, connected }: StrategyContext): Strategy => ({
   },
 })
 
-function lie({ rng, status }: StrategyContext): Strategy {
+function lie({ rng, status, stackView }: StrategyContext): Strategy {
   const falsify = (method: Method, frame: Uint8Array): Uint8Array => {
     if (method === 'peers') return frame
     if (method !== 'status') return frame.map((byte, index) => (index === frame.length - 1 ? byte ^ 1 : byte))
     const { head, ...rest } = decodeStatus(frame)
     const hash = toHex(Uint8Array.from({ length: 32 }, () => rng() * 256))
-    return encodeStatus({
-      ...rest,
-      head: { hash, height: head.height + CLAIMED_BLOCKS, work: (head.work + 1n) << 16n },
-    })
+    // The status may be as old as the genesis, which has no work.
+    const claim = { hash, height: stackView.head().height + CLAIMED_BLOCKS, work: head.work + (1n << 60n) }
+    return encodeStatus({ ...rest, head: claim })
   }
   return {
     falsify,

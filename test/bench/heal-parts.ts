@@ -44,7 +44,7 @@ function acrossOf({ record, nodeOf }: RunHistory): (node: string, peer: string) 
   const sideOf = (name: string | undefined): number =>
     sides.findIndex(side => name !== undefined && side.includes(name))
   return (node, peer) => {
-    const other = sideOf(nodeOf(peer)?.name)
+    const other = sideOf(nodeOf(peer.replace(/^sync:/, ''))?.name)
     return other >= 0 && other !== sideOf(node)
   }
 }
