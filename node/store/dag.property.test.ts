@@ -72,7 +72,14 @@ class GossipValidator {
     const checked = await this.importer.check(item, hash)
     if (checked.kind === 'ok') await this.importer.import(checked.block, hash, 'peer', 0)
     else if (checked.kind === 'orphan')
-      this.importer.keepOrphan({ at: Number.MAX_SAFE_INTEGER, block: item, hash, parent: checked.parent, bytes: 1, from: hash })
+      this.importer.keepOrphan({
+        at: Number.MAX_SAFE_INTEGER,
+        block: item,
+        hash,
+        parent: checked.parent,
+        bytes: 1,
+        from: hash,
+      })
     else if (checked.kind === 'invalid' && checked.code !== 'below-finalized') this.failures.push(checked)
   }
 }
