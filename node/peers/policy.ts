@@ -202,7 +202,9 @@ function dials(
   // Otherwise an attacker's new addresses would get the slots first, or its lost ones would take most of the turns.
   const isPaced = !alone && !othersLeft && lost.length <= MAX_DIALS
   const isSeeking = lost.some(entry => pending.includes(entry) && !isBehindNat(entry))
-  const maySeek = now - state.lastSeekAt >= (isSeeking || state.hasFound ? SLOW_SEEK_MS : SEEK_INTERVAL_MS)
+  // Only a prompt first redial tells a peer that has died from one that is full.
+  const isSlow = (isSeeking || state.hasFound) && !allowed.some(entry => entry.failures === 0 && isLost(entry, now))
+  const maySeek = now - state.lastSeekAt >= (isSlow ? SLOW_SEEK_MS : SEEK_INTERVAL_MS)
   if (isPaced) retries = Math.min(retries, Number(maySeek))
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
     for (const entry of entries) {

@@ -44,10 +44,10 @@ const MAX_REPEATED = { count: 2_048, bytes: 1_048_576 }
 /** Transactions of clients that may wait for their verification: about half a second of work on a slow core. */
 export const MAX_UNVERIFIED = 4_096
 
-export type TransactionSource = 'gossip' | 'http' | 'load'
+type TransactionSource = 'gossip' | 'http' | 'load'
 type SubmitRefusal = Refusal | 'bad-signature' | 'overloaded'
 /** The result for a transaction that was offered to the pool. */
-export type TransactionOutcome = 'accepted' | 'known' | 'malformed' | 'free-limit' | SubmitRefusal
+type TransactionOutcome = 'accepted' | 'known' | 'malformed' | 'free-limit' | SubmitRefusal
 
 export type SubmitResult =
   | { readonly kind: 'accepted' | 'known'; readonly id: Hash }
