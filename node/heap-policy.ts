@@ -8,6 +8,8 @@ const TICK_MS = 1_000
 const CALM_MS = 200
 /** A node is busy when it has used this much more. Its start and the first connections take less. */
 const BURST_MS = 2_000
+/** What a transaction counts for on any processor. It lives for seconds, so a small heap copies it again and again. */
+const TRANSACTION_MS = 1
 /** From then on, waiting for the processor counts as work. Before, all nodes of a testnet wait for each other's start. */
 const STARTED_AFTER_MS = 15_000
 
@@ -45,8 +47,12 @@ export function nextWorkload(last: NodeWorkload, workMs: number): NodeWorkload {
   return excessMs <= 0 ? { state: 'calm', excessMs: 0 } : { ...last, excessMs }
 }
 
-/** Best called before other code is loaded, which would grow the heap. V8 ignores a growth factor of 1 on the command line. */
-export function adaptHeapToWorkload(): void {
+/**
+ * Starts the policy, and returns a function that counts imported transactions. Best called before other code is loaded, which would
+ * grow the heap. V8 ignores a growth factor of 1 on the command line.
+ */
+export function adaptHeapToWorkload(): (transactions: number) => void {
+  let imported = 0
   let workload: NodeWorkload = { state: 'calm', excessMs: 0 }
   let usage = process.cpuUsage()
   let loop = performance.eventLoopUtilization()
@@ -55,12 +61,16 @@ export function adaptHeapToWorkload(): void {
   setInterval(() => {
     const { user, system } = process.cpuUsage(usage)
     const activeMs = performance.now() < STARTED_AFTER_MS ? 0 : performance.eventLoopUtilization(loop).active
-    const next = nextWorkload(workload, Math.max((user + system) / 1_000, activeMs))
+    const next = nextWorkload(workload, Math.max((user + system) / 1_000, activeMs, imported * TRANSACTION_MS))
+    imported = 0
     if (next.state !== workload.state) apply(next.state)
     workload = next
     usage = process.cpuUsage()
     loop = performance.eventLoopUtilization()
   }, TICK_MS).unref()
+  return transactions => {
+    imported += transactions
+  }
 }
 
 function apply(state: NodeWorkload['state']): void {

@@ -6,7 +6,7 @@ import { adaptHeapToWorkload } from './heap-policy.ts'
 
 becomeSupervisor()
 restartWithTracer('beside')
-adaptHeapToWorkload()
+const countTransactions = adaptHeapToWorkload()
 const { nodeConfigSchema, rosterSchema } = await import('../api/node-config.ts')
 const { Node } = await import('./node.ts')
 const { runProcess } = await import('../runtime/run-process.ts')
@@ -14,8 +14,10 @@ const { runProcess } = await import('../runtime/run-process.ts')
 runProcess({
   schema: nodeConfigSchema,
   roster: rosterSchema,
-  create: async (config, log) =>
-    config.role === 'attacker'
-      ? new (await import('./attacker/attacker.ts')).Attacker(config, log)
-      : new Node(config, log),
+  async create(config, log) {
+    if (config.role === 'attacker') return new (await import('./attacker/attacker.ts')).Attacker(config, log)
+    const node = new Node(config, log)
+    node.events.subscribe(({ event }) => event.kind === 'block' && countTransactions(event.transactions))
+    return node
+  },
 })

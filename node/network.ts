@@ -373,7 +373,9 @@ export class Network implements StackEvents, ChainListener {
         this.names.learn(peer, status.name)
         // A light peer has no pool to fetch, and production does not wait for it.
         if (isLight(status)) return
-        this.stack.checkClaim?.(peer, status.head)
+        const { head, justified } = this.#ledger.chain
+        const isBetter = status.head.work >= head.work || status.justified.height > justified.height
+        this.stack.checkClaim?.(peer, status.head, isBetter)
         this.#offerSnapshotSource(peer, status)
         this.#signingGate?.onStatus(peer, status)
         if (this.#ready.has(peer)) return

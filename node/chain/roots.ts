@@ -6,7 +6,7 @@ import { digest } from '@chainsafe/as-sha256'
 import { setHasher } from '@chainsafe/persistent-merkle-tree'
 import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256'
 import { MAX_TRANSACTION_BYTES } from './bounds.ts'
-import { toHex } from './hex.ts'
+import { equalBytes, toHex } from './hex.ts'
 import { bodyRootsType, headerType, transactionType, voteType, voteValue } from './ssz.ts'
 import type { Hash, Header, SignedTransaction, Transaction, Vote } from './types.ts'
 
@@ -69,7 +69,9 @@ function digestOf(
   genesis: Uint8Array,
 ): TransactionDigest {
   const known = message[DIGEST]
-  return known?.genesis === genesis ? known : hashTransaction(message, genesis)
+  return known && (known.genesis === genesis || equalBytes(known.genesis, genesis))
+    ? known
+    : hashTransaction(message, genesis)
 }
 
 function hashTransaction(message: Transaction, genesis: Uint8Array): TransactionDigest {

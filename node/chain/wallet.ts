@@ -149,7 +149,7 @@ function sendOutcome(answer: BatchResult<'submissions'>): Pick<SentTransaction, 
   return {
     outcome: kind === 'busy' ? 'unknown' : 'failed',
     reason,
-    ...(['pool-full', 'overloaded'].includes(reason) && { isPoolFull: true }),
+    ...(reason === 'pool-full' && { isPoolFull: true }),
   }
 }
 

@@ -163,8 +163,8 @@ export interface Stack {
   progress?(): SyncProgress
   /** Tells the same stacks that `isSyncHeld` has become false. */
   resumeSync?(): void
-  /** Tells the same stacks that a full peer's status claims this head. The stack reports a false claim as misbehaviour. */
-  checkClaim?(peer: PeerId, head: Checkpoint): void
+  /** Tells the same stacks that a full peer's status claims this head, which may beat ours. The stack reports a false claim. */
+  checkClaim?(peer: PeerId, head: Checkpoint, isBetter: boolean): void
   /** The chain has one more block, from any source. For stacks that hold back a block until its parents are there. */
   blockImported?(): void
   /** Peers that receive the messages of a topic in full; every peer in a stack that floods. */

@@ -137,7 +137,10 @@ export class Contacts {
   tick(): void {
     const now = this.#parts.now()
     for (const [peer, contact] of this.#contacts) {
-      if (contact.wrong || contact.status !== null || now - contact.connectedAt <= HANDSHAKE_MS) continue
+      if (contact.wrong || contact.status !== null) continue
+      // When two dials cross, both ends may take the other for the dialler.
+      if (contact.reported === '' && now - contact.connectedAt > HANDSHAKE_MS / 4) void this.ask(peer)
+      if (now - contact.connectedAt <= HANDSHAKE_MS) continue
       contact.wrong = true
       this.#parts.disconnect(peer, 'no handshake')
     }

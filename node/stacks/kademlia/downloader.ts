@@ -12,10 +12,7 @@ import type { PeerLinks } from './peer-links.ts'
 import { CallFailed } from './rpc/call-failed.ts'
 
 const TICK_MS = 100
-/**
- * Blocks at most this far from our head are fetched without their deploys. Lower ones are on another branch, as after a
- * partition: our pool lacks their deploys, and each would need a second call.
- */
+/** So few blocks, so near our head, are fetched without their deploys. Others are of another branch, whose deploys our pool lacks. */
 const NEAR_HEAD = 4
 const MAX_EARLY = 16
 
@@ -126,7 +123,8 @@ export class Downloader {
     try {
       const link = this.#init.links.get(from)
       if (link === undefined) throw new CallFailed('closed', 'the peer is not connected')
-      const near = Math.abs(this.#downloads.get(hash)!.height - this.#init.stackView.height) <= NEAR_HEAD
+      const distance = Math.abs(this.#downloads.get(hash)!.height - this.#init.stackView.height)
+      const near = Math.max(distance, this.size) <= NEAR_HEAD
       const block = await this.#init.fetch.block(link, hash, near, controller.signal)
       if (controller.signal.aborted) return
       this.#blocks.set(hash, block)

@@ -119,7 +119,7 @@ class KademliaStack implements Stack {
       onLinked: link => {
         events.onConnected(infoOf(link))
         discovery.linked(link)
-        void synchronizer.pull(link)
+        synchronizer.linked(link)
       },
       onUnlinked: (link, reason) => {
         const { peer } = link.contact
@@ -189,9 +189,9 @@ class KademliaStack implements Stack {
     return this.#parts?.synchronizer.progress ?? { state: 'idle' as const, target: 0, checked: 0 }
   }
 
-  checkClaim(peer: PeerId, head: Checkpoint): void {
+  checkClaim(peer: PeerId, head: Checkpoint, isBetter: boolean): void {
     const link = this.#links.get(peer)
-    if (link !== undefined) void this.#parts?.synchronizer.checkClaim(link, head)
+    if (link !== undefined) void this.#parts?.synchronizer.checkClaim(link, head, isBetter)
   }
 
   resumeSync(): void {

@@ -66,8 +66,8 @@ describe('blocks', () => {
       await node.stack.connect(peer.address, dial)
       await met(node, peer)
     }
-    node.stack.checkClaim!(honest.stack.id, { hash: 'ab'.repeat(32), height: 30 })
-    node.stack.checkClaim!(liar.stack.id, { hash: 'ab'.repeat(32), height: 130 })
+    node.stack.checkClaim!(honest.stack.id, { hash: 'ab'.repeat(32), height: 30 }, true)
+    node.stack.checkClaim!(liar.stack.id, { hash: 'ab'.repeat(32), height: 130 }, true)
     await expect.poll(() => node.offences).toEqual([{ peer: liar.stack.id, offence: 'sync-false-status' }])
   })
 

@@ -43,8 +43,8 @@ export class Synchronizer {
   readonly #announcements: Announcements
   readonly #stopped = new AbortController()
   /** Peers whose claim is being checked. */
-  readonly #checking = new Set<PeerId>()
-  readonly #pulling = new Set<PeerLink>()
+  readonly #checking = new Set<PeerLink>()
+  readonly #firstPulls = new WeakMap<PeerLink, Promise<void>>()
   /** A peer has sent its tips, so we know whether we are behind. */
   #hasTips = false
   #timer: NodeJS.Timeout | undefined
@@ -80,6 +80,11 @@ export class Synchronizer {
     return { state: behind ? 'syncing' : 'idle', target, checked }
   }
 
+  /** Pulls from a new peer. A shorter branch waits for the regular pull: after a cut, that peer is busy with ours. */
+  linked(link: PeerLink): void {
+    this.#firstPulls.set(link, this.pull(link, { leastHeight: this.#init.stackView.height }))
+  }
+
   /** A peer announced these blocks, which we lack. */
   announced(peer: PeerId, hashes: readonly Hash[]): void {
     this.#announcements.add(peer, hashes)
@@ -91,14 +96,18 @@ export class Synchronizer {
     this.#announcements.resume()
   }
 
-  /** Requests the peer's tips and fetches what we lack below them. */
-  async pull(link: PeerLink): Promise<void> {
+  /**
+   * Requests the peer's tips, and fetches what we lack below those from `leastHeight` up. Reports the peer if all its tips are far
+   * below the `claimedHeight` of its status.
+   */
+  async pull(link: PeerLink, { leastHeight = 0, claimedHeight = 0 } = {}): Promise<void> {
     const { stackView, downloader, events } = this.#init
     const { peer } = link.contact
-    if (events.isSyncHeld?.() || this.#pulling.has(link)) return
-    this.#pulling.add(link)
+    if (events.isSyncHeld?.() && claimedHeight === 0) return
     try {
       const tips = await this.#tips(link)
+      if (await this.#isFalseClaim(claimedHeight, tips)) events.onMisbehaviour(peer, 'sync-false-status')
+      if (events.isSyncHeld?.()) return
       const top = tips.reduce<HeaderSummary | undefined>((a, b) => (a && a.height >= b.height ? a : b), undefined)
       if (top !== undefined && top.height > stackView.height + MIN_RANGE_SYNC_GAP) {
         if (!(await stackView.isSigned(top.header))) throw new CallFailed('malformed', 'the tip has no valid signature')
@@ -106,7 +115,8 @@ export class Synchronizer {
       }
       for (const tip of tips) {
         if (this.#rangeSync.isRunning) break
-        if (stackView.hasBlock(tip.hash) || tip.height <= stackView.finalized().height) continue
+        if (stackView.hasBlock(tip.hash) || tip.height <= Math.max(leastHeight - 1, stackView.finalized().height))
+          continue
         // A tip nearly always builds on our blocks, and then its own summary is enough.
         downloader.schedule(await this.#connector.connect(link, tip.hash, [tip]), [peer], new Set())
       }
@@ -114,27 +124,25 @@ export class Synchronizer {
     } catch (error) {
       reportFailure(events, peer, error)
     }
-    this.#pulling.delete(link)
   }
 
-  /** Pulls from a peer whose status has an unknown head, as after its reorg. Reports it if its own tips are far below that head. */
-  async checkClaim(link: PeerLink, { hash, height }: Checkpoint): Promise<void> {
-    const { stackView, downloader, events } = this.#init
-    const { peer } = link.contact
-    if (!stackView.hasBlock(hash) && !downloader.get(hash)) void this.pull(link)
-    if (height <= stackView.height + CLAIM_TOLERANCE || this.#checking.has(peer)) return
-    this.#checking.add(peer)
-    try {
-      const tips = await this.#tips(link)
-      const backing = tips.find(tip => tip.height >= height - CLAIM_TOLERANCE)
-      // A peer that has just installed a snapshot may have no tips.
-      const isFalse = backing ? !(await stackView.isSigned(backing.header)) : tips.length > 0
-      if (isFalse) events.onMisbehaviour(peer, 'sync-false-status')
-    } catch (error) {
-      reportFailure(events, peer, error)
-    } finally {
-      this.#checking.delete(peer)
-    }
+  /** Pulls from a peer whose status has a better head that is unknown, as after its reorg. */
+  async checkClaim(link: PeerLink, { hash, height }: Checkpoint, isBetter: boolean): Promise<void> {
+    const { stackView, downloader } = this.#init
+    if (this.#checking.has(link)) return
+    this.#checking.add(link)
+    await this.#firstPulls.get(link)
+    const isWanted = isBetter && !stackView.hasBlock(hash) && !downloader.get(hash)
+    if (isWanted || height > stackView.height + CLAIM_TOLERANCE) await this.pull(link, { claimedHeight: height })
+    this.#checking.delete(link)
+  }
+
+  async #isFalseClaim(height: number, tips: readonly HeaderSummary[]): Promise<boolean> {
+    const { stackView } = this.#init
+    if (height <= stackView.height + CLAIM_TOLERANCE) return false
+    const backing = tips.find(tip => tip.height >= height - CLAIM_TOLERANCE)
+    // A peer that has just installed a snapshot may have no tips.
+    return backing ? !(await stackView.isSigned(backing.header)) : tips.length > 0
   }
 
   async #tips(link: PeerLink): Promise<HeaderSummary[]> {

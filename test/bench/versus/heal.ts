@@ -43,15 +43,16 @@ spec:
 export const quickstartOn = (stack: StackName): string =>
   readFileSync(join(packageFolder(), 'examples/quickstart.yaml'), 'utf8').replace('stack: gossipsub', `stack: ${stack}`)
 
-/** Starts the testnet with the build in that folder, and cuts it. A run without a heal counts with the time that it was given. */
-export async function cutInHalves(checkout: string, testnet: string) {
+/** Starts the testnet with the build in that folder, and cuts it, by that build's `example` if one is given. No heal counts as 30 s. */
+export async function cutInHalves(checkout: string, testnet: string, example?: string) {
   const cli = commandLine(realNodes, join(checkout, 'bin/trellis'))
   try {
     // The supervisor and its nodes inherit the cores.
     const pin = availableParallelism() > 2 ? 'taskset -pc 0,1 $$ && ' : ''
     const up = await cli.shell(`${pin}'${checkout}/bin/trellis' up ${cli.file('testnet.yaml', testnet)} --detach`).ended
     if (up.code !== 0) throw new Error(up.stderr.trim())
-    const args = ['chaos', 'run', cli.file('halves.yaml', halves), '--record', 'record.json', '-o', 'json']
+    const experiment = example ? join(checkout, example) : cli.file('halves.yaml', halves)
+    const args = ['chaos', 'run', experiment, '--record', 'record.json', '-o', 'json']
     const { stdout, stderr } = await cli.start(args).ended
     if (stdout === '') throw new Error(stderr.trim())
     const verdict = JSON.parse(stdout) as Verdict

@@ -21,6 +21,7 @@ const SYNC_BLOCKS = 2_000
 const BEFORE_LOAD_AIMS = 'ee3a2048'
 /** Transactions a second. It must be a rate that both builds sustain. */
 const MODEST_RATE = 600
+const EXAMPLE = 'examples/partition-halves.yaml'
 const OVERLOAD_FACTOR = 5
 
 const beside = (name: string, value: number, row: Omit<Row, 'peer' | 'ratio'>): Row => ({
@@ -130,10 +131,10 @@ const quickstart: Bench = async () => {
 const healSteps = { connected: 'connection', fetched: 'block', reorged: 'reorg' } as const
 
 const heal =
-  (what: string, testnet: string): Bench =>
+  (what: string, testnet: string, example?: string): Bench =>
   async ({ say, trials = 5 }) => {
     async function measure(build: string, checkout: string) {
-      const run = await cutInHalves(checkout, testnet)
+      const run = await cutInHalves(checkout, testnet, example)
       say(`${what}, ${build}: ${figure(run.seconds)} s, ${run.problem ?? 'passed'}`)
       return run
     }
@@ -142,7 +143,9 @@ const heal =
     while (runs.length < trials) {
       older.push((await measure(BEFORE_LOAD_AIMS, await checkoutOf(BEFORE_LOAD_AIMS))).seconds)
       runs.push(await measure('this build', packageFolder()))
-      if (runs.at(-1)!.hasFailed) throw new Error(runs.at(-1)!.problem)
+      const { hasFailed, problem } = runs.at(-1)!
+      // A crowd can overload two cores, and is then inconclusive. The example must pass.
+      if (hasFailed || (example && problem)) throw new Error(problem)
     }
     const seconds = median(runs.map(run => run.seconds))
     const steps = Object.entries(healSteps).map(([part, step]) => {
@@ -174,7 +177,9 @@ const parts: Readonly<Record<string, Bench>> = {
   ...Object.fromEntries(stacks.map(stack => [`work-${stack}`, () => workPerTransaction(stack)])),
   delivery,
   nodes,
-  ...Object.fromEntries(stacks.map(stack => [`heal-${stack}`, heal(`8 nodes on ${stack}`, quickstartOn(stack))])),
+  ...Object.fromEntries(
+    stacks.map(stack => [`heal-${stack}`, heal(`8 nodes on ${stack}`, quickstartOn(stack), EXAMPLE)]),
+  ),
   'heal-20': heal('20 nodes', crowdOf(20)),
 }
 const needingPeers = [sync, load, delivery]
