@@ -219,10 +219,10 @@ export function decodeBlock(bytes: Uint8Array): Block {
   return block
 }
 
-/** Decodes a block, or returns undefined when the bytes are none. */
-export function blockIn(bytes: Uint8Array): Block | undefined {
+/** Returns what the decoder returns, or undefined when it refuses the bytes. */
+export function tryDecode<T>(decoder: (bytes: Uint8Array) => T, bytes: Uint8Array): T | undefined {
   try {
-    return decodeBlock(bytes)
+    return decoder(bytes)
   } catch {
     return undefined
   }

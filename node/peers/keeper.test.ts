@@ -53,7 +53,7 @@ test('the wait after a failed dial is known until one succeeds', () => {
   expect(keeper.sinceFailure('boot', 3_000)).toBeNull()
 })
 
-test('after a cut it dials one lost peer a second, and waits longer once one is back, however often that one returns', () => {
+test('after a cut it dials one lost peer at a time, less often with more peers, and goes on however often one returns', () => {
   const lost = ['a', 'b', 'c', 'd']
   const keeper = new PeerKeeper({ self: 'me', bootstrap: [], static: [], limits, rng: () => 0.5 })
   keeper.discovered(
@@ -71,10 +71,10 @@ test('after a cut it dials one lost peer a second, and waits longer once one is 
       keeper.dialEnded(peer.id, false, now)
       return peer.id
     })
-  const dials = [60_000, 60_500, 61_000, 62_000, 63_000].map(now => dialsAt(now))
+  const dials = [60_000, 61_000, 61_500, 63_000, 64_500].map(now => dialsAt(now))
   expect(dials.map(ids => ids.length)).toEqual([1, 0, 1, 1, 1])
   expect(dials.flat().sort()).toEqual(lost)
-  const later = [64_000, 65_000, 66_000].map(now => {
+  const later = [65_000, 66_000, 66_500].map(now => {
     keeper.dialEnded('a', false, now)
     keeper.connected(connection('a'), now)
     return dialsAt(now, 'a').length

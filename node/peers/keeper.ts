@@ -54,7 +54,7 @@ export class PeerKeeper {
   readonly #dropping = new Set<PeerId>()
   #savedAnchors: readonly PeerId[]
   #lastSeekAt = Number.NEGATIVE_INFINITY
-  #foundAt = Number.NEGATIVE_INFINITY
+  #seekJitter = 0
   #lastFeelerAt: number | null = null
   #lastTrimAt = Number.NEGATIVE_INFINITY
 
@@ -87,7 +87,8 @@ export class PeerKeeper {
   connected(peer: PeerInfo, now: number): void {
     this.#dropping.delete(peer.id)
     this.#connected.set(peer.id, peer)
-    if (this.book.get(peer.id)?.failures) this.#foundAt = now
+    // A lost peer is back, so the others follow at a steady pace, behind its blocks.
+    if (this.book.get(peer.id)?.failures) this.#seekJitter = 0.5
     this.book.succeeded(peer.id, now)
   }
 
@@ -191,7 +192,7 @@ export class PeerKeeper {
       colliding: this.book.colliding(),
       scouts: this.#search.scouts,
       lastSeekAt: this.#lastSeekAt,
-      hasFound: this.#foundAt >= this.#lastSeekAt,
+      seekJitter: this.#seekJitter,
       lastFeelerAt: this.#lastFeelerAt,
       lastTrimAt: this.#lastTrimAt,
     }
@@ -200,7 +201,8 @@ export class PeerKeeper {
   #record(result: PeerPlan, now: number): PeerPlan {
     for (const { peer, reason } of result.connect) {
       this.#dialling.add(peer.id)
-      if (reason === 'seek lost' || (reason !== 'static' && this.book.get(peer.id)?.failures)) this.#lastSeekAt = now
+      if (reason === 'seek lost' || (reason !== 'static' && this.book.get(peer.id)?.failures))
+        [this.#lastSeekAt, this.#seekJitter] = [now, this.#rng()]
       if (reason === 'feeler') this.#lastFeelerAt = now
     }
     for (const { peer, reason } of result.disconnect) {

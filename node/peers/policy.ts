@@ -26,8 +26,8 @@ export const TRIM_AFTER_MS = 30_000
  * side fills its slots with its own nodes. With more, handshakes would take the CPU time that the missed blocks need (ADR 127).
  */
 export const SEEK_INTERVAL_MS = 1_000
-/** The interval while such a dial is in flight, and once a lost peer is back, whose blocks come first. */
-const SLOW_SEEK_MS = 3_000
+/** One connection heals a whole side, so each connected peer adds up to one interval. At most so many count. */
+const MAX_SHARERS = 4
 /** How long lost peers are dialled. */
 const LOST_MEMORY_MS = 86_400_000
 /** With enough peers, an address is tested this often (Bitcoin's feeler): one that collides, is untried or was full. */
@@ -58,8 +58,8 @@ export interface PolicyState {
   readonly scouts: ReadonlySet<PeerId>
   /** When a lost peer, or one that had failed, was last dialled. */
   readonly lastSeekAt: number
-  /** Whether such a peer has connected since. */
-  readonly hasFound?: boolean
+  /** From 0 to 1, drawn at that time: the nodes of a side lose their peers at the same moment. */
+  readonly seekJitter?: number
   readonly lastFeelerAt: number
   readonly lastTrimAt: number
 }
@@ -201,10 +201,10 @@ function dials(
   const lost = state.entries.filter(entry => entry.failures > 0 && isLost(entry, now) && !pinned(entry.id))
   // Otherwise an attacker's new addresses would get the slots first, or its lost ones would take most of the turns.
   const isPaced = !alone && !othersLeft && lost.length <= MAX_DIALS
-  const isSeeking = lost.some(entry => pending.includes(entry) && !isBehindNat(entry))
   // Only a prompt first redial tells a peer that has died from one that is full.
-  const isSlow = (isSeeking || state.hasFound) && !allowed.some(entry => entry.failures === 0 && isLost(entry, now))
-  const maySeek = now - state.lastSeekAt >= (isSlow ? SLOW_SEEK_MS : SEEK_INTERVAL_MS)
+  const isPrompt = allowed.some(entry => entry.failures === 0 && isLost(entry, now))
+  const sharers = isPrompt ? 0 : Math.min(connected.length, MAX_SHARERS)
+  const maySeek = now - state.lastSeekAt >= SEEK_INTERVAL_MS * (1 + sharers * (state.seekJitter ?? 0))
   if (isPaced) retries = Math.min(retries, Number(maySeek))
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
     for (const entry of entries) {

@@ -80,3 +80,14 @@ test('peers are asked in turn while gossip brings blocks, and all at once when i
   }
   expect(askedAt).toEqual({ a: 7, b: 14, c: 17, d: 17, e: 17 })
 })
+
+test('a node that was dialled asks, once, if the other end says nothing', () => {
+  const { contacts, seen } = setUp()
+  contacts.connected(peer('inbound'))
+  const asked = [1_000, 1_000, 1_000].map(ms => {
+    seen.now += ms
+    contacts.tick()
+    return seen.asked.length
+  })
+  expect(asked).toEqual([0, 1, 1])
+})

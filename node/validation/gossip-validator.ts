@@ -4,7 +4,7 @@
 
 import type { Observer } from '../../runtime/observe/observer.ts'
 import { type Block, blockHash, type Hash, toHex } from '../chain/index.ts'
-import { blockIn } from '../chain/ssz.ts'
+import { decodeBlock, tryDecode } from '../chain/ssz.ts'
 import type { PeerId, Topic, ValidationResult } from '../port/stack.ts'
 import { Admission } from './admission.ts'
 import type { Importer, ImportOutcome } from './importer.ts'
@@ -62,7 +62,7 @@ export class GossipValidator {
   /** Imports a block that the stack fetched because others build on it; resolves when the chain took or refused it. */
   async onFetchedBlock(bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {
     const { importer, observer, now, offended } = this.#parts
-    const block = blockIn(bytes)
+    const block = tryDecode(decodeBlock, bytes)
     const outcome = block
       ? await importer.checkAndImport(block, blockHash(block.header.message), `sync:${from}`, now())
       : malformed
@@ -103,7 +103,7 @@ export class GossipValidator {
   async #onGossipedBlock(bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {
     const { importer, observer, now, sawBlock, failed } = this.#parts
     const receivedAt = now()
-    const block = blockIn(bytes)
+    const block = tryDecode(decodeBlock, bytes)
     if (block === undefined) {
       observer.rejected(malformed, from)
       return 'reject'

@@ -110,16 +110,8 @@ export class Importer {
     await Promise.all(parentsOf(block).map(parent => this.#inFlight.get(parent)?.outcome))
     const { chain, now, clock = now, verifier } = this.#parts
     const verdict = chain.checkHeader(block.header, clock())
-    switch (verdict.kind) {
-      case 'known':
-        return { kind: 'known' }
-      case 'unknown-parent':
-        return { kind: 'orphan', parent: verdict.parent }
-      case 'early':
-        return { kind: 'early', at: verdict.at }
-      case 'invalid':
-        return verdict
-    }
+    if (verdict.kind === 'unknown-parent') return { kind: 'orphan', parent: verdict.parent }
+    if (verdict.kind !== 'ok') return verdict
     // Before the hash is looked up: anyone can pair a good header with another body.
     const body = chain.checkBody(block)
     if (body.kind === 'invalid') return body
@@ -176,13 +168,11 @@ export class Importer {
       return bad
     })
     ready.catch(() => undefined)
-    const turn = this.#tail.then(async () => {
+    const outcome = this.exclusive(async () => {
       const result = (await ready) ?? (await this.#execute(block, hash, from, receivedAt))
       if (result.kind === 'invalid') dropOldest(this.#refused.add(hash), MAX_REFUSED)
       return result
-    })
-    this.#tail = turn.catch(() => undefined)
-    const outcome = turn.finally(() => this.#inFlight.delete(hash))
+    }).finally(() => this.#inFlight.delete(hash))
     this.#inFlight.set(hash, { block, outcome })
     return outcome
   }
@@ -230,15 +220,8 @@ export class Importer {
    * its own block with its power could sign another one on the same parent.
    */
   async #keep(block: Block, hash: Hash, isOwn: boolean): Promise<void> {
-    await this.#parts.store.putBlock(
-      {
-        hash,
-        height: block.header.message.height,
-        header: encodeHeader(block.header),
-        body: encodeBody(block.transactions),
-      },
-      { sync: isOwn },
-    )
+    const encoded = { header: encodeHeader(block.header), body: encodeBody(block.transactions) }
+    await this.#parts.store.putBlock({ hash, height: block.header.message.height, ...encoded }, { sync: isOwn })
   }
 
   async #execute(block: CheckedBlock, hash: Hash, from: string, receivedAt: number): Promise<ImportOutcome> {

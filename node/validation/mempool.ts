@@ -11,7 +11,7 @@ import {
   transactionJob,
 } from '../chain/index.ts'
 import type { AccountReader, Pool, Refusal } from '../chain/pool.ts'
-import { encodeBodyForImport } from '../chain/ssz.ts'
+import { encodeBodyForImport, tryDecode } from '../chain/ssz.ts'
 import { MAX_FILTERED, POOL_FILTER, poolFilterOf } from '../gossip/pool-filter.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES, type PeerId, type Stack, type ValidationResult } from '../port/stack.ts'
 import { encodePoolRequest } from '../sync/messages.ts'
@@ -126,12 +126,7 @@ export class Mempool {
   }
 
   async #takeMessage(bytes: Uint8Array): Promise<ValidationResult> {
-    let transactions: readonly SignedTransaction[]
-    try {
-      transactions = decodeBody(bytes)
-    } catch {
-      transactions = []
-    }
+    const transactions = tryDecode(decodeBody, bytes) ?? []
     if (transactions.length === 0 || transactions.length > MAX_BATCH) {
       this.#parts.offered('gossip', 'malformed')
       return 'reject'

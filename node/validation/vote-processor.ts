@@ -1,6 +1,5 @@
 // Takes finality votes and certificates into the chain, from gossip, sync and our own voter.
 import {
-  type Certificate,
   type Chain,
   type Checkpoint,
   decodeCertificate,
@@ -10,6 +9,7 @@ import {
   type SignedVote,
   type VoteResult,
 } from '../chain/index.ts'
+import { tryDecode } from '../chain/ssz.ts'
 import type { ValidationResult } from '../port/stack.ts'
 import { saveCertificates } from '../store/restore.ts'
 import type { Store } from '../store/store.ts'
@@ -58,13 +58,8 @@ export class VoteProcessor {
   }
 
   async onGossip(bytes: Uint8Array): Promise<ValidationResult> {
-    let vote: SignedVote
-    try {
-      vote = decodeVote(bytes)
-    } catch {
-      return this.#reject('malformed')
-    }
-    return this.add(vote)
+    const vote = tryDecode(decodeVote, bytes)
+    return vote ? this.add(vote) : this.#reject('malformed')
   }
 
   /**
@@ -95,12 +90,8 @@ export class VoteProcessor {
 
   /** Takes a certificate from sync; false when it proves nothing or is forged. */
   async addCertificate(bytes: Uint8Array): Promise<boolean> {
-    let certificate: Certificate
-    try {
-      certificate = decodeCertificate(bytes)
-    } catch {
-      return false
-    }
+    const certificate = tryDecode(decodeCertificate, bytes)
+    if (!certificate) return false
     const check = this.#chain.checkCertificate(certificate)
     if (check.kind !== 'ok') return check.kind !== 'invalid'
     if (!(await this.#verifier.verify(check.jobs))) return false

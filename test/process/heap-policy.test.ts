@@ -20,7 +20,12 @@ test.each([
 /** The lines that a program prints in a process with the policy and the flags of a node. */
 function outputOf(program: string, ...flags: string[]): string[] {
   const policy = JSON.stringify(join(import.meta.dirname, '../../node/heap-policy.ts'))
-  const args = [...nodeFlags, ...flags, '-e', `require(${policy}).adaptHeapToWorkload()\n${program}`]
+  const args = [
+    ...nodeFlags,
+    ...flags,
+    '-e',
+    `const countTransactions = require(${policy}).adaptHeapToWorkload()\n${program}`,
+  ]
   return execFileSync(process.execPath, args, { encoding: 'utf8' }).trim().split('\n')
 }
 
@@ -46,4 +51,12 @@ test('the modules of Node that a node needs are not compiled again, as others ar
     '--no-warnings',
   )
   expect(compiled.filter(name => !name.startsWith('internal/'))).toEqual(['http2'])
+})
+
+test('many transactions make a node busy, however little CPU time they take', () => {
+  const [before, after] = outputOf(`
+    console.log(String(Buffer.poolSize))
+    countTransactions(2_500)
+    setTimeout(() => console.log(String(Buffer.poolSize)), 1_100)`).map(Number)
+  expect(after).toBeGreaterThan(before!)
 })

@@ -3,7 +3,7 @@
 import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/stacks.ts'
 import { RateLimiter } from '../../../foundation/rate-limiter.ts'
 import { DecodeError, decodeBody, type SignedTransaction } from '../../chain/index.ts'
-import { blockIn, encodeBlockForImport } from '../../chain/ssz.ts'
+import { decodeBlock, encodeBlockForImport, tryDecode } from '../../chain/ssz.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { MessageId } from '../flood.ts'
 import { type CompactBlock, decodeRelayMessage, encodeRelayMessage, type RelayMessage } from './messages.ts'
@@ -122,7 +122,7 @@ export class CompactRelay {
     let body = matchShortIds(compact, this.#maySearch(from) ? compact.prefilled : [])
     const previous = this.#previous.map(block => () => {
       this.#charge(from, block.length / BYTES_PER_SEARCH)
-      return blockIn(block)?.transactions ?? []
+      return tryDecode(decodeBlock, block)?.transactions ?? []
     })
     for (const source of [this.#init.pooled, ...previous]) {
       if (!body.includes(undefined) || !this.#maySearch(from)) break

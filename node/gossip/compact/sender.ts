@@ -1,7 +1,7 @@
 // The sending half of compact relay: decides how a block is sent, and keeps it to answer requests for its transactions.
 import { bytesInBody } from '../../chain/body.ts'
-import { decodeBlock, encodeBody, equalBytes, type SignedTransaction } from '../../chain/index.ts'
-import { blockIn } from '../../chain/ssz.ts'
+import { encodeBody, equalBytes, type SignedTransaction } from '../../chain/index.ts'
+import { decodeBlock, tryDecode } from '../../chain/ssz.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { MessageId } from '../flood.ts'
 import { type CompactBlock, encodeRelayMessage, MAX_PREFILLED_BYTES } from './messages.ts'
@@ -63,7 +63,7 @@ export class CompactSender {
   }
 
   #compactOf(bytes: Uint8Array, { id, lacked, matched }: RelayedBlock): Uint8Array | undefined {
-    const block = blockIn(bytes)
+    const block = tryDecode(decodeBlock, bytes)
     if (!block) return undefined
     const { header, transactions } = block
     // A producer's own transactions carry the payload of its execution client, and are in no pool.

@@ -13,7 +13,7 @@ import {
   toHex,
   transactionId,
 } from '../../chain/index.ts'
-import { blockIn, encodeBlockForImport } from '../../chain/ssz.ts'
+import { decodeBlock, encodeBlockForImport, tryDecode } from '../../chain/ssz.ts'
 import type { StackView } from '../../port/stack.ts'
 import { BLOCK_OVERHEAD_BYTES } from '../limits.ts'
 import { itemsOf, MAX_CHUNK_BYTES, MAX_CHUNK_MESSAGE_BYTES, ungrouped, ZSTD } from './chunks.ts'
@@ -78,7 +78,7 @@ export class BlockFetch {
 
   /** Whether the body matches the header. A peer can combine a valid header with another body. */
   hasOwnBody(bytes: Uint8Array): boolean {
-    const block = blockIn(bytes)
+    const block = tryDecode(decodeBlock, bytes)
     return !!block && equalBytes(bodyRoot(block.transactions, this.#domain), block.header.message.bodyRoot)
   }
 

@@ -1,5 +1,5 @@
 // @module-tag gate
-import { afterEach, describe, expect, test, vi } from 'vitest'
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { blockOn, TestChain, transaction } from '../../../test/fixtures/node/stack-chain.ts'
 import { GENESIS_HASH, type NodeOptions, startNode, type TestNode, until } from '../../../test/fixtures/node/stacks.ts'
 import { blockHash, encodeBlock, type Hash } from '../../chain/index.ts'
@@ -130,21 +130,32 @@ describe('blocks', () => {
     expect(c.offences).toEqual([])
   })
 
-  test('two nodes with different branches exchange them when they connect', async () => {
-    const [left, right] = [new TestChain(), new TestChain()]
-    const [one, other] = [left.grow(30, () => [], 1), right.grow(20, () => [], 2)]
-    const [a, b] = [await startWith(left), await startWith(right)]
-    await a.stack.connect(b.address, dial)
-    await reaches(right, one.at(-1)!, a, b)
-    await reaches(left, other.at(-1)!, a, b)
+  test('a longer branch is fetched from a new peer, and a shorter one only when a status says that it is better', async () => {
+    // Without the regular pull.
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const [short, own, long] = [new TestChain(), new TestChain(), new TestChain()]
+    const [shortTip, , longTip] = [short, own, long].map(
+      (chain, index) => chain.grow(10 + 5 * index, () => [], index).at(-1)!,
+    )
+    const [behind, node, ahead] = [await startWith(short), await startWith(own), await startWith(long)]
+    behind.events.isSyncHeld = () => true
+    await node.stack.connect(behind.address, dial)
+    node.stack.checkClaim!(behind.stack.id, { hash: shortTip!, height: 10 }, false)
+    await node.stack.connect(ahead.address, dial)
+    await reaches(own, longTip!, node)
+    expect(own.hasBlock(shortTip!)).toBe(false)
+    node.stack.checkClaim!(behind.stack.id, { hash: shortTip!, height: 10 }, true)
+    await reaches(own, shortTip!, node)
   })
 
-  test('blocks of another branch far below the head are fetched whole, without a search in the pool', async () => {
+  test('the regular pull fetches a branch far below the head whole, without a search in the pool', async () => {
     const [left, right] = [new TestChain(), new TestChain()]
     left.grow(30, () => [], 1)
     const branch = right.grow(10, height => [transaction(height, 100)], 2)
     const searches = vi.spyOn(left.stackView, 'transaction')
     const [a, b] = [await startWith(left), await startWith(right)]
+    b.events.isSyncHeld = () => true
     await a.stack.connect(b.address, dial)
     await reaches(left, branch.at(-1)!, a, b)
     expect(searches).not.toHaveBeenCalled()

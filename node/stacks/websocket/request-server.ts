@@ -1,4 +1,6 @@
 // Serves one peer's requests, no faster than the peer reads the answers.
+
+import { EventEmitter, once } from 'node:events'
 import { type Method, type PeerId, RequestRefused, type StackEvents } from '../../port/stack.ts'
 import { MAX_INBOUND_STREAMS_PER_METHOD, type MethodLimits, SERVE_TIMEOUT_MS } from '../limits.ts'
 import { ANSWER_WINDOW_BYTES, GATHERED_BYTES } from './limits.ts'
@@ -9,8 +11,8 @@ interface OpenRequest {
   readonly method: Method
   readonly stop: AbortController
   creditBytes: number
-  /** Resumes an answer that waits for credit. */
-  onCredit: () => void
+  /** Emits `credit` when the peer has granted more. */
+  readonly events: EventEmitter
 }
 
 export interface RequestServerInit {
@@ -41,7 +43,7 @@ export class RequestServer {
     if (open === undefined) return
     if (bytes === 0) open.stop.abort(new Error('the peer cancelled the request'))
     open.creditBytes = Math.min(ANSWER_WINDOW_BYTES, open.creditBytes + bytes)
-    open.onCredit()
+    open.events.emit('credit')
   }
 
   /** The connection has ended. */
@@ -62,7 +64,7 @@ export class RequestServer {
         end: 'busy',
         reason: `${sameMethod.length} of your requests are in progress`,
       })
-    const open: OpenRequest = { method, stop, creditBytes: ANSWER_WINDOW_BYTES, onCredit: () => undefined }
+    const open: OpenRequest = { method, stop, creditBytes: ANSWER_WINDOW_BYTES, events: new EventEmitter() }
     this.#open.set(request, open)
     let frames: string[] = []
     let gathered = 0
@@ -98,13 +100,7 @@ export class RequestServer {
 
   /** Resolves when the peer has granted credit; rejects when the signal aborts. */
   async #waitForCredit(open: OpenRequest, signal: AbortSignal): Promise<void> {
-    while (open.creditBytes <= 0) {
-      const { promise, resolve, reject } = Promise.withResolvers<void>()
-      const onAbort = (): void => reject(signal.reason)
-      open.onCredit = resolve
-      signal.addEventListener('abort', onAbort, { once: true })
-      await promise.finally(() => signal.removeEventListener('abort', onAbort))
-    }
+    while (open.creditBytes <= 0) await once(open.events, 'credit', { signal })
     signal.throwIfAborted()
   }
 }
