@@ -197,6 +197,23 @@ test('a reorg that returns more than the pool holds leaves the lowest nonces', (
   expect([...pool.select(rich, 1e6)].map(({ message }) => message.nonce)).toEqual([0, 1, 2, 3])
 })
 
+test('the first nonce of a queue is taken from a peer although the queue is too long to be kept', () => {
+  const pool = new Pool(domain, { maxCount: 4 })
+  for (const nonce of [2, 1, 0]) expect(pool.add(pay(0, nonce, 1), rich, nonce > 0)).toMatchObject({ kind: 'added' })
+})
+
+test('a reorg returns transactions to a sender that is at its limit', () => {
+  const { pool } = filled([pay(0, 1, 1), pay(0, 2, 1)], { maxPerSender: 2 }, () => ({ ...rich(), nonce: 1 }))
+  expect(pool.reorg([pay(0, 0, 1)], [], rich).dropped).toEqual([])
+})
+
+test("the gap that a reorg opens for a moment does not cost a client's transaction", () => {
+  const pool = new Pool(domain, { maxCount: 2 })
+  pool.add(pay(0, 2, 1), () => ({ ...rich(), nonce: 2 }), true)
+  pool.reorg([pay(1, 1, 9), pay(1, 2, 9), pay(0, 1, 1)], [pay(0, 0, 1)], () => ({ ...rich(), nonce: 1 }))
+  expect(pool.has(idOf(pay(0, 2, 1)))).toBe(true)
+})
+
 const start: State = keys.reduce((state, { publicKey }) => setAccount(state, publicKey, rich()), emptyState)
 
 test('reorgs lose no valid transaction, and every selection can be executed', () => {

@@ -133,17 +133,21 @@ export class Pool {
     if (code) return { kind: 'refused', id, code }
     if (isOwn && !this.ownSenders.has(sender)) dropOldest(this.ownSenders.add(sender), MAX_OWN_SENDERS)
     const queue = this.#queues.get(sender)
+    const isNew = !queue?.entries.has(entry.nonce)
+    if (isNew && queue && queue.entries.size >= this.#bounds.maxPerSender)
+      return { kind: 'refused', id, code: 'sender-limit' }
     const isKept =
       queue?.isKept ||
       (this.ownSenders.has(sender) && paysNext(queue?.entries.get(view(queue.address).nonce) ?? entry, view))
-    return isKept && !this.#canKeep(entry, queue)
-      ? { kind: 'refused', id, code: 'pool-full' }
-      : this.#place(entry, isKept)
+    if (!isKept || this.#canKeep(entry, queue)) return this.#place(entry, isKept)
+    // Only clients get a promise, so a peer may still add to a queue that is too long to be kept.
+    return !isOwn && !queue?.isKept ? this.#place(entry, false) : { kind: 'refused', id, code: 'pool-full' }
   }
 
   /** Own senders get half of the pool, so that they cannot keep out the transactions of the network. */
   #canKeep(entry: Entry, queue: Queue | undefined): boolean {
     const [rival, joining] = [queue?.entries.get(entry.nonce), queue?.isKept ? undefined : queue]
+    if (rival && !joining && entry.bytes <= rival.bytes) return true
     const count = this.#kept.count + (joining?.entries.size ?? 0) + (rival ? 0 : 1)
     const bytes = this.#kept.bytes + (joining?.bytes ?? 0) + entry.bytes - (rival?.bytes ?? 0)
     return 2 * count <= this.#bounds.maxCount && 2 * bytes <= this.#bounds.maxBytes
@@ -157,16 +161,10 @@ export class Pool {
 
   #place(entry: Entry, isKept: boolean): AddResult {
     const { id, sender, nonce } = entry
-    const queue = this.#queues.get(sender)
-    const rival = queue?.entries.get(nonce)
-    if (rival) {
-      if (entry.fee * 100 < rival.fee * REPLACE_PERCENT || entry.fee <= rival.fee) {
-        return { kind: 'refused', id, code: 'replacement-underpriced' }
-      }
-      this.#remove(rival)
-    } else if (queue && queue.entries.size >= this.#bounds.maxPerSender) {
-      return { kind: 'refused', id, code: 'sender-limit' }
-    }
+    const rival = this.#queues.get(sender)?.entries.get(nonce)
+    if (rival && (entry.fee * 100 < rival.fee * REPLACE_PERCENT || entry.fee <= rival.fee))
+      return { kind: 'refused', id, code: 'replacement-underpriced' }
+    if (rival) this.#remove(rival)
     this.#insert(entry)
     if (isKept) this.#setKept(this.#queues.get(sender)!, true)
     const evicted = this.#evict()
@@ -296,35 +294,27 @@ export class Pool {
     applied: readonly SignedTransaction[],
     view: AccountReader,
   ): { readonly returned: readonly Hash[]; readonly dropped: readonly Hash[] } {
-    if (this.count > 0) {
-      for (const sender of new Set(applied.map(({ message }) => toHex(message.sender)))) this.#dropStale(sender, view)
-    }
+    const sendersOf = (all: typeof applied) => new Set(all.map(({ message }) => toHex(message.sender)))
+    const returning = sendersOf(reverted)
+    if (this.count > 0) for (const sender of sendersOf(applied)) this.#dropStale(sender, view, returning.has(sender))
     if (reverted.length === 0) return { returned: [], dropped: [] }
     const included = new Set(applied.map(signed => transactionId(signed, this.#domain)))
-    const returned: Hash[] = []
-    const dropped: Hash[] = []
-    for (const signed of reverted) {
-      const entry = this.#entryOf(signed)
-      if (included.has(entry.id)) continue
-      // Gossip may have brought it back before the reorg did.
-      const back =
-        this.has(entry.id) ||
-        (entry.nonce >= view(signed.message.sender).nonce &&
-          this.#place(entry, this.ownSenders.has(entry.sender)).kind !== 'refused')
-      ;(back ? returned : dropped).push(entry.id)
-    }
-    // A later return may have pushed out an earlier one when the pool is full.
-    return {
-      returned: returned.filter(id => this.has(id)),
-      dropped: [...dropped, ...returned.filter(id => !this.has(id))],
-    }
+    const lost = reverted.map(signed => this.#entryOf(signed)).filter(({ id }) => !included.has(id))
+    // Gossip may have brought one back before the reorg did. The limit of a sender does not apply, or it would leave a gap.
+    for (const entry of lost)
+      if (!this.has(entry.id) && entry.nonce >= view(entry.signed.message.sender).nonce)
+        this.#place(entry, this.ownSenders.has(entry.sender))
+    for (const sender of returning) this.#dropStale(sender, view)
+    const ids = lost.map(({ id }) => id)
+    return { returned: ids.filter(id => this.has(id)), dropped: ids.filter(id => !this.has(id)) }
   }
 
-  #dropStale(sender: Address, view: AccountReader): void {
+  #dropStale(sender: Address, view: AccountReader, awaitsReturns = false): void {
     const queue = this.#queues.get(sender)
     if (!queue) return
     const { nonce } = view(queue.address)
     for (const entry of queue.entries.values()) if (entry.nonce < nonce) this.#remove(entry)
-    if (queue.entries.size > 0 && !paysNext(queue.entries.get(nonce), view)) this.#setKept(queue, false)
+    if (!awaitsReturns && queue.entries.size > 0 && !paysNext(queue.entries.get(nonce), view))
+      this.#setKept(queue, false)
   }
 }

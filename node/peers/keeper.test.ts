@@ -101,3 +101,17 @@ test.each([
   const { connect } = keeper.plan([connection('near')], 60_000)
   expect(connect.filter(({ reason }) => reason === 'reconnect').length).toBeGreaterThanOrEqual(3)
 })
+
+test('peers that have long been gone leave the turns to one that was just lost', () => {
+  const keeper = new PeerKeeper({ self: 'me', bootstrap: [], static: [], limits, rng: () => 0.5 })
+  for (const id of ['new', ...'abcdefgh']) {
+    keeper.discovered([{ id, addresses }], 'exchange', 'near')
+    keeper.connected(connection(id), 0)
+    keeper.disconnected(connection(id), id === 'new' ? 600_000 : 50_000)
+    keeper.dialEnded(id, false, 600_000)
+  }
+  for (const now of [605_000, 610_000, 615_000]) {
+    expect(keeper.plan([connection('near')], now).connect).toMatchObject([{ peer: { id: 'new' } }])
+    keeper.dialEnded('new', false, now)
+  }
+})

@@ -201,8 +201,7 @@ export class PeerKeeper {
   #record(result: PeerPlan, now: number): PeerPlan {
     for (const { peer, reason } of result.connect) {
       this.#dialling.add(peer.id)
-      if (reason === 'seek lost' || (reason !== 'static' && this.book.get(peer.id)?.failures))
-        [this.#lastSeekAt, this.#seekJitter] = [now, this.#rng()]
+      if (reason === 'seek lost') [this.#lastSeekAt, this.#seekJitter] = [now, this.#rng()]
       if (reason === 'feeler') this.#lastFeelerAt = now
     }
     for (const { peer, reason } of result.disconnect) {

@@ -6,7 +6,7 @@ import { groupOfPeer, hostOf, isShared, networkGroup } from '../../foundation/ad
 import { type Rng, sample } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import { BOOTSTRAP_GRACE_MS, type BookEntry, hasTurnedAway } from './address-book.ts'
-import { dialTimeoutMs, isDue, mayVisit } from './backoff.ts'
+import { BACKOFF_CAP_MS, dialTimeoutMs, isDue, mayVisit } from './backoff.ts'
 import { byRandomGroup, missingRegionsFirst, mostRecentFirst } from './dial-order.ts'
 import { chooseEviction, leastUseful, youngest } from './eviction.ts'
 import { type BlockDeliveries, chooseAnchors } from './usefulness.ts'
@@ -56,7 +56,7 @@ export interface PolicyState {
   readonly colliding: readonly PeerId[]
   /** See partition-search.ts. */
   readonly scouts: ReadonlySet<PeerId>
-  /** When a lost peer, or one that had failed, was last dialled. */
+  /** When a lost peer was last dialled. */
   readonly lastSeekAt: number
   /** From 0 to 1, drawn at that time: the nodes of a side lose their peers at the same moment. */
   readonly seekJitter?: number
@@ -270,11 +270,13 @@ function toSeek(state: PolicyState, allowed: readonly BookEntry[], now: number):
   )
   return [due.filter(entry => !isBehindNat(entry)), due.filter(isBehindNat)]
     .filter(entries => entries.length > 0)
-    .map(entries => entries.reduce(longestUntried))
+    .map(entries => entries.reduce((a, b) => (turnOf(b, now) < turnOf(a, now) ? b : a)))
 }
 
 const isLost = ({ lostAt }: BookEntry, now: number): boolean => lostAt !== null && now - lostAt < LOST_MEMORY_MS
 const isBootstrap = ({ source }: BookEntry): boolean => source === 'bootstrap'
 const wasPeer = (entry: BookEntry): boolean => entry.lastSuccess !== null && !hasTurnedAway(entry)
 const refusals = ({ failures, earlyDisconnects = 0 }: BookEntry): number => failures + earlyDisconnects
-const longestUntried = (a: BookEntry, b: BookEntry): BookEntry => ((b.lastAttempt ?? 0) < (a.lastAttempt ?? 0) ? b : a)
+/** Peers that have long been gone get fewer turns, so that they do not delay the heal of a new cut. */
+const turnOf = ({ lastAttempt, lostAt }: BookEntry, now: number): number =>
+  (lastAttempt ?? 0) + Math.min(BACKOFF_CAP_MS, now - (lostAt ?? now))

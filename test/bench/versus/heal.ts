@@ -58,6 +58,7 @@ export async function cutInHalves(checkout: string, testnet: string, example?: s
     const verdict = JSON.parse(stdout) as Verdict
     return {
       seconds: (figureOf(verdict, 'healed', 'tookMs') ?? HEAL_WITHIN_MS) / 1_000,
+      hasHealed: figureOf(verdict, 'healed', 'tookMs') !== undefined,
       hasFailed: verdict.result === 'failed',
       problem: verdict.result === 'passed' ? undefined : `${verdict.result}: ${verdict.reason}`,
       // Older builds write other records.

@@ -141,7 +141,9 @@ const heal =
     const older: number[] = []
     const runs: Awaited<ReturnType<typeof measure>>[] = []
     while (runs.length < trials) {
-      older.push((await measure(BEFORE_LOAD_AIMS, await checkoutOf(BEFORE_LOAD_AIMS))).seconds)
+      const before = await measure(BEFORE_LOAD_AIMS, await checkoutOf(BEFORE_LOAD_AIMS))
+      // One that never began would flatter this build.
+      if (before.hasHealed || before.hasFailed) older.push(before.seconds)
       runs.push(await measure('this build', packageFolder()))
       const { hasFailed, problem } = runs.at(-1)!
       // A crowd can overload two cores, and is then inconclusive. The example must pass.
