@@ -3,7 +3,6 @@
 #   docker build --target operator -t trellis-operator:0.1.0 .
 #   docker build --target agent -t trellis-agent:0.1.0 --build-arg BASE=... .   with nft, tc, ip, nsenter and unshare in the base, too
 # Node and the libraries it loads are taken out of the base; nothing else of it is left: no shell, no package manager.
-# Only `npm run images` adds the native tracer, which some faults need (native/README.md).
 # BASE is any Debian image with Node 26 at /usr/local/bin/node and its licence at /usr/local/LICENSE.
 ARG BASE=docker.io/library/node:26-slim
 
@@ -11,6 +10,7 @@ FROM ${BASE} AS files
 COPY tools/image-files.ts LICENSE /build/
 COPY tools/notices/system.ts tools/notices/text.ts /build/notices/
 COPY foundation/program-files.ts /foundation/
+COPY native /build/native
 COPY dist /build/dist
 COPY node_modules /build/node_modules
 ARG VERSION=unknown
@@ -64,6 +64,22 @@ ARG VERSION=unknown
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="trellis-agent" \
       org.opencontainers.image.description="Makes the faults of Trellis experiments in the networks of pods" \
+      org.opencontainers.image.licenses="Apache-2.0" \
+      org.opencontainers.image.version="${VERSION}" \
+      org.opencontainers.image.revision="${REVISION}"
+
+# The command for CI jobs: `npm run images -- --cli` passes the unpacked npm package. Jobs need a shell, so it keeps the whole base.
+FROM ${BASE} AS cli
+COPY --from=package / /app/
+# Any user can write there.
+ENV PATH=/app/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp
+WORKDIR /tmp
+ENTRYPOINT ["/app/bin/trellis"]
+CMD ["--help"]
+ARG VERSION=unknown
+ARG REVISION=unknown
+LABEL org.opencontainers.image.title="trellis-cli" \
+      org.opencontainers.image.description="The trellis command" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"

@@ -43,6 +43,13 @@ runs:
       run: |
         [ -e "$npm_config_prefix/bin/trellis" ] || npm run install-cli
         echo "$npm_config_prefix/bin" >> "$GITHUB_PATH"
+    # Ubuntu 24.04 forbids user namespaces. GitHub discards its machines after the job; a self-hosted one is not ours to change.
+    - name: Allow real packets
+      if: runner.os == 'Linux' && runner.environment == 'github-hosted'
+      shell: bash
+      run: |
+        sudo -n sysctl -qe kernel.apparmor_restrict_unprivileged_userns=0 || true
+        command -v nft || sudo -n apt-get install -qy nftables || true
     - name: Run Trellis
       id: run
       shell: bash

@@ -31,7 +31,9 @@ export const failpointFields = {
     .min(1)
     .max(1_000_000)
     .optional()
-    .describe('For the events `disk` and `log`: which of the matching calls or lines counts. Default: `1`.'),
+    .describe(
+      'For the events `disk` and `log`: which of the matching calls or lines counts, from the time at which the fault begins to wait. Default: `1`.',
+    ),
   during: z
     .enum(lifePhases)
     .optional()

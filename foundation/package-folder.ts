@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 
 /** The folder of Trellis: the nearest parent with a package.json. */
@@ -7,6 +8,21 @@ export function packageFolder(here: string = import.meta.dirname): string {
     if (existsSync(join(folder, 'package.json'))) return folder
   }
   return here
+}
+
+/** Returns the name of the package that has Node.js and the tracer for this machine (ADR 128). */
+export const platformPackage = (): string =>
+  `${JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')).name}-${process.platform}-${process.arch}`
+
+/** Returns the folder of that package if it is installed in our version. Otherwise returns that of Trellis, as in a clone. */
+export function platformFolder(): string {
+  const load = createRequire(join(packageFolder(), 'package.json'))
+  try {
+    const manifest = load.resolve(`${platformPackage()}/package.json`)
+    return load(manifest).version === load('./package.json').version ? dirname(manifest) : packageFolder()
+  } catch {
+    return packageFolder()
+  }
 }
 
 /** In a package that `npm run install-cli` has put on the PATH, this file has the path of the clone. */

@@ -7,10 +7,12 @@ import { basename, join, resolve } from 'node:path'
 import type { UnsupportedFaults } from '../api/host-faults.ts'
 import { isService } from '../api/roles.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { runsClients } from '../api/testnet.ts'
 import { EXECUTION_SOURCE } from '../clients/families/programs.ts'
 import { type FoundTracer, findNativeTracer } from '../foundation/native-program.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
 import { niceValue } from '../runtime/supervisor/priority.ts'
+import { usesEngine } from '../testnet/images.ts'
 import { bundleOf, flagsOf, nodeFlags, type ProgramSpec } from '../testnet/program.ts'
 import { LocalError } from './errors.ts'
 import { hasNamespaces, type NodeRecord, type TestnetRecord } from './record.ts'
@@ -48,10 +50,12 @@ export function nativeTracer(): FoundTracer {
 }
 
 /** The faults that need the native tracer, if this machine has none. Before a run, each node adds what its kernel forbids. */
-export function unsupportedHere(runsClients: boolean): UnsupportedFaults {
+export function unsupportedHere(spec: Testnet['spec']): UnsupportedFaults {
+  // Containers get the tracer of their engine's platform.
+  if (usesEngine(spec) || spec.compose) return {}
   const tracer = nativeTracer()
   const problem = 'problem' in tracer ? tracer.problem : undefined
-  return { disk: problem, powerLoss: problem, ...(runsClients && { clock: problem }) }
+  return { disk: problem, powerLoss: problem, ...(runsClients(spec) && { clock: problem }) }
 }
 
 /** Tells whether the process of the sidecars runs this node. An execution client belongs to a built-in node instead. */

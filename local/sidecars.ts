@@ -51,7 +51,7 @@ export class Sidecars {
       await call
         .add({
           ...{ name, stopTimeoutMs, ...paths, files: [nodeConfigFile(folder, name)] },
-          tracer: 'program' in tracer ? { command: [tracer.program] } : tracer,
+          tracer,
           nice: niceOf(record),
           ...network?.placeOfClient(node),
         })

@@ -24,7 +24,7 @@ export function checkTimeLapse(testnet: Testnet): void {
   if (spec.services?.length) refuse('it has services')
   const limited = spec.groups.find(({ name }) => limitsOf(testnet, name)?.cpu)
   if (limited) refuse(`the group ${limited.name} has \`resources.limits.cpu\``)
-  const problem = unsupportedHere(true).clock
+  const problem = unsupportedHere(spec).clock
   if (problem) refuse(problem.replace('this fault', 'that'))
 }
 

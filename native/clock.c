@@ -1,72 +1,26 @@
-// Skews the wall clock of a client's processes (ADR 49). Programs read the time through three functions of the vDSO, a library that the
+// Skews the wall clock of a client's processes (ADR 49). Programs read the time through a few functions of the vDSO, a library that the
 // kernel maps into every process, also into static ones. While a fault or a time lapse lasts, each of them begins with a jump to code of ours.
+#define WITH_CLOCK_STUB
 #include "native.h"
-#include <elf.h>
 #include <sys/auxv.h>
 
 #define RETRY_MS 10
-#define JUMP_BYTES 5
-
-#define TEXT(number) #number
-#define IMMEDIATE(name) "$" TEXT(name)
 
 /** The first words of the stub. A clock shows the true time, times the factor, plus its shift; the product may wrap around. */
 struct rates {
   uint64_t factor, wall_ns, wall_us, steady_ns;
 };
 
-// The code that is copied into each process. It asks the kernel for the time, and applies the rates.
-__asm__(
-    ".pushsection .rodata\n"
-    ".balign 8\n"
-    "stub: .quad 0, 0, 0, 0\n"
-
-    "stub_clock_gettime:\n"
-    "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov " IMMEDIATE(SYS_clock_gettime) ", %eax; syscall\n"
-    "  test %eax, %eax; jnz 1f\n"
-    "  cmp $11, %edi; ja 1f\n"
-    "  mov " IMMEDIATE(WALL_CLOCKS | STEADY_CLOCKS) ", %ecx; bt %edi, %ecx; jnc 1f\n"
-    "  mov stub+24(%rip), %rax\n"
-    "  mov " IMMEDIATE(WALL_CLOCKS) ", %ecx; bt %edi, %ecx; cmovc stub+8(%rip), %rax\n"
-    "  mov $1000000000, %ecx\n"
-    "  jmp 2f\n"
-
-    "stub_gettimeofday:\n"
-    "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov " IMMEDIATE(SYS_gettimeofday) ", %eax; syscall\n"
-    "  test %eax, %eax; jnz 1f\n"
-    "  test %rdi, %rdi; jz 1f\n"
-    "  mov stub+16(%rip), %rax\n"
-    "  mov $1000000, %ecx\n"
-    "  mov %rdi, %rsi\n"
-
-    // Multiplies the seconds and their fraction at %rsi, and adds %rax. A second has %rcx parts.
-    "2:mov (%rsi), %rdx; imul %rcx, %rdx; add 8(%rsi), %rdx; imul stub(%rip), %rdx; add %rdx, %rax\n"
-    "  xor %edx, %edx; div %rcx\n"
-    "  mov %rax, (%rsi); mov %rdx, 8(%rsi)\n"
-    "  xor %eax, %eax\n"
-    "1:ret\n"
-
-    "stub_time:\n"
-    "  push %rdi; sub $16, %rsp\n"
-    "  mov %rsp, %rdi; xor %esi, %esi; call stub_gettimeofday\n"
-    "  pop %rax; pop %rcx; pop %rdi\n"
-    "  test %rdi, %rdi; jz 1b\n"
-    "  mov %rax, (%rdi); ret\n"
-
-    ".balign 8\n"
-    "stub_end:\n"
-    ".popsection");
-__attribute__((visibility("hidden"))) extern const char stub[], stub_clock_gettime[], stub_gettimeofday[], stub_time[], stub_end[];
+#define DECLARED(prefix, name) stub_##name[],
+#define LISTED(prefix, name) {#prefix #name, stub_##name, 0},
+/** The code that is copied into each process. It asks the kernel for the time, and applies the rates. */
+__attribute__((visibility("hidden"))) extern const char stub[], CLOCK_FUNCTIONS(DECLARED) stub_end[];
 
 static struct function {
   const char *name, *replacement;
   /** Its offset in the vDSO. */
   uint64_t at;
-} functions[] = {
-    {"__vdso_clock_gettime", stub_clock_gettime, 0},
-    {"__vdso_gettimeofday", stub_gettimeofday, 0},
-    {"__vdso_time", stub_time, 0},
-};
+} functions[] = {CLOCK_FUNCTIONS(LISTED)};
 #define EACH_FUNCTION for (struct function *function = functions; function < functions + sizeof functions / sizeof *functions; function++)
 
 /** The tracer's own vDSO, which is the same as that of every 64-bit process. */
@@ -149,8 +103,7 @@ static void patch(pid_t thread, uint64_t vdso) {
     if (!write_word(thread, vdso + stub_at + at, word_at((at < sizeof rates ? (const char *)&rates : stub) + at))) return;
   EACH_FUNCTION {
     uint64_t word = word_at(original + function->at);
-    uint32_t distance = stub_at + (function->replacement - stub) - (function->at + JUMP_BYTES);
-    if (is_changed()) word = word >> 8 * JUMP_BYTES << 8 * JUMP_BYTES | (uint64_t)distance << 8 | 0xe9;
+    if (is_changed()) word = with_jump(word, stub_at + (function->replacement - stub) - function->at);
     if (!write_word(thread, vdso + function->at, word)) return;
   }
   has_skewed_any |= own_offset_us != 0;
@@ -160,7 +113,7 @@ static void patch(pid_t thread, uint64_t vdso) {
 static bool is_in_the_way(pid_t process, uint64_t vdso) {
   for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
     if (tracee->process != process) continue;
-    uint64_t next = ptrace(PTRACE_PEEKUSER, tracee->thread, __builtin_offsetof(struct user_regs_struct, rip), 0);
+    uint64_t next = next_instruction(tracee->thread);
     EACH_FUNCTION if (next > vdso + function->at && next < vdso + function->at + JUMP_BYTES) return true;
   }
   return false;

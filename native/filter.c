@@ -9,10 +9,7 @@
 #include "native.h"
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/uio.h>
 
-/** The length of the instruction `syscall`. */
-#define SYSCALL_BYTES 2
 /** Writes to descriptors from this one on always stop. That bounds the number of filters. */
 #define LOW_DESCRIPTORS 64
 /** Each filter slows every write, and files are opened in bursts. So a thread waits this many calls for more. */
@@ -107,7 +104,7 @@ static bool write_filter(const struct tracee *tracee, uint64_t address) {
   } program = {0};
   struct sock_filter *next = program.code;
   *next++ = LOAD(offsetof(struct seccomp_data, arch));
-  *next++ = IF_EQUAL(X86_64, 1, 0);
+  *next++ = IF_EQUAL(ARCHITECTURE, 1, 0);
   *next++ = STOP;
   *next++ = LOAD_CALL;
   for (const struct stopped_call *call = calls; call < calls + CALL_COUNT; call++) {
@@ -165,16 +162,7 @@ static bool has_more_filters(pid_t thread) {
 }
 
 static bool replace_call(struct tracee *tracee, long number, const uint64_t arguments[6]) {
-  if (ptrace(PTRACE_GETREGS, tracee->thread, 0, &tracee->setup.registers) < 0) return false;
-  struct user_regs_struct registers = tracee->setup.registers;
-  registers.orig_rax = number;
-  registers.rdi = arguments[0];
-  registers.rsi = arguments[1];
-  registers.rdx = arguments[2];
-  registers.r10 = arguments[3];
-  registers.r8 = arguments[4];
-  registers.r9 = arguments[5];
-  tracee->setup.is_in_call = ptrace(PTRACE_SETREGS, tracee->thread, 0, &registers) == 0;
+  tracee->setup.is_in_call = swap_call(tracee->thread, number, arguments, &tracee->setup.registers);
   return tracee->setup.is_in_call;
 }
 
@@ -203,10 +191,7 @@ bool filter_on_entry(struct tracee *tracee) {
 }
 
 void filter_on_exit(struct tracee *tracee, int64_t result) {
-  struct user_regs_struct *registers = &tracee->setup.registers;
-  registers->rax = registers->orig_rax;
-  registers->rip -= SYSCALL_BYTES;
-  ptrace(PTRACE_SETREGS, tracee->thread, 0, registers);
+  repeat_call(tracee->thread, &tracee->setup.registers);
   tracee->setup.is_in_call = false;
   enum setup_step step = tracee->setup.step;
   if (step == NO_SETUP) return;

@@ -4,6 +4,7 @@
 // The tracer may be killed at any moment. So a change is recorded before its call runs: to undo one that never
 // happened does nothing.
 #include "native.h"
+#include <linux/fs.h>
 #include <sys/mman.h>
 #include <time.h>
 

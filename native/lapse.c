@@ -5,7 +5,6 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/time.h>
-#include <sys/uio.h>
 #include <time.h>
 
 #define SECOND 1000000000LL
@@ -67,7 +66,7 @@ bool lapse_configure(void) {
 bool lapse_filter_calls(void) {
   struct sock_filter code[5 + 6 * CALL_COUNT], *next = code;
   *next++ = LOAD(offsetof(struct seccomp_data, arch));
-  *next++ = IF_EQUAL(X86_64, 1, 0);
+  *next++ = IF_EQUAL(ARCHITECTURE, 1, 0);
   *next++ = RETURN(SECCOMP_RET_ALLOW);
   *next++ = LOAD(offsetof(struct seccomp_data, nr));
   for (const struct timed_call *call = calls; call < calls + CALL_COUNT; call++) {
@@ -142,8 +141,6 @@ static bool transfer(__typeof__(process_vm_readv) *direction, pid_t thread, uint
   return direction(thread, &(struct iovec){times, bytes}, 1, &(struct iovec){(void *)address, bytes}, 1, 0) == (ssize_t)bytes;
 }
 
-static const size_t registers[] = {REGISTER(rdi), REGISTER(rsi), REGISTER(rdx), REGISTER(r10), REGISTER(r8), REGISTER(r9)};
-
 void lapse_on_entry(struct tracee *tracee, uint64_t stack) {
   const struct timed_call *call = calls;
   while (call < calls + CALL_COUNT && call->number != tracee->call) call++;
@@ -157,7 +154,9 @@ void lapse_on_entry(struct tracee *tracee, uint64_t stack) {
     return;
   }
   if (call->form == ALARM) {
-    if (call->number == SYS_alarm || (int)value == ITIMER_REAL) lapse_note_escape(tracee->process, "waits with alarm or setitimer");
+    struct itimerval timer = {0};
+    if (call->number == SYS_setitimer && (int)value == ITIMER_REAL) peek(tracee, arguments[1], &timer, sizeof timer);
+    if (call->number == SYS_alarm || timerisset(&timer.it_value)) lapse_note_escape(tracee->process, "waits with alarm or setitimer");
     return;
   }
   if (call->form == RING) {
@@ -178,7 +177,7 @@ void lapse_on_entry(struct tracee *tracee, uint64_t stack) {
     value = (stack - BELOW_STACK) & ~15ULL;
     if (!transfer(process_vm_writev, tracee->thread, value, times, count)) return;
   }
-  ptrace(PTRACE_POKEUSER, tracee->thread, registers[call->time], value);
+  set_argument(tracee->thread, call->time, value);
   tracee->shortened = call;
   tracee->copy = value;
 }
@@ -196,7 +195,7 @@ void lapse_on_exit(struct tracee *tracee, int64_t result) {
   const struct timed_call *call = tracee->shortened;
   uint64_t original = tracee->arguments[call->time];
   // A system call keeps these registers, and one that a signal has interrupted begins again with them.
-  ptrace(PTRACE_POKEUSER, tracee->thread, registers[call->time], original);
+  restore_argument(tracee->thread, call->time, original);
   bool is_sleep = call->number == SYS_nanosleep || call->number == SYS_clock_nanosleep;
   // An interrupted sleep has written its remainder.
   if (is_sleep && result == -ERESTART_RESTARTBLOCK) return_remainder(tracee, tracee->arguments[call->time + 1], tracee->arguments[call->time + 1]);

@@ -18,10 +18,6 @@
 #include <sys/socket.h>
 #include <time.h>
 
-#if !defined(__linux__) || !defined(__x86_64__)
-#error "The tracer needs Linux on x86-64."
-#endif
-
 /** A request holds at most one path. */
 #define MAX_LINE 8192
 /** The exit code of a node that cannot run. */
@@ -70,6 +66,7 @@ void *map_file(const char *path, size_t size) {
   int file = open(path, O_RDWR | O_CREAT, 0600);
   if (file < 0) return NULL;
   errno = posix_fallocate(file, 0, size);
+  if (errno == EOPNOTSUPP && ftruncate(file, size) == 0) errno = 0;
   void *mapped = errno ? MAP_FAILED : mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   close(file);
   return mapped == MAP_FAILED ? NULL : mapped;
@@ -78,6 +75,17 @@ void *map_file(const char *path, size_t size) {
 _Noreturn void fail(const char *what) {
   fprintf(stderr, "trellis-native: %s: %s\n", what, strerror(errno));
   _exit(EXIT_UNUSABLE);
+}
+
+void execute(char **command) {
+  execvp(command[0], command);
+  if (errno != ENOEXEC) return;
+  size_t count = 1;
+  while (command[count - 1]) count++;
+  char *shell[] = {"/bin/sh", "-c", "exec \"$0\" \"$@\""}, **words = malloc(sizeof shell + count * sizeof *words);
+  if (!words) return;
+  memcpy(mempcpy(words, shell, sizeof shell), command, count * sizeof *words);
+  execv(shell[0], words);
 }
 
 static void die_with(pid_t parent) {
@@ -261,7 +269,8 @@ int main(int count, char **words) {
     return EXIT_UNUSABLE;
   }
   sigset_t all, before;
-  sigfillset(&all);
+  // The `sigfillset` of musl leaves out a signal that is SIGRTMIN to other programs.
+  memset(&all, 0xff, sizeof all);
   sigprocmask(SIG_BLOCK, &all, &before);
   if (is_parent) serve_supervisor(&all);
   int ends[2];
@@ -286,7 +295,7 @@ int main(int count, char **words) {
     // The tracer sends a byte once it traces this process.
     if (has_lapse && (read(ends[1], number, 1) != 1 || !lapse_filter_calls())) fail("a time lapse needs seccomp");
     sigprocmask(SIG_SETMASK, &before, NULL);
-    execvp(words[2], words + 2);
+    execute(words + 2);
     fail(words[2]);
   }
   close(ends[1]);

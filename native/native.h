@@ -1,8 +1,10 @@
 // What the parts of the tracer share. README.md says how they fit together.
 #define _GNU_SOURCE
+#include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <math.h>
@@ -16,10 +18,12 @@
 #include <sys/ptrace.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+/** A block of a file system, and the smallest page of memory. */
 #define PAGE_BYTES 4096
 /** Only a tracer sees this errno: the kernel will continue the interrupted sleep with restart_syscall. */
 #define ERESTART_RESTARTBLOCK 516
@@ -59,6 +63,8 @@ size_t read_text(char *text, size_t size, const char *path_format, ...) __attrib
 void *map_file(const char *path, size_t size);
 /** Prints what has failed with the text of errno, and ends as a node that cannot run. */
 _Noreturn void fail(const char *what);
+/** Like `execvp` of glibc, which gives a script without `#!` to the shell. That of musl does not. */
+void execute(char **command);
 /** Sends a line that nobody has asked for on the channel for requests. */
 void send_notice(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /** Called with the wait status of each process that has ended. */
@@ -92,6 +98,34 @@ double clock_step(void);
 /** Called when a tracee has begun another program, before its first instruction. */
 void clock_on_exec(pid_t process);
 
+// One file for each processor defines these:
+//   ARCHITECTURE                         how seccomp and ptrace name its calls
+//   NEXT_INSTRUCTION, RESULT, ARGUMENTS  its registers
+//   set_call_number, rewind_call         make a thread at the entry of a call run another, and its own again
+//   CLOCK_FUNCTIONS, the stub            the functions of the vDSO, and the code that replaces them
+//   with_jump, JUMP_BYTES                the first word of a function that jumps forward by `distance` bytes
+
+#define TEXT(words) #words
+#define VALUE(name) TEXT(name)
+#if defined(__x86_64__)
+#include "x64.h"
+#elif defined(__aarch64__)
+#include "arm64.h"
+#else
+#error "The tracer needs Linux on x86-64 or arm64."
+#endif
+
+// registers.c
+
+uint64_t next_instruction(pid_t thread);
+void set_result(pid_t thread, int64_t result);
+void set_argument(pid_t thread, int index, uint64_t value);
+/** Sets an argument at the exit of a call, unless the result has taken its register. */
+void restore_argument(pid_t thread, int index, uint64_t value);
+/** Makes a thread at the entry of a call run another one. At the exit of that, `repeat_call` begins its own again. */
+bool swap_call(pid_t thread, long number, const uint64_t values[6], struct user_regs_struct *saved);
+void repeat_call(pid_t thread, struct user_regs_struct *saved);
+
 // trace.c
 
 /** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */
@@ -99,8 +133,6 @@ enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8, 
 
 /** The number of every call of a 32-bit program. */
 #define FOREIGN_CALL -2
-#define X86_64 0xc000003e
-#define REGISTER(name) __builtin_offsetof(struct user_regs_struct, name)
 
 /** What a process is to the faults of the disk. They act on all but the first two. */
 enum role {

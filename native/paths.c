@@ -1,14 +1,12 @@
 // Finds out which file a call means, and whether it belongs to the node's data. A process may reach the data through
 // symbolic links, hard links and bind mounts, so a file with a path outside is also sought by its inode.
 #include "native.h"
-#include <ftw.h>
-#include <sys/uio.h>
+#include <dirent.h>
 
 #define REMEMBERED_FILES 256
 #define MAX_ROOTS 256
-#define OPEN_FOLDERS 32
 /** From the kernel's headers, which older systems lack. */
-enum { RESOLVE_IN_ROOT = 0x10 };
+enum { RESOLVE_IN_ROOT = 0x10, WITH_MOUNT = 0x1000 };
 
 void peek(const struct tracee *tracee, uint64_t address, void *target, size_t size) {
   struct iovec own = {target, size}, other = {(void *)address, size};
@@ -20,8 +18,8 @@ void peek(const struct tracee *tracee, uint64_t address, void *target, size_t si
 int open_as(const struct tracee *tracee, int folder, const char *path, char link[static MAX_LINK]) {
   static const char self[] = "/proc/self/";
   bool is_own = starts_with(path, self), is_absolute = !is_own && path[0] == '/';
-  const char *start = is_absolute ? "/proc/%d/root" : folder == AT_FDCWD ? "/proc/%d/cwd" : "/proc/%d/fd/%d";
-  snprintf(link, MAX_LINK, is_own ? "/proc/%d" : start, tracee->thread, folder);
+  const char *start = is_own ? "/proc/%d" : is_absolute ? "/proc/%d/root" : folder == AT_FDCWD ? "/proc/%d/cwd" : "/proc/%d/fd/%d";
+  snprintf(link, MAX_LINK, start, tracee->thread, folder);
   uint64_t how[] = {O_PATH, 0, RESOLVE_IN_ROOT};
   int base = open(link, O_PATH), file = is_absolute ? syscall(OPENAT2, base, path, how, sizeof how) : -1;
   if (file < 0) file = openat(base, is_own ? path + strlen(self) : path, O_PATH);
@@ -40,16 +38,28 @@ const char *data_request(const char *path) {
   return path[0] == '/' && count < MAX_ROOTS && (roots[count++] = strdup(path)) ? NULL : "invalid or too many data paths";
 }
 
-static bool (*visit_file)(const char *path, const struct stat *file);
-
-static int on_file(const char *path, const struct stat *file, int type, struct FTW *place) {
-  (void)place;
-  return type != FTW_NS && visit_file(path, file);
+/** Extends `path` in place. The `nftw` of musl would give up at a file that the client has just deleted. */
+static bool walk(char path[static PATH_MAX], bool (*visit)(const char *path, const struct stat *file)) {
+  struct stat file;
+  if (lstat(path, &file) < 0) return false;
+  bool is_done = visit(path, &file);
+  DIR *folder = !is_done && S_ISDIR(file.st_mode) ? opendir(path) : NULL;
+  int length = strlen(path), room = PATH_MAX - length;
+  for (struct dirent *entry; folder && !is_done && (entry = readdir(folder));) {
+    if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0) continue;
+    is_done = snprintf(path + length, room, "/%s", entry->d_name) < room && walk(path, visit);
+  }
+  if (folder) closedir(folder);
+  return is_done;
 }
 
 void each_data_file(bool (*visit)(const char *path, const struct stat *file)) {
-  visit_file = visit;
-  EACH_ROOT if (nftw(*root, on_file, OPEN_FOLDERS, FTW_PHYS) > 0) return;
+  char path[PATH_MAX];
+  EACH_ROOT {
+    int length = strlen(*root);
+    snprintf(path, sizeof path, "%.*s", length - (length > 1 && (*root)[length - 1] == '/'), *root);
+    if (walk(path, visit)) return;
+  }
 }
 
 static bool is_within(const char *path, const char *folder) {
@@ -79,8 +89,9 @@ void forget_outside_files(void) {
 
 /** Returns 0 before Linux 5.8. */
 static uint64_t mount_of(const char *path) {
-  struct statx file;
-  return statx(AT_FDCWD, path, 0, STATX_MNT_ID, &file) == 0 && file.stx_mask & STATX_MNT_ID ? file.stx_mnt_id : 0;
+  // The kernel's struct statx, of which musl lacks this field.
+  struct { uint32_t mask; uint64_t before[17], mount, after[13]; } file;
+  return syscall(SYS_statx, AT_FDCWD, path, 0, WITH_MOUNT, &file) == 0 && file.mask & WITH_MOUNT ? file.mount : 0;
 }
 
 bool is_beside_data(const struct stat *file) {

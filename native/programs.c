@@ -51,7 +51,7 @@ static void become(char **words) {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, NULL);
-  execvp(command[0], command);
+  execute(command);
 }
 
 static void start(char **words) {

@@ -173,17 +173,17 @@ struct call_info {
   uint32_t filter_data;
 };
 #define GET_SYSCALL_INFO 0x420e
-#define AT_ENTRY 1
-#define AT_EXIT 2
+#define IN_ENTRY 1
+#define IN_EXIT 2
 
 static void on_entry(struct tracee *tracee, const struct call_info *info) {
   // A call may stop twice before it runs: at its entry, and then for a filter.
-  bool is_first_stop = info->place == AT_ENTRY || tracee->call == -1;
-  tracee->call = info->architecture == X86_64 ? (long)info->number : FOREIGN_CALL;
+  bool is_first_stop = info->place == IN_ENTRY || tracee->call == -1;
+  tracee->call = info->architecture == ARCHITECTURE ? (long)info->number : FOREIGN_CALL;
   memcpy(tracee->arguments, info->arguments, sizeof info->arguments);
   filter_notice_sandbox(tracee);
-  if (info->place == AT_ENTRY && filter_on_entry(tracee)) return;
-  if (info->place != AT_ENTRY && info->filter_data != FILTER_MARK && users & FOR_LAPSE) lapse_on_entry(tracee, info->stack);
+  if (info->place == IN_ENTRY && filter_on_entry(tracee)) return;
+  if (info->place != IN_ENTRY && info->filter_data != FILTER_MARK && users & FOR_LAPSE) lapse_on_entry(tracee, info->stack);
   tracee->is_entering = is_first_stop && is_target(tracee);
   if (!tracee->is_entering) return;
   disk_on_entry(tracee);
@@ -194,7 +194,7 @@ static void on_exit_from_call(struct tracee *tracee, int64_t result) {
   if (tracee->setup.is_in_call) filter_on_exit(tracee, result);
   else if (may_open_file(tracee)) filter_add_file(tracee, result);
   if (tracee->shortened) lapse_on_exit(tracee, result);
-  if (tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(rax), (long)-tracee->error);
+  if (tracee->error) set_result(tracee->thread, -tracee->error);
   unsynced_after_call(tracee, result);
   failpoint_on_exit(tracee);
   tracee->call = -1;
@@ -207,7 +207,7 @@ static void on_call(struct tracee *tracee) {
   struct call_info info = {0};
   if (ptrace(GET_SYSCALL_INFO, tracee->thread, sizeof info, &info) < 0) return;
   // At the exit, the result has the place of the number.
-  if (info.place == AT_EXIT) on_exit_from_call(tracee, info.number);
+  if (info.place == IN_EXIT) on_exit_from_call(tracee, info.number);
   else on_entry(tracee, &info);
 }
 
@@ -285,7 +285,7 @@ void trace_interrupt_client(void) {
 
 static void resume(struct tracee *tracee) {
   // A container's seccomp filter would reject the usual number -1.
-  if (tracee->is_entering && tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(orig_rax), (long)SYS_getpid);
+  if (tracee->is_entering && tracee->error) set_call_number(tracee->thread, SYS_getpid);
   else if (tracee->is_entering) unsynced_before_call(tracee);
   bool needs_exit = tracee->error || tracee->shortened || tracee->synced.inode || tracee->setup.is_in_call ||
                     tracee->is_changing_folder || tracee->deleted_outside || tracee->failpoints ||

@@ -7,7 +7,6 @@
 #include <linux/falloc.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
-#include <sys/uio.h>
 
 /** From the kernel's headers, which older systems lack. */
 enum { SETUP_SQPOLL = 2, ENTER_SQ_WAKEUP = 2, WRITE_SYNCED = 2 | 4, WRITE_APPENDED = 16 };
@@ -304,7 +303,7 @@ static bool submits_only_epoll(const struct tracee *tracee) {
 static void on_other_call(struct tracee *tracee) {
   const uint64_t *arguments = tracee->arguments;
   char link[MAX_LINK];
-  uint32_t flags;
+  uint32_t flags, page = getpagesize();
   switch (tracee->call) {
   case SYS_sync:
   case SYS_syncfs:
@@ -312,9 +311,9 @@ static void on_other_call(struct tracee *tracee) {
     if (tracee->call == SYS_sync || !is_futile_sync(link)) sync_all();
     break;
   case SYS_msync:
-    // The kernel refuses an address within a page.
-    if (arguments[2] & MS_SYNC && arguments[0] % PAGE_BYTES == 0)
-      each_mapping(tracee, arguments[0], arguments[1], sync_mapping);
+    // The kernel refuses an address within a page, and syncs whole pages, which have up to 64 KiB on arm64.
+    if (arguments[2] & MS_SYNC && arguments[0] % page == 0)
+      each_mapping(tracee, arguments[0], (arguments[1] + page - 1) / page * page, sync_mapping);
     break;
   case SYS_mmap:
     snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, (int)arguments[4]);

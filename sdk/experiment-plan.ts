@@ -2,7 +2,7 @@
 
 import type { ParsedDocument } from '../api/parse.ts'
 import { joinTestnets, testnetsIn } from '../api/several-testnets.ts'
-import { runsClients, type Testnet } from '../api/testnet.ts'
+import type { Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { isOfTestnet } from '../api/vary.ts'
 import { checkAgainst } from '../chaos/experiment/check.ts'
@@ -144,7 +144,7 @@ function planOnOne(
     const experiment = experimentOn(run.experiment, testnet)
     const runsHere = place.world === 'local'
     const mayLack = runsHere && experiment.faults.some(({ action }) => traitsOf(action).needs)
-    const unsupported = mayLack ? unsupportedHere(runsClients(testnet.spec)) : {}
+    const unsupported = mayLack ? unsupportedHere(testnet.spec) : {}
     const plan = planExperiment(experiment, facts, { ...around, unsupported })
     const obstacle = plan.warnings.find(({ fatal }) => fatal)?.text
     // A fault with a warning would prove nothing on this chain.

@@ -16,7 +16,7 @@ interface ContainerFacts {
   /** The variables and the user that the container would have without Trellis. */
   readonly env: NodeJS.ProcessEnv
   readonly user: string | undefined
-  /** Whether the tools include the tracer, which then also reaps orphans. */
+  /** Whether the tracer is the first process, and reaps orphans. */
   readonly hasTracer: boolean
 }
 
@@ -27,7 +27,7 @@ export function containerStart({ args, ownEnv, env, user = '', hasTracer }: Cont
   const before = Object.fromEntries(
     [...Object.keys(changed), IMAGE_ENV_VARIABLE].map(name => [name, env[name] ?? null]),
   )
-  const init = hasTracer ? [...LOADER, `${TOOLS_FOLDER}/trellis-native`, 'above'] : []
+  const init = hasTracer ? [`${TOOLS_FOLDER}/trellis-native`, 'above'] : []
   return {
     entrypoint: [...init, ...LOADER, `${TOOLS_FOLDER}/node`, ...args],
     env: { ...changed, [IMAGE_ENV_VARIABLE]: JSON.stringify(before) } as Record<string, string>,

@@ -45,18 +45,41 @@ async function extractAndRecord(archive: string, folder: string): Promise<void> 
   await appendFile(join(database, 'status'), `${record}\n`)
 }
 
+/** Returns the options with which apt sees only the packages of another architecture, such as `arm64`. It fetches their lists. */
+export async function aptOptionsFor(architecture: string): Promise<string[]> {
+  const folder = join(cacheFolder(), `apt-${architecture}`)
+  await mkdir(join(folder, 'lists/partial'), { recursive: true })
+  const options = [
+    ...[`APT::Architecture=${architecture}`, `APT::Architectures=${architecture}`, 'APT::Sandbox::User=root'],
+    ...[`Dir::State::Lists=${folder}/lists`, `Dir::Cache=${folder}`, 'Dir::State::status=/dev/null'],
+  ].flatMap(option => ['-o', option])
+  await apt([...options, 'update'])
+  return options
+}
+
+/** Returns the packages together with the libraries that they need, which depend on the release of Debian. */
+export async function withLibraries(packages: readonly string[], aptOptions: readonly string[]): Promise<string[]> {
+  const { stdout } = await execute('apt-cache', [...aptOptions, 'depends', '--recurse', '--important', ...packages])
+  // gcc-N-base has the copyright file of the C++ library.
+  return [...new Set([...packages, ...stdout.split('\n').filter(line => /^(lib|zlib|gcc-\d+-base$)/.test(line))])]
+}
+
 /**
  * Downloads these packages without their dependencies and unpacks them below the folder. With `record`, the folder also gets
  * dpkg's lists of versions and files. @throws the error of apt or dpkg
  */
-export async function unpack(packages: readonly string[], folder: string, { record = false } = {}): Promise<void> {
+export async function unpack(
+  packages: readonly string[],
+  folder: string,
+  { record = false, aptOptions = [] as string[] } = {},
+): Promise<void> {
   await mkdir(cacheFolder(), { recursive: true })
   const work = await mkdtemp(join(cacheFolder(), 'debian-'))
   const [archives, ownLists] = [join(work, 'archives'), join(work, 'lists')]
   try {
     await Promise.all([mkdir(archives), mkdir(join(ownLists, 'partial'), { recursive: true })])
     // apt's own download user may not write to this folder.
-    const download = ['-o', 'APT::Sandbox::User=root', 'download', ...packages]
+    const download = ['-o', 'APT::Sandbox::User=root', ...aptOptions, 'download', ...packages]
     await apt(download, { cwd: archives, ...(!canInstall() && { ownLists }) })
     for (const archive of (await readdir(archives)).map(file => join(archives, file)))
       await (record ? extractAndRecord(archive, folder) : execute('dpkg-deb', ['-x', archive, folder]))

@@ -7,8 +7,9 @@ import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { $ } from 'zx'
 
-/** The architecture, as images name it. */
-export const architecture = process.arch === 'x64' ? 'amd64' : process.arch
+/** Returns the name that images have for an architecture of Node.js. */
+export const imageArchitecture = (arch: string): string => (arch === 'x64' ? 'amd64' : arch)
+export const architecture = imageArchitecture(process.arch)
 const reproducibly = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner']
 
 export interface ImageSource {

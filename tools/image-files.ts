@@ -104,7 +104,8 @@ function writeNotices(
   debianFiles: readonly string[],
 ): void {
   const bundled = listComponents(readInventory(join(source!, 'dist')), contents)
-  const components = [describeNode(), ...bundled, ...describeDebianFiles(debianFiles)]
+  const ofTracer = image === 'node' ? require(join(source!, 'native/third-party.json')).components : []
+  const components = [describeNode(), ...bundled, ...ofTracer, ...describeDebianFiles(debianFiles)]
   write(join(folder, NOTICES_FILE), formatNotices(`The image trellis-${image}`, components))
   const subject = { type: 'container', name: `trellis-${image}`, version: process.env.VERSION ?? 'unknown' } as const
   write(join(folder, BOM_FILE), formatBom(subject, components))
@@ -119,9 +120,7 @@ const runtimeLibraries = runtime(join(target, 'runtime'))
 const nodePrograms = ['node', 'sidecar', 'execution', 'pod-main', 'throttle-child', 'keeper', 'signature-worker']
 bundle(nodePrograms, join(target, 'node'))
 nativePackages(join(target, 'node'))
-// tools/images.ts puts it there if it can be compiled.
-const tracer = join(source, 'dist/for-images/trellis-native')
-if (existsSync(tracer)) copy(tracer, join(target, 'node/trellis-native'))
+copy(join(source, `native/linux-${process.arch}/trellis-native`), join(target, 'node/trellis-native'))
 writeNotices('node', join(target, 'node'), [...nodePrograms, ...NATIVE_PACKAGES], runtimeLibraries)
 
 // A search shares its parts with the command.

@@ -1,20 +1,23 @@
-// Builds the images: `node tools/images.ts [TAG]` prints their names and archives as JSON. On Debian as root it needs no
+// Builds the images: `node tools/images.ts [--cli] [--arch arm64] [TAG]` prints their names and archives as JSON. On Debian as root it needs no
 // registry and uses buildah, which it installs if it is missing; elsewhere it uses Docker or Podman. Archives are cached by
 // what they were built from.
 import { createHash } from 'node:crypto'
-import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempDisposableSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
 import { $, ProcessOutput } from 'zx'
 import { cacheFolder } from '../foundation/cache-folder.ts'
 import { exclusively } from '../foundation/exclusively.ts'
-import { NATIVE_BUILD, NATIVE_PROGRAM } from '../foundation/native-program.ts'
+import { nativeBuild } from '../foundation/native-program.ts'
 import { canInstall } from './debian-packages.ts'
 import { installPrograms } from './debian-programs.ts'
-import { type Descriptor, writeArchive } from './image-archive.ts'
+import { type Descriptor, imageArchitecture, writeArchive } from './image-archive.ts'
 import { baseKey, imageBase } from './image-base.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
+import { writePackage } from './package.ts'
+import { stageFiles } from './staging.ts'
 
 const root = join(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
@@ -23,6 +26,8 @@ const MAX_BUILD_MS = 10 * 60_000
 const KEPT = 4
 
 export const imageNames = ['node', 'operator', 'agent'] as const
+/** Those of a cluster, and that of the command. */
+export const releasedImages = [...imageNames, 'cli']
 export type ImageName = (typeof imageNames)[number]
 /** Bundles in each image (tools/image-files.ts). */
 const programs: Readonly<Record<ImageName, readonly string[]>> = {
@@ -52,6 +57,8 @@ export interface BuiltImage {
 
 export interface ImageOptions {
   readonly log?: (line: string) => void
+  /** `x64` or `arm64`. For another than that of this machine, the kernel must run its programs, as with qemu-user-static. */
+  readonly arch?: string | undefined
   /** The version by default. */
   readonly tag?: string
   /** The commit, for a label. Without it, two commits with the same sources give the same images. */
@@ -70,21 +77,44 @@ const bundle = () => $({ quiet: true, cwd: root })`${process.execPath} tools/bui
 
 /** One image of the bundles as they are. */
 export async function buildImage(name: ImageName, options: ImageOptions = {}): Promise<BuiltImage> {
-  const { log = () => {}, tag = version, revision } = options
   for (const file of [`${name}.js`, INVENTORY_FILE])
     if (!existsSync(join(root, 'dist', file))) throw new Error(`dist/${file} is missing: run \`npm run build\``)
-  const tracer = name === 'node' ? stageTracer(log) : []
+  return await buildTarget(
+    name,
+    programs[name].map(program => `dist/${program}.js`),
+    options,
+  )
+}
+
+/** Builds the image for CI jobs: the package on the whole base, with `trellis` as its entry point. */
+export async function buildCommandImage(options: ImageOptions = {}): Promise<BuiltImage> {
+  using work = mkdtempDisposableSync(join(tmpdir(), 'trellis-image-'))
+  const [archive, unpacked] = [join(work.path, 'trellis.tgz'), join(work.path, 'package')]
+  await writePackage(archive)
+  await $({ quiet: true, cwd: work.path })`umask 022 && tar -xzf ${archive}`
+  stageFiles(unpacked, [nativeBuild(options.arch), 'native/third-party.json'])
+  return await buildTarget('cli', [archive], options, ['--build-context', `package=${unpacked}`])
+}
+
+/** Builds a target of the Dockerfile, unless the cache has one of the same `files`. */
+async function buildTarget(
+  name: string,
+  files: readonly string[],
+  options: ImageOptions,
+  contexts: readonly string[] = [],
+): Promise<BuiltImage> {
+  const { log = () => {}, tag = version, revision, arch = process.arch } = options
   const reference = `trellis-${name}:${tag}`
   const folder = join(cacheFolder(), 'images')
-  const args = buildArguments(revision)
-  const archive = join(folder, `${name}-${key(name, [reference, ...args, ...tracer])}.tar`)
+  const args = [...buildArguments(revision), ...contexts, `--platform=linux/${imageArchitecture(arch)}`]
+  const archive = join(folder, `${name}-${key(files, arch, [reference, ...buildArguments(revision)])}.tar`)
   await mkdir(folder, { recursive: true })
   await exclusively(join(folder, `lock-${name}`), MAX_BUILD_MS, async () => {
     if (existsSync(archive)) return utimes(archive, new Date(), new Date())
     if (canInstall()) {
       const base = await exclusively(join(folder, 'lock'), MAX_BUILD_MS, async () => {
         await installPrograms({ '/usr/bin/buildah': 'buildah' }, log)
-        return await imageBase(folder, log)
+        return await imageBase(folder, arch, log)
       })
       log(`building ${reference}`)
       await build(name, { base, reference, args, archive })
@@ -98,29 +128,14 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
   return { reference, archive, bytes: (await stat(archive)).size }
 }
 
-/** Puts the native tracer where the Dockerfile finds it. Returns its hash, if there is one. */
-function stageTracer(log: (line: string) => void): string[] {
-  const staged = join(root, 'dist/for-images', NATIVE_PROGRAM)
-  if (process.arch !== 'x64') {
-    log('nodes of this image will refuse the faults that need the native tracer, which runs only on x86-64')
-    rmSync(staged, { force: true })
-    return []
-  }
-  // In one step: another build may be reading it.
-  cpSync(join(root, NATIVE_BUILD), `${staged}.${process.pid}`)
-  renameSync(`${staged}.${process.pid}`, staged)
-  return [createHash('sha256').update(readFileSync(staged)).digest('hex')]
-}
-
 /** What the Dockerfile asks for. */
 function buildArguments(revision: string | undefined): string[] {
   const values: Record<string, string> = { VERSION: version, ...(revision !== undefined && { REVISION: revision }) }
   return Object.entries(values).flatMap(([key, value]) => ['--build-arg', `${key}=${value}`])
 }
 
-function key(name: ImageName, options: readonly string[]): string {
-  const hash = createHash('sha256').update(JSON.stringify([canInstall() ? baseKey() : BASE_DOCKERFILE, options]))
-  const bundles = programs[name].map(program => `dist/${program}.js`)
+function key(files: readonly string[], arch: string, options: readonly string[]): string {
+  const hash = createHash('sha256').update(JSON.stringify([canInstall() ? baseKey(arch) : BASE_DOCKERFILE, options]))
   const notices = ['tools/notices/system.ts', 'tools/notices/text.ts', `dist/${INVENTORY_FILE}`]
   for (const file of [
     'Dockerfile',
@@ -129,15 +144,16 @@ function key(name: ImageName, options: readonly string[]): string {
     'foundation/program-files.ts',
     'package-lock.json',
     ...notices,
-    ...bundles,
+    nativeBuild(arch),
+    ...files,
   ])
-    hash.update(readFileSync(join(root, file)))
+    hash.update(readFileSync(resolve(root, file)))
   return hash.digest('hex').slice(0, 16)
 }
 
 /** Times in the image are all zero: the same sources give the same bytes. */
 async function build(
-  name: ImageName,
+  name: string,
   { base, reference, args, archive }: { base: string; reference: string; args: readonly string[]; archive: string },
 ): Promise<void> {
   const work = await mkdtemp(join(tmpdir(), 'trellis-images-'))
@@ -180,34 +196,42 @@ async function containerProgram(): Promise<string> {
 
 /** Node's slim image with the programs of the net agent. */
 const BASE_DOCKERFILE = `FROM docker.io/library/node:26-slim
-RUN apt-get update && apt-get install -y --no-install-recommends nftables iproute2
+RUN apt-get update && apt-get install -y --no-install-recommends nftables iproute2 procps
 `
 
 async function buildInContainers(
   program: string,
-  name: ImageName,
+  name: string,
   { reference, args, archive }: { reference: string; args: readonly string[]; archive: string },
 ): Promise<void> {
   // Archives with attestations cannot be loaded everywhere.
   const env = { ...process.env, BUILDX_NO_DEFAULT_ATTESTATIONS: '1' }
   const run = $({ quiet: true, cwd: root, env, timeout: MAX_BUILD_MS })
-  await run({ input: BASE_DOCKERFILE })`${program} build -t trellis-base -`
+  await run({
+    input: BASE_DOCKERFILE,
+  })`${program} build ${args.filter(arg => arg.startsWith('--platform'))} -t trellis-base -`
   await run`${program} build --target ${name} ${args} --build-arg BASE=trellis-base -t ${qualifiedReference(reference)} .`
   const partial = `${archive}.${process.pid}`
   await run`${program} save -o ${partial} ${qualifiedReference(reference)}`
   await rename(partial, archive)
 }
 
-async function removeOld(folder: string, name: ImageName): Promise<void> {
+async function removeOld(folder: string, name: string): Promise<void> {
   const files = (await readdir(folder)).filter(file => file.startsWith(`${name}-`)).map(file => join(folder, file))
   const aged = await Promise.all(files.map(async file => ({ file, at: (await stat(file)).mtimeMs })))
   for (const { file } of aged.sort((a, b) => b.at - a.at).slice(KEPT)) await rm(file, { force: true })
 }
 
 if (import.meta.main) {
-  const [tag = version] = process.argv.slice(2)
   try {
-    console.log(JSON.stringify(await buildImages({ log: line => console.error(line), tag }), null, 2))
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: { cli: { type: 'boolean' }, arch: { type: 'string' } },
+    })
+    if (![undefined, 'x64', 'arm64'].includes(values.arch)) throw new Error('--arch must be x64 or arm64')
+    const options = { log: console.error, tag: positionals[0] ?? version, arch: values.arch }
+    const images = values.cli ? { cli: await buildCommandImage(options) } : await buildImages(options)
+    console.log(JSON.stringify(images, null, 2))
   } catch (error) {
     // `trellis install` quotes the last lines, so they must be the reason and not a stack trace.
     console.error((error instanceof ProcessOutput && error.stderr) || (error as Error).message)

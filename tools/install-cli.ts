@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util'
 import { $, ProcessOutput } from 'zx'
 import { findInPath, shellLine } from '../sdk/shell-line.ts'
 import { writePackage } from './package.ts'
+import { ownPlatforms, platformArchive, writePlatformPackage } from './platform-package.ts'
 import { printProgress } from './progress-lines.mjs'
 
 const root = join(import.meta.dirname, '..')
@@ -40,7 +41,13 @@ function isWritable(folder: string): boolean {
   }
 }
 
-/** Runs the installed command, which also unpacks its Node if the user's is too old. */
+/** Writes the package and that of this platform into the folder, and returns their paths. */
+async function writeArchives(folder: string, namesClone: boolean): Promise<string[]> {
+  begin('building the package')
+  await writePackage(join(folder, ARCHIVE), { namesClone })
+  return [join(folder, ARCHIVE), ...(await Promise.all(ownPlatforms.map(each => writePlatformPackage(each, folder))))]
+}
+
 async function tryCommand(command: string): Promise<void> {
   begin('starting it once')
   await run`${command} --version`
@@ -53,10 +60,9 @@ async function installForUser(): Promise<string> {
   const prefix = isOwn ? global : join(homedir(), '.local')
   const folder = mkdtempSync(join(tmpdir(), 'trellis-install-'))
   try {
-    begin('building the package')
-    await writePackage(join(folder, ARCHIVE), { namesClone: true })
+    const archives = await writeArchives(folder, true)
     begin(`installing it in ${prefix}`)
-    await run`npm install --global --prefix ${prefix} --ignore-scripts ${QUIET} ${join(folder, ARCHIVE)}`
+    await run`npm install --global --prefix ${prefix} --ignore-scripts ${QUIET} ${archives}`
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
@@ -70,22 +76,25 @@ async function installForUser(): Promise<string> {
     `Installed Trellis ${version} as ${command}.`,
     ...(findInPath('trellis', { PATH }) === command ? [] : [path]),
     'Next: `trellis demo`, or `trellis check` to see what this machine can do.',
-    `To remove it: ${shellLine('npm', 'uninstall', '--global', '--prefix', prefix, 'trellis')}`,
+    `To remove it: ${shellLine('npm', 'uninstall', '--global', '--prefix', prefix, 'trellis', ...ownPlatforms.map(each => `trellis-${each}`))}`,
   ].join('\n')
 }
 
-/** Adds the package to a project. The archive stays there, because its package.json names it. Returns what to tell the user. */
+/** Adds the package to a project. The archives stay there, because its package.json names them. Returns what to tell the user. */
 async function installInProject(project: string): Promise<string> {
   if (project === root) throw new Error('--project names the clone itself; name the folder of your own project')
   mkdirSync(project, { recursive: true })
-  begin('building the package')
-  await writePackage(join(project, ARCHIVE))
+  await writeArchives(project, false)
+  const optional = ownPlatforms.map(each => `./${platformArchive(each)}`)
   const [, manager] = Object.entries(otherManagers).find(([file]) => existsSync(join(project, file))) ?? []
-  if (manager) return `The project uses ${manager}. In ${project}, run: ${manager} add -D ./${ARCHIVE}`
+  if (manager)
+    return `The project uses ${manager}. In ${project}, run: ${manager} add -D ./${ARCHIVE}${optional.map(file => ` && ${manager} add ${manager === 'pnpm' ? '--save-optional' : '--optional'} ${file}`)}`
   begin(`installing it in ${project}`)
   await run({ cwd: project })`npm install --prefix ${project} --save-dev ${QUIET} ./${ARCHIVE}`
+  // Optional, so that the project still installs on other platforms.
+  await run({ cwd: project })`npm install --prefix ${project} --save-optional ${QUIET} ${optional}`
   await tryCommand(join(project, 'node_modules/.bin/trellis'))
-  return `Installed Trellis ${version} in ${project}. Keep ${ARCHIVE} there, because package.json names it.
+  return `Installed Trellis ${version} in ${project}. Keep the files trellis-*.tgz there, because package.json names them.
 Next, in that folder: \`npx trellis demo\`, or \`import { start } from 'trellis'\`.`
 }
 

@@ -1,31 +1,45 @@
 // Compiles the native tracer (native/README.md).
 import { execFileSync } from 'node:child_process'
 import { hash } from 'node:crypto'
-import { globSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { cacheFolder } from '../foundation/cache-folder.ts'
 
 const cwd = join(import.meta.dirname, '../native')
 const STRICT = ['-std=gnu11', '-O1', '-Wall', '-Wextra', '-Werror']
-const flagsByBuild = {
-  // It keeps its symbols for bug reports, and has no path or time of this machine.
-  shipped: [...STRICT, '-Wl,--build-id=none'],
-  // The first report ends the program.
-  sanitized: [...STRICT, '-g', '-fsanitize=address,undefined', '-fno-sanitize-recover=all'],
+/** Zig's C compiler has musl for every processor, and gives the same bytes on every machine. Its makers publish it on PyPI. */
+const ZIG = 'ziglang==0.14.1'
+const SHIPPED = [...STRICT, '-static', '-s', '-fno-sanitize=undefined']
+export const tracerTargets = { x64: 'x86_64-linux-musl', arm64: 'aarch64-linux-musl' }
+
+function compile([program, ...options]: readonly string[], file: string): void {
+  execFileSync(program!, [...options, '-o', file, ...globSync('*.c', { cwd }).sort()], { cwd, stdio: 'pipe' })
 }
 
-/** Writes the program to the absolute path `file`. @throws Error with the compiler's messages, also for a warning */
-export function compileTracer(build: keyof typeof flagsByBuild, file: string): void {
-  execFileSync('cc', [...flagsByBuild[build], '-o', file, ...globSync('*.c', { cwd }).sort()], { cwd, stdio: 'pipe' })
+/** Returns the command that compiles C for a target of Zig. pip installs Zig into the cache at the first call. */
+export function crossCompiler(target: string): string[] {
+  const folder = join(cacheFolder(), ZIG.replace('==', '-'))
+  if (!existsSync(folder)) {
+    const draft = `${folder}.${process.pid}`
+    execFileSync('python3', ['-m', 'pip', 'install', '--no-compile', '--target', draft, ZIG], { stdio: 'pipe' })
+    if (existsSync(folder)) rmSync(draft, { recursive: true })
+    else renameSync(draft, folder)
+  }
+  return [join(folder, 'ziglang/zig'), 'cc', '-target', target]
 }
+
+/** Writes the static program to the absolute path `file`. @throws Error with the compiler's messages, also for a warning */
+export const compileTracer = (target: string, file: string): void =>
+  compile([...crossCompiler(target), ...SHIPPED], file)
+
+/** Does the same with this machine's compiler and its sanitizers. Their first report ends the program. */
+export const compileSanitizedTracer = (file: string): void =>
+  compile(['cc', ...STRICT, '-g', '-fsanitize=address,undefined', '-fno-sanitize-recover=all'], file)
 
 /** Returns the SHA-256 of the sources and the options from which the shipped program is compiled. */
 export function hashTracerSources(): string {
   const texts = globSync('*.[ch]', { cwd })
     .sort()
     .map(name => readFileSync(join(cwd, name), 'utf8'))
-  return hash('sha256', [...flagsByBuild.shipped, ...texts].join('\0'))
+  return hash('sha256', [ZIG, ...SHIPPED, ...texts].join('\0'))
 }
-
-/** Returns the versions of this machine's compiler and linker. The same versions give the same bytes. */
-export const describeToolchain = (): string[] =>
-  ['cc', 'ld'].map(program => execFileSync(program, ['--version'], { encoding: 'utf8' }).split('\n')[0]!)

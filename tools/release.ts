@@ -16,9 +16,10 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { $ } from 'zx'
 import { architecture, readImageFile } from './image-archive.ts'
-import { buildImages } from './images.ts'
+import { buildCommandImage, buildImages } from './images.ts'
 import { BOM_FILE } from './notices/text.ts'
 import { writePackage } from './package.ts'
+import { platforms as allPlatforms, writePlatformPackage } from './platform-package.ts'
 import { printProgress } from './progress-lines.mjs'
 import { packFolder, stageFiles } from './staging.ts'
 
@@ -40,15 +41,20 @@ interface ReleaseParts {
   readonly images: boolean
   /** The npm package and the charts, which are the same for all architectures. True by default. */
   readonly packages?: boolean
+  /** The platforms that get a package with the others. All by default. */
+  readonly platforms?: readonly string[]
   /** The commit, for a label of the images. */
   readonly revision?: string
 }
 
 /** Replaces `folder` with the files of a release. */
-export async function writeRelease(folder: string, { images, packages = true, revision }: ReleaseParts): Promise<void> {
+export async function writeRelease(
+  folder: string,
+  { images, packages = true, platforms = allPlatforms, revision }: ReleaseParts,
+): Promise<void> {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
-  if (packages) await writePackages(folder)
+  if (packages) await writePackages(folder, platforms)
   if (images) await copyImages(folder, revision)
   writeChecksums(folder)
 }
@@ -60,7 +66,8 @@ export function writeChecksums(folder: string): void {
   writeFileSync(join(folder, CHECKSUM_FILE), sums.join(''))
 }
 
-async function writePackages(folder: string): Promise<void> {
+async function writePackages(folder: string, platforms: readonly string[]): Promise<void> {
+  for (const platform of platforms) await writePlatformPackage(platform, folder)
   const file = join(folder, releaseFiles.package)
   await writePackage(file)
   writeFileSync(releaseFiles.bomOf(file), (await run`tar -xzOf ${file} ${`package/${BOM_FILE}`}`).stdout)
@@ -72,7 +79,8 @@ async function writePackages(folder: string): Promise<void> {
 }
 
 async function copyImages(folder: string, revision: string | undefined): Promise<void> {
-  const images = await buildImages({ log: line => console.error(line), ...(revision && { revision }) })
+  const options = { log: console.error, ...(revision && { revision }) }
+  const images = { ...(await buildImages(options)), cli: await buildCommandImage(options) }
   for (const [name, { archive }] of Object.entries(images)) {
     const file = join(folder, releaseFiles.image(name, architecture))
     copyFileSync(archive, file)

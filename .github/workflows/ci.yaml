@@ -64,6 +64,24 @@ jobs:
         if: env.IS_FULL == 'true'
         run: bash .ci/full
 
+  platforms:
+    name: the README's commands on ${{ matrix.runner }}
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04-arm, macos-15]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: npm run demo
+      - run: npm test
+      - name: Test the tracer
+        if: runner.os == 'Linux'
+        run: npx vitest run test/process/native- --tags-filter '!full'
+
   action:
     name: the GitHub Action
     runs-on: ubuntu-24.04

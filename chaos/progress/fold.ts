@@ -92,7 +92,8 @@ export class ProgressFold {
     return {
       phase,
       message,
-      until: until && this.#trueTime(until),
+      // These phases are several waits that usually end early, so their countdown would jump.
+      until: until === null || phase === 'observe' || phase === 'steady-state' ? null : this.#trueTime(until),
       heads: this.#heads,
       views,
       silent,

@@ -19,9 +19,6 @@ import { ensureImage, findImage, followImageJob } from './pull.ts'
 const REPOSITORY = 'localhost/trellis-toolkit'
 const BUNDLES = /^(sidecar|execution|signature-worker|[a-z]+-agent|pod-main|throttle-child|keeper)(-part-.*)?\.js$/
 
-/** The tracer exists only for x86-64, and plans offer its faults only where it runs on this machine too. */
-export const toolkitHasTracer = (engine: Engine): boolean =>
-  engine.architecture === 'amd64' && 'program' in nativeTracer()
 /** The node that runs beside an execution client needs these. */
 const NATIVE_PACKAGES = ['classic-level', 'sodium-native']
 
@@ -33,11 +30,13 @@ function tagOf(parts: readonly (string | Uint8Array)[]): string {
   return hash.digest('hex').slice(0, 16)
 }
 
-/** Returns Node.js and the agent's programs with their libraries, or why this machine has none for the engine. */
+/** Returns Node.js, the tracer and the agent's programs with their libraries, or why this machine has none for the engine. */
 function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
   const isSame = process.platform === 'linux' && architecture === process.arch.replace('x64', 'amd64')
   const libraries = isSame ? linkedLibraries(process.execPath) : []
   if (!libraries.some(isLoader)) return `this machine is not Linux on ${architecture} with glibc`
+  const tracer = nativeTracer()
+  if ('problem' in tracer) return 'this installation has no tracer'
   const tools = kernelToolFiles()
   if (!tools) return 'this machine lacks one of the packages nftables, iproute2 and util-linux'
   const system = new Map([...libraries.map(path => [path, path] as const), ...tools])
@@ -46,6 +45,7 @@ function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
     ...system.entries().map(([path, from]) => copyOf(from, path)),
     ...libraries.map(from => copyOf(from, `${TOOLS_FOLDER}/lib/${basename(from)}`)),
     copyOf(libraries.find(isLoader)!, `${TOOLS_FOLDER}/loader`),
+    copyOf(tracer.program, `${TOOLS_FOLDER}/${NATIVE_PROGRAM}`),
     copyOf(process.execPath, `${TOOLS_FOLDER}/node`),
   ]
 }
@@ -73,46 +73,69 @@ async function fromMachine(engine: Engine, runtime: readonly ContainerFile[], re
   return `FROM ${repo}`
 }
 
-/** Pulls the released images that have the same files, and returns the start of a Dockerfile. */
-async function fromRelease(engine: Engine, why: string, progress: (line: string) => void): Promise<string> {
+/** Returns the released images that have the same files, and the error for when they are missing. */
+function releasedImages(engine: Engine, why: string) {
   const values = parse(readFileSync(join(packageFolder(), 'charts/trellis/values.yaml'), 'utf8'))
   const registry = engine.env.TRELLIS_REGISTRY || dirname(values.agent.image.repository)
-  const [node, agent] = ['node', 'agent'].map(name =>
+  const names = ['node', 'agent'].map(name =>
     join(registry, `trellis-${name}:${readManifest(packageFolder()).version}`),
   )
+  const problem = `Trellis needs its images ${names.join(' and ')}, because ${why}`
+  const fix =
+    'load those of the release or of `npm run images` with `docker load`, or set TRELLIS_REGISTRY to a registry that has them'
   // A clone names no registry, and the same names at Docker Hub are not ours.
-  for (const image of [node!, agent!])
-    await ensureImage(engine, image, registry === '.' ? 'Never' : 'IfNotPresent', progress).catch(({ message }) => {
-      const problem = `Trellis needs its images ${node} and ${agent}, because ${why}`
-      const fix = 'load those of the release with `docker load`, or set TRELLIS_REGISTRY to a registry that has them'
-      throw new LocalError('no-image', problem, fix, registry === '.' ? [] : [message])
-    })
+  return {
+    names,
+    mayPull: registry !== '.',
+    missing: (...details: string[]) => new LocalError('no-image', problem, fix, details),
+  }
+}
+
+/** Returns the files of the toolkit on this machine, or else the images to take them from. @throws LocalError if there are neither */
+export async function toolkitSource(engine: Engine) {
+  const runtime = engine.env.TRELLIS_REGISTRY ? 'TRELLIS_REGISTRY is set' : runtimeFiles(engine)
+  if (typeof runtime !== 'string') return runtime
+  const released = releasedImages(engine, runtime)
+  for (const name of released.mayPull ? [] : released.names)
+    if (!(await findImage(engine, name))) throw released.missing()
+  return released
+}
+
+/** Returns the start of a Dockerfile. */
+function fromRelease([node, agent]: readonly string[]): string {
   const install = JSON.stringify(['/usr/local/bin/node', '/app/execution.js', '--install', TOOLS_FOLDER])
   return `FROM ${node}\nUSER 0\nRUN ${install}\nFROM ${agent}\nENTRYPOINT []\nCOPY --from=0 ${TOOLS_FOLDER} ${TOOLS_FOLDER}`
 }
 
 /** Returns the last layer, below the folder `root`. The bundles always come from this installation. */
 function bundleFiles(): ContainerFile[] {
-  const [dist, tracer, tools] = [join(packageFolder(), 'dist'), nativeTracer(), `root${TOOLS_FOLDER}`]
+  const [dist, tools] = [join(packageFolder(), 'dist'), `root${TOOLS_FOLDER}`]
   return [
     ...['root', 'root/run', 'root/opt', tools].map(path => ({ path })),
     { path: 'root/tmp', mode: 0o1777 },
     ...readdirSync(dist).flatMap(name => (BUNDLES.test(name) ? [copyOf(join(dist, name), `${tools}/${name}`)] : [])),
-    ...('program' in tracer ? [copyOf(tracer.program, `${tools}/${NATIVE_PROGRAM}`)] : []),
     { path: `${tools}/package.json`, content: '{ "type": "module" }\n' },
   ]
 }
 
 /** Returns the name of the image, which it makes if the engine does not have it yet. @throws LocalError */
 export async function toolkitImage(engine: Engine, progress: (line: string) => void = () => {}): Promise<string> {
-  const runtime = engine.env.TRELLIS_REGISTRY ? 'TRELLIS_REGISTRY is set' : runtimeFiles(engine)
-  const isReleased = typeof runtime === 'string'
+  const runtime = await toolkitSource(engine)
+  const isReleased = 'names' in runtime
+  const ids: string[] = []
+  if (isReleased)
+    for (const image of runtime.names) {
+      await ensureImage(engine, image, 'IfNotPresent', progress).catch(({ message }) =>
+        Promise.reject(runtime.missing(message)),
+      )
+      ids.push((await findImage(engine, image))!.Id)
+    }
   // Hashing Node.js itself would slow down every start.
   const stamp = ({ path, from }: ContainerFile) => `${path} ${from && [statSync(from).size, statSync(from).mtimeMs]}`
   const base = tagOf([
     readManifest(packageFolder()).version,
     ...NATIVE_PACKAGES,
-    ...(isReleased ? [] : runtime.map(stamp)),
+    ...(isReleased ? ids : runtime.map(stamp)),
   ])
   // They are read once, so that the image has what was hashed, even if a build replaces them meanwhile.
   const bundles = bundleFiles().map(({ from, ...file }) => (from ? { ...file, content: readFileSync(from) } : file))
@@ -121,7 +144,7 @@ export async function toolkitImage(engine: Engine, progress: (line: string) => v
   progress(`copying the tools of Trellis into ${engine.name}, once for this version`)
   try {
     const start = isReleased
-      ? await fromRelease(engine, runtime, progress)
+      ? fromRelease(runtime.names)
       : await fromMachine(engine, runtime, `${REPOSITORY}:base-${base}`)
     const context = tarOf([{ path: 'Dockerfile', content: `${start}\nCOPY root /\n` }, ...bundles])
     await followImageJob(await engine.docker.buildImage(context, { t: name, forcerm: true, networkmode: 'none' }))

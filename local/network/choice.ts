@@ -34,7 +34,7 @@ export async function chooseNetwork(
     : { reason: `the Testnet says ${OPT_OUT}`, fix: 'remove that line' }
   if (!obstacle) return { direct: true, place: record => withNamespaces(record, expanded) }
   const { reason, fix } = obstacle
-  const need = whyDirect({ spec }) ?? whySharedAddresses(expanded)
+  const need = whyNoRelays({ spec }, expanded)
   if (need !== undefined)
     throw new LocalError(
       'no-network',
@@ -44,6 +44,10 @@ export async function chooseNetwork(
   if (isWanted) progress(`clients connect through relays, because ${reason}; for real packets, ${fix}`)
   return { direct: false, place: record => ({ ...record, whyNoNamespaces: reason }) }
 }
+
+/** Returns why the clients of the testnet cannot work through relays. */
+export const whyNoRelays = (testnet: Pick<Testnet, 'spec'>, expanded: ExpandedTestnet): string | undefined =>
+  whyDirect(testnet) ?? whySharedAddresses(expanded)
 
 /** On one machine each node has relays at addresses of its own, so no address of a node is valid for all others. */
 function whySharedAddresses(expanded: ExpandedTestnet): string | undefined {

@@ -67,11 +67,22 @@ export async function variablesInPods(chains: readonly Chain[], namespace: strin
   }
 }
 
+function askPods({ given: { testnet, expanded }, target }: Chain, namespace: string, signal: AbortSignal) {
+  const asked = processesIn(expanded).map((each, index) => ({ ...each, statusUrl: target.nodes[index]!.statusUrl }))
+  return readPodAccess(testnet, namespace, asked, signal)
+}
+
+/** Returns the secrets of a testnet with services, whose outputs only the pods know. */
+export const secretsInPods = async (chain: Chain, namespace: string, signal: AbortSignal) =>
+  chain.given.expanded.services?.length
+    ? commandSecrets(chain.given.testnet, await askPods(chain, namespace, signal))
+    : []
+
 /** Waits for the services and for one node, because the run would lack their variables to its end. */
-async function readAccess({ given: { testnet, expanded }, target }: Chain, namespace: string, signal: AbortSignal) {
+async function readAccess(chain: Chain, namespace: string, signal: AbortSignal) {
+  const { expanded } = chain.given
   for (const deadline = Date.now() + ANSWER_WITHIN_MS; ; await pause(RETRY_MS, signal)) {
-    const asked = processesIn(expanded).map((each, index) => ({ ...each, statusUrl: target.nodes[index]!.statusUrl }))
-    const access = await readPodAccess(testnet, namespace, asked, signal)
+    const access = await askPods(chain, namespace, signal)
     const isSilent = ({ name }: { readonly name: string }): boolean => access.silent.includes(name)
     const missing = expanded.nodes.every(isSilent) ? expanded.nodes[0] : expanded.services?.find(isSilent)
     if (!missing) return access

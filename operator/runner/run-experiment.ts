@@ -28,7 +28,7 @@ import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
 import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
-import { bridgeCommandsInPod, variablesInPods, withBridgePods } from './bridges.ts'
+import { bridgeCommandsInPod, secretsInPods, variablesInPods, withBridgePods } from './bridges.ts'
 import { SupersededError } from './claim.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
 import type { CommandPodInput } from './command-pod.ts'
@@ -314,6 +314,7 @@ async function recordRun(
   if (script && isSeveral) throw new UnsupportedError('a script works only on a Testnet that is linked with no other')
   const all = await Array.fromAsync(opened.chains, chain => openChain(chain, script !== undefined, parts))
   const variables = isSeveral ? await variablesInPods(all, namespace, signal) : undefined
+  const secrets = variables?.secrets ?? (await secretsInPods(all[0]!, namespace, signal))
   const chains = await Array.fromAsync(all, async chain => ({
     experiment: chain.given.experiment,
     target: await completeTarget(chain, variables?.ofCommands, parts),
@@ -327,7 +328,7 @@ async function recordRun(
   }
   const shared = {
     signal: stop,
-    journal: { ...run.openJournal(storage.begin(), variables?.secrets), flush },
+    journal: { ...run.openJournal(storage.begin(), secrets), flush },
     onProgress: (progress: JournalProgress) => {
       state.traffic = progress.traffic
       meters.show(progress.faults, kinds)

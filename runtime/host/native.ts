@@ -1,12 +1,17 @@
 // This process's end of the native tracer (native/README.md).
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import { type LifePhase, lifePhases } from '../../api/failpoints.ts'
 import { HOST_FOLDER, type HostCounters } from '../../api/host-faults.ts'
-import { NATIVE_PROBLEM_VARIABLE, NATIVE_PROGRAM, whyNoTracer } from '../../foundation/native-program.ts'
+import {
+  type FoundTracer,
+  NATIVE_PROBLEM_VARIABLE,
+  NATIVE_PROGRAM,
+  whyNoTracer,
+} from '../../foundation/native-program.ts'
 import { ownNode } from '../../foundation/own-node.ts'
 import { noCounters } from './host.ts'
 
@@ -19,29 +24,24 @@ function take(name: string): string | undefined {
 const descriptor = take('TRELLIS_NATIVE_FD')
 const missing =
   take(NATIVE_PROBLEM_VARIABLE) ??
-  'this fault needs a tracer that the image of the node lacks; use an image for amd64 that `npm run images` or a release has built'
+  'this fault needs a tracer that the image of the node lacks; use an image that `npm run images` or a release has built'
 
 /** The process that stands for the node in signals: the tracer where it is this process's parent. */
 export const groupLeader = Number(take('TRELLIS_NATIVE_ABOVE') ?? process.pid)
 /** Variables for the environment of a child process that faults must not act on. */
 export const exemptFromFaults = { TRELLIS_NATIVE_EXEMPT: '1' }
 
-/** The command of the tracer, or why there is none. */
-export type TracerCommand = { readonly command: readonly string[] } | { readonly problem: string }
-
 /** Returns the tracer of an image, which lies beside the bundles. */
-export function imageTracer(): TracerCommand {
+export function imageTracer(): FoundTracer {
   const program = join(import.meta.dirname, NATIVE_PROGRAM)
-  // In the image of a client, it needs the same loader and C library as Node.js.
-  const command = [...ownNode().slice(0, -1), program]
-  return existsSync(program) && whyNoTracer(command) === undefined ? { command } : { problem: missing }
+  return whyNoTracer(program) === undefined ? { program } : { problem: missing }
 }
 
 /** Starts this program again with the tracer of its image, if it needs one and has one. It then does not return. */
 export function restartWithTracer(place: 'above' | 'beside'): void {
   const tracer = descriptor === undefined && imageTracer()
   if (!tracer || 'problem' in tracer) return
-  const words = [...tracer.command, place, ...ownNode(), ...process.execArgv, ...process.argv.slice(1)]
+  const words = [tracer.program, place, ...ownNode(), ...process.execArgv, ...process.argv.slice(1)]
   process.execve!(words[0]!, words, process.env)
 }
 

@@ -5,12 +5,13 @@ import { constants } from 'node:os'
 import type { Duplex } from 'node:stream'
 import { IMAGE_ENV_VARIABLE } from '../../api/pod-layout.ts'
 import { freeze, thaw } from '../../foundation/freeze.ts'
+import type { FoundTracer } from '../../foundation/native-program.ts'
 import { withNode } from '../../foundation/node-command.ts'
 import { pause } from '../../foundation/pause.ts'
 import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
 import { sendToGroup } from '../../foundation/signals.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { type AskTracer, type TracerCommand, tracerAt } from '../host/native.ts'
+import { type AskTracer, tracerAt } from '../host/native.ts'
 import type { ChildOptions, NodeChild } from '../node-child.ts'
 import type { NodeProcess } from '../node-process.ts'
 import { commandLine, type ProgramPlacement, withScriptPaths } from './command-line.ts'
@@ -37,7 +38,7 @@ const imageEnv: NodeJS.ProcessEnv = Object.fromEntries(
 export interface GroupPlace extends Pick<ProgramPlacement, 'enter' | 'nice'> {
   /** Takes the place of `enter` for the first process, and also prepares the namespaces for a start. */
   readonly enterFirst?: readonly string[] | undefined
-  readonly tracer: TracerCommand
+  readonly tracer: FoundTracer
   /** Variables for every program. */
   readonly env: NodeJS.ProcessEnv
   /** Writes to the node's log. */
@@ -75,12 +76,12 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     this.writeOutput = place.write
     const { tracer, enter } = place
     // Without a tracer, an idle process shows the sockets of the namespace.
-    const command = 'command' in tracer ? [...tracer.command, 'parent'] : enter && ['sh', '-c', 'exec cat <&4 >&4']
+    const command = 'program' in tracer ? [tracer.program, 'parent'] : enter && ['sh', '-c', 'exec cat <&4 >&4']
     const leader = command && this.#lead(command)
     const ask = leader && tracerAt(leader.stdio[4] as Duplex)
     this.#leader = leader
     this.askTracer = 'problem' in tracer ? async () => tracer.problem : ask!
-    if ('command' in tracer) this.#traced = new TracerPrograms(leader!.stdio[3] as Duplex, this.untilRunning, onDefect)
+    if ('program' in tracer) this.#traced = new TracerPrograms(leader!.stdio[3] as Duplex, this.untilRunning, onDefect)
     // Either answers a line once it runs.
     this.opened = Promise.race([ask?.(''), this.ended])
   }

@@ -1,10 +1,16 @@
-// Checks whether a container engine answers. Only testnets of images, Compose files and containers need one.
+// Checks whether a container engine answers, and can get the tools of Trellis. Only testnets of images, Compose files and containers need one.
 import { connectEngine } from '../../local/containers/engine.ts'
+import { toolkitSource } from '../../local/containers/toolkit.ts'
 import type { LocalError } from '../../local/errors.ts'
 import { type CheckRow, ok, without } from './row.ts'
 
-export const engineRow = (env: NodeJS.ProcessEnv): Promise<CheckRow> =>
-  connectEngine(env).then(
-    ({ name, host, isRootless }) => ok('containers', `${isRootless ? 'rootless ' : ''}${name} at ${host}`),
-    ({ message, fix }: LocalError) => without('containers', message, fix),
-  )
+export async function engineRow(env: NodeJS.ProcessEnv): Promise<CheckRow> {
+  try {
+    const engine = await connectEngine(env)
+    await toolkitSource(engine)
+    return ok('containers', `${engine.isRootless ? 'rootless ' : ''}${engine.name} at ${engine.host}`)
+  } catch (error) {
+    const { message, fix } = error as LocalError
+    return without('containers', message, fix)
+  }
+}

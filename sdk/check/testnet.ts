@@ -40,7 +40,7 @@ export async function tryTestnet(
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<TestnetCheck> {
-  const powerLoss = unsupportedHere(true).powerLoss ? undefined : trialPowerLoss(request.testnet)
+  const powerLoss = unsupportedHere(request.testnet.spec).powerLoss ? undefined : trialPowerLoss(request.testnet)
   const testnet = withWriteWatch(request.testnet, powerLoss ? [powerLoss] : [])
   const started = await driver.up({ ...request, testnet, lifetime: 'private' }, progress, signal)
   try {

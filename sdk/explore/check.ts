@@ -97,7 +97,7 @@ export function planCandidate(candidate: Candidate, { cluster, simulated }: Comm
   if (onlyKernel) return `${onlyKernel}, and the testnet does not have \`chaos.kernel: true\``
   const { warnings } = planExperiment(values, facts, {
     ...surroundingsOf(testnet, facts, ttl === undefined || simulated ? undefined : milliseconds(ttl), 0),
-    unsupported: cluster || simulated ? {} : unsupportedHere(runsClients(testnet.spec)),
+    unsupported: cluster || simulated ? {} : unsupportedHere(testnet.spec),
   })
   const fatal = warnings.find(warning => warning.fatal)
   if (fatal) return fatal.text

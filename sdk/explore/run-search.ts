@@ -29,7 +29,7 @@ import { expandWritten, planCandidate } from './check.ts'
 import { Concurrency, readMachine } from './concurrency.ts'
 import { SearchFolder, type SearchSubject } from './folder.ts'
 import type { CommonSettings } from './settings.ts'
-import { realTrials, simulatedTrials } from './trials.ts'
+import { realTrials, simulatedTrials, type TrialState } from './trials.ts'
 
 const CLUSTER_JOBS = 2
 /** A runner in a cluster does not know when the search ends, so its run is planned for this share of the time that is left. */
@@ -93,11 +93,12 @@ async function searchInFolder(
     ? 1
     : (settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism()))
   const concurrency = new Concurrency(runningNodes(request.testnet))
-  /** Drawn runs that have healed. The testnet of the next run starts while one of them is observed, and is then ready. */
-  const ending = new Set<object>()
+  /** Drawn runs in progress. The testnet of the next run starts while one that has healed is observed, and is then ready. */
+  const drawn = new Map<object, TrialState>()
   const mayPrepare = !settings.jobs && !request.testnet.spec.compose?.subnets
   // The first run shows the crash points only at its end, and the run that takes its place is for them.
-  const prepared = (): number => Number(mayPrepare && ending.size > 0 && state.crashPoints !== undefined)
+  const prepared = (): number =>
+    Number(mayPrepare && drawn.values().some(({ isHealed }) => isHealed) && state.crashPoints !== undefined)
   const jobs = (): number => (fixedJobs || concurrency.jobs) + prepared()
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
@@ -131,8 +132,8 @@ async function searchInFolder(
         performance.now(),
         concurrency.begin(performance.now(), runningNodes(planned.documents.testnet)),
       ]
-      const terms = { endsBy: Date.now() + leftMs(), onHealed: () => void ending.add(planned) }
-      const untimed = await trials.run(planned, signal, isDrawn ? terms : {}).finally(() => ending.delete(planned))
+      const terms = { endsBy: Date.now() + leftMs(), onState: (now: TrialState) => void drawn.set(planned, now) }
+      const untimed = await trials.run(planned, signal, isDrawn ? terms : {}).finally(() => drawn.delete(planned))
       const result = { ...untimed, tookMs: Math.round(performance.now() - startedAt) }
       end(performance.now(), wasOverloaded(result.verdict))
       limit.concurrency = jobs()
@@ -148,7 +149,7 @@ async function searchInFolder(
     if (leftMs() <= -OVERTIME_MS) ended.abort()
     concurrency.adjust(readMachine())
     limit.concurrency = jobs()
-    progress.update(progressText(state, request.goals, leftMs()))
+    progress.update(progressText(state, request.goals, leftMs(), [...drawn.values()]))
     onTick()
   }
   const watch = (listener: () => void): void => {
@@ -237,6 +238,7 @@ function progressText(
   { runs, furtherRuns, tried, finds, toConfirm, crashPoints = [] }: SearchState,
   { crashedGroups }: SearchGoals,
   leftMs: number,
+  running: readonly TrialState[],
 ): string {
   const open = finds.filter(({ isRepeatable }) => isRepeatable !== false)
   const [large, unrated] = [open.find(({ isShrunk }) => !isShrunk), open.find(({ of }) => of < REPETITIONS)]
@@ -246,6 +248,12 @@ function progressText(
     (unrated && `repeating ${unrated.name}: ${unrated.fails} of ${unrated.of} failed`)
   const done = runs.passed + runs.failed + runs.inconclusive + furtherRuns
   const points = `${crashPoints.filter(({ outcome }) => outcome).length} of ${plural(crashPoints.length, 'crash point')} tested`
-  const work = crashedGroups && crashPoints.length > 0 ? points : plural(faultsTried(tried), 'fault')
+  const work =
+    crashedGroups && crashPoints.length > 0
+      ? points
+      : plural(
+          running.reduce((sum, { faults }) => sum + faults, faultsTried(tried)),
+          'fault',
+        )
   return `${plural(done, 'run')} done, ${work}, ${plural(distinctFinds({ finds }).length, 'find')}, ${leftMs > 0 ? `${age(leftMs)} left` : 'waiting for the last runs'}${doing ? ` | ${doing}` : ''}`
 }

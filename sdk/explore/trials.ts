@@ -11,6 +11,7 @@ import { UsageError } from '../errors.ts'
 import { SEARCH_LABEL } from '../jobs/search/objects.ts'
 import { TrellisError } from '../library/error.ts'
 import { HostProcess } from '../library/host-process.ts'
+import type { HostCalls } from '../library/protocol.ts'
 import { run, verdictWithoutRecord } from '../run.ts'
 import { type Origins, withPaths, wordFrom } from '../run-folder/paths.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
@@ -18,15 +19,18 @@ import { simulatorScript } from '../simulated/simulator.ts'
 import type { PlannedCandidate } from './check.ts'
 import type { CommonSettings } from './settings.ts'
 
+const STATE_EVERY_MS = 500
 const MAX_REASON_CHARS = 1_000
 /** Removes a testnet from a cluster if the machine of the search is lost. */
 const BACKSTOP_TTL = '6h'
 
 type UntimedRun = Omit<TrialRun, 'tookMs'>
 
+export type TrialState = ReturnType<HostCalls['trialState']>
+
 type TrialTerms = Pick<RunRequest, 'endsBy'> & {
-  /** Called when a real network has healed from its last fault, and only the observation is left. */
-  readonly onHealed?: () => void
+  /** Called regularly during a real run. */
+  readonly onState?: (state: TrialState) => void
 }
 
 export interface Trials {
@@ -71,7 +75,7 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
 export function realTrials({ cluster, from, job }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
   return {
-    async run({ candidate }, signal, { endsBy, onHealed }) {
+    async run({ candidate }, signal, { endsBy, onState }) {
       // The paths stay relative, because in a container an absolute one names a file of the image.
       const { testnet: drawn, experiment } = cluster
         ? candidate
@@ -88,7 +92,8 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
           : { testnet, options: { from } }
         await host.call('start', request, signal)
         hasStarted = true
-        if (onHealed) host.call('healed', null, signal).then(onHealed, () => {})
+        using _asking =
+          onState && setInterval(() => host.call('trialState', null, signal).then(onState, () => {}), STATE_EVERY_MS)
         const { record, journal, verdict, logs } = await host.call('trial', { experiment, endsBy }, signal)
         return { candidate, verdict, journal, ...(record && { record }), readLogs: async () => logs }
       } catch (error) {

@@ -1,7 +1,6 @@
 // The calls of the library, carried out with a driver.
 
 import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -63,7 +62,7 @@ export class LibraryHost implements Handlers {
   /** The testnet that `stop` takes down; undefined when it was only attached, or is kept. */
   #owned: StartedTestnet | undefined
   #ownRoot: string | undefined
-  readonly #healed = new AbortController()
+  #trialState = { faults: 0, isHealed: false }
   readonly #scripts = new Map<number, ScriptedRun>()
   /** The latest runs by their folder, because the user's checks may still change their verdicts. */
   readonly #ended = new RecentMap<string, EndedRun>(MAX_ENDED_RUNS)
@@ -159,16 +158,20 @@ export class LibraryHost implements Handlers {
     { experiment: input, endsBy }: Request<'trial'>,
     signal: AbortSignal,
   ): Promise<ReturnType<HostCalls['trial']>> {
-    const onProgress = ({ phase }: RunProgress): void => void (phase === 'observe' && this.#healed.abort())
+    const onProgress = ({ phase, faults }: RunProgress): void => {
+      const begun = faults.filter(({ state }) => ['active', 'lifting', 'over'].includes(state))
+      this.#trialState = {
+        faults: begun.reduce((sum, { repetition }) => sum + (repetition?.number ?? 1), 0),
+        isHealed: this.#trialState.isHealed || phase === 'observe',
+      }
+    }
     const request = { ...readSingleRun(input, this.#writtenName), needsFolder: () => false, endsBy, onProgress }
     const { record, journal, verdict, readLogs } = await this.#run(request, signal)
     return { record, journal, verdict, logs: verdict.result === 'failed' ? await readLogs() : [] }
   }
 
-  async healed(_: null, signal: AbortSignal): Promise<void> {
-    const either = AbortSignal.any([signal, this.#healed.signal])
-    if (!either.aborted) await once(either, 'abort')
-    signal.throwIfAborted()
+  async trialState() {
+    return this.#trialState
   }
 
   async inject({ script, settings, fault, workload }: Request<'inject'>, signal: AbortSignal) {

@@ -55,8 +55,8 @@ export interface HostCalls {
   until(request: { goal: Goal; within: string | undefined }): void
   run(request: { experiment: HostInput; workload?: number | undefined }): JudgedRun
   exchange(request: WorkloadNews & { workload: number }): WorkloadState
-  /** Resolves when the network of a trial has healed from its last fault. */
-  healed(request: null): void
+  /** Returns how many faults of the running trial have begun, and whether its network has healed from the last one. */
+  trialState(request: null): { readonly faults: number; readonly isHealed: boolean }
   /** A run of a search, which keeps the evidence itself. A failed one has its logs. */
   trial(request: {
     experiment: HostInput

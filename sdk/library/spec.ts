@@ -2703,7 +2703,7 @@ export interface ExperimentDocument {
          */
         hold?: 'before' | 'after'
         /**
-         * For the events `disk` and `log`: which of the matching calls or lines counts. Default: `1`. From 1 to 1000000.
+         * For the events `disk` and `log`: which of the matching calls or lines counts, from the time at which the fault begins to wait. Default: `1`. From 1 to 1000000.
          */
         occurrence?: number
         /**
@@ -2946,7 +2946,7 @@ export interface ExperimentDocument {
         }
       }
       /**
-       * Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.
+       * Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux.
        */
       clock?: {
         /**

@@ -28,12 +28,14 @@ import {
   rootOfStateFolders,
 } from '../../local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
+import { commandSecrets } from '../../testnet/endpoints.ts'
 import { bridgesIn, experimentParts } from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { assertAlone, assertNoNamespace, refuse } from '../documents.ts'
 import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
+import { askAccess } from './access.ts'
 import { localCommands } from './commands.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
 import { logsOfRun } from './logs.ts'
@@ -212,6 +214,9 @@ export async function recordHere(
     // It may have changed while the run waited for its turn.
     const { folder, record } = requireRunning(root, name)
     const secrets = secretsOf({ folder, record })
+    // A service may log its outputs.
+    if (testnet.spec.services)
+      secrets.push(...commandSecrets(record.testnet as Testnet, await askAccess(folder, record)))
     const resolve = (faults: FaultSpec[]) =>
       experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
     const values = resolve(experiment.spec.faults)

@@ -93,6 +93,9 @@ test('without the tracer a testnet runs, and these faults are refused with the f
     cli.start(['chaos', 'run', file], { TRELLIS_NATIVE_PROGRAM: undefined }).ended,
   ]) {
     const { code, stdout, stderr } = await run
-    expect([code, (stdout + stderr).replace(/\s+/g, ' ')]).toEqual([3, expect.stringContaining('or compile it')])
+    expect([code, (stdout + stderr).replace(/\s+/g, ' ')]).toEqual([
+      3,
+      expect.stringContaining('install Trellis again'),
+    ])
   }
 })

@@ -2,16 +2,17 @@
 import { execFile, spawn } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { nativeBuild } from '../../foundation/native-program.ts'
 import { timeLapseEnvironment } from '../../foundation/time-lapse.ts'
-import built from '../../native/linux-x64/build.json' with { type: 'json' }
+import built from '../../native/build.json' with { type: 'json' }
 import { TracerPrograms } from '../../runtime/supervisor/tracer-programs.ts'
-import { compileTracer, describeToolchain } from '../../tools/native-compiler.ts'
+import { compileTracer, tracerTargets } from '../../tools/native-compiler.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { sanitizedTracer } from '../support/sanitized-tracer.ts'
 
@@ -26,12 +27,20 @@ function temporaryFile(name: string): string {
 }
 
 describe.skipIf('problem' in tracer)('the native tracer', () => {
-  test('compiles without a warning to the committed bytes', ({ skip }) => {
-    const file = temporaryFile('tracer')
-    compileTracer('shipped', file)
-    if (describeToolchain().join() !== built.toolchain.join())
-      return skip(`the committed build is from ${built.toolchain.join(' and ')}`)
-    expect(hash('sha256', readFileSync(file)), 'run `node tools/build-native.ts`').toBe(built.program)
+  test.each(Object.entries(tracerTargets))(
+    'compiles to the committed bytes for %s',
+    { tags: 'full' },
+    (arch, target) => {
+      const file = temporaryFile('tracer')
+      compileTracer(target, file)
+      expect(built, 'run `node tools/build-native.ts`').toHaveProperty(arch, hash('sha256', readFileSync(file)))
+    },
+  )
+
+  test('gives a script without #! to the shell, also when it is built with musl', async () => {
+    const script = temporaryFile('script')
+    writeFileSync(script, 'echo "$2"', { mode: 0o755 })
+    expect((await promisify(execFile)(nativeBuild(), ['above', script, 'a', 'b c'])).stdout).toBe('b c\n')
   })
 
   test('shortens the wait of a program in a time lapse', async () => {

@@ -410,7 +410,7 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
 
   test.each([
     // This is io_submit without requests.
-    ['Linux AIO', `sh('perl -e "syscall(209, 0, 0, 0)"')`],
+    ['Linux AIO', `sh('perl -e "syscall(${process.arch === 'x64' ? 209 : 2}, 0, 0, 0)"')`],
     [
       'more than 512 MiB',
       "fs.writeFileSync('g', ''); fs.truncateSync('g', 2 ** 30); sh('sync g'); fs.truncateSync('g')",

@@ -34,10 +34,7 @@ const failpoint = (terms: FailpointTerms): HostFault => ({
 async function start(faults: HostFault[], script = STORE) {
   const { root: dataDir, remove } = temporaryRoot()
   const errors: unknown[] = []
-  const command = ['program' in tracer ? tracer.program : '']
-  const node = new ProgramGroup({ tracer: { command }, env: {}, write: text => errors.push(`${text}`) }, error =>
-    errors.push(error),
-  )
+  const node = new ProgramGroup({ tracer, env: {}, write: text => errors.push(`${text}`) }, error => errors.push(error))
   onTestFinished(async () => {
     node.kill()
     await node.closed

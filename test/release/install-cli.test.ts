@@ -104,14 +104,11 @@ test('`trellis check` names the faults that work without a compiler, and how to 
   )
 })
 
-test('without a registry and without its Node, the command says what to do', async () => {
-  const empty = join(folder, 'empty')
-  const offline = { XDG_CACHE_HOME: empty, npm_config_cache: empty, npm_config_offline: 'true' }
-  const { exitCode, stderr } = await shellWith(
-    '24.24.0',
-    offline,
-  )({ nothrow: true })`node_modules/.bin/trellis --version`
-  expect([exitCode, stderr]).toEqual([3, expect.stringMatching(/could not get its own.*or install Node 26/s)])
+test('without the package of its platform, the command says what to do', async () => {
+  const alone = join(folder, 'alone')
+  cpSync(join(project, 'node_modules/trellis'), alone, { recursive: true })
+  const { exitCode, stderr } = await shellWith('24.24.0')({ nothrow: true })`${join(alone, 'bin/trellis')} --version`
+  expect([exitCode, stderr]).toEqual([3, expect.stringMatching(/trellis-linux-\w+ is missing.*or install Node 26/)])
 })
 
 test("where npm's global folder cannot be written, it installs below ~/.local", { timeout: 300_000 }, async () => {

@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findDeadLinks } from '../../tools/markdown-links.ts'
+import { ownPlatforms, platformArchive } from '../../tools/platform-package.ts'
 import { writeRelease } from '../../tools/release.ts'
 import { testnetYaml } from '../local/command-line.ts'
 
@@ -27,7 +28,7 @@ function temporaryFolder(name: string): string {
 
 async function makeRelease(): Promise<string> {
   const folder = temporaryFolder('release')
-  await writeRelease(folder, { images: false })
+  await writeRelease(folder, { images: false, platforms: ownPlatforms })
   return folder
 }
 
@@ -111,7 +112,9 @@ async function filesOutside(home: string): Promise<string[]> {
   return found.stdout.split('\n').sort()
 }
 
-test('the package runs a testnet and writes below HOME only', { timeout: 5 * MAX_COMMAND_MS }, async ({ skip }) => {
+test('the package installs without a network, runs a testnet and writes below HOME only', {
+  timeout: 5 * MAX_COMMAND_MS,
+}, async ({ skip }) => {
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     return skip('needs root on Linux to become another user')
   const home = temporaryFolder('home')
@@ -124,9 +127,11 @@ test('the package runs a testnet and writes below HOME only', { timeout: 5 * MAX
   if (problem !== undefined) return skip(`an ordinary user cannot reach the npm registry: ${problem}`)
   const before = await filesOutside(home)
 
-  const archive = join(home, `trellis-${version}.tgz`)
-  copyFileSync(join(release, `trellis-${version}.tgz`), archive)
-  await run('npm', 'install', '--global', '--ignore-scripts', archive)
+  const archives = [`trellis-${version}.tgz`, ...ownPlatforms.map(platformArchive)].map(name => {
+    copyFileSync(join(release, name), join(home, name))
+    return join(home, name)
+  })
+  await run('npm', 'install', '--global', '--offline', ...archives)
   expect(await run('trellis', '--version')).toBe(`${version}\n`)
   for (const path of [
     'dist/signature-worker.js',

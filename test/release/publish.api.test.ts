@@ -1,26 +1,35 @@
 // Runs the steps of the release workflow against real registries, and installs the package and the charts from there. It cannot
-// run the signing of the provenance, `gh release create`, or the build for the other architecture.
+// run the signing of the provenance, or `gh release create`.
 // @module-tag full
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import { architecture } from '../../tools/image-archive.ts'
-import { imageNames } from '../../tools/images.ts'
+import { releasedImages } from '../../tools/images.ts'
+import { platforms } from '../../tools/platform-package.ts'
 import { releaseFiles, writeRelease } from '../../tools/release.ts'
 import { apiTier, freePorts } from '../cluster/api-tier.ts'
 import { repository } from '../readme-commands.ts'
+import { buildForeignImages, otherArchitecture } from '../support/foreign-images.ts'
 import {
-  otherArchitecture,
   type RegistryPrograms,
   type RunningRegistry,
   registryAccount,
   registryPrograms,
   startNpmRegistry,
   startOciRegistry,
-  writeForeignImage,
 } from '../support/registries.ts'
 import { testTool } from '../support/test-tools.ts'
 import { readWorkflowSteps, runWorkflowStep } from '../support/workflow-steps.ts'
@@ -105,9 +114,12 @@ describe.skipIf(missing)('a release', () => {
     })
   })
 
-  test('is published by the steps of the workflow', async () => {
-    for (const name of imageNames)
-      await writeForeignImage(folder, join(release, releaseFiles.image(name, otherArchitecture)))
+  test('is published by the steps of the workflow', { timeout: 900_000 }, async () => {
+    for (const [name, { archive }] of Object.entries({
+      ...(await buildForeignImages()),
+      ...(await buildForeignImages('--cli')),
+    }))
+      copyFileSync(archive, join(release, releaseFiles.image(name, otherArchitecture)))
     expect(stepNames.slice(-2)).toEqual(['package', 'announce'])
     for (const name of stepNames.slice(0, -2)) {
       const { exitCode, stdout, stderr } = await runStep(name)
@@ -120,7 +132,9 @@ describe.skipIf(missing)('a release', () => {
     expect(exitCode, stderr).toBe(0)
     expect(await runStep('package', withoutProvenance)).toMatchObject({
       exitCode: 0,
-      stdout: `${PACKAGE}@${version} is already published\n`,
+      stdout: [...platforms.map(each => `${PACKAGE}-${each}`), PACKAGE]
+        .map(name => `${name}@${version} is already published\n`)
+        .join(''),
     })
     // Another package of the same version must not get as far as the images.
     expect(await runStep('prepare', { GITHUB_SERVER_URL: 'https://moved.example.com' })).toMatchObject({
@@ -150,14 +164,14 @@ describe.skipIf(missing)('a release', () => {
     for (const name of packages) expect(text).toContain(`"pkg:${name}@`)
   })
 
-  test.each(imageNames)('has the image of the %s for both architectures under one name', async name => {
+  test.each(releasedImages)('has the image of the %s for both architectures under one name', async name => {
     const image = `docker://${registry}/trellis-${name}:${version}`
     const inspect = async (wanted: string) => (await run()`skopeo --override-arch ${wanted} inspect ${image}`).json()
-    expect(await inspect(architecture)).toMatchObject({
-      Architecture: architecture,
-      Labels: { 'org.opencontainers.image.title': `trellis-${name}` },
-    })
-    expect(await inspect(otherArchitecture)).toMatchObject({ Architecture: otherArchitecture })
+    for (const Architecture of [architecture, otherArchitecture])
+      expect(await inspect(Architecture)).toMatchObject({
+        Architecture,
+        Labels: { 'org.opencontainers.image.title': `trellis-${name}` },
+      })
   })
 
   test('is installed by the commands in its notes, and then names the published images', async () => {
@@ -183,6 +197,8 @@ describe.skipIf(missing)('a release', () => {
     expect(JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')).repository.url).toBe(
       'git+https://git.example.com/Example-Owner/trellis.git',
     )
+    expect(readdirSync(join(installed, 'node_modules', dirname(PACKAGE)))).toEqual([`trellis-linux-${process.arch}`])
+    expect((await shell`${trellis} check`.nothrow()).stdout).toMatch(/powerLoss +\S ok/)
     const [experiment, testnet] = ['partition-halves', 'explore'].map(name => `${installed}/examples/${name}.yaml`)
     const verdict = await shell`${trellis} chaos run ${experiment} --on ${testnet} --simulated`.nothrow()
     expect(verdict.stdout, verdict.stderr).toContain('✔ Passed')

@@ -5,7 +5,6 @@ import { $ } from 'zx'
 import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { createOnce } from '../../foundation/exclusively.ts'
 import { installPrograms } from '../../tools/debian-programs.ts'
-import { writeImage } from '../../tools/image-archive.ts'
 import { type ComponentProcess, startComponent } from '../cluster/component.ts'
 import { until } from '../cluster/until.ts'
 import { cachedPackages } from './cached-packages.ts'
@@ -109,13 +108,4 @@ export async function startNpmRegistry(
     body: JSON.stringify({ name, password }),
   })
   return { ...server, token: ((await answer.json()) as { token: string }).token }
-}
-
-/** The architecture of a release that this machine cannot build. */
-export const otherArchitecture = process.arch === 'x64' ? 'arm64' : 'amd64'
-
-/** Writes an image without files in the place of one for `otherArchitecture`. */
-export async function writeForeignImage(folder: string, file: string): Promise<void> {
-  const empty = mkdtempSync(join(folder, 'empty-'))
-  await writeImage({ reference: 'foreign:1', folder: empty, entrypoint: [], architecture: otherArchitecture }, file)
 }

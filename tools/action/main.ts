@@ -5,6 +5,7 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exitCode } from '../../cli/exit-codes.ts'
+import { findObstacle } from '../../local/network/support.ts'
 import {
   ACTION_JUNIT_FILE,
   ACTION_RESULT_FILE,
@@ -53,6 +54,12 @@ const subject = env.INPUT_EXPERIMENT || `search on ${env.INPUT_TESTNET || 'no te
 const junit = hasResult ? join(folder, ACTION_JUNIT_FILE) : ''
 const { result, sentence } = outcome
 appendFileSync(env.GITHUB_STEP_SUMMARY!, formatActionSummary(outcome, subject))
+const obstacle = await findObstacle()
+if (obstacle) {
+  const loss = `On this runner, clients outside containers get TCP relays instead of real packets and UDP, because ${obstacle.reason}; ${obstacle.fix}.`
+  console.log(`::warning::${loss}`)
+  appendFileSync(env.GITHUB_STEP_SUMMARY!, `\n${loss}\n`)
+}
 appendFileSync(env.GITHUB_OUTPUT!, formatActionOutputs({ result, sentence, folder, junit }))
 // With `options: --help` or `--detach` the command succeeds without a verdict.
 process.exitCode = hasResult ? code : code || exitCode.usage

@@ -24,7 +24,7 @@ const places = {
 }
 type Support = Record<keyof typeof places, string>
 
-const TRACED = 'Linux on x86-64'
+const TRACED = 'Linux'
 const systemFor: Readonly<Record<string, string>> = {
   disk: TRACED,
   powerLoss: TRACED,
@@ -32,19 +32,19 @@ const systemFor: Readonly<Record<string, string>> = {
   cpu: 'Linux',
 }
 
-const onOneMachine: Support = {
+const betweenTestnets: Support = {
   ownNode: 'yes',
   clients: 'yes',
   simulated: 'no',
   timeLapse: 'no',
-  cluster: 'no',
-  agents: 'no',
+  cluster: 'yes',
+  agents: 'yes',
   system: 'nothing special',
 }
 
 /** Returns where the fault works with these fields, by the traits and rules with which the planner and the runner refuse it. */
 function supportOf(fault: Fault, fields: unknown): Support {
-  if (fault.page.onlyOn === 'several testnets') return onOneMachine
+  if (fault.page.onlyOn === 'several testnets') return betweenTestnets
   const action = fault.resolve(fault.schema.parse(fields))
   const { link, commands, needs, needsTrueTime } = fault.traits(action)
   const [maintenance, step] = [commands === 'in-nodes', commands === 'beside-nodes']
@@ -196,7 +196,7 @@ The columns of the built-in node and of other clients are for one machine. Where
 ${table(['Fault', 'Built-in node', 'Other clients', 'Simulated', 'Time lapse', 'Kubernetes', 'Needs'], support)}
 
 A "yes" means that Trellis accepts the fault there. Its tests do not run every combination, and [the installation](../../start/install.md) says on which platforms it was run.
-Faults that need Linux on x86-64 do not work on arm64 or macOS, except in a simulated run. The same is true of the time lapse.
+Faults that need Linux run on x86-64 and arm64. On macOS they need containers or a simulated run, and there is no time lapse.
 In a cluster, \`clock\`, \`disk\` and \`powerLoss\` are refused for a node whose processes run in different images.
 `
 }

@@ -71,7 +71,7 @@ function describePackage(folder: string, inner: readonly string[] = []): ThirdPa
 }
 
 /** Returns the folders of an installed package and of all that it depends on. */
-function findWithDependencies(name: string, from: string, found = new Set<string>()): Set<string> {
+export function findWithDependencies(name: string, from: string, found = new Set<string>()): Set<string> {
   const places = createRequire(resolve(from, 'package.json')).resolve.paths(`${name}/package.json`) ?? []
   const folder = places.map(place => join(place, name)).find(existsSync)
   if (!folder) throw new Error(`${name} is not installed: run \`npm ci\``)

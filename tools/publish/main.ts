@@ -7,7 +7,8 @@ import { join, resolve } from 'node:path'
 import { parse } from 'yaml'
 import { $, ProcessOutput } from 'zx'
 import { writeImageIndex } from '../image-archive.ts'
-import { imageNames } from '../images.ts'
+import { releasedImages } from '../images.ts'
+import { platformArchive, platforms } from '../platform-package.ts'
 import { releaseFiles } from '../release.ts'
 import { addressRelease } from './address.ts'
 import {
@@ -41,25 +42,31 @@ function checkVersions({ version }: ReleaseDestination): void {
     throw new Error(`the tag is v${version}, but ${problems.join(', ')}; correct that, and tag the new commit`)
 }
 
+/** The package of Trellis comes last, because it depends on the others. */
+const packagesOf = ({ packageName, version }: ReleaseDestination) => [
+  ...platforms.map(each => ({ name: `${packageName}-${each}@${version}`, file: platformArchive(each) })),
+  { name: `${packageName}@${version}`, file: releaseFiles.package },
+]
+
 /** Returns whether npm has this version with the bytes of our package. @throws Error if it has other bytes */
-async function isPublished({ packageName, version }: ReleaseDestination): Promise<boolean> {
-  const name = `${packageName}@${version}`
+async function isPublished(name: string, file: string): Promise<boolean> {
   const { ok, stdout } = await $({ quiet: true, nothrow: true })`npm view ${name} dist.integrity`
   if (!ok || stdout.trim() === '') return false
-  if (stdout.trim() === `sha512-${hash('sha512', readFileSync(join(folder, releaseFiles.package)), 'base64')}`)
-    return true
+  if (stdout.trim() === `sha512-${hash('sha512', readFileSync(join(folder, file)), 'base64')}`) return true
   throw new Error(`${name} is already published with other contents; release a new version`)
 }
 
 /** Fails before anything is published if a file is missing, or if a moved tag would replace the images of a published package. */
 async function prepare(destination: ReleaseDestination): Promise<void> {
-  const images = imageNames.flatMap(name => ARCHITECTURES.map(architecture => releaseFiles.image(name, architecture)))
-  const files = [releaseFiles.package, ...Object.values(releaseFiles.charts), ...images]
+  const images = releasedImages.flatMap(name =>
+    ARCHITECTURES.map(architecture => releaseFiles.image(name, architecture)),
+  )
+  const files = [...packagesOf(destination).map(({ file }) => file), ...Object.values(releaseFiles.charts), ...images]
   const missing = files.filter(file => !existsSync(join(folder, file)))
   if (missing.length > 0)
     throw new Error(`${folder} lacks ${missing.join(', ')}; run \`npm run release\` on each architecture`)
   addressRelease(folder, destination)
-  await isPublished(destination)
+  for (const { name, file } of packagesOf(destination)) await isPublished(name, file)
 }
 
 async function login({ registry }: ReleaseDestination): Promise<void> {
@@ -71,7 +78,7 @@ async function login({ registry }: ReleaseDestination): Promise<void> {
 }
 
 async function images({ registry, version }: ReleaseDestination): Promise<void> {
-  for (const name of imageNames) {
+  for (const name of releasedImages) {
     using layout = mkdtempDisposableSync(join(tmpdir(), 'trellis-index-'))
     const archives = ARCHITECTURES.map(architecture => [
       architecture,
@@ -90,10 +97,10 @@ async function charts({ registry }: ReleaseDestination): Promise<void> {
 
 /** npm takes a version only once, so this does nothing if it already has the same bytes. */
 async function publishPackage(destination: ReleaseDestination): Promise<void> {
-  const file = join(folder, releaseFiles.package)
-  const name = `${destination.packageName}@${destination.version}`
-  if (await isPublished(destination)) return console.log(`${name} is already published`)
-  await run`npm publish ${file} --access public --tag ${isPrerelease(destination) ? 'next' : 'latest'}`
+  const tag = isPrerelease(destination) ? 'next' : 'latest'
+  for (const { name, file } of packagesOf(destination))
+    if (await isPublished(name, file)) console.log(`${name} is already published`)
+    else await run`npm publish ${join(folder, file)} --access public --tag ${tag}`
 }
 
 const notesOf = (destination: ReleaseDestination): string =>

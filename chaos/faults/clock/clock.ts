@@ -22,7 +22,7 @@ const schema = z.strictObject({
 
 export const clockFault: FaultType<typeof schema, ClockAction> = {
   meaning:
-    'Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.',
+    'Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux.',
   page: {
     title: 'clock skew',
     finds:

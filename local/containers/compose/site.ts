@@ -36,7 +36,6 @@ import { EngineSession } from '../engine-session.ts'
 import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure } from '../testnet-engine.ts'
-import { toolkitHasTracer } from '../toolkit.ts'
 import { type ComposeProject, OUTSIDE_ADVICE, SHOWN_LINES } from './command.ts'
 import { putState } from './data.ts'
 import { deriveProject } from './derive.ts'
@@ -122,7 +121,6 @@ export function composeSite(options: SiteOptions): NodeSite {
       return withSupervisor({ ...service, image }, Config, {
         name,
         supervisor,
-        hasTracer: toolkitHasTracer(session.engine),
       })
     })
   }

@@ -29,15 +29,15 @@ export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, Sto
 export function withSupervisor(
   service: ComposeService,
   image: ImageConfig,
-  terms: { name: string; supervisor: SupervisorTerms; hasTracer: boolean },
+  terms: { name: string; supervisor: SupervisorTerms },
 ): ComposeService {
-  const { name, supervisor, hasTracer } = terms
+  const { name, supervisor } = terms
   const { environment, user = image.User, cap_add = [], volumes = [], deploy } = service
   const ofImage = Object.fromEntries((image.Env ?? []).map(pair => pair.split(/=(.*)/s)))
   const { entrypoint, env, capAdd } = containerStart({
     args: [...flagsOf(SERVICE_PROGRAM), `${TOOLS_FOLDER}/sidecar.js`, '--config', `${STATE_MOUNT}/${name}.json`],
     ownEnv: nodeEnvironment(supervisorEnvironment(supervisor)),
-    ...{ env: { ...ofImage, ...environment }, user, hasTracer },
+    ...{ env: { ...ofImage, ...environment }, user, hasTracer: true },
   })
   const raised = (limit: unknown) => (Number(limit) > 0 ? `${Number(limit) + SUPERVISOR_BYTES}` : limit)
   const limits = { ...deploy?.resources?.limits, memory: raised(deploy?.resources?.limits?.memory) }
@@ -50,7 +50,7 @@ export function withSupervisor(
       cap_add: [...new Set([...cap_add, ...capAdd])],
     },
     // The supervisor restarts the program, so that a fault lasts and a crash is on the record.
-    ...{ restart: 'no', stop_signal: 'SIGTERM', tty: false, ...(hasTracer && { init: false }) },
+    ...{ restart: 'no', stop_signal: 'SIGTERM', tty: false, init: false },
     ...{ mem_limit: raised(service.mem_limit), memswap_limit: raised(service.memswap_limit) },
     ...(deploy && { deploy: { resources: { ...deploy.resources, limits } } }),
     volumes: [

@@ -26,7 +26,6 @@ export interface NodePlacement {
   /** The user of the node's own image. Its other builds and its processes have it too, because it owns the data. */
   readonly imageUser: string
   readonly toolsVolume: string
-  readonly hasTracer: boolean
 }
 
 /** Returns the folders besides the node's own that hold its data. */
@@ -39,7 +38,7 @@ export const dataPathsOf = ({ group }: NodePlacement, { Volumes }: ImageConfig):
 
 /** Returns the container of the node, or that of its `process`, with the files and the open folders that it needs. */
 export function planContainer(node: NodePlacement, image: ImageConfig, process?: string) {
-  const { spec, group, stopTimeoutMs, hasTracer } = node
+  const { spec, group, stopTimeoutMs } = node
   const pod = mergePodOptions(spec.defaults.pod, group.pod)
   const { runAsUser, runAsGroup, fsGroup } = pod.securityContext ?? {}
   const [imageUser, imageGroup] = node.imageUser.split(':')
@@ -60,7 +59,7 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
   // The image of the built-in node has its own supervisor.
   const start =
     group.service || runsClients(spec)
-      ? containerStart({ args, ownEnv, env, user, hasTracer: hasTracer && !process })
+      ? containerStart({ args, ownEnv, env, user, hasTracer: !process })
       : { entrypoint: [image.Entrypoint ?? [], config].flat(), env: ownEnv, capAdd: [] }
   const paths = [DATA_DIR, '/tmp', ...dataPathsOf(node, image)]
   const volumes = paths.map(path => ({ path, name: node.name + path.replace(/[^\w-]/g, '.') }))

@@ -37,7 +37,6 @@ import { type ContainerFile, putFiles } from '../files.ts'
 import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure, removeFromEngine } from '../testnet-engine.ts'
-import { toolkitHasTracer } from '../toolkit.ts'
 import { CONTAINER_CONFIG, dataPathsOf, type NodePlacement, planContainer } from './container.ts'
 import { createNodeNetwork } from './network.ts'
 
@@ -155,7 +154,7 @@ export class ImageSite implements NodeSite {
     // Another image may not know the name of that user.
     const imageUser =
       this.#handles.get(name)!.user ?? (await ensureImage(engine, groupImage(spec, group)!)).Config.User ?? ''
-    const tools = { toolsVolume: agent.toolsVolume, hasTracer: toolkitHasTracer(engine) }
+    const tools = { toolsVolume: agent.toolsVolume }
     return { spec, group, name: `${this.#network}-${name}`, stopTimeoutMs, imageUser, ...tools }
   }
 

@@ -5,10 +5,11 @@ import { connect, type Socket } from 'node:net'
 import { constants } from 'node:os'
 import { keeperSocket, LAYOUT_VARIABLE, type PodLayout, processContainer } from '../../../api/pod-layout.ts'
 import { adopt } from '../../../foundation/adopted.ts'
+import type { FoundTracer } from '../../../foundation/native-program.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { socketChannel } from '../../../foundation/rpc/channels.ts'
 import { ConnectionLost, connectRpc, type RpcConnection } from '../../../foundation/rpc/connection.ts'
-import { imageTracer, type TracerCommand } from '../../host/native.ts'
+import { imageTracer } from '../../host/native.ts'
 import type { ChildOptions, NodeChild } from '../../node-child.ts'
 import { type NodeProcess, thisProcess } from '../../node-process.ts'
 import { withScriptPaths } from '../command-line.ts'
@@ -117,4 +118,4 @@ export const podLayout: PodLayout = JSON.parse(process.env[LAYOUT_VARIABLE] ?? '
 /** Outside of a pod, this is the same as `thisProcess`. */
 export const podProcess = nodeWithLayout(podLayout)
 
-export const podTracer = (): TracerCommand => (podLayout.containers?.length ? { problem: NO_TRACER } : imageTracer())
+export const podTracer = (): FoundTracer => (podLayout.containers?.length ? { problem: NO_TRACER } : imageTracer())

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { NATIVE_BUILD } from '../../../foundation/native-program.ts'
+import { nativeBuild } from '../../../foundation/native-program.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { processTree, readCpuTime, readProcFile } from '../../../foundation/process-usage.ts'
 import { experimentFile, withoutWaiting } from '../../clients/experiment.ts'
@@ -30,7 +30,7 @@ export const powerLossBench: Bench = async options => [
 ]
 
 const sqliteRows: Bench = async ({ say, trials = SQLITE_LOSSES }) => {
-  const tracer = join(packageFolder(), NATIVE_BUILD)
+  const tracer = join(packageFolder(), nativeBuild())
   const cases = (['OFF', 'EXTRA'] as const).flatMap(synchronous => sqliteCases.map(each => ({ ...each, synchronous })))
   const rows = cases.map(async (each): Promise<Row> => {
     const { survived, withEffect, failure } = await cutPowerOfSqlite(tracer, each, trials)

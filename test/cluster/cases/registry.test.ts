@@ -1,20 +1,17 @@
 // A kubelet pulls an image for two architectures, as a release has it, from a registry that demands a login.
 // @module-tag full
+
+import { mkdtempSync } from 'node:fs'
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import { resources } from '../../../operator/runtime/resource.ts'
-import { architecture, writeImageIndex } from '../../../tools/image-archive.ts'
+import { architecture, writeImage, writeImageIndex } from '../../../tools/image-archive.ts'
 import { buildImage } from '../../../tools/images.ts'
-import {
-  otherArchitecture,
-  registryAccount,
-  registryPrograms,
-  startOciRegistry,
-  writeForeignImage,
-} from '../../support/registries.ts'
+import { otherArchitecture } from '../../support/foreign-images.ts'
+import { registryAccount, registryPrograms, startOciRegistry } from '../../support/registries.ts'
 import { installed } from '../chart.ts'
 import { create } from '../cluster-api.ts'
 import { inNetworkOf, nodePid } from '../cluster-nodes.ts'
@@ -41,7 +38,9 @@ test.skipIf(notOurMachines)('nodes start from a private registry once the testne
   // With another digest, the machines do not have it yet.
   const own = await relabelImage((await buildImage('node')).archive, 'trellis-node:private', work.path)
   const foreign = join(work.path, 'foreign.tar')
-  await writeForeignImage(work.path, foreign)
+  // It has no files, so a machine that pulls the wrong one cannot start it.
+  const folder = mkdtempSync(join(work.path, 'empty-'))
+  await writeImage({ reference: 'foreign:1', folder, entrypoint: [], architecture: otherArchitecture }, foreign)
   await writeImageIndex({ [otherArchitecture]: foreign, [architecture]: own }, layout.path)
   const login = ['--dest-tls-verify=false', '--dest-creds', `${registryAccount.username}:${registryAccount.password}`]
   await $({ quiet: true })`${prefixes[0]} skopeo copy --all ${login} ${`oci:${layout.path}`} ${`docker://${image}`}`

@@ -207,7 +207,7 @@ spec:
                               - before
                               - after
                           occurrence:
-                            description: "For the events `disk` and `log`: which of the matching calls or lines counts. Default: `1`. From 1 to 1000000."
+                            description: "For the events `disk` and `log`: which of the matching calls or lines counts, from the time at which the fault begins to wait. Default: `1`. From 1 to 1000000."
                             type: integer
                             minimum: 1
                             maximum: 1000000
@@ -640,7 +640,7 @@ spec:
                           - rule: has(self.damage) != ((has(self.full) && self.full) || has(self.delay) || has(self.errors))
                             message: give either damage, or any of full, delay and errors
                       clock:
-                        description: Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.
+                        description: Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux.
                         type: object
                         properties:
                           ahead:

@@ -1,0 +1,37 @@
+// Reads and changes the registers of a stopped thread, on any processor.
+#include "native.h"
+
+static bool transfer(int request, pid_t thread, struct user_regs_struct *registers) {
+  return ptrace(request, thread, (long)NT_PRSTATUS, &(struct iovec){registers, sizeof *registers}) == 0;
+}
+
+static struct user_regs_struct current;
+static __typeof__(current.RESULT) *const arguments[] = {ARGUMENTS(current)};
+
+static void set_register(pid_t thread, __typeof__(current.RESULT) *place, uint64_t value) {
+  if (!transfer(PTRACE_GETREGSET, thread, &current)) return;
+  *place = value;
+  transfer(PTRACE_SETREGSET, thread, &current);
+}
+
+uint64_t next_instruction(pid_t thread) { return transfer(PTRACE_GETREGSET, thread, &current) ? current.NEXT_INSTRUCTION : 0; }
+
+void set_result(pid_t thread, int64_t result) { set_register(thread, &current.RESULT, result); }
+
+void set_argument(pid_t thread, int index, uint64_t value) { set_register(thread, arguments[index], value); }
+
+void restore_argument(pid_t thread, int index, uint64_t value) {
+  if (arguments[index] != &current.RESULT) set_argument(thread, index, value);
+}
+
+bool swap_call(pid_t thread, long number, const uint64_t values[6], struct user_regs_struct *saved) {
+  if (!transfer(PTRACE_GETREGSET, thread, saved)) return false;
+  current = *saved;
+  for (int index = 0; index < 6; index++) *arguments[index] = values[index];
+  return transfer(PTRACE_SETREGSET, thread, &current) && set_call_number(thread, number);
+}
+
+void repeat_call(pid_t thread, struct user_regs_struct *saved) {
+  rewind_call(saved);
+  transfer(PTRACE_SETREGSET, thread, saved);
+}

@@ -1,0 +1,75 @@
+// The packages for arm64 on a real arm64 kernel.
+// @module-tag full
+// @module-tag untimed
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { build } from 'esbuild'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { $ } from 'zx'
+import { nativeBuild } from '../../foundation/native-program.ts'
+import { canInstall } from '../../tools/debian-packages.ts'
+import { crossCompiler } from '../../tools/native-compiler.ts'
+import { writePackage } from '../../tools/package.ts'
+import { writePlatformPackage } from '../../tools/platform-package.ts'
+import { temporaryRoot } from '../local/testnet-folder.ts'
+import { runOnArm } from './machine.ts'
+
+const PLATFORM = '/node_modules/trellis-linux-arm64'
+const MAX_RUN_MS = 840_000
+if (!canInstall()) console.log('skipped: the virtual machine for arm64 needs root and apt')
+
+const { root: folder, remove } = temporaryRoot()
+const root = join(folder, 'root')
+afterAll(remove)
+
+/** Compiles and bundles beforehand what the tests would compile and import. */
+async function addTracerTests(): Promise<void> {
+  const fixtures = ['disk-user', 'clock-readings'].map(name => `test/fixtures/${name}`)
+  await build({
+    entryPoints: ['test/arm64/guest-tests', ...fixtures].map(path => ({ in: `${path}.ts`, out: path })),
+    ...{ outdir: root, outExtension: { '.js': '.mjs' }, bundle: true, platform: 'node', format: 'esm', minify: true },
+    banner: { js: "const require = process.getBuiltinModule('module').createRequire('/node_modules/trellis/');" },
+  })
+  for (const path of fixtures) symlinkSync(`/${path}.mjs`, join(root, `${path}.ts`))
+  for (const path of ['page-user', 'clock-reader', 'clock-unwritable', 'waiter'].map(name => `test/fixtures/${name}.c`))
+    await $`${crossCompiler('aarch64-linux-gnu')} -O1 -w -o ${join(root, `${path}.out`)} ${path}`
+  const compiler = '#!/bin/sh\nwhile [ "$1" != -o ]; do shift; done; cp "$3.out" "$2"\n'
+  writeFileSync(join(root, 'usr/local/bin/cc'), compiler, { mode: 0o755 })
+}
+
+describe.skipIf(!canInstall())('on arm64', () => {
+  beforeAll(async () => {
+    const archives = {
+      '/node_modules/trellis': join(folder, 'trellis.tgz'),
+      [PLATFORM]: await writePlatformPackage('linux-arm64', folder),
+    }
+    await writePackage(archives['/node_modules/trellis'])
+    for (const [place, archive] of Object.entries(archives)) {
+      mkdirSync(join(root, place), { recursive: true })
+      await $`tar -xzf ${archive} -C ${join(root, place)} --strip-components=1`
+    }
+    mkdirSync(join(root, 'usr/local/bin'), { recursive: true })
+    for (const program of [`${PLATFORM}/bin/node`, '/node_modules/trellis/bin/trellis'])
+      await $`ln -s ${program} ${join(root, 'usr/local/bin')}`
+  })
+
+  test('the tracer passes its tests', async () => {
+    await addTracerTests()
+    const files = ['clock', 'lapse', 'failpoints', 'disk']
+    const script = `uname -m; TRELLIS_NATIVE_PROGRAM=${PLATFORM}/${nativeBuild('arm64')} node /test/arm64/guest-tests.mjs ${files.join(' ')}`
+    const output = await runOnArm(root, script, MAX_RUN_MS)
+    const lines = ['aarch64', ...files.map(file => `pass: ${file}`)]
+    expect(output.split('\n'), output).toEqual(expect.arrayContaining(lines))
+    expect(output).not.toContain('skipped')
+  })
+
+  test('an ordinary user gets the verdict of a power loss', async () => {
+    await $`cp ${join(import.meta.dirname, 'power-loss.yaml')} ${root}`
+    const output = await runOnArm(
+      root,
+      "su -p user -c 'cd; trellis chaos run /power-loss.yaml --on /power-loss.yaml'",
+      MAX_RUN_MS,
+    )
+    expect(output).toMatch(/✔ Passed.*Effect +✔/s)
+  })
+})
