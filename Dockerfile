@@ -53,8 +53,7 @@ LABEL org.opencontainers.image.title="trellis-operator" \
 FROM runtime AS agent
 COPY --from=files /image/agent/ /
 USER 0:0
-# Fails here when the base had no such program.
-RUN ["/usr/sbin/nft", "--version"]
+# Fails here when the base lacked one of the programs. nft does not start under QEMU.
 RUN ["/usr/sbin/tc", "-V"]
 RUN ["/usr/sbin/nsenter", "--version"]
 ENV PATH=/usr/local/bin:/usr/sbin

@@ -22,7 +22,7 @@ else
       files: configFiles(process.argv.slice(2)),
       tracer,
       // Daemons stay descendants of a tracer, so the programs of an image need no variable of ours.
-      env: IMAGE_ENV_VARIABLE in process.env && 'command' in tracer ? {} : daemonMark(dataDir),
+      env: IMAGE_ENV_VARIABLE in process.env && 'program' in tracer ? {} : daemonMark(dataDir),
       write: output => void process.stdout.write(output),
       sharesProcess: false,
     })

@@ -24,7 +24,7 @@ afterAll(remove)
 
 /** Compiles and bundles beforehand what the tests would compile and import. */
 async function addTracerTests(): Promise<void> {
-  const fixtures = ['disk-user', 'clock-readings'].map(name => `test/fixtures/${name}`)
+  const fixtures = ['test/fixtures/disk-user', 'test/fixtures/clock-readings', 'runtime/host/lose-data']
   await build({
     entryPoints: ['test/arm64/guest-tests', ...fixtures].map(path => ({ in: `${path}.ts`, out: path })),
     ...{ outdir: root, outExtension: { '.js': '.mjs' }, bundle: true, platform: 'node', format: 'esm', minify: true },

@@ -3,7 +3,7 @@ kind: Testnet
 metadata: { name: arm }
 spec:
   chain: { blockInterval: 1s, finality: { checkpointInterval: 4 } }
-  network: { stack: websocket }
+  network: { stack: websocket, topology: { shape: full } }
   groups: [{ name: miner, role: miner, count: 2 }]
 ---
 apiVersion: trellis.dev/v1alpha1

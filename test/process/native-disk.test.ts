@@ -387,7 +387,7 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
   test('drops the content of a file that got its name after it was written', async () => {
     // The flags are O_TMPFILE and O_RDWR. A new lease makes the tracer forget the files that are deleted.
     const { result, losePower, read } = await run(`${WATCH}
-      const [d, unused] = [0, 1].map(() => fs.openSync('.', 0o20200002))
+      const [d, unused] = [0, 1].map(() => fs.openSync('.', 0o20000002 | fs.constants.O_DIRECTORY))
       fs.writeSync(d, '1'); fs.writeSync(unused, '1'); fs.closeSync(unused)
       await apply({ kind: 'powerLoss', endsAt: Date.now() + 90_000 })
       sh('ln -L /proc/' + process.pid + '/fd/' + d + ' f')

@@ -34,7 +34,7 @@ describe.skipIf(missing)('the image of the command', () => {
   test.each([
     ['root in a default container', [], 'without'],
     ['an ordinary user without user namespaces', ['--user=1000'], 'without'],
-    ['root with all privileges', ['--privileged'], 'ok'],
+    ['root with the rights for namespaces', ['--cap-add=SYS_ADMIN', '--cap-add=NET_ADMIN'], 'ok'],
     ['an ordinary user with user namespaces', ['--privileged', '--user=1000'], 'ok'],
   ])('`trellis check` tells %s whether etcd runs', async (_, options, state) => {
     const rows: CheckRow[] = await run(options, 'check', '-o', 'json').json()
