@@ -18,6 +18,7 @@ export class RunDisplay {
   #updatedAt = 0
   #notes = 0
   #printedAt = 0
+  #printed = { text: '', since: 0 }
   #printedPhase = ''
 
   /** The countdown of a simulated run moves only with its updates. */
@@ -60,8 +61,12 @@ export class RunDisplay {
     }
     const key = `${last.phase} ${last.faults.map(fault => fault.state).join()}`
     if (key === this.#printedPhase && now - this.#printedAt < PLAIN_EVERY_MS) return
+    const text = progressLine(last, timeOfRun)
+    if (text !== this.#printed.text) this.#printed = { text, since: now }
+    else if (now - this.#printedAt < PLAIN_EVERY_MS) return
+    const seconds = Math.round((now - this.#printed.since) / 1_000)
     this.#printedAt = now
     this.#printedPhase = key
-    this.#progress.line(progressLine(last, timeOfRun))
+    this.#progress.line(seconds > 0 ? `${text} (for ${seconds} s)` : text)
   }
 }

@@ -55,6 +55,6 @@ test('a tracer that does not run limits its faults, each with the reason and the
     expect(row).toMatchObject({
       state: 'without',
       found: expect.stringMatching(/^needs .*(ENOENT|x86-64)/),
-      fix: expect.stringMatching(/compile it|such a machine/),
+      fix: expect.stringMatching(/install Trellis again|such a machine/),
     })
 })

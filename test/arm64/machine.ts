@@ -49,15 +49,6 @@ export async function runOnArm(root: string, script: string, timeout: number): P
   const machine = ['-machine', 'virt', '-cpu', 'cortex-a72', '-m', '3G', '-icount', 'shift=0,sleep=off']
   const devices = ['-nodefaults', '-display', 'none', '-serial', 'stdio', '-no-reboot']
   const [kernel] = globSync(join(debian, 'kernel/boot/vmlinuz-*'))
-  const boot = [
-    '-kernel',
-    kernel,
-    '-initrd',
-    image,
-    '-append',
-    'console=ttyAMA0 quiet panic=-1 mitigations=off',
-  ]
-  return (
-    await run({ timeout, nothrow: true })`exec ${QEMU} ${machine} ${devices} ${boot} | tee -a /tmp/vm.log`.text()
-  ).replaceAll('\r', '')
+  const boot = ['-kernel', kernel, '-initrd', image, '-append', 'console=ttyAMA0 quiet panic=-1 mitigations=off']
+  return (await run({ timeout, nothrow: true })`exec ${QEMU} ${machine} ${devices} ${boot}`.text()).replaceAll('\r', '')
 }

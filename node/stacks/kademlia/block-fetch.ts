@@ -66,7 +66,8 @@ export class BlockFetch {
     const header = decoded(() => decodeHeader(encoded))
     if (blockHash(header.message) !== hash) throw new CallFailed('malformed', 'the peer sent another block')
     const young = new Map<Hash, SignedTransaction>()
-    for (const bytes of youngDeploys) {
+    const hasAll = deployHashes.every(id => this.#init.stackView.transaction(toHex(id)))
+    for (const bytes of hasAll ? [] : youngDeploys) {
       const deploy = decoded(() => decodeTransaction(bytes))
       young.set(transactionId(deploy, this.#domain), deploy)
     }
