@@ -18,13 +18,13 @@ describe('README.md', () => {
   const commands = readmeCommands.map(({ command }) => command)
 
   test('the commands are found', () => {
-    for (const command of ['npm run install-cli', 'trellis demo', 'npm run demo', 'npm run docs', 'npm test'])
+    for (const command of ['npm run install-cli', 'npm run demo', 'npm test'])
       expect(commands).toContain(command)
   })
 
   test('its first screen has a picture, the two commands, and a client in ten lines', () => {
     const screen = readme.split('\n').slice(0, 45).join('\n')
-    expect(screen).toMatch(/!\[.*npm run install-cli.*trellis demo/s)
+    expect(screen).toMatch(/!\[.*npm run demo.*npm test/s)
     expect(screen).toMatch(/```yaml\n([^`\n]+\n){10}```/)
   })
 

@@ -15,10 +15,7 @@ import { throwIfOverloaded } from './support/overload.ts'
 const root = repository
 const here = readmeCommands.flatMap(({ tier, command }) => (tier === 'machine' ? [command] : []))
 const onOwnClient = here.find(command => command.includes('--on mychain.yaml')) ?? ''
-// The demo runs the same two files as the other commands, and test/local/life.test.ts runs the command itself.
-const trellis = here.filter(
-  command => command.startsWith('trellis ') && command !== 'trellis demo' && command !== onOwnClient,
-)
+const trellis = here.filter(command => command.startsWith('trellis ') && command !== onOwnClient)
 
 let cli: CommandLine
 /** Working directory of the commands, so that they write nothing into the repository. */

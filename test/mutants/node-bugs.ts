@@ -56,7 +56,7 @@ export const nodeBugs: Readonly<Record<string, NodeBug>> = {
   'never-pulls-a-pool': {
     what: 'a node does not ask a new peer for its waiting transactions',
     reverts: '9f941ec9',
-    edit: ['ledger.ts', 'void this.mempool.pull(stack, peer, capabilities)', ''],
+    edit: ['ledger.ts', 'this.mempool.pull(stack, peer, capabilities)', '{}'],
   },
   'forgets-its-wipe': {
     what: 'a wiped validator takes itself for a new one',
@@ -129,8 +129,8 @@ export const nodeBugs: Readonly<Record<string, NodeBug>> = {
     what: 'a reorg of eight blocks hits an assertion',
     edit: [
       'ledger.ts',
-      'if (!payloads) this.mempool.respread(returned)',
-      "if (change.reverted.length >= 8) setTimeout(() => { throw new Error('no undo data') })\n    if (!payloads) this.mempool.respread(returned)",
+      'this.#listener?.headMoved(change)',
+      "if (change.reverted.length >= 8) setTimeout(() => { throw new Error('no undo data') })\n    this.#listener?.headMoved(change)",
     ],
   },
   'stale-index': {
