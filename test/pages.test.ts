@@ -18,8 +18,7 @@ describe('README.md', () => {
   const commands = readmeCommands.map(({ command }) => command)
 
   test('the commands are found', () => {
-    for (const command of ['npm run install-cli', 'npm run demo', 'npm test'])
-      expect(commands).toContain(command)
+    for (const command of ['npm run install-cli', 'npm run demo', 'npm test']) expect(commands).toContain(command)
   })
 
   test('its first screen has a picture, the two commands, and a client in ten lines', () => {
