@@ -82,6 +82,7 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
         : withPaths(candidate, origins, path => wordFrom('', path))
       const testnet = withWriteWatch(drawn, [experiment])
       const host = new HostProcess()
+      let asking: NodeJS.Timeout | undefined
       try {
         const metadata = {
           ...testnet.metadata,
@@ -92,7 +93,7 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
           : { testnet, options: { from } }
         await host.call('start', request, signal)
         hasStarted = true
-        using _asking =
+        asking =
           onState && setInterval(() => host.call('trialState', null, signal).then(onState, () => {}), STATE_EVERY_MS)
         const { record, journal, verdict, logs } = await host.call('trial', { experiment, endsBy }, signal)
         return { candidate, verdict, journal, ...(record && { record }), readLogs: async () => logs }
@@ -103,6 +104,7 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
           throw new UsageError(error.message, 'then start the search again', error.code)
         return lostRun(candidate, error, 'userspace')
       } finally {
+        clearInterval(asking)
         await host.close().catch(() => {})
       }
     },
