@@ -3,7 +3,6 @@
 import type { Command } from 'commander'
 import { exitCodes } from '../../api/verdict.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
-import { findObstacle } from '../../local/network/support.ts'
 import { kernelRows, TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
 import { machineFacts, machineRows } from '../../sdk/check/machine.ts'
 import { presetRows } from '../../sdk/check/presets.ts'
@@ -97,14 +96,7 @@ async function look(options: PlaceOptions, terminal: Terminal): Promise<CheckRow
     const { env } = terminal
     const machine = machineRows(await machineFacts(env))
     const engine = await (await import('../../sdk/check/engine.ts')).engineRow(env)
-    const obstacle = await findObstacle()
-    return [
-      ...machine,
-      ...(await kernelRows(obstacle)),
-      ...tracerRows(whyNoTracing(env)),
-      engine,
-      ...presetRows(env, obstacle),
-    ]
+    return [...machine, ...(await kernelRows()), ...tracerRows(whyNoTracing(env)), engine, ...(await presetRows(env))]
   }
   const { clusterRows } = await import('../../sdk/check/cluster.ts')
   return await interruptible(terminal, (_, stop) => clusterRows(cluster, terminal.env, stop)).finally(() =>
