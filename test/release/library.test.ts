@@ -10,6 +10,7 @@ import { $, type Shell } from 'zx'
 import * as library from '../../sdk/library/index.ts'
 import * as vitestEntry from '../../sdk/library/vitest.ts'
 import { OVERLOADED_RUN } from '../../tools/ci/repeats.ts'
+import { ownPlatforms, platformArchive } from '../../tools/platform-package.ts'
 import { writeRelease } from '../../tools/release.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { experimentYaml, testnetYaml } from '../local/command-line.ts'
@@ -45,10 +46,11 @@ beforeAll(async () => {
   const own = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_(?!EXTRA))/.test(name))
   const env = { ...Object.fromEntries(own), PATH, NO_COLOR: '1', TRELLIS_HOME: join(project, 'state') }
   run = $({ cwd: project, env, quiet: true, stdio: ['ignore', 'pipe', 'pipe'] })
-  await writeRelease(join(project, 'release'), { images: false })
+  await writeRelease(join(project, 'release'), { images: false, platforms: ownPlatforms })
   write('package.json', '{ "type": "module" }')
   const tools = ['vitest', 'typescript'].map(name => `${name}@${devDependencies[name]}`)
-  await run`npm install --ignore-scripts --no-audit ./release/trellis-${version}.tgz ${tools} @types/node@20`
+  const archives = [`trellis-${version}.tgz`, ...ownPlatforms.map(platformArchive)].map(name => `./release/${name}`)
+  await run`npm install --ignore-scripts --no-audit ${archives} ${tools} @types/node@20`
   const nodes = Object.entries(nodeVersions).map(([name, at]) => `${name}@npm:node-linux-${process.arch}@${at}`)
   await run`npm install --prefix nodes --no-bin-links --no-audit ${nodes}`
   await run`node_modules/.bin/trellis fetch cometbft`
