@@ -20,8 +20,6 @@ describe('the first example of a guide', () => {
   const calls = globSync('test/**/*.ts', { cwd: repository }).flatMap(file => [
     ...read(file).matchAll(/\bexampleOf\('(.+?)'\)/g),
   ])
-  /** These install large packages and run for minutes, for which the full tier has no budget. */
-  const notRun = ['docs/guides/services.md', 'docs/guides/several-chains.md']
 
   test('is its first block that is not output', () => {
     const page = '```text\nPassed\n```\n\n<!-- from a.yaml -->\n```yaml\na: 1\n```\n\n```sh\nls\n```\n'
@@ -30,11 +28,7 @@ describe('the first example of a guide', () => {
 
   test('is run by a test, which takes it from the page with `exampleOf`', () => {
     expect(guides.length).toBeGreaterThan(40)
-    expect(guides.filter(page => !calls.some(([, named]) => named === page)).sort()).toEqual(notRun)
-  })
-
-  test.each(notRun)('is said not to be run in %s', page => {
-    expect(read(page)).toContain('No test runs this example')
+    expect(guides.filter(page => !calls.some(([, named]) => named === page))).toEqual([])
   })
 })
 
