@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import type { ExperimentStatus } from '../../api/status.ts'
+import { experiments } from '../../operator/chaos/stored-experiment.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import { chart as operatorChart, testnetChart } from '../chart/chart.ts'
 import { exampleOf } from '../guide-examples.ts'
@@ -187,10 +188,20 @@ describe.skipIf(isMissing)('deployment tools', { tags: 'full', timeout: 120_000 
   })
 
   test('do not wait for the runs of a schedule', async () => {
-    const nightly = (await serve()).experiment('nightly')
+    const { experiment, namespace, net } = await serve()
+    const [nightly, first] = [experiment('nightly'), experiment('nightly-1')]
+    await net.apply()
     const { spec } = exampleOf('docs/guides/kubernetes/schedules.md').yaml()
     await nightly.apply({ ...spec, testnet: 'net', schedule: { ...spec.schedule, cron: '30 3 29 2 *' } })
-    await nightly.becomes('Pending', 'Scheduled')
+    const status = await nightly.becomes('Pending', 'Scheduled')
+    expect(await health(nightly)).toMatchObject({ status: 'Current' })
+
+    // As if it had been in force for years, so that a run is due.
+    const runs = { ...status.runs!, schedule: { ...status.runs!.schedule!, since: '2020-01-01T00:00:00Z' } }
+    const metadata = { namespace, name: 'nightly' }
+    await cluster.writer.applyStatus(experiments, { metadata, status: { ...status, runs } }, never)
+    await first.becomes('Pending', 'RunnerStarting', 120_000)
+    expect((await first.stored())!.spec.faults).toMatchObject(spec.faults)
     expect(await health(nightly)).toMatchObject({ status: 'Current' })
   })
 
