@@ -1,7 +1,9 @@
 // CometBFT nodes that plain Compose has started, with a restart policy, and the verdicts on them.
 // @module-tag full
 // @module-tag judging
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import type { Verdict } from '../../api/verdict.ts'
 import { exampleOf } from '../guide-examples.ts'
@@ -158,7 +160,8 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     await expect.poll(states, soon).toEqual(untouched)
   })
 
-  test('stay as they are while `init --from` finds the roles in their file', async () => {
+  test('stay as they are while `init --from` finds the roles in their file, and a copy of them passes `halves`', async () => {
+    onTestFinished(() => rm(join(cli.folder, 'new'), { recursive: true, force: true }))
     cli.file('compose.override.yml', 'services: { node2: { labels: { a: b } } }')
     const [init, run] = exampleOf('docs/guides/compose.md').commands({
       init: 'init new',
@@ -166,8 +169,9 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     })
     const { stdout, stderr } = await cli.shell(init!).ended
     expect(stdout, stderr).toContain(run)
-    // compose.test.ts has the verdicts on a project.
-    expect(await cli.shell(run!.replace('chaos run', 'plan')).ended).toMatchObject({ code: 0 })
+    const ran = await cli.shell(`${run} -o json`).ended
+    expect(ran.stdout, ran.stderr).toContain('"result"')
+    expectResult(JSON.parse(ran.stdout), 'passed')
     expect(cli.read('new/testnet.yaml')).toMatch(
       /compose\.override\.yml[\s\S]*role: validator\n.*node0, node1 \], port: 26657[\s\S]*role: full\n.*node2/,
     )
