@@ -340,9 +340,9 @@ const observedSchema = nodeRecordSchema.pick({
 })
 
 const chainRecordSchema = nodeRecordSchema.extend({
-  /** When this chain may have waited for those on which it depends, and whether one of them reverted blocks from before the faults (verdict/chains/upstream.ts). */
+  /** When this chain may have waited for those on which it depends, and after which time the oldest block was made that one of them reverted (verdict/chains/upstream.ts). */
   upstream: z
-    .object({ waits: z.array(z.object({ from: millis, to: millis })).max(MAX_NOTES), hasReorged: z.boolean() })
+    .object({ waits: z.array(z.object({ from: millis, to: millis })).max(MAX_NOTES), revertedSince: millis.optional() })
     .optional(),
   /** What was seen of the services. It is apart from the rest, so that no check of the nodes can meet a service. */
   services: observedSchema
@@ -364,8 +364,17 @@ export const routeRecordSchema = z.object({
   hasTotals: z.boolean(),
   /** `at`: when it began. */
   sends: z.array(z.object({ at: millis, amount: z.int().optional(), failure: message.optional() })).max(MAX_TRANSFERS),
-  /** `at`: when it was requested. `transfers` has only those that have changed. */
-  readings: z.array(bridgeStateSchema.extend({ at: millis, failure: message.optional() })).max(MAX_TRANSFERS),
+  /** `at`: when it was requested. `source` and `destination`: the nodes that were read. `transfers` has only those that have changed. */
+  readings: z
+    .array(
+      bridgeStateSchema.extend({
+        at: millis,
+        source: node.optional(),
+        destination: node.optional(),
+        failure: message.optional(),
+      }),
+    )
+    .max(MAX_TRANSFERS),
 })
 export type RouteRecord = z.infer<typeof routeRecordSchema>
 

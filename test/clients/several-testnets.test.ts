@@ -17,6 +17,7 @@ test('a chain starts after the one that it uses, waits while their link is cut, 
   const { reason, finding, record } = await expectVerdict(cli, 'passed', experiment, '--on', twoChainsFile(cli))
   expect(reason).toMatch(/^base and net are healthy; \d+ transfers from base to net arrived once$/)
   expect(finding('effect').value).toContain('held back on the link to base')
+  expect(record.routes![0]!.readings.at(-1)).toMatchObject({ source: 'v-0', destination: 'v-0' })
   const { injectedAt, liftedAt } = record.windows[0]!
   const during = record.samples.filter(({ at }) => at > injectedAt! + 1_000 && at < liftedAt!)
   expect(new Set(during.map(({ status }) => status?.head.height)).size).toBeLessThanOrEqual(1)

@@ -29,6 +29,8 @@ export interface RouteEnd {
   variablesAt(node: string): ChainVariables
 }
 
+type EndNodes = Readonly<Record<'source' | 'destination', string>>
+
 export interface WatchedRoute extends Pick<RouteRecord, 'bridge' | 'withinMs'> {
   readonly route: BridgeRoute
 }
@@ -75,21 +77,23 @@ export class RouteWatch {
     const { record, recorder, now } = this.#first
     const isUrgent = record.phases.at(-1)?.phase === 'inject' && sends.length % URGENT_EVERY === 0
     const [at, amount] = [now(), FIRST_AMOUNT + sends.length]
-    const outcome = await this.#route.send({ amount, isUrgent }, this.#endsNow(signal)).then(() => ({}), failureOf)
+    const ends = this.#endsAt(this.#chooseNodes(), signal)
+    const outcome = await this.#route.send({ amount, isUrgent }, ends).then(() => ({}), failureOf)
     if (!signal.aborted) recorder.append({ kind: 'route-send', route: this.#number, send: { at, amount, ...outcome } })
   }
 
   async #read(signal: AbortSignal): Promise<void> {
     const { recorder, now } = this.#first
-    const at = now()
+    const [at, nodes] = [now(), this.#chooseNodes()]
     const state = await this.#route
-      .read(this.#endsNow(signal))
+      .read(this.#endsAt(nodes, signal))
       .then(bridgeStateSchema.parse)
       .then(
         ({ transfers, ...rest }) => ({ ...rest, transfers: this.#changesIn(transfers) }),
         error => ({ transfers: [], ...failureOf(error) }),
       )
-    if (!signal.aborted) recorder.append({ kind: 'route-reading', route: this.#number, reading: { at, ...state } })
+    if (!signal.aborted)
+      recorder.append({ kind: 'route-reading', route: this.#number, reading: { at, ...nodes, ...state } })
   }
 
   /** A transfer that both chains have dropped becomes one of which they have nothing. */
@@ -102,13 +106,17 @@ export class RouteWatch {
     ]
   }
 
-  #endsNow(signal: AbortSignal): RouteEnds {
+  #chooseNodes(): EndNodes {
     const [source, destination] = this.#ends
     // A node may lack old blocks, so each failure in a row moves on to the next one.
     const turn = this.record.readings.length - 1 - this.record.readings.findLastIndex(({ failure }) => !failure)
+    return { source: chooseNode(source, destination, turn), destination: chooseNode(destination, source, turn) }
+  }
+
+  #endsAt({ source, destination }: EndNodes, signal: AbortSignal): RouteEnds {
     return {
-      source: source.variablesAt(chooseNode(source, destination, turn)),
-      destination: destination.variablesAt(chooseNode(destination, source, turn)),
+      source: this.#ends[0].variablesAt(source),
+      destination: this.#ends[1].variablesAt(destination),
       blockIntervalMs: Math.max(...this.#ends.map(({ session }) => session.testnet.blockIntervalMs)),
       signal: AbortSignal.any([signal, AbortSignal.timeout(CALL_WITHIN_MS)]),
     }

@@ -2,7 +2,7 @@
 // one chain holds equals what the other has issued.
 //
 // Two chains cannot be read at one moment, and a chain may take back a credit. So only what two readings in a row show counts, and
-// nothing fails before the bridge has had its time. But only a chain that gives up blocks may take back a second payment.
+// nothing fails before the bridge has had its time. But a second payment, or a transfer, may vanish only with its block.
 
 import type { Transfer } from '../../../api/bridge.ts'
 import { plural, span } from '../../../foundation/format.ts'
@@ -28,6 +28,7 @@ import {
   unlessExcused,
 } from '../answer.ts'
 import { hasEndedProcess } from '../durability/lost-blocks.ts'
+import { droppedWith } from './dropped-blocks.ts'
 import { connectorsOf, explainExpiry, testnetsOnRoute } from './expiry.ts'
 
 /** Returns the results of all bridges. `chains` has the histories of all testnets of the run. */
@@ -151,6 +152,7 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     ? []
     : judgeTotals(route, readings, transfers, (said, seenAt) => verdictOn(said, { seenAt, changedAt: seenAt }, false))
   wrong.push(...transfers.flatMap(transfer => judgeTakenBack(transfer, named(transfer), route, ends, onRoute)))
+  wrong.push(...transfers.flatMap(transfer => judgeVanished(transfer, named(transfer), route, source)))
   const changes = transfers.filter(({ changedAt, seenAt }) => changedAt === at && seenAt <= lastOwnAt)
   const unsettled =
     changes.length > 0 ? [doubts('too-short', `${named(changes[0]!)} was read only once in its last state`)] : []
@@ -203,13 +205,9 @@ function judgeTakenBack(
 ): Answer[] {
   const { readings } = route
   return takenBack.flatMap(({ from, to, lost, ...payments }) => {
-    // The node that showed the payment was read after the reading before. It may learn of the other branch much later than other nodes.
-    const since = readings.findLast(({ at }) => at < from)?.at ?? 0
-    const hasReorg = (kind: (typeof lost)[number]): boolean => {
-      const chain = ends.find(({ record }) => record.testnet.name === (kind === 'arrived' ? route.to : route.from))!
-      return mayDropBlocks(chain) && deepestReorgs(chain, { from: since, to: Infinity }).size > 0
-    }
-    if (lost.every(hasReorg)) return []
+    const payerOf = (kind: (typeof lost)[number]['kind']): RunHistory =>
+      ends.find(({ record }) => record.testnet.name === (kind === 'arrived' ? route.to : route.from))!
+    if (lost.every(payment => droppedWith(payerOf(payment.kind), route, payment) === 'all')) return []
     const unsure = ends.find(history => mayDropBlocks(history) || history.record.experiment.expect === 'apart')
     const text = `${name} ${whyOverpaid(payments)}, until that was taken back ${moment(ends[0]!, to)}`
     if (unsure) return doubts('missing-data', `${text}, perhaps with a block of ${unsure.record.testnet.name}`)
@@ -217,6 +215,18 @@ function judgeTakenBack(
       return doubts('missing-data', `${text}, but only one reading showed it`)
     return unlessDataWasTaken(fails('proof', { text, at: from }), ends, onRoute)
   })
+}
+
+/**
+ * Returns a doubt on an unpaid transfer that is gone from a chain which may drop blocks, unless one was dropped that can have had it.
+ * Every fork takes transfers with it, and the samples are too coarse to rule out the block before the fork for the first of them.
+ */
+function judgeVanished(transfer: SeenTransfer, name: string, route: RouteRecord, source: RunHistory): Answer[] {
+  const { sentAt: from, goneAt: to } = transfer
+  if (to === undefined || isPaid(transfer) || !mayDropBlocks(source)) return []
+  if (droppedWith(source, route, { from: from!, to }) !== 'none') return []
+  const text = `${name} vanished unpaid ${moment(source, to)}, and the record does not show that ${route.from} dropped its block`
+  return [doubts('missing-data', text)]
 }
 
 /** A chain that has lost its data may lack transfers, and a relayer that has may repeat them. */
@@ -241,7 +251,7 @@ function unlessSentInFaults(route: RouteRecord, { faults, rounds, blocksBetween 
   const blocks = blocksBetween(heightAt(rounds, faults!.from), heightAt(rounds, faults!.to))
   const isListed =
     probesOf(route, faults!.from).length > probesOf(route, faults!.to).length ||
-    transfersOf(route).some(({ goneAt }) => goneAt)
+    transfersOf(route).some(({ goneAt, seenAt }) => goneAt && isWithin([faults!], seenAt))
   const wasTaken = isListed && during.some(({ failure }) => !failure)
   if (blocks < DEEP_BLOCKS || faults!.to - faults!.from < RESPONDS_WITHIN_MS || wasTaken) return []
   const why =

@@ -1,21 +1,26 @@
 import { describe, expect, test } from 'vitest'
 import type { Transfer } from '../../../api/bridge.ts'
-import { faultOn, grows, paused, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
+import { faultOn, grows, keepHead, paused, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   ends,
   lastWindow,
   type RecordChange,
+  reorgOf,
   restarted,
   runWith,
+  samplesOf,
   testnet,
+  withoutEvents,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import type { RouteRecord, RunRecord } from '../../journal/record.ts'
 import { parseRunRecord } from '../../journal/record-file.ts'
 import { verdictHtml } from '../../report/html/page.ts'
 import { runJson } from '../../report/json.ts'
+import { lostStretches } from '../durability/lost-blocks.ts'
 import { judge } from '../judge.ts'
+import { chainHistories } from './upstream.ts'
 
 type Reading = RouteRecord['readings'][number]
 
@@ -37,6 +42,8 @@ function route(
   const seen: typeof changes = { 25: transfer(), 46: probe, ...changes }
   const readings = Array.from({ length: end }, (_, second) => ({
     at: second * 1_000,
+    source: 'b',
+    destination: 'b',
     transfers: seen[second] ? [seen[second]] : [],
     ...more(second),
   }))
@@ -173,21 +180,59 @@ describe('a second payment that is taken back', () => {
   const twice = transfer({ arrived: ['5', '5'] })
   const steady = all(grows({ end: 70_000 }), bft)
   const restarts = all(grows({ end: 70_000 }), restarted(['d'], 35_000))
-  test.each<[string, boolean | null, Record<number, Transfer>, RecordChange]>([
+  // In the healthy run, b and d drop at 41 s the blocks that they have made since 24 s.
+  const onFork = { 29: twice, 41: transfer() }
+  const refundedToo = transfer({ refunded: ['5'] })
+  const readAt = (destination: (second: number) => string | undefined) => (second: number) => ({
+    destination: destination(second),
+  })
+  test.each<[string, boolean | null, Record<number, Transfer>, RecordChange, ReturnType<typeof readAt>?]>([
     ['fails on chains that keep their blocks', false, { 25: twice, 30: transfer() }, steady],
-    ['fails if it was a refund', false, { 25: transfer({ refunded: ['5'] }), 30: transfer() }, steady],
+    ['fails if it was a refund', false, { 25: refundedToo, 30: transfer() }, steady],
     ['is no proof in one reading', null, { 25: twice, 26: transfer() }, steady],
     ['is no proof if a crash may have taken its block', null, { 25: twice, 36: transfer() }, restarts],
-    ['passes after a reorg', true, { 25: twice, 30: transfer() }, all()],
+    ['passes if a reorg drops its block', true, onFork, all()],
+    ['passes if only the samples show that reorg', true, onFork, withoutEvents('reorg')],
     [
-      'is not excused by a reorg of the other chain',
+      'passes if the next reading is of another branch',
+      true,
+      { 29: twice, 33: transfer() },
+      all(),
+      readAt(at => (at < 33 ? 'b' : 'a')),
+    ],
+    ['is not excused by a reorg of the other chain', null, { 29: refundedToo, 41: transfer() }, all()],
+    ['is not excused by an earlier reorg', null, { 55: twice, 58: transfer() }, all()],
+    ['is not excused by a later reorg', null, { 25: twice, 30: transfer() }, all()],
+    ['is not excused by a reorg of newer blocks', null, { 10: twice, 25: twice, 41: transfer() }, all()],
+    [
+      'is not excused if it may have been in the block before the fork',
       null,
-      { 25: transfer({ refunded: ['5'] }), 30: transfer() },
+      { 21: twice, 25: twice, 41: transfer() },
       all(),
     ],
-    ['is not excused by an earlier reorg', null, { 55: twice, 58: transfer() }, all()],
-  ])('%s', (_, passed, changes, onZone) => {
-    const { findings } = judge(twoChains([route(changes)], steady, onZone))
+    ['is not excused by the reorg of a node that was not read', null, onFork, all(), readAt(() => 'a')],
+    ['is not excused if the record does not name the node', null, onFork, all(), readAt(() => undefined)],
+    [
+      'is not excused by a node that only lags',
+      null,
+      { 46: twice, 47: probe, 50: transfer() },
+      keepHead(44_000, 53_000, ['a']),
+      readAt(at => (at < 50 ? 'b' : 'a')),
+    ],
+    [
+      'is not excused by the reorg that drops a third one',
+      null,
+      { 10: twice, 25: twice, 29: transfer({ arrived: ['5', '5', '5'] }), 41: transfer() },
+      all(),
+    ],
+    [
+      'is not excused if the older payment vanishes in a reorg of newer blocks',
+      null,
+      { 10: transfer(), 29: refundedToo, 41: { ...unpaid, refunded: ['5'] } },
+      all(),
+    ],
+  ])('%s', (_, passed, changes, onZone, more) => {
+    const { findings } = judge(twoChains([route(changes, more)], steady, onZone))
     expect(findings.find(({ id }) => id === 'bridge-way')).toMatchObject({
       passed,
       value: expect.stringMatching(passed ? /arrived once/ : /^transfer 7 .*, until that was taken back/),
@@ -261,11 +306,56 @@ test('the verdict has the weakest fidelity of the chains, and a program that all
 test('a pass without a bridge says that no transfer was checked', () =>
   expect(outcomeOf(twoChains([]))).toMatch(/^passed: .* no transfer between them was checked/))
 
-test('a transfer may vanish unpaid only from a chain that may have dropped its block', () => {
-  const own = route({ 25: unpaid, 42: { ...dropped, arrived: [] } })
-  const holdsOn = (onHub: RecordChange) => judge(twoChains([own], onHub)).findings[0]!.passed
-  expect([holdsOn(all()), holdsOn(halted)]).toEqual([true, false])
+describe('a transfer that vanishes unpaid', () => {
+  const gone = { ...dropped, arrived: [] }
+  const other = transfer({ id: '9' })
+  test.each<[string, boolean | null, Record<number, Transfer>, RecordChange]>([
+    ['passes if a reorg drops its block', true, { 29: unpaid, 41: gone }, all()],
+    ['passes if it was in the first block of the fork', true, { 24: unpaid, 42: gone }, all()],
+    ['fails on a chain that keeps its blocks', false, { 29: unpaid, 41: gone }, halted],
+    ['is not excused by a reorg of newer blocks', null, { 10: unpaid, 41: gone }, all()],
+    ['is not excused by a reorg at another time', null, { 29: unpaid, 33: gone }, all()],
+    ['is not excused by a restart', null, { 29: unpaid, 36: gone }, all(grows(), restarted(['b'], 35_000))],
+  ])('%s', (_, passed, changes, onHub) =>
+    expect(judge(twoChains([route({ 25: other, ...changes })], onHub)).findings[0]).toMatchObject({
+      passed,
+      value: expect.stringMatching(passed ? /arrived once/ : /^transfer 7 .* (vanished unpaid|is gone)/),
+    }),
+  )
+  test('after the faults does not show that one was sent during them', () => {
+    const own = route({ 43: unpaid, 44: gone }, second => (second === 25 ? { transfers: [] } : {}))
+    expect(JSON.stringify(judge(twoChains([own])).findings[0])).toContain('lists none of them')
+  })
 })
+
+test.each<[string, boolean | null, Parameters<typeof faultOn>[0]]>([
+  ['stops', true, { kind: 'pause' }],
+  ['only loses some packets of', null, { kind: 'loss', loss: 0.01 }],
+])('a fault that %s the node of a relayer explains an expired light client: %s', (_, passed, action) => {
+  const relays = testnet({ uses: [{ testnet: 'hub', name: 'a', by: 'relayer' }] })
+  const record = twoChains([route({ 25: unpaid }, expired)], all(grows(), faultOn(action, ['a'])), relays)
+  expect(judge(record).findings[0]).toMatchObject({
+    passed,
+    value: expect.stringContaining('cut hindered its relayer'),
+  })
+})
+
+test.each([
+  [10, true],
+  [19, false],
+])(
+  'after hub has reverted its blocks from %i on, a chain that depends on it may give up its blocks from 13 on: %s',
+  (height, passed) => {
+    const renamed = (hash: string): string => (Number(hash.slice(1)) > 12 ? `x${hash}` : hash)
+    const abandons = samplesOf(42_000, Infinity, names, status => {
+      const head = { ...status.head, hash: renamed(status.head.hash) }
+      Object.assign(status, { head, recent: status.recent!.map(renamed) })
+    })
+    const onZone = all(abandons, testnet({ uses: [{ testnet: 'hub', name: 'a' }], survivesCrash: 'blocks' }))
+    const onHub = reorgOf('a', { ancestor: { hash: `m${height - 1}`, height: height - 1 } })
+    expect(lostStretches(chainHistories(twoChains([], onHub, onZone)).get('zone')!)).toHaveLength(passed ? 0 : 1)
+  },
+)
 
 describe('a pod that Kubernetes has evicted', () => {
   const evicted =

@@ -11,7 +11,7 @@ import type { TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { servicesOf } from '../../model/select.ts'
 import { keepsNodesDown } from '../../model/traits.ts'
-import { type Answer, fails, passes, unlessExcused } from '../answer.ts'
+import { type Answer, doubts, fails, passes, unlessExcused } from '../answer.ts'
 
 type Ends = Pick<RouteRecord, 'from' | 'to'>
 type Obstacle = TimeSpan & { readonly text: string }
@@ -38,7 +38,7 @@ export function testnetsOnRoute(route: Ends, all: readonly RunHistory[]) {
   })
 }
 
-/** Returns a pass that names the halt or the fault through which the client expired, and a failure if there was none. */
+/** Returns a pass that names the halt or the fault through which the client expired, a doubt if a fault may have been the cause, and else a failure. */
 export function explainExpiry(
   client: NonNullable<BridgeState['expired']>[number],
   route: Ends,
@@ -52,33 +52,28 @@ export function explainExpiry(
         testnet.name === from && testnet.uses?.some(use => use.testnet === to && connectors.has(`${from}/${use.by}`)),
     )
   const faults = all.flatMap(({ windows, record: { testnet } }) =>
-    windows
-      .filter(({ record, compiled }) => {
-        const [link, { traits, outage }] = [testnetLinkOf(compiled), compiled]
-        if (link) return !link.delayMs && (relaysTo(testnet.name, link.to) || relaysTo(link.to, testnet.name))
-        const isBlocking =
-          outage === 'throughout' ||
-          keepsNodesDown(traits) ||
-          traits.splitsNetwork ||
-          traits.impairs === 'work' ||
-          traits.link?.loss
-        return isBlocking && record.targets.some(name => connectors.has(`${testnet.name}/${name}`))
-      })
-      .map(
-        ({ from, gone: to, record }): Obstacle => ({
-          from,
-          to,
-          text: `the fault ${record.fault} hindered its relayer`,
-        }),
-      ),
+    windows.flatMap(({ from, gone: to, record, compiled }) => {
+      const [link, { traits, outage }] = [testnetLinkOf(compiled), compiled]
+      const isOnRoute = link
+        ? relaysTo(testnet.name, link.to) || relaysTo(link.to, testnet.name)
+        : record.targets.some(name => connectors.has(`${testnet.name}/${name}`))
+      const blocks = link ? !link.delayMs : outage === 'throughout' || keepsNodesDown(traits)
+      // A relayer may get through these, as on the larger side of a partition or when few packets are lost.
+      const mayBlock = traits.splitsNetwork || traits.impairs === 'work' || traits.link?.loss
+      const text = `the fault ${record.fault} hindered its relayer`
+      return isOnRoute && (blocks || mayBlock) ? { from, to, text, blocks } : []
+    }),
   )
+  const blocking = faults.filter(({ blocks }) => blocks)
   const isEnough = (times: readonly TimeSpan[]): boolean =>
     totalMs(unionOf(partsInside(times, client))) >= EXPIRY_SHARE * (client.to - client.from)
   const cause =
     ends.flatMap(standstills).find(halt => isEnough([halt])) ??
-    (isEnough(faults) ? partsInside(faults, client)[0] : undefined)
+    (isEnough(blocking) ? partsInside(blocking, client)[0] : undefined)
   const text = `the light client ${client.id} on ${client.testnet} expired`
   if (cause) return passes(`${text} because ${cause.text}`)
+  if (isEnough(faults))
+    return doubts('missing-data', `${text}, perhaps because ${partsInside(faults, client)[0]!.text}`)
   const failure = fails('promise', {
     text: `${text}: its relayer sent it no header for ${span(client.to - client.from)}, although no halt or fault was long enough to explain that`,
     at: client.to,

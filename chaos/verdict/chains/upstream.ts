@@ -7,6 +7,7 @@ import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { partsInside, partsOutside, unionOf } from '../../history/spans.ts'
+import { timelineOf } from '../../history/timeline.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { servicesOf } from '../../model/select.ts'
@@ -58,16 +59,21 @@ export function upstreamOf(own: RunHistory, others: ReadonlyMap<string, RunHisto
     ...timesOf(own, ({ fault }) => testnetLinkOf(own.compiled.get(fault))?.to === testnet),
     ...unservedTimes(history, names),
   ])
-  const hasReorged = used.some(({ history: { events, rounds, faults }, names }) =>
-    events('reorg').some(
-      ({ node, event }) =>
-        faults &&
-        names.includes(node) &&
-        event.at >= faults.from &&
-        event.ancestor.height < heightAt(rounds, faults.from),
-    ),
-  )
-  return { waits: unionOf(partsInside(waits, run)), hasReorged }
+  const reverted = used.flatMap(({ history, names }) => revertedTimes(history, names))
+  const revertedSince = Math.min(...reverted)
+  return { waits: unionOf(partsInside(waits, run)), ...(reverted.length > 0 && { revertedSince }) }
+}
+
+/** Returns for each reorg of these nodes that reverted blocks from before the faults when the node did not yet have any of them. */
+function revertedTimes(history: RunHistory, used: readonly string[]): number[] {
+  const { events, rounds, faults } = history
+  if (!faults) return []
+  const height = heightAt(rounds, faults.from)
+  return events('reorg').flatMap(({ node, event: { at, ancestor } }) => {
+    if (!used.includes(node) || at < faults.from || ancestor.height >= height) return []
+    const { answers } = timelineOf(history, node)
+    return answers[answers.findIndex(({ chain }) => chain.height > ancestor.height) - 1]?.at ?? 0
+  })
 }
 
 const timesOf = ({ record }: RunHistory, isMeant: (window: RunRecord['windows'][number]) => boolean): TimeSpan[] =>

@@ -32,13 +32,11 @@ export function lostStretches(history: RunHistory): LostStretch[] {
 /** Returns the blocks that all nodes had before the faults and have left since, if these are more than an ordinary fork replaces. */
 function abandoned(history: RunHistory): LostStretch[] {
   const { rounds, faults, finalChain, record, names: nodes } = history
-  const agreed = rounds.findLast(
-    ({ at, views, silent }) => faults && at <= faults.from && views.length > 0 && silent.length === 0,
-  )
+  // It may have to give up all that it can have derived from blocks that another chain reverted. `fork` still guards the final ones.
+  const until = Math.min(faults?.from ?? -Infinity, record.upstream?.revertedSince ?? Infinity)
+  const agreed = rounds.findLast(({ at, views, silent }) => at <= until && views.length > 0 && silent.length === 0)
   // An attacker is not sampled, so it may have had a branch of its own by then.
   if (!agreed || record.testnet.attackers?.length) return []
-  // It may have to give up all that it derived from the reverted blocks. `fork` still guards the final ones.
-  if (record.upstream?.hasReorged) return []
   const [first, last] = [agreed.views[0]!, rounds.findLast(({ views }) => views.length > 0)!]
   const isRecorded = recordedHeights(finalChain)
   const isLeft = (height: number): boolean => {

@@ -1,0 +1,60 @@
+// Whether something that the readings of a route showed has gone with its block. A bridge names no blocks, so the heads of the nodes
+// that were read limit the heights at which it can have been.
+
+import type { BlockRef } from '../../../api/observation.ts'
+import { ancestry, headOfChain, recordedHeights } from '../../history/blocks.ts'
+import { chainContains } from '../../history/chains.ts'
+import { SPELL_MS } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { isWithin } from '../../history/spans.ts'
+import { timelinesOf } from '../../history/timeline.ts'
+import type { RouteRecord } from '../../journal/record.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
+
+/**
+ * Returns how many of the blocks in which it can have been were dropped for good, at the time when it vanished.
+ * `shown`: from the first reading that had it to the first that no longer did.
+ */
+export function droppedWith(history: RunHistory, route: RouteRecord, shown: TimeSpan): 'all' | 'some' | 'none' {
+  const side = history.record.testnet.name === route.from ? 'source' : 'destination'
+  // A reading is over before the next one is requested.
+  const readings = route.readings.flatMap(({ at, failure, [side]: node = '' }, index) =>
+    failure ? [] : { node, from: at, to: route.readings[index + 1]?.at ?? Infinity },
+  )
+  const around = (at: number) => [readings.findLast(({ from }) => from < at), readings.find(({ from }) => from >= at)]
+  const [[before, first], [last, after]] = [around(shown.from), around(shown.to)]
+  if (!first || !last || !after) return 'none'
+  const answersOf = (node: string) => timelinesOf(history).get(node)?.answers ?? []
+  const answerAfter = ({ node, to }: typeof first) =>
+    answersOf(node).find(({ at }) => at >= to) ?? answersOf(node).at(-1)
+  const [whenShown, whenGone] = [answerAfter(first), answerAfter(after)]
+  if (!whenShown || !whenGone) return 'none'
+
+  // The API that was read may follow the head with a delay.
+  const vanishing = { from: Math.max(first.from, last.from - SPELL_MS), to: after.to }
+  const heads = [
+    ...answersOf(last.node).flatMap(({ at, chain }) => (isWithin([vanishing], at) ? headOfChain(chain) : [])),
+    ...history
+      .events('reorg')
+      .flatMap(({ node, event }) => (node === last.node && isWithin([vanishing], event.at) ? event.from : [])),
+  ]
+  const later = new Map(ancestry(history, headOfChain(whenGone.chain)).map(({ height, hash }) => [height, hash]))
+  const isRecorded = recordedHeights(later)
+  // A node that only lags lacks blocks too, but the final chain has those.
+  const isDropped = ({ height, hash }: BlockRef): boolean =>
+    (isRecorded(height) || height > whenGone.chain.height) &&
+    [later, history.finalChain].every(chain => chain.get(height) !== hash)
+  const older = before && answersOf(before.node).findLast(({ at }) => at <= before.from)?.chain
+  const highest = Math.max(
+    whenShown.chain.height,
+    ...answersOf(first.node).flatMap(({ at, chain }) => (isWithin([first], at) ? chain.height : [])),
+  )
+  const forks = heads.filter(isDropped).map(head => {
+    const branch = ancestry(history, head)
+    const kept = branch.findIndex(block => !isDropped(block))
+    return { ancestor: branch[kept], lowest: branch.at(kept < 0 ? -1 : kept - 1)! }
+  })
+  // All that is left of the branch was there before the first reading that showed it.
+  if (forks.some(({ ancestor }) => older && ancestor && chainContains(history, older, ancestor))) return 'all'
+  return forks.some(({ lowest }) => lowest.height <= highest) ? 'some' : 'none'
+}
