@@ -134,7 +134,7 @@ export const execSettings = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      "The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. With `api: ethereum`, and with `api: cometbft` on a chain of the Cosmos SDK, the richest one moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. Default: the preset's.",
+      "The accounts that your genesis funds, for `trellis env` and the library; the first group that lists any counts. With `api: ethereum`, and with `api: cometbft` on a chain of the Cosmos SDK, the richest one moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. Default: the preset's.",
     ),
   setup: commands
     .optional()
@@ -265,6 +265,10 @@ export function walletRequestsOf(
 
 /** Whether the file, and not a preset, says how the client is queried. */
 export const hasOwnQuery = (exec: ExecSettings = {}): boolean => Boolean(exec.status ?? exec.watch ?? exec.api)
+
+/** Returns the `accounts` of the first group that lists any. */
+export const listedAccounts = (groups: readonly (ExecSettings | undefined)[]): ExecSettings['accounts'] =>
+  groups.find(exec => exec?.accounts?.length)?.accounts
 
 /** Whether the file gives Trellis a way to send transactions. */
 export const sendsTransactions = ({ submit, api }: ExecSettings = {}): boolean =>

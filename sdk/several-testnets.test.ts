@@ -7,6 +7,7 @@ import { parseResources } from '../chaos/experiment/resources.ts'
 import { kindsOf } from '../chaos/explore/candidate.ts'
 import { newSearch } from '../chaos/explore/state.ts'
 import { assertKnownVariables } from '../local/other-testnets/plan.ts'
+import { chainAccess } from '../testnet/endpoints.ts'
 import { withUsedTestnets } from '../testnet/used-testnets.ts'
 import { readExperiment, readTestnetFile } from './documents.ts'
 import { planRuns } from './experiment-plan.ts'
@@ -60,6 +61,21 @@ test.each<[string, object, RegExp]>([
     /describes no `service`/,
   ],
 ])('refuses %s', (_, hub, message) => expect(() => read({ hub, zone: chain(relayerTo('hub/v-0')) })).toThrow(message))
+
+test('IBC sends from the accounts of the first group that lists any', async () => {
+  const accounts = [{ address: 'a', privateKey: 'b' }]
+  const hubWith = (...lists: object[][]) => {
+    const groups = lists.map((accounts, index) => ({
+      name: 'vw'[index],
+      role: 'validator',
+      client: { exec: { accounts } },
+    }))
+    const hub = { chain: { protocol: 'cometbft' }, groups, bridges: [{ name: 'b', to: 'zone', ibc: {} }] }
+    return testnetsIn(read({ hub, zone: chain(relayerTo('hub/v-0')) })).find(it => it.metadata.name === 'hub')!
+  }
+  expect(await chainAccess(hubWith([], accounts), {})).toMatchObject({ accounts })
+  expect(() => hubWith([])).toThrow(/needs an account on hub/)
+})
 
 const usedOf = (testnet: string) => [
   { testnet, name: 'v-0', variables: { TRELLIS_PORTAL_ADDRESS: '0x1' }, endpoints: { rpc: `http://${testnet}:1` } },

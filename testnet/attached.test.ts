@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { accessVariables } from '../api/access.ts'
 import { maySend } from '../api/attached.ts'
+import { checkAttached } from '../api/check/attached.ts'
 import { testnetSchema } from '../api/testnet.ts'
 import { experimentSchema } from '../chaos/experiment/schema.ts'
 import { whyNoCommand } from '../chaos/faults/by-commands.ts'
@@ -57,4 +58,10 @@ test.each(['bitcoin', 'cometbft', 'ethereum'])('no id or account is made up for 
   const variables = async (reported = {}) => accessVariables(await chainAccess(attached({ api }), reported), {})
   expect(await variables()).toEqual({ TRELLIS_TESTNET: 'net' })
   expect(await variables({ chainId: '7' })).toEqual({ TRELLIS_TESTNET: 'net', TRELLIS_CHAIN_ID: '7' })
+})
+
+test('the error on a load that nobody can send names each API that pays from accounts', () => {
+  const testnet = attached({ api: 'cometbft' })
+  const [violation] = checkAttached(testnetSchema.parse({ ...testnet, spec: { ...testnet.spec, load: { rate: 1 } } }))
+  expect(violation!.fix).toMatch(/(?=.*`api: cometbft`)(?=.*`api: ethereum`)/)
 })

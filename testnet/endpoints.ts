@@ -3,6 +3,7 @@
 import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints, ServedChain } from '../api/access.ts'
 import { hasListedNodes, listedNodeValues } from '../api/attached.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
+import { listedAccounts } from '../api/exec.ts'
 import { fill } from '../api/placeholders.ts'
 import { selectsPods } from '../api/pod-members.ts'
 import { APPLICATION_ACCOUNTS, FUNDED_RUN_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
@@ -78,7 +79,8 @@ export async function chainAccess(testnet: Testnet, reported: ChainParameters): 
   // Trellis did not choose the id of an attached chain.
   const chosenId = hasListedNodes(testnet.spec) ? '' : (client?.chainId ?? chainIdOf(testnet))
   const { chainId = chosenId, ...parameters } = reported
-  const accounts = client ? ((await client.accounts?.(reported)) ?? []) : ownAccounts(testnet)
+  const listed = listedAccounts(testnet.spec.groups.map(group => group.client?.exec))
+  const accounts = client ? (listed ?? (await client.accounts?.(reported)) ?? []) : ownAccounts(testnet)
   return { testnet: name, chainId, parameters, accounts }
 }
 

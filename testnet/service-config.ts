@@ -1,6 +1,6 @@
 // Makes the configurations of the sidecars of a testnet's services. Pure.
 
-import { timeoutsOf } from '../api/exec.ts'
+import { listedAccounts, timeoutsOf } from '../api/exec.ts'
 import { fill, placeholdersIn } from '../api/placeholders.ts'
 import { isVariableName, requestPortOf, serviceCommand } from '../api/service.ts'
 import { type ServiceConfig, type SidecarConfig, sidecarConfigSchema } from '../api/sidecar-config.ts'
@@ -88,9 +88,9 @@ function linksOf(
   }
 }
 
-/** As for `trellis env`, the client of the first group counts. */
-function chainOf({ nodes: [first], genesis, runAccounts }: ExpandedTestnet): ServiceConfig['chain'] {
-  const { client, settings } = first!.client ?? {}
+/** As for `trellis env`, the client of the first group counts, and the first list of accounts. */
+function chainOf({ nodes, genesis, runAccounts }: ExpandedTestnet): ServiceConfig['chain'] {
+  const { client, settings } = nodes[0]!.client ?? {}
   const chainId = client?.chainId ?? genesis.chainId
   if (!client) {
     const accounts = runAccounts
@@ -98,6 +98,7 @@ function chainOf({ nodes: [first], genesis, runAccounts }: ExpandedTestnet): Ser
       .map(({ address, seed }) => ({ address, privateKey: seed }))
     return { chainId, accounts }
   }
-  const { api, accounts } = settings?.exec ?? {}
+  const api = settings?.exec?.api
+  const accounts = listedAccounts(nodes.map(node => node.client?.settings.exec))
   return { chainId, client: client.name, ...(api && { exec: { api } }), ...(accounts && { accounts }) }
 }

@@ -1,5 +1,6 @@
 // Rules of a Testnet that lists or selects its nodes. It may have only the fields that Trellis can honour there.
 
+import { describeApi } from '../../clients/families/specs.ts'
 import {
   attachedPlaceholders,
   cutsOneLink,
@@ -9,7 +10,7 @@ import {
   pathPrefixOf,
   undoCommands,
 } from '../attached.ts'
-import { apiSettingsOf, isExpression, mappedUrl } from '../client-api.ts'
+import { apiSettingsOf, isExpression, mappedUrl, standardApis } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { hasOwnQuery, sendsTransactions } from '../exec.ts'
 import { valueAt } from '../explain.ts'
@@ -59,6 +60,10 @@ const withCompose = [
 const NOT_HERE = 'does not apply to nodes that Trellis has not configured'
 const NAME_THE_API = 'say how the nodes are read, for example with `client: { exec: { api: cometbft } }` in each group'
 
+const PAYING_APIS = standardApis
+  .flatMap(name => (describeApi(name).paysFromAccounts ? `\`api: ${name}\`` : []))
+  .join(' or ')
+
 const below = (path: Path, violations: readonly RuleViolation[]): RuleViolation[] =>
   violations.map(each => ({ ...each, path: [...path, ...each.path] }))
 
@@ -82,7 +87,7 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
       isNeeded && !sends,
       path,
       'needs transactions, and this file gives Trellis no way to send any',
-      'give each group `client.exec.submit`, or with `api: ethereum` funded `client.exec.accounts`',
+      `give each group \`client.exec.submit\`, or with ${PAYING_APIS} funded \`client.exec.accounts\``,
     )
   return below(
     ['spec'],

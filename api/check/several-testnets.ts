@@ -4,6 +4,7 @@ import { describeProtocol } from '../../clients/families/specs.ts'
 import { hasListedNodes } from '../attached.ts'
 import { type BridgeSettings, bridgeQueries, bridgeService, MAX_TESTNETS } from '../bridge.ts'
 import type { Path, RuleViolation } from '../errors.ts'
+import { listedAccounts } from '../exec.ts'
 import { didYouMean } from '../explain.ts'
 import { placeholdersIn } from '../placeholders.ts'
 import { isVariableName } from '../service.ts'
@@ -14,7 +15,8 @@ import { usableNodeNames } from './services.ts'
 import { when } from './when.ts'
 
 const hasIbcAccount = ({ spec }: Testnet): boolean =>
-  describeProtocol(spec.chain.protocol).fundsIbc ?? spec.groups[0]?.client?.exec?.accounts !== undefined
+  describeProtocol(spec.chain.protocol).fundsIbc ??
+  listedAccounts(spec.groups.map(({ client }) => client?.exec)) !== undefined
 
 /** Returns what is wrong with a testnet among all of its file. Without them, any name of another testnet is wrong. */
 export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]): RuleViolation[] {
@@ -65,7 +67,7 @@ export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]
         unfunded,
         [...path, 'ibc'],
         `needs an account on ${unfunded?.metadata.name}`,
-        'write a funded one in `client.exec.accounts` of its first group',
+        'write a funded one in `client.exec.accounts` of one of its groups',
       ),
     ]
   })

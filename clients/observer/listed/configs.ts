@@ -3,7 +3,7 @@ import { homedir } from 'node:os'
 import { isAbsolute } from 'node:path'
 import { listedNodeValues, maySend, pathPrefixOf } from '../../../api/attached.ts'
 import { apiSettingsOf, mapApiFiles, mappedUrl, requestVariables } from '../../../api/client-api.ts'
-import { timeoutsOf, walletRequestsOf } from '../../../api/exec.ts'
+import { listedAccounts, timeoutsOf, walletRequestsOf } from '../../../api/exec.ts'
 import { fill } from '../../../api/placeholders.ts'
 import { OWN_NODE } from '../../../foundation/own-node-word.ts'
 import type { ExpandedTestnet, NodeSpec } from '../../../testnet/spec.ts'
@@ -29,7 +29,7 @@ export function observerConfigs(
   const { name: testnet, genesis, promises } = expanded
   const nodes = expanded.nodes.map(({ name, peerId, validator }) => ({ name, peerId, validator }))
   // The workload's accounts are derived from these, and must be the same at all nodes.
-  const accounts = expanded.nodes.map(({ client }) => client!.settings.exec!.accounts).find(given => given?.length)
+  const accounts = listedAccounts(expanded.nodes.map(({ client }) => client!.settings.exec))
   return expanded.nodes.map(node => {
     const { name, group, role, region, peerId } = node
     const url = urlOf?.(node) ?? node.attached!.url
