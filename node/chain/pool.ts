@@ -17,7 +17,7 @@ export interface PoolBounds {
 }
 
 /** 50,000 is what CometBFT needed for 4,000 tx/s at one-second blocks. */
-const defaultPoolBounds: PoolBounds = {
+export const defaultPoolBounds: PoolBounds = {
   maxCount: 50_000,
   maxBytes: 67_108_864,
   maxPerSender: 8_192,

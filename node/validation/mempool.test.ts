@@ -13,8 +13,10 @@ import { Pool } from '../chain/pool.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES } from '../port/stack.ts'
 import {
   MAX_BYTES_IN_PROGRESS,
+  MAX_RETURNED,
   MAX_UNVERIFIED,
   MAX_WAITING_GOSSIP_BYTES,
+  MAX_WAITING_PULLS,
   Mempool,
   splitIntoMessages,
 } from './mempool.ts'
@@ -105,6 +107,21 @@ test('a peer that reconnects again and again waits for one pull, and none outliv
   mempool.stop()
   vi.runAllTimers()
   expect(stack.request.mock.calls.map(([peer]) => peer).sort()).toEqual(['a', 'b'])
+})
+
+test('the pulls and the returned transactions that wait are bounded, and neither keeps the other out', () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const { chain, pool, mempool, sent, pay } = setUp()
+  const stack = { request: vi.fn() }
+  for (let peer = 0; peer <= MAX_WAITING_PULLS; peer++) mempool.pull(stack, String(peer), [])
+  const returned = [pay(0), pay(1)]
+  for (const transaction of returned) pool.add(transaction, address => chain.account(address))
+  mempool.respread(returned.map(signed => transactionId(signed, chain.domain)))
+  mempool.respread(Array.from({ length: MAX_RETURNED - 1 }, (_, evicted) => String(evicted)))
+  vi.runAllTimers()
+  expect(stack.request).toHaveBeenCalledTimes(MAX_WAITING_PULLS)
+  expect(sent.flatMap(bytes => decodeBody(bytes)).map(({ message }) => message.nonce)).toEqual([1])
 })
 
 describe('gossip', () => {

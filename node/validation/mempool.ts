@@ -1,5 +1,6 @@
 // Takes transactions from clients and peers: verifies each once, adds it to the pool, and publishes them in batches.
 
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import { bytesInBody } from '../chain/body.ts'
 import {
   decodeBody,
@@ -10,7 +11,7 @@ import {
   transactionId,
   transactionJob,
 } from '../chain/index.ts'
-import type { AccountReader, Pool, Refusal } from '../chain/pool.ts'
+import { type AccountReader, defaultPoolBounds, type Pool, type Refusal } from '../chain/pool.ts'
 import { encodeBodyForImport, tryDecode } from '../chain/ssz.ts'
 import { MAX_FILTERED, POOL_FILTER, poolFilterOf } from '../gossip/pool-filter.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES, type PeerId, type Stack, type ValidationResult } from '../port/stack.ts'
@@ -30,6 +31,10 @@ const MAX_BATCH_GAP_MS = 500
 const PULL_TIMEOUT_MS = 5_000
 /** After a cut, old transactions wait so long for the missed blocks. Pulls wait longer, by chance, so that they do not overlap. */
 const BLOCKS_FIRST_MS = 1_000
+/** Peers whose pull waits at one time. A further one is not asked, because the others have much the same transactions. */
+export const MAX_WAITING_PULLS = 1_024
+/** Transactions that wait to be published after a reorg: all that a pool holds. Beyond that the oldest are left out. */
+export const MAX_RETURNED = defaultPoolBounds.maxCount
 /** Signatures of a message that are verified before the others, so that a message of garbage costs little. */
 const VERIFY_FIRST = 16
 /**
@@ -76,7 +81,7 @@ export class Mempool {
   readonly #batchGapMs: number
   readonly #admission = new Admission(MAX_BYTES_IN_PROGRESS)
   readonly #freeLimit: FreeRelayLimit | undefined
-  /** Work that waits for the missed blocks: at most one pull for each peer, and one `respread`. */
+  /** Work that waits for the missed blocks: one pull each for at most MAX_WAITING_PULLS peers, and one `respread`. */
   readonly #deferred = new Map<PeerId | 'respread', NodeJS.Timeout>()
   readonly #returned = new Set<Hash>()
   #unverified = 0
@@ -141,6 +146,7 @@ export class Mempool {
 
   /** Asks a new peer for the best of its pool: gossip does not repeat what was sent before we were connected. */
   pull(stack: Pick<Stack, 'request'>, peer: PeerId, capabilities: readonly string[]): void {
+    if (this.#deferred.size - Number(this.#deferred.has('respread')) >= MAX_WAITING_PULLS) return
     this.#defer(peer, BLOCKS_FIRST_MS * (1 + 2 * Math.random()), () => this.#pull(stack, peer, capabilities))
   }
 
@@ -205,6 +211,7 @@ export class Mempool {
   respread(ids: readonly Hash[]): void {
     if (ids.length === 0) return
     for (const id of ids) this.#returned.add(id)
+    dropOldest(this.#returned, MAX_RETURNED)
     this.#defer('respread', BLOCKS_FIRST_MS, () => {
       this.#publishAll([...this.#returned].flatMap(id => this.#pool.get(id) ?? []))
       this.#returned.clear()
