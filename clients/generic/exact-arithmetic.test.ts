@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { expect, test } from 'vitest'
 import { parseExactJson } from '../../foundation/exact-json.ts'
 import { loadJsonata } from '../../foundation/load-jsonata.cjs'
@@ -111,6 +113,36 @@ test.each([
     '$distinct([work, 1e20])',
   ],
   ...['$formatBase(a, 16)', '$formatNumber(work, "#,###")', 'work.$formatInteger("0")', '$fromMillis(ns / 1e6)'],
+  ...[
+    'list[$$.work]',
+    'list[1e20]',
+    'list[[0, 1]]',
+    'lists[$$.i][0]',
+    'lists[-1][$$.i - 1]',
+    'i ~> -half',
+    'i ~> half + 1',
+  ],
+  ...[
+    'work.*',
+    '$count(*.*)',
+    'rows.*',
+    'rows[0].*[0]',
+    '{"x": 1}.*[]',
+    'lists.*',
+    '$count(**)',
+    'rows.**.n',
+    'work.**',
+    'i.**[]',
+  ],
+  ...[
+    '$max([work, half])',
+    '$min([work, 0.1])',
+    '10 / 3',
+    '-1 / 3',
+    '$round(135, -1)',
+    '$round(-126, -1)',
+    '$number("1e999")',
+  ],
   '(rows ~> |$|{"n": 0}|)[id = $$.work].k',
 ])('`%s` gives what plain JSONata gives', async text => {
   expect(await outcomeOf(exactly(text))).toBe(await outcomeOf(loadJsonata()(text).evaluate(JSON.parse(answer))))
@@ -123,4 +155,57 @@ test.each([
   '$floor((b * 1000 + 1) / 1000) = b',
   '$formatBase(b, 16) = "20000000000001" and ($ ~> |$|{"i": 0}|).b = b',
   '$hex([1, 255]) = "0x01ff"',
+  'b / a > 1 and a / b < 1 and -b / a < -1',
+  '$floor(4999999999999999999 / 1e18) = 4 and $ceil(5000000000000000001 / 1e18) = 6',
+  '$floor(1700000000123999999 / 1e6) = 1700000000123',
+  'b * 1.5 != a * 1.5 and b / 0.5 = b + b and (b * 10) * 0.1 = b and b % 2.5 = 0.5',
+  '$max([a, b, 0.5]) = b and $min([-b, 0.5]) = -b and $sum([b, 0.5, 0.5]) = b + 1',
+  '$round(123456789012345678901250, -2) = 123456789012345678901200 and $round(-b * 10 - 5, -1) = -(b + 1) * 10',
+  '$number("9007199254740993.000000000000000000") = b and $number("9.007199254740993e15") = b',
+  '$number("0x20000000000001") = b and $number("0o400000000000000001") = b and $number("-9007199254740993") = -b',
+  '($x := $power(2, 250) + $power(2, 150); [$x + 1, -$x, $x, -$x - 1]^($) = [-$x - 1, -$x, $x, $x + 1])',
+  '[a] != [b] and {"x": [b]} = {"x": [a + 1]} and $count($distinct([a, b, a + 1])) = 2',
+  'a - b = -1 and -b < -a and -b % 2 = -1 and 1-9007199254740993 = -a and $string(-b) = "-9007199254740993"',
 ])('`%s` holds', async text => expect(await exactly(text)).toBe(true))
+
+test('a large number in a template keeps its digits', async () =>
+  expect(await exactly('<<{1}, {9007199254740993}>>')).toBe('1, 9007199254740993'))
+
+// If this fails after an update of JSONata, compare `rewrite` with its parser and its evaluator (ADR 129).
+test('JSONata has the syntax tree that is rewritten, and no further kinds of nodes or operators', () => {
+  const expression = loadJsonata()('(x[y]^(>z)) ~> $f(*, **, -x + -10)')
+  const name = (value: string) => ({ type: 'name', value })
+  const path = (...steps: object[]) => ({ type: 'path', steps })
+  const steps = [
+    { ...name('x'), stages: [{ type: 'filter', expr: path(name('y')) }] },
+    { type: 'sort', terms: [{ descending: true, expression: path(name('z')) }] },
+  ]
+  expect(expression.ast()).toBe(expression.ast())
+  expect(expression.ast()).toMatchObject({
+    type: 'apply',
+    lhs: { type: 'block', expressions: [path(...steps)] },
+    rhs: {
+      type: 'function',
+      procedure: { type: 'variable', value: 'f' },
+      arguments: [
+        { type: 'wildcard' },
+        { type: 'descendant' },
+        {
+          ...{ type: 'binary', value: '+' },
+          lhs: { type: 'unary', value: '-', expression: path(name('x')) },
+          rhs: { type: 'number', value: -10, position: 33 },
+        },
+      ],
+    },
+  })
+  const source = readFileSync(createRequire(import.meta.url).resolve('jsonata'), 'utf8')
+  const casesIn = (name: string): string => {
+    const [body] = new RegExp(`^( *)async function ${name}\\(.*?^\\1}`, 'ms').exec(source)!
+    return Array.from(body.matchAll(/case '(.+)':/g), ([, label]) => label).join(' ')
+  }
+  expect(['evaluate', 'evaluateBinary', 'evaluateUnary'].map(casesIn)).toEqual([
+    'path binary unary name string number value wildcard descendant parent condition template block bind regex function variable lambda partial apply transform',
+    '+ - * / % = != < <= > >= & .. in',
+    '- [ {',
+  ])
+})

@@ -1,57 +1,96 @@
 // Makes a JSONata expression exact for whole numbers of any size. JSONata computes with doubles, and takes a large integer for an
 // object. That suits `=`, `&` and `$string`. The other operators become calls in the syntax tree, because JSONata has no way to replace
-// them, and the functions of numbers are replaced.
+// them, and the functions of numbers are replaced (ADR 129).
 import type { Expression } from 'jsonata'
 import { exactInteger, exactNumber, isLargeInteger, parseExactJson } from '../../foundation/exact-json.ts'
 import { loadJsonata } from '../../foundation/load-jsonata.cjs'
 
-/** Returns undefined to leave the operands to JSONata. */
-type Compute = (operands: bigint[]) => bigint | boolean | string | undefined
+/** The operands are multiplied by `one`, a power of ten that makes all whole. Returns undefined to leave them to JSONata. */
+type Compute = (operands: bigint[], one: bigint) => bigint | number | boolean | string | undefined
 
 /** Any larger power of a whole number above 1 is beyond the range of JSONata. */
 const MAX_EXPONENT = 1_024
+/** A double has no fraction from here on. */
+const NO_FRACTION = 2n ** 52n
+/** A product with it is the next double towards 0, and a quotient the next one away from 0. */
+const ALMOST_ONE = 1 - Number.EPSILON / 2
+/** More than the distance between any two neighbouring doubles. */
+const SORT_OFFSET = 2n * 10n ** 300n
+
+const abs = (a: bigint): bigint => (a < 0 ? -a : a)
+const sum = (all: bigint[]): bigint => all.reduce((a, b) => a + b)
+
+/** A large quotient loses its fraction, like every large number. A smaller one is never rounded to a whole number. */
+function divide(a: bigint, b: bigint): bigint | number | undefined {
+  if (b === 0n) return undefined
+  const whole = abs(a / b)
+  if (a % b === 0n || whole >= NO_FRACTION) return a / b
+  if (![a, b].every(each => Number.isFinite(Number(each)))) return undefined
+  const [quotient, below] = [Number(a) / Number(b), Number(whole)]
+  return Math.sign(quotient) * Math.min(Math.max(Math.abs(quotient), below / ALMOST_ONE), (below + 1) * ALMOST_ONE)
+}
 
 const ofTwo =
-  (compute: (a: bigint, b: bigint) => ReturnType<Compute>): Compute =>
-  ([a, b]) =>
-    compute(a!, b!)
-/** A large quotient loses its fraction, like every large number. */
-const divide = (a: bigint, b: bigint): bigint | undefined =>
-  b !== 0n && (a % b === 0n || !Number.isSafeInteger(Number(a / b))) ? a / b : undefined
-const sum = (all: bigint[]): bigint => all.reduce((a, b) => a + b)
+  (compute: (a: bigint, b: bigint, one: bigint) => ReturnType<Compute>): Compute =>
+  ([a, b], one) =>
+    compute(a!, b!, one)
+const ofTwoWhole = (compute: (a: bigint, b: bigint) => ReturnType<Compute>): Compute =>
+  ofTwo((a, b, one) => (one === 1n ? compute(a, b) : undefined))
 const unchanged: Compute = ([a]) => a
 
 const operators: Readonly<Record<string, Compute>> = {
-  '+': ofTwo((a, b) => a + b),
-  '-': ofTwo((a, b) => a - b),
-  '*': ofTwo((a, b) => a * b),
+  '+': ofTwo((a, b, one) => divide(a + b, one)),
+  '-': ofTwo((a, b, one) => divide(a - b, one)),
+  '*': ofTwo((a, b, one) => divide(a * b, one * one)),
   '/': ofTwo(divide),
-  '%': ofTwo((a, b) => (b === 0n ? undefined : a % b)),
+  '%': ofTwo((a, b, one) => (b === 0n ? undefined : divide(a % b, one))),
   '<': ofTwo((a, b) => a < b),
   '<=': ofTwo((a, b) => a <= b),
   '>': ofTwo((a, b) => a > b),
   '>=': ofTwo((a, b) => a >= b),
 }
+/** These do not divide by `one`, which could change the last digit of a fraction. */
+const extreme =
+  (isBetter: (a: bigint, b: bigint) => boolean): Compute =>
+  (all, one) => {
+    const best = all.reduce((a, b) => (isBetter(a, b) ? a : b))
+    return best % one === 0n ? best / one : undefined
+  }
 const aggregates: Readonly<Record<string, Compute>> = {
-  sum,
-  average: all => divide(sum(all), BigInt(all.length)),
-  max: all => all.reduce((a, b) => (a > b ? a : b)),
-  min: all => all.reduce((a, b) => (a < b ? a : b)),
+  sum: (all, one) => divide(sum(all), one),
+  average: (all, one) => divide(sum(all), BigInt(all.length) * one),
+  max: extreme((a, b) => a > b),
+  min: extreme((a, b) => a < b),
 }
 const ofOneNumber: Readonly<Record<string, Compute>> = {
   floor: unchanged,
   ceil: unchanged,
-  abs: ([a]) => (a! < 0 ? -a! : a),
+  abs: ([a]) => abs(a!),
   sqrt: () => undefined,
 }
-const power = ofTwo((a, b) => (b >= 0 && b <= MAX_EXPONENT ? a ** b : undefined))
-const round = ofTwo((a, digits) => (digits >= 0 ? a : undefined))
-const formatBase = ofTwo((a, base) => (base >= 2 && base <= 36 ? a.toString(Number(base)) : undefined))
+const power = ofTwoWhole((a, b) => (b >= 0 && b <= MAX_EXPONENT ? a ** b : undefined))
+const formatBase = ofTwoWhole((a, base) => (base >= 2 && base <= 36 ? a.toString(Number(base)) : undefined))
+/** JSONata rounds a half to the even side. */
+const round = ofTwoWhole((a, digits) => {
+  if (digits < -MAX_EXPONENT) return undefined
+  const step = digits < 0 ? 10n ** -digits : 1n
+  const [steps, twiceRest] = [abs(a) / step, 2n * (abs(a) % step)]
+  const isUp = twiceRest > step || (twiceRest === step && steps % 2n === 1n)
+  return (a < 0 ? -step : step) * (isUp ? steps + 1n : steps)
+})
 
 const toDouble = (value: unknown): unknown => (isLargeInteger(value) ? Number(value.rawJSON) : value)
-/** Returns what `toDouble` loses. */
-const roundingError = (value: unknown): number =>
-  isLargeInteger(value) ? Number(BigInt(value.rawJSON) - BigInt(Number(value.rawJSON))) : 0
+/** Returns what `toDouble` loses, as texts of one length that sort like it. */
+const roundingError = (value: unknown): string =>
+  isLargeInteger(value) ? String(SORT_OFFSET + BigInt(value.rawJSON) - BigInt(Number(value.rawJSON))) : ''
+
+/** Returns the digits of a number as it is written, and how many of them follow the point. */
+function decimalOf(value: unknown): { digits: bigint; places: number } {
+  if (isLargeInteger(value)) return { digits: BigInt(value.rawJSON), places: 0 }
+  if (Number.isInteger(value)) return { digits: BigInt(value as number), places: 0 }
+  const [, whole, fraction = '', exponent] = /^(-?\d)(?:\.(\d+))?e(.+)$/.exec((value as number).toExponential())!
+  return { digits: BigInt(whole + fraction), places: fraction.length - Number(exponent) }
+}
 
 const builtIns = new Map<string, Expression>()
 
@@ -63,19 +102,34 @@ async function builtIn(text: string, operands: readonly unknown[]): Promise<unkn
   return typeof value === 'number' ? exactNumber(String(value)) : value
 }
 
-/** `otherwise` is the expression for operands that are not all whole. */
+/** `otherwise` is the expression for operands that are no numbers, and for fractions beside which there is no large integer. */
 function calculate(operands: readonly unknown[], compute: Compute, otherwise: string): unknown {
-  const isWhole = operands.length > 0 && operands.every(each => Number.isInteger(each) || isLargeInteger(each))
-  const result = isWhole
-    ? compute(operands.map(each => BigInt(isLargeInteger(each) ? each.rawJSON : (each as number))))
-    : undefined
-  if (result === undefined) return builtIn(otherwise, operands)
-  return typeof result === 'bigint' ? exactInteger(result) : result
+  const isExact = operands.some(isLargeInteger)
+    ? operands.every(each => isLargeInteger(each) || Number.isFinite(each))
+    : operands.length > 0 && operands.every(Number.isInteger)
+  if (!isExact) return builtIn(otherwise, operands)
+  const decimals = operands.map(decimalOf)
+  const most = decimals.reduce((most, { places }) => Math.max(most, places), 0)
+  const scaled = decimals.map(({ digits, places }) => digits * 10n ** BigInt(most - places))
+  const result = compute(scaled, 10n ** BigInt(most))
+  return typeof result === 'bigint' ? exactInteger(result) : (result ?? builtIn(otherwise, operands))
 }
 
 function toNumber(value: unknown): unknown {
-  if (typeof value === 'string' && /^(-?\d+|0x[\da-f]+)$/i.test(value)) return exactInteger(BigInt(value))
-  return calculate([value], unchanged, '$number($a)')
+  if (typeof value !== 'string') return calculate([value], unchanged, '$number($a)')
+  if (/^(-?\d+|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i.test(value)) return exactInteger(BigInt(value))
+  const isDecimal = /^-?\d+(\.\d+)?(e[+-]?\d+)?$/i.test(value) && Number.isFinite(Number(value))
+  return isDecimal ? exactNumber(value) : builtIn('$number($a)', [value])
+}
+
+/** Removes from the result of `**` the digits that follow each large integer. It must stay the same list, which JSONata has marked. */
+function withoutDigits(found: unknown): unknown {
+  if (!Array.isArray(found)) return found
+  let length = 0
+  for (let index = 0; index < found.length; index += isLargeInteger(found[index]) ? 2 : 1)
+    found[length++] = found[index]
+  found.length = length
+  return found
 }
 
 const includes = (item: unknown, list: unknown): boolean =>
@@ -100,6 +154,8 @@ export function makeExact(expression: Expression, text: string): void {
   expression.assign('(in)', includes)
   expression.assign('(double)', toDouble)
   expression.assign('(rest)', roundingError)
+  expression.assign('(wildcard)', (found: unknown, input: unknown) => (isLargeInteger(input) ? undefined : found))
+  expression.assign('(descendant)', withoutDigits)
   for (const [name, compute] of Object.entries(aggregates))
     define(name, 'a', list => list && calculate(list as unknown[], compute, `$${name}($all)`))
   for (const [name, compute] of Object.entries(ofOneNumber))
@@ -125,6 +181,9 @@ interface SyntaxNode {
   lhs?: SyntaxNode
   rhs?: SyntaxNode
   expression?: SyntaxNode
+  expr?: SyntaxNode
+  expressions?: SyntaxNode[]
+  keepArray?: boolean
   terms?: SyntaxNode[]
 }
 
@@ -137,15 +196,20 @@ const call = (name: unknown, ...operands: unknown[]) => ({
 function rewrite(part: unknown, text: string): void {
   if (typeof part !== 'object' || part === null) return
   const node: SyntaxNode = part
-  // JSONata rejects `a ~> b + c`, but would accept it if the sum were a call.
-  if (node.type === 'apply' && node.rhs!.type === 'binary') return
+  // JSONata rejects `a ~> b + c`, but would pass `a` to the sum if that were a call.
+  if (node.type === 'apply' && node.rhs!.type !== 'function') node.rhs = { type: 'block', expressions: [node.rhs!] }
   for (const inner of Object.values(part)) rewrite(inner, text)
-  const { type, value, position, lhs, rhs, expression, terms } = node
+  const { type, value, position, lhs, rhs, expression, expr, terms, keepArray } = node
   if (type === 'binary' && (value === 'in' || Object.hasOwn(operators, String(value))))
     Object.assign(node, call(value, lhs, rhs), { lhs: undefined, rhs: undefined })
   if (type === 'unary' && value === '-')
     Object.assign(node, call('-', { type: 'number', value: 0 }, expression), { expression: undefined })
-  // JSONata sorts only by doubles, and two of them have about 32 digits.
+  // These would find the digits as a field.
+  if (type === 'wildcard' || type === 'descendant')
+    Object.assign(node, call(type, { type, keepArray }, { type: 'variable', value: '' }))
+  // A number in brackets is a position, but an object there would select everything.
+  if (type === 'filter' && typeof expr!.value !== 'number') node.expr = call('double', expr)
+  // JSONata sorts only by doubles and texts.
   if (type === 'sort')
     node.terms = terms!.flatMap(term =>
       ['double', 'rest'].map(key => ({ ...term, expression: call(key, term.expression) })),
