@@ -35,11 +35,11 @@ export interface ChainAccess {
 /** Returns the values as environment variables. The words `validator-0 ` and `hdPath` become TRELLIS_VALIDATOR_0_HD_PATH. */
 export const toVariables = (prefix: string, values: object, suffix = ''): Record<string, string> =>
   Object.fromEntries(
-    Object.entries(values).map(([name, value]) => [
-      `TRELLIS_${`${prefix}${name}${suffix}`.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]/g, '_').toUpperCase()}`,
-      String(value),
-    ]),
+    Object.entries(values).map(([name, value]) => [toVariableName(prefix + name + suffix), String(value)]),
   )
+
+export const toVariableName = (words: string): string =>
+  `TRELLIS_${words.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]/g, '_').toUpperCase()}`
 
 /** `outputs` are those of a service. */
 export interface ServedBy {

@@ -36,15 +36,6 @@ export const parseExactJson = (text: string): unknown =>
       )
     : JSON.parse(text)
 
-/** Returns undefined when the text is not JSON. */
-export function tryParseExactJson(text: string): unknown {
-  try {
-    return parseExactJson(text)
-  } catch {
-    return undefined
-  }
-}
-
 /** Returns a copy with the digits of each large integer as a text. */
 export function withLargeAsText(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value

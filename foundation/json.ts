@@ -1,7 +1,7 @@
 /** Parses text that may be anything. Returns undefined when it is absent or not JSON. */
-export function tryParseJson(text: string | undefined): unknown {
+export function tryParseJson(text: string | undefined, parse: (text: string) => unknown = JSON.parse): unknown {
   try {
-    return JSON.parse(text ?? '')
+    return parse(text ?? '')
   } catch {
     return undefined
   }

@@ -3,12 +3,10 @@
 import type { Command } from 'commander'
 import { exitCodes } from '../../api/verdict.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
-import { findObstacle, kernelRows, TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
-import { machineFacts, machineRows } from '../../sdk/check/machine.ts'
-import { presetRows } from '../../sdk/check/presets.ts'
+import { TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
+import { localRows } from '../../sdk/check/local.ts'
 import { type CheckRow, isFit } from '../../sdk/check/row.ts'
 import { tryTestnet } from '../../sdk/check/testnet.ts'
-import { tracerRows, whyNoTracing } from '../../sdk/check/tracer.ts'
 import { smallestForm } from '../../sdk/check/trial.ts'
 import { assertAlone, readTestnet } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -92,14 +90,7 @@ function print(rows: readonly CheckRow[], { output }: CheckOptions, terminal: Te
 
 async function look(options: PlaceOptions, terminal: Terminal): Promise<CheckRow[]> {
   const cluster = await clusterOf(options, terminal)
-  if (!cluster) {
-    const { env } = terminal
-    const machine = machineRows(await machineFacts(env))
-    const engine = await (await import('../../sdk/check/engine.ts')).engineRow(env)
-    const obstacle = await findObstacle()
-    const kernel = await kernelRows(obstacle)
-    return [...machine, ...kernel, ...tracerRows(whyNoTracing(env)), engine, ...presetRows(env, obstacle)]
-  }
+  if (!cluster) return await localRows(terminal.env)
   const { clusterRows } = await import('../../sdk/check/cluster.ts')
   return await interruptible(terminal, (_, stop) => clusterRows(cluster, terminal.env, stop)).finally(() =>
     cluster.close(),

@@ -12,7 +12,8 @@ import {
 } from '../../api/bridge.ts'
 import { fillFirst } from '../../api/placeholders.ts'
 import { findUnknownVariable } from '../../api/service.ts'
-import { tryParseExactJson, withLargeAsText } from '../../foundation/exact-json.ts'
+import { parseExactJson, withLargeAsText } from '../../foundation/exact-json.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { requestErrorText, requestValue } from './user-requests.ts'
 
@@ -52,7 +53,7 @@ export function describedRoute(
     const { command, ...request } = filled(field, bridge[field]!, variables)
     if (command) {
       const output = (await run(command, variables, signal)).trim()
-      return tryParseExactJson(output || '[]') ?? output
+      return tryParseJson(output || '[]', parseExactJson) ?? output
     }
     const url = variables.TRELLIS_RPC_URL
     if (!url) throw new Error(`\`${field}\` is a request, and ${variables.TRELLIS_TESTNET} has no endpoint \`rpc\``)

@@ -1,7 +1,8 @@
 // Sends the requests that a testnet's file describes (docs/guides/json-apis.md).
 import { type ApiRequest, isExpression, mappedUrl } from '../../api/client-api.ts'
 import { fill } from '../../api/placeholders.ts'
-import { tryParseExactJson } from '../../foundation/exact-json.ts'
+import { parseExactJson } from '../../foundation/exact-json.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import { type ApiClient, type ApiTarget, apiTargetOf } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { exchangeText, shownJson } from '../observer/json-request.ts'
@@ -106,7 +107,7 @@ export class ApiRequests {
     const text = get !== undefined ? undefined : typeof sent === 'string' ? sent : JSON.stringify(sent)
     const answer = await exchangeText({ ...this.#target, url }, text, { withinMs, maxBytes: MAX_ANSWER_BYTES })
     const { status } = answer
-    const json = tryParseExactJson(answer.text)
+    const json = tryParseJson(answer.text, parseExactJson)
     const whole = json === undefined ? answer.text.trim() : json
     const { result, error = null } = rpc === undefined ? {} : (Object(whole) as { result?: unknown; error?: unknown })
     const value = rpc === undefined ? whole : result

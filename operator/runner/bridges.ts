@@ -1,7 +1,7 @@
 // What a run on several testnets needs of the cluster: the variables of each chain, and the pods that run the commands of bridges.
 
 import { z } from 'zod'
-import { environmentAt, nodeVariables, type ServedChain } from '../../api/access.ts'
+import { environmentAt, type ServedChain, toVariableName } from '../../api/access.ts'
 import { BRIDGE_COMMAND_ROUTE, BRIDGE_COMMAND_WITHIN_MS, bridgeService, type ChainVariables } from '../../api/bridge.ts'
 import { servesApplications } from '../../api/roles.ts'
 import { variablesOfOther } from '../../api/several-testnets.ts'
@@ -105,21 +105,21 @@ function commandVariables(
   keys: readonly string[],
   used: ReadonlySet<string>,
 ) {
-  const isPublic = ([name, value]: [string, unknown]): boolean => secretsIn({ [name]: value }).length === 0
-  const outputs = nodeVariables(
-    nodes.map(({ name, outputs = {} }) => ({
-      name,
-      endpoints: {},
-      outputs: Object.fromEntries(Object.entries(outputs).filter(isPublic)),
-    })),
+  const outputs = new Map(
+    nodes.flatMap(({ name, outputs = {} }) =>
+      Object.entries(outputs).map(([output, value]) => [
+        toVariableName(`${name} ${output}`),
+        { value: String(value), isSecret: secretsIn({ [output]: value }).length > 0 },
+      ]),
+    ),
   )
-  const allOutputs = nodeVariables(nodes.map(node => ({ ...node, endpoints: {} })))
   const group = spec.groups.find(({ expose }) => expose)
   const secret = group && { name: environmentSecret(testnet, group.name), optional: true }
   const renamed = variablesOfOther(testnet, Object.fromEntries(keys.map(key => [key, key])))
   return Object.entries(renamed).flatMap(([name, key]): NonNullable<CommandPodInput['ofOthers']> => {
-    if (key in outputs) return [{ name, value: outputs[key]! }]
-    if (key in allOutputs && used.has(name))
+    const output = outputs.get(key)
+    if (output && !output.isSecret) return [{ name, value: output.value }]
+    if (output && used.has(name))
       throw new InvalidInputError(
         `the experiment uses ${name}, but in a cluster its commands get no secret outputs: rename the output if it is not secret`,
       )

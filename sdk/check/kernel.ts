@@ -5,8 +5,6 @@ import { type Obstacle, OPT_OUT, tryInNamespaces } from '../../local/network/sup
 import { type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
 import { type CheckRow, ok, without } from './row.ts'
 
-export { findObstacle } from '../../local/network/support.ts'
-
 /** The hidden command that prints what `preflight` found. */
 export const TRIAL = 'try-kernel'
 

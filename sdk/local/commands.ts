@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { environmentAt } from '../../api/access.ts'
+import type { ChainVariables } from '../../api/bridge.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { requestUrl } from '../../api/user-checks.ts'
 import type { Commands } from '../../chaos/target/target.ts'
@@ -20,14 +21,15 @@ const STALE = /^TRELLIS_(ACCOUNT_|CHAIN_|.*_URL$)/
 export const withoutStale = (env: NodeJS.ProcessEnv) =>
   Object.fromEntries(Object.entries(env).filter(([name]) => !STALE.test(name)))
 
-/** `ofOthers`: the variables of the other testnets of the run. `asked`: what the caller has just learned from `askAccess`. */
-export function localCommands(
-  folder: string,
-  record: TestnetRecord,
-  env: NodeJS.ProcessEnv,
-  ofOthers = {},
-  asked?: TestnetAccess,
-): Commands {
+interface Known {
+  /** The variables of the other testnets of the run. */
+  readonly ofOthers?: ChainVariables
+  /** What the caller has just learned from `askAccess`. */
+  readonly asked?: TestnetAccess | undefined
+}
+
+export function localCommands(folder: string, record: TestnetRecord, { ofOthers, asked }: Known): Commands {
+  const { env } = process
   const inherited = withoutStale(env)
   const secrets = secretsIn({ env })
   const clientOf = (node: string) => JSON.parse(readFileSync(nodeConfigFile(folder, node), 'utf8')).client

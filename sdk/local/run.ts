@@ -173,7 +173,7 @@ export async function recordSeveralHere(
       const target = {
         ...(await targetOf({ folder, record }, faults, values, progress, signal)),
         ...(index === 0 && { ownWorkload }),
-        commands: localCommands(folder, record, process.env, variables.named),
+        commands: localCommands(folder, record, { ofOthers: variables.named }),
       }
       return { experiment: values, target, variablesAt: variables.at[index]! }
     })
@@ -236,7 +236,7 @@ export async function recordHere(
     const journal = openJournal?.({ secrets, testnetFolder: dirname(record.file) })
     if (journal?.paths) listRun(folder, journal.paths)
     const recorded = await recordExperiment({
-      target: { ...target, ownWorkload, commands: localCommands(folder, record, process.env, {}, access) },
+      target: { ...target, ownWorkload, commands: localCommands(folder, record, { asked: access }) },
       experiment: values,
       script: source,
       journal,

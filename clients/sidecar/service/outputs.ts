@@ -6,7 +6,8 @@ import { z } from 'zod'
 import type { ChainParameters } from '../../../api/access.ts'
 import { MAX_PARAMETER_CHARS, MAX_PARAMETERS } from '../../../api/read-node.ts'
 import { OUTPUTS_FILE } from '../../../api/service.ts'
-import { tryParseExactJson, withLargeAsText } from '../../../foundation/exact-json.ts'
+import { parseExactJson, withLargeAsText } from '../../../foundation/exact-json.ts'
+import { tryParseJson } from '../../../foundation/json.ts'
 
 const MAX_BYTES = 65_536
 
@@ -21,7 +22,8 @@ export function readOutputs(folder: string): { parameters?: ChainParameters; pro
   const size = statSync(file, { throwIfNoEntry: false })?.size
   if (size === undefined) return {}
   const parameters =
-    size <= MAX_BYTES && outputsSchema.safeParse(withLargeAsText(tryParseExactJson(readFileSync(file, 'utf8')))).data
+    size <= MAX_BYTES &&
+    outputsSchema.safeParse(withLargeAsText(tryParseJson(readFileSync(file, 'utf8'), parseExactJson))).data
   const problem = `${OUTPUTS_FILE} must be a JSON object with at most ${MAX_PARAMETERS} numbers or texts of up to ${MAX_PARAMETER_CHARS} characters`
   return parameters ? { parameters } : { problem }
 }

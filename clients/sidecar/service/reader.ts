@@ -9,7 +9,7 @@ import {
   type ServiceReading,
 } from '../../../api/service.ts'
 import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.ts'
-import { tryParseExactJson } from '../../../foundation/exact-json.ts'
+import { parseExactJson } from '../../../foundation/exact-json.ts'
 import { requestText } from '../../../foundation/http-request.ts'
 import { tryParseJson } from '../../../foundation/json.ts'
 import { truncated } from '../../../foundation/truncated.ts'
@@ -103,7 +103,7 @@ export class ServiceReader {
     const input =
       printed === undefined
         ? await requestValue(this.#server, 'progress', progress)
-        : (tryParseExactJson(printed) ?? printed.trim())
+        : (tryParseJson(printed, parseExactJson) ?? printed.trim())
     const written = progressFields.filter(name => progress[name] !== undefined)
     const found: Record<string, unknown> = {}
     for (const name of written.length > 0 ? written : progressFields) {
