@@ -130,7 +130,6 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
   const total = sumOfWeights(owing) + (testnet.attackerWeight ?? 0) + unlistedWeight(testnet, history.eras)
   const isRotation = hasRotation(testnet)
   const idle = due.filter(({ name }) => testnet.blocks !== 'leader' && chain.every(({ maker }) => maker !== name))
-  const isManyIdle = sumOfWeights(idle.filter(node => owing.includes(node))) * (1 / SHARED_BLOCKS) >= total
   const aimed = new Set(
     windows
       .map(({ compiled }) => aimedAt(compiled))
@@ -159,9 +158,7 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
     if (count > 0 && count >= limit) return [missedCount(history, miss, { text, evidence: [rule] })]
     if (count > doubted) return [doubts('too-short', text)]
     const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
-    const isAwaited =
-      owed.includes(validator) ||
-      (idle.includes(validator) && isProvable && (isRotation || aimed.has(name) || isManyIdle))
+    const isAwaited = owed.includes(validator) || (idle.includes(validator) && isProvable)
     return isAwaited ? [{ ...passes(`${name} has had no block yet`, true), delaysStage: true }] : []
   })
   const idleNames = idle.map(({ name }) => name)
