@@ -38,12 +38,5 @@ export function age(ms: number): string {
   return hours < 48 ? `${hours}h${minutes % 60}m` : `${Math.floor(hours / 24)}d${hours % 24}h`
 }
 
-/** Returns `, 12 s left` for an end in milliseconds since the epoch; empty without an end, or after it. */
-export function timeLeftText(until: number | null, now: number, qualifier = ''): string {
-  if (until === null) return ''
-  const seconds = Math.ceil((until - now) / 1_000)
-  return seconds > 0 ? `, ${qualifier}${seconds} s left` : ''
-}
-
 /** Returns the time in UTC with milliseconds, as in logs: `12:00:41.539`. */
 export const utcTimeText = (at: number): string => new Date(at).toISOString().slice(11, 23)

@@ -19,6 +19,7 @@ export const aimOf = (compiled: CompiledFault, nodes: readonly SelectableNode[])
     name: writtenName(fault),
     targets: isTentative ? [] : targets,
     sides: traits.splitsNetwork && !isTentative && !isOnServices ? new Reachability(nodes, [compiled]).sides() : [],
+    ...((traits.ends === 'when-done' || traits.commands === 'beside-nodes') && { mayEndEarly: true }),
     ...(fault.repetition && { repetition: fault.repetition }),
     ...(fault.select.pick && !isTentative && { picked: [...selected] }),
   }))
@@ -31,7 +32,14 @@ export function readFaults(record: RunRecord, all: readonly CompiledFault[], isE
     const window = windows.get(compiled.fault.name)
     const testnet = compiled.fault.elsewhere ?? (record.others && record.testnet.name)
     const linkTo = testnetLinkOf(compiled)?.to
-    const aim = { ...aimOf(compiled, record.testnet.nodes), ...(testnet && { testnet }), ...(linkTo && { linkTo }) }
+    // Only the record of a script has `sampleMs`, and a script may lift any of its faults.
+    const scripted = record.sampleMs !== undefined && { mayEndEarly: true }
+    const aim = {
+      ...aimOf(compiled, record.testnet.nodes),
+      ...scripted,
+      ...(testnet && { testnet }),
+      ...(linkTo && { linkTo }),
+    }
     if (!window) return { ...aim, state: 'waiting', until: null, injected: 0, recovered: 0 }
     return { ...aim, ...readState(record, compiled, window, isEnded), ...countTargets(window, isEnded) }
   })

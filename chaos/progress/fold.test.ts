@@ -42,6 +42,15 @@ test('lists a fault inside its phase, also when both begin and end in the same m
   ])
 })
 
+test('says which faults may end before their time', () => {
+  const { experiment } = healthyRun()
+  const step = { ...experiment.faults[0]!, action: { kind: 'run', command: ['true'] } }
+  const mayEndEarly = (change: object) => beginRun(change).fold.read().faults[0]!.mayEndEarly
+  expect(mayEndEarly({})).toBeUndefined()
+  expect(mayEndEarly({ experiment: { ...experiment, faults: [step] } })).toBe(true)
+  expect(mayEndEarly({ sampleMs: 500 })).toBe(true)
+})
+
 test('gives true times in a time lapse', () => {
   const { fold, apply } = beginRun({ timeLapse: 4 }, 1_000)
   apply(...active, { kind: 'wait', phase: 'inject', message: 'the end', until: 21_000 })

@@ -21,6 +21,8 @@ export interface FaultProgress {
   readonly state: (typeof faultStates)[number]
   /** When the state is due to end, milliseconds since the epoch; null when unknown. */
   readonly until: number | null
+  /** Whether `until` is only a time limit, as for a fault that ends when it has done its work. */
+  readonly mayEndEarly?: boolean | undefined
   readonly targets: readonly string[]
   /** The groups of nodes that a partition leaves connected. */
   readonly sides: readonly (readonly string[])[]

@@ -5,10 +5,10 @@ import type { Branch } from '../../api/branch.ts'
 import { shortHash } from '../../api/hash.ts'
 import { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/model/branches.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/progress/progress.ts'
-import { timeLeftText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'
 import { phases } from '../../sdk/model/phase-labels.ts'
+import { timeLeftText } from '../../sdk/model/time-left.ts'
 
 /** Sides of a partition that are shown. */
 const MAX_SIDES = 6
@@ -22,11 +22,8 @@ export function progressBlock(progress: RunProgress, now: number, paint: Paint):
   return [...lines, ...(states ?? stateLines(progress, paint))].join('\n')
 }
 
-/** Only the faults take all of their time. For the other phases it is a limit. */
-function waitText({ phase, message, until }: RunProgress, now: number): string {
-  const left = timeLeftText(until, now, phase === 'inject' ? '' : 'at most ')
-  return `${left}${message ? `: waiting for ${message}` : ''}`
-}
+const waitText = (progress: RunProgress, now: number): string =>
+  `${timeLeftText(progress, now)}${progress.message ? `: waiting for ${progress.message}` : ''}`
 
 function stateLines(progress: RunProgress, paint: Paint): string[] {
   const [cut, { silent }] = [cutOf(progress), progress]
@@ -40,7 +37,7 @@ export function progressLine(progress: RunProgress, now: number): string {
   const { phase, faults, chains } = progress
   const active = faults
     .filter(({ state }) => state === 'active')
-    .map(fault => `${faultLabel(fault)}${timeLeftText(fault.until, now)}`)
+    .map(fault => `${faultLabel(fault)}${timeLeftText(fault, now)}`)
   const what = active.length > 0 ? ` ${active.join('; ')}` : waitText(progress, now)
   const states = chains?.flatMap(own => stateTexts(own).map(text => `${own.testnet}: ${text}`))
   return [`${phases[phase]}${what}`, ...(states ?? stateTexts(progress))].join(' | ')
@@ -64,10 +61,10 @@ const faultLabel = ({ name, repetition }: FaultProgress): string =>
   repetition ? `${name} ${repetition.number}/${repetition.times}` : name
 
 function faultLine(fault: FaultProgress, now: number, paint: Paint): string {
-  const { state, until, targets, sides } = fault
+  const { state, targets, sides } = fault
   const [tone, glyph] = faultMarks[state] ?? (['dim', glyphs.idle] as const)
   const what = sides.length > 1 ? `cuts ${sides.map(side => side.length).join(' from ')} nodes` : nodes(targets)
-  return `${paint(tone, `${glyph} ${faultLabel(fault)} ${state}`)}${timeLeftText(until, now)}${targets.length > 0 ? `, ${what}` : ''}`
+  return `${paint(tone, `${glyph} ${faultLabel(fault)} ${state}`)}${timeLeftText(fault, now)}${targets.length > 0 ? `, ${what}` : ''}`
 }
 
 function headLines({ heads }: RunProgress, paint: Paint): string[] {

@@ -24,7 +24,7 @@ export function fewest(meshes: WatchedNode['meshes']): number | null {
 }
 
 /** A fault as the dashboard shows it. Times are milliseconds since the epoch. */
-export interface WatchedFault extends Pick<FaultProgress, 'testnet' | 'linkTo'> {
+export interface WatchedFault extends Pick<FaultProgress, 'testnet' | 'linkTo' | 'mayEndEarly'> {
   readonly name: string
   readonly state: string
   readonly until: number | null
@@ -35,10 +35,20 @@ export interface WatchedFault extends Pick<FaultProgress, 'testnet' | 'linkTo'> 
   readonly members?: readonly (readonly string[])[]
 }
 
-export const watchedFault = ({ name, state, until, targets, sides, testnet, linkTo }: FaultProgress): WatchedFault => ({
+export const watchedFault = ({
   name,
   state,
   until,
+  mayEndEarly,
+  targets,
+  sides,
+  testnet,
+  linkTo,
+}: FaultProgress): WatchedFault => ({
+  name,
+  state,
+  until,
+  ...(mayEndEarly && { mayEndEarly }),
   targets: targets.length,
   sides: sides.map(({ length }) => length),
   members: sides,

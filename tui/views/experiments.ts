@@ -1,8 +1,9 @@
 // The views of a testnet's experiments (progress, findings, timeline) and of the library.
 
-import { timeLeftText, utcTimeText } from '../../foundation/format.ts'
+import { utcTimeText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { wrapped } from '../../foundation/width.ts'
+import { timeLeftText } from '../../sdk/model/time-left.ts'
 import type { TimelineEntry, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import { type VerdictSection, verdictSections } from '../../sdk/watch/verdict-sections.ts'
 import { experimentListing, libraryListing } from '../model/lists.ts'
@@ -38,10 +39,10 @@ export function experimentsBody(state: DashboardState, { columns, height, now }:
 }
 
 function detailLines(experiment: WatchedExperiment, now: number, columns: number): ScreenLine[] {
-  const { name, verdict, phase, message, until, over } = experiment
+  const { name, verdict, phase, message, over } = experiment
   // The findings of a run that has not passed replace its message, which repeats them.
   if (verdict.length === 0) {
-    const text = over ? message : [`${phase}${timeLeftText(until, now)}`, message].filter(Boolean).join('; ')
+    const text = over ? message : [`${phase}${timeLeftText(experiment, now)}`, message].filter(Boolean).join('; ')
     const faults = faultLines([experiment], now, columns, 10).slice(1)
     return [rule(name, columns), ...wrapped(` ${text}`, columns, ' ').map(part => line(part)), ...faults]
   }

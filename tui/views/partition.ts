@@ -1,9 +1,10 @@
 // The map below the header: which nodes follow which chain, the spread of heights, and active faults.
 
 import { shortHash } from '../../api/hash.ts'
-import { age, timeLeftText } from '../../foundation/format.ts'
+import { age } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { cut, padEnd, padStart, widthOf, wrapped } from '../../foundation/width.ts'
+import { timeLeftText } from '../../sdk/model/time-left.ts'
 import { chainsOf, forkText } from '../../sdk/watch/branches.ts'
 import { faultAimText, type HeadSummary, type WatchedExperiment, type WatchedFault } from '../../sdk/watch/picture.ts'
 import { branchTone } from '../model/branch-tone.ts'
@@ -96,7 +97,7 @@ export function faultLines(
   if (!running) return []
   const head = line(
     ['warn', ` ${glyphs.warn} ${running.name}`],
-    [undefined, `: ${running.phase}${timeLeftText(running.until, now)}`],
+    [undefined, `: ${running.phase}${timeLeftText(running, now)}`],
     ['dim', running.message === '' ? '' : `; ${running.message}`],
   )
   const faults = [...running.faults].sort((a, b) => Number(active.has(b.state)) - Number(active.has(a.state)))
@@ -122,7 +123,7 @@ export function verdictLines(experiments: readonly WatchedExperiment[], now: num
 }
 
 function faultLine(fault: WatchedFault, now: number, columns: number): ScreenLine {
-  const { name, state, until } = fault
+  const { name, state } = fault
   const mark: TextSpan =
     state === 'failed'
       ? ['bad', `${glyphs.bad} ${name}`]
@@ -130,5 +131,5 @@ function faultLine(fault: WatchedFault, now: number, columns: number): ScreenLin
         ? ['warn', `${glyphs.warn} ${name}`]
         : ['dim', `${glyphs.idle} ${name}`]
   const what = faultAimText(fault)
-  return line([undefined, '   '], mark, [undefined, cut(` ${state}${timeLeftText(until, now)}, ${what}`, columns)])
+  return line([undefined, '   '], mark, [undefined, cut(` ${state}${timeLeftText(fault, now)}, ${what}`, columns)])
 }

@@ -84,6 +84,13 @@ describe('a testnet at 80x24', () => {
     expect(text).toContain('▲ halves active, 8 s left, cuts 2 from 1')
     expect(text).toMatch(/miner-2 .* 2f00 +bbbbbbbb/)
   })
+  test('a phase has only a time limit, and so has a fault that may end early', () => {
+    const faults = experiment.faults.map(fault => ({ ...fault, mayEndEarly: true }))
+    const limited = { ...experiment, until: faults[0]!.until, faults }
+    const text = shown(watching(picture([['miner-0', 'miner-1'], ['miner-2']], [limited]))).join('\n')
+    expect(text).toContain(`: ${experiment.phase}, at most 8 s left`)
+    expect(text).toContain('▲ halves active, at most 8 s left')
+  })
   test('asks for the cause of two chains only when no experiment explains them', () => {
     const titleWith = (...experiments: (typeof experiment)[]): string =>
       shown(watching(picture([['a'], ['b']], experiments))).find(text => text.includes('2 chains'))!

@@ -1,5 +1,7 @@
 // Starts an experiment, follows it, aborts it, and shows its verdict.
+
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { timeLeftText } from '../../sdk/model/time-left.ts'
 import {
   faultAimText,
   type LibraryEntry,
@@ -129,15 +131,11 @@ async function startFile(ask: AskCommand, picker: HTMLInputElement): Promise<voi
 const Progress = ({ experiment: { faults, message }, now }: { experiment: WatchedExperiment; now: number }) => (
   <>
     <ul class="faults">
-      {faults.map(({ name, state, until, ...aim }) => (
+      {faults.map(({ name, state, ...fault }) => (
         <li key={name} class={state}>
           <b>{name}</b>
-          <span>{faultAimText(aim)}</span>
-          <span>
-            {state === 'active' && until !== null
-              ? `${Math.max(0, Math.ceil((until - now) / 1_000))} s left`
-              : (faultStates[state] ?? state)}
-          </span>
+          <span>{faultAimText(fault)}</span>
+          <span>{timeLeftText(fault, now).slice(', '.length) || (faultStates[state] ?? state)}</span>
         </li>
       ))}
     </ul>
