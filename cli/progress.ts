@@ -27,9 +27,9 @@ export class ProgressDisplay {
     this.#now = now
   }
 
-  /** Replaces the changing lines; may be several. A log gets them only if its last line is `intervalMs` old. */
-  update(text: string, intervalMs = this.#sink.intervalMs ?? PLAIN_INTERVAL_MS): void {
-    if (text === this.#last && (this.#sink.live || this.#now() - this.#lastAt < REPEAT_AFTER_MS)) return
+  /** Replaces the changing lines; may be several. A log gets them only if its last line is `intervalMs` old. Returns whether they were written. */
+  update(text: string, intervalMs = this.#sink.intervalMs ?? PLAIN_INTERVAL_MS): boolean {
+    if (text === this.#last && (this.#sink.live || this.#now() - this.#lastAt < REPEAT_AFTER_MS)) return false
     if (this.#sink.live) {
       this.#erase()
       const columns = this.#sink.columns()
@@ -40,13 +40,14 @@ export class ProgressDisplay {
       this.#sink.write(`${lines.join('\n')}\n`)
       this.#shown = lines.length
     } else {
-      if (this.#now() - this.#lastAt < intervalMs) return
+      if (this.#now() - this.#lastAt < intervalMs) return false
       const isNew = text !== this.#last
       if (isNew) this.#changedAt = this.#now()
       this.#sink.write(isNew ? `${text}\n` : `${text} (for ${Math.round((this.#now() - this.#changedAt) / 1_000)} s)\n`)
     }
     this.#last = text
     this.#lastAt = this.#now()
+    return true
   }
 
   /** Prints a line that stays. */

@@ -40,12 +40,25 @@ test('a log gets a line for each phase and each fault, and none for the moments 
     'healing, at most 20 s left: waiting for it',
   ]))
 
+test('a phase gets another line when it waits for something else, and not for its countdown', () =>
+  expect(
+    logOf(
+      [20, 'over', { phase: 'observe', until: 100_000 }],
+      [1, 'over', { phase: 'observe', until: 100_000, message: 'a block' }],
+      [20, 'over', { phase: 'observe', until: 100_000, message: 'a vote' }],
+    ),
+  ).toEqual([
+    'observing, at most 100 s left: waiting for it',
+    'observing, at most 80 s left: waiting for a block',
+    'observing, at most 75 s left: waiting for a vote',
+  ]))
+
 test('a line that stays true says for how long, also after a note', () =>
   expect(
-    logOf([6, 'waiting', { phase: 'preflight' }], [5, 'waiting', { phase: 'preflight', notes: ['slow'] }]),
+    logOf([31, 'waiting', { phase: 'preflight' }], [30, 'waiting', { phase: 'preflight', notes: ['slow'] }]),
   ).toEqual([
     'checking: waiting for it',
-    'checking: waiting for it (for 5 s)',
+    'checking: waiting for it (for 30 s)',
     'note: slow',
-    'checking: waiting for it (for 10 s)',
+    'checking: waiting for it (for 60 s)',
   ]))

@@ -4,8 +4,10 @@ import type { ProgressDisplay } from './progress.ts'
 import type { Terminal } from './terminal.ts'
 import { progressBlock, progressLine } from './views/chaos-progress.ts'
 
-/** How often a line is printed while the phase and the faults stay the same. */
+/** How often a line is printed while a fault is in force, and at most while a phase waits for changing things. */
 const PLAIN_EVERY_MS = 5_000
+/** How often a line is printed while a run waits for the same thing, to show that it is alive. */
+const SAME_WAIT_EVERY_MS = 30_000
 /** How often the countdown is redrawn. */
 const REDRAW_MS = 500
 
@@ -18,6 +20,8 @@ export class RunDisplay {
   #updatedAt = 0
   #notes = 0
   #step = ''
+  /** What the run waited for in the last line of a log. */
+  #printedWait = ''
 
   /** The countdown of a simulated run moves only with its updates. */
   constructor(progress: ProgressDisplay, terminal: Terminal, { isSimulated = false } = {}) {
@@ -62,6 +66,8 @@ export class RunDisplay {
     // The moments in which a fault is injected or lifted get no line of their own.
     const isNews = step !== this.#step && (last.phase !== 'inject' || active.length > 0)
     this.#step = step
-    this.#progress.update(progressLine(last, timeOfRun), isNews ? 0 : PLAIN_EVERY_MS)
+    const isSameWait = active.length === 0 && last.message === this.#printedWait
+    const intervalMs = isNews ? 0 : isSameWait ? SAME_WAIT_EVERY_MS : PLAIN_EVERY_MS
+    if (this.#progress.update(progressLine(last, timeOfRun), intervalMs)) this.#printedWait = last.message
   }
 }

@@ -27,6 +27,23 @@ const PROBED_NODES = 8
 /** These findings need what the runner reads at the end, which takes many requests. */
 const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'reads', 'lookups', 'history']
 
+/** What the runner usually waits for while a finding is open. */
+const awaited: Readonly<Partial<Record<Finding['id'], string>>> = {
+  state: 'the state of every node',
+  halt: 'a new block',
+  responsive: 'an answer of every node',
+  finalizing: 'a new final block on every node',
+  validators: 'every validator to propose or sign',
+  pace: 'enough blocks to compare the block rate',
+}
+
+/** Names the first two things that are missing. While `healed` is open it hides the others, which mostly close in that time. */
+function awaitedText(open: readonly Finding['id'][]): string {
+  if (open.includes('healed')) return 'the nodes to stay on one chain'
+  if (open.length === 0) return 'the last transactions and reads'
+  return open.slice(0, 2).map(id => awaited[id] ?? `evidence for the finding \`${id}\``).join(', and for ')
+}
+
 /** Between two stages the judge looks when the nodes have one head, and otherwise this often, because a long record takes time. */
 const UNHEALED_LOOK_MS = 5_000
 /** After a look at the whole run, the runner rests so many times as long as that took. */
@@ -165,11 +182,15 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
       (session.services.clients.size === 0 ? since : Math.max(since, deadline)) + settleMs(experiment, testnet),
     )
     const enough = heal ? Math.min(deadline, heal.last.at) + observeMs(experiment, testnet) : deadline
-    if (heal) session.enter('observe', 'evidence that the network is healthy', latest)
+    if (heal && session.enteredAt('observe') === undefined) session.enter('observe', awaitedText(['healed']), null)
+    const whole = isWhole ? history : now() >= enough && session.history()
+    const open = now() >= latest ? [] : whole ? openFindings(whole) : ['healed' as const]
+    const missing = open.filter(id => !readAtTheEnd.includes(id))
+    const isNearlyOver = missing.length === 0
+    // Few runs come near the limit of the observation, so it is shown only when they need more than the usual time.
+    if (heal) session.waitUntil(now() < enough || isNearlyOver ? null : latest, awaitedText(missing))
     // The time of the heal is over, and a second countdown would look like more of it.
     else if (now() >= deadline) session.waitUntil(null, 'the last evidence')
-    const whole = isWhole ? history : now() >= enough && session.history()
-    const isNearlyOver = now() >= latest || (whole && openFindings(whole).every(id => readAtTheEnd.includes(id)))
     // Without transactions, a chain that makes no empty blocks could not show the rest.
     const drainsAt = (heal && testnet.emptyBlocks ? enough : latest) - DRAIN_BLOCKS * testnet.blockIntervalMs
     const nodes = heal ? targetsFirst(session).slice(0, PROBED_NODES) : []

@@ -67,6 +67,13 @@ test('the same story passes in virtual time', async () => {
   expect(stdout).toMatch(/^✔ Passed: .*\nSimulated +seed/s)
   // A phase has one deadline, so its countdown does not jump.
   const [journal] = globSync(join(cli.home, '.runs/*/journal.jsonl'))
-  const waits = readFileSync(journal!, 'utf8').match(/"kind":"wait","phase":"[\w-]+"(?=.*"until":\d)/g)!
-  expect(waits.map(wait => wait.split('"').at(-2))).toEqual(['steady-state', 'inject', 'heal', 'observe'])
+  const waits = readFileSync(journal!, 'utf8')
+    .match(/^.*"kind":"wait".*$/gm)!
+    .map(line => JSON.parse(line))
+  const phases = new Map(waits.flatMap(({ phase, until }) => (until ? [[until, phase]] : [])))
+  expect([...phases.values()].join()).toMatch(/^steady-state,inject,heal(,observe)?$/)
+  // The long limit of the observation does not follow the short one of the heal.
+  const observing = waits.filter(({ phase }) => phase === 'observe')
+  expect(observing[0]).toMatchObject({ message: 'the nodes to stay on one chain', until: null })
+  expect(observing.at(-1)).toMatchObject({ message: 'the last transactions and reads' })
 })
