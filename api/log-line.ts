@@ -57,10 +57,18 @@ export function parseLog(file: string, node: string, own: UnstampedLines = { sou
     if (stamp)
       lines.push({ at, node, source: stamp[2] as LogLine['source'], text: printable(line.slice(stamp[0].length)) })
     else if (line !== '')
-      lines.push({ at, node, source: own.source, text: printable(json ? jsonLogText(json) : shortened(line)) })
+      lines.push({
+        at,
+        node,
+        source: json && isAboutFaults(json) ? 'trellis' : own.source,
+        text: printable(json ? jsonLogText(json) : shortened(line)),
+      })
   }
   return lines.reverse()
 }
+
+/** Our own node logs when a fault begins and ends, as a sidecar does for a client. Such a line is not of the program under test. */
+export const isAboutFaults = ({ message }: JsonLogLine): boolean => message === 'faults'
 
 const shortened = (text: string): string =>
   withCutNote(text.slice(0, MAX_LOG_LINE_CHARS), text.length - MAX_LOG_LINE_CHARS)

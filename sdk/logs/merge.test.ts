@@ -48,6 +48,12 @@ test('a log is read back from its text', () => {
   expect(parseLog(formatLog(lines), 'a')).toEqual(lines)
 })
 
+test('what our own node logs about faults is a line of Trellis', () => {
+  const json = (msg: string) => JSON.stringify({ time: '1970-01-01T00:00:01.000Z', level: 'info', msg })
+  const lines = parseLog(`${json('faults')}\n${json('reorg')}`, 'a', { source: 'client', endAt: 0 })
+  expect(lines.map(({ source }) => source)).toEqual(['trellis', 'client'])
+})
+
 test('our JSON lines become text, and a line without a time gets that of the next one', () => {
   const json =
     '{"time":"1970-01-01T00:00:01.000Z","level":"warn","msg":"peer lost","node":"a","peer":"b","why":"no answer"}'

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readJsonLogLine } from '../../api/json-log.ts'
-import { jsonLogText, type LogLine } from '../../api/log-line.ts'
+import { isAboutFaults, jsonLogText, type LogLine } from '../../api/log-line.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { type SimulationJob, WITNESSED } from '../../chaos/runner/simulation-job.ts'
 import { readAt, sizeOf } from '../../local/log-file.ts'
@@ -46,6 +46,6 @@ const parse = (bytes: Buffer): LogLine[] =>
     .flatMap(text => {
       const line = readJsonLogLine(text)
       if (!line) return []
-      const source = line.message === WITNESSED ? 'trellis' : 'client'
+      const source = line.message === WITNESSED || isAboutFaults(line) ? 'trellis' : 'client'
       return { at: line.at, node: String(line.fields.node), source, text: jsonLogText(line) } satisfies LogLine
     })
