@@ -50,11 +50,14 @@ export function cutStart(text: string, columns: number): string {
   return `…${kept}`
 }
 
+/** Before a space, unless that stands between a number and its unit, as in `5.3 s`, `80 %` and `(8 nodes),`. */
+const LINE_BREAK = /(?<=\S)(?= )(?!(?<=(?:^|[ (])[\d.]*\d) (?:%|\p{L}{1,12})[),.:;]*(?: |$))/u
+
 /** Breaks text between words into lines of `columns`; all but the first begin with `indent`. A longer word stays whole. */
 export function wrap(text: string, columns: number, indent = ''): string[] {
   const lines: string[] = []
   let current = ''
-  for (const word of text.split(/(?<=\S)(?= )/)) {
+  for (const word of text.split(LINE_BREAK)) {
     if (current !== '' && widthOf(current + word) > columns) {
       lines.push(current)
       current = indent + word.trimStart()
