@@ -211,7 +211,7 @@ const workloadWith =
 testFindingAfter('lookups', all(chain, declared), [
   ['the wallet has none', 'unmeasured', 'add `exec.lookup`', workloadWith([])],
   ['it has them, but none was made', 'untested', 'no lookup was made', workloadWith(['lookup'])],
-  ['only a sample', 'passed', 'only 1 of the 9', found, workloadWith(['lookup'], { due: 9, made: 1 })],
+  ['only a sample', 'passed', '11 % on average', found, workloadWith(['lookup'], { due: 9, made: 1 })],
 ])
 testFindingAfter('reads', all(chain, declared), [
   ['the wallet has none', 'unmeasured', 'add `exec.read`', workloadWith([])],
@@ -253,7 +253,9 @@ test.each([
 test('a pass says which blocks a restarted node was not asked about, and when reads ended early', () => {
   const asked = all(lookup(11, 't10', { height: 10 }), lookup(12, 't11', { height: 11 }), killed(30))
   const history = historyWith(chain, opened, asked, lookup(50, 't10', { height: 10 }), withWorkload({ unchecked: 7 }))
-  expect(checkLookups(history).remarks).toEqual([expect.stringContaining('after the last restart: 1 of 2 at b')])
+  expect(checkLookups(history).remarks).toEqual([
+    expect.stringContaining('after the last restart: those in 1 of 2 blocks on b'),
+  ])
   expect(checkReads(history).remarks).toEqual([expect.stringMatching(/^reads ended .* no room for 7 transactions/)])
 })
 

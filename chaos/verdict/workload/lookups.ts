@@ -3,7 +3,7 @@
 import { shortHash } from '../../../api/hash.ts'
 import { isCrash, stopSignalOf } from '../../../api/node-exit.ts'
 import type { OperationOf } from '../../../api/operations.ts'
-import { plural, span } from '../../../foundation/format.ts'
+import { percentText, plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
 import { madeAfter } from '../../history/blocks.ts'
@@ -80,7 +80,8 @@ export function checkLookups(history: RunHistory): CheckResult {
     }
   const limit = `found within ${span(indexWithinMs(testnet))} (\`promises.indexWithin\`, \`promises.indexDepth\`)`
   const { due = 0, made = 0 } = workload?.lookups ?? {}
-  const remarks = made < due ? [`only ${made} of the ${due} transactions in all nodes' blocks were looked up`] : []
+  const share = percentText(Math.min(0.99, made / due))
+  const remarks = made < due ? [`the nodes were asked for a sample of their transactions, ${share} on average`] : []
   return {
     ...tally.result('lookup', limit, [...batches, ...single], hasIndex),
     remarks: [...remarks, ...unreviewedBlocks(history, byBlock)],
@@ -95,9 +96,11 @@ function unreviewedBlocks(history: RunHistory, byBlock: ReadonlyMap<ReadBlock, M
     if (endedAt === undefined) return []
     const answers = kept.flatMap(([, byNode]) => byNode.get(node) ?? [])
     const old = answers.filter(({ foundAt, misses }) => Math.max(foundAt, misses.at(-1)?.start ?? 0) <= endedAt)
-    return old.length > 0 ? `${old.length} of ${answers.length} at ${node}` : []
+    return old.length > 0 ? `${old.length} of ${plural(answers.length, 'block')} on ${node}` : []
   })
-  return counts.length > 0 ? [`some blocks were not looked up again after the last restart: ${listed(counts)}`] : []
+  return counts.length > 0
+    ? [`some transactions were not looked up again after the last restart: those in ${listed(counts)}`]
+    : []
 }
 
 /** Returns the miss from which the wait for an index counts. Repeated questions must not keep a run going for ever. */
