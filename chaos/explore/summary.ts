@@ -127,7 +127,8 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
 const isUnreached = ({ outcome, misses }: CrashPoint): boolean => !outcome && misses >= MAX_TRIES
 const reachable = ({ crashPoints = [] }: SearchState): CrashPoint[] => crashPoints.filter(point => !isUnreached(point))
 
-function crashPointsOf(state: SearchState) {
+/** Counts the crash points, without those that did not come when awaited. */
+export function crashPointsOf(state: SearchState) {
   const { survived = [], failed = [] } = Object.groupBy(reachable(state), ({ outcome }) => outcome ?? 'open')
   const onlyKilled = survived.filter(({ lacksPowerLoss }) => lacksPowerLoss).length
   return {

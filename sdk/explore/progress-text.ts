@@ -1,18 +1,19 @@
 // The line of progress of a search. Pure.
 
-import { faultsTried } from '../../api/search.ts'
+import { faultsTried, survivedText } from '../../api/search.ts'
 import { REPETITIONS } from '../../chaos/explore/shrink.ts'
 import { distinctFinds, type SearchState } from '../../chaos/explore/state.ts'
-import type { SearchGoals } from '../../chaos/explore/summary.ts'
+import { crashPointsOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import { age, plural } from '../../foundation/format.ts'
 
 /** `12 runs done, 80 faults, 1 find, 7m left | shrinking 1-end: 2 faults` */
 export function progressText(
-  { runs, furtherRuns, tried, finds, toConfirm, crashPoints = [] }: SearchState,
+  state: SearchState,
   { crashedGroups }: Pick<SearchGoals, 'crashedGroups'>,
   leftMs: number,
   running: readonly { readonly faults: number }[],
 ): string {
+  const { runs, furtherRuns, tried, finds, toConfirm } = state
   const open = finds.filter(({ isRepeatable }) => isRepeatable !== false)
   const [large, unrated] = [open.find(({ isShrunk }) => !isShrunk), open.find(({ of }) => of < REPETITIONS)]
   const doing =
@@ -20,10 +21,10 @@ export function progressText(
     (large && `shrinking ${large.name}: ${plural(large.candidate.experiment.spec.faults.length, 'fault')}`) ||
     (unrated && `repeating ${unrated.name}: ${unrated.fails} of ${unrated.of} failed`)
   const done = runs.passed + runs.failed + runs.inconclusive + furtherRuns
-  const points = `${crashPoints.filter(({ outcome }) => outcome).length} of ${plural(crashPoints.length, 'crash point')} tested`
+  const points = crashPointsOf(state)
   const work =
-    crashedGroups && crashPoints.length > 0
-      ? points
+    crashedGroups && points.known > 0
+      ? survivedText(points)
       : plural(
           running.reduce((sum, { faults }) => sum + faults, faultsTried(tried)),
           'fault',
