@@ -35,11 +35,11 @@ test('a rare line of one node is shown among the errors that all nodes write, wi
   expect(text.match(/d \(2x on 2 nodes\): ERROR/g)).toHaveLength(3)
 })
 
-test('what was not tested is one line', () => {
+test('a rule that was not tested is named with its reason', () => {
   const record = runWith(({ samples }) => {
     for (const { status } of samples) delete status?.state
   })
-  expect(textOf(record)).toContain('\nNot tested    state; -v says why\n')
+  expect(textOf(record)).toContain('\nNot tested    the rule `state`: the clients reported no state root\n')
 })
 
 test('an inconclusive run says what to do, and an interrupted one little more', () => {

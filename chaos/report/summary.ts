@@ -25,7 +25,7 @@ export interface SummaryOptions extends LineOptions {
   /** The folder of the run, and its report. Paths are never cut. */
   readonly folder?: string | undefined
   readonly report?: string | undefined
-  /** How to see the rest of the verdict. */
+  /** The command that shows the whole verdict. It is never cut, so that it can be pasted. */
   readonly more?: string | undefined
 }
 
@@ -67,7 +67,7 @@ type Row = readonly [label: string, texts: readonly string[], most: number]
 export function summaryLines(verdict: Verdict, options: SummaryOptions): string[] {
   const { paint, columns } = page(options)
   const { result, reason, experiment, testnet, simulation, cause } = verdict
-  const { folder, report, more = '' } = options
+  const { folder, report, more } = options
   const linesOf = (rows: readonly Row[]): string[] =>
     rows.flatMap(([label, texts, most]) => labelled(label, fitted(texts, columns - LABEL_COLUMNS, most)))
   const word = resultWords[result]
@@ -86,14 +86,14 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
       ['Run', [`${experiment} on ${testnet}`], 1],
       [simulation ? 'Simulated' : 'Time', [fidelityDetails(verdict).slice('; '.length)], 1],
       ['Faults', isAborted ? [] : [targetTexts(verdict).join('; ')], 1],
-      ['Not tested', isAborted ? [] : untestedText(verdict), 1],
+      ['Not tested', isAborted ? [] : untestedText(verdict), 2],
     ]),
     ...labelled('Report', report ? [report] : []),
     ...labelled('Folder', folder ? [folder] : []),
   ]
   if (result === 'passed') head.splice(MAX_LINES.passed - tail.length)
   const room = MAX_LINES[result] - head.length - tail.length
-  const hint = linesOf([['More', isAborted ? [] : [more], Math.min(1, room)]])
+  const hint = labelled('Details', more && !isAborted && room > 0 ? [more] : [])
   const left = room - hint.length
   const middle =
     result === 'passed'
@@ -170,9 +170,12 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
   ]
 }
 
+/** Names all rules with a gap first, because their reasons may not fit. */
 function untestedText({ gaps = [] }: Verdict): string[] {
-  const names = new Set([...gapNames(gaps, 'accepted'), ...gaps.map(({ id }) => id)])
-  return names.size > 0 ? [`${[...names].join(', ')}; -v says why`] : []
+  const names = [...new Set([...gapNames(gaps, 'accepted'), ...gaps.map(({ id }) => id)])]
+  const reasons = new Set(names.flatMap(name => gaps.flatMap(({ id, reason }) => (id === name ? reason : []))))
+  const rules = `the ${names.length > 1 ? 'rules' : 'rule'} ${names.map(name => `\`${name}\``).join(', ')}`
+  return names.length > 0 ? [`${rules}: ${[...reasons].join('; ')}`] : []
 }
 
 /** The most entries of logs that are shown. Each may take two lines. */

@@ -59,9 +59,14 @@ async function judgeRun(
   setExit: SetExit,
 ): Promise<boolean> {
   if (typeof run !== 'string') {
-    const { record, verdict, logs, folder } = run
+    const { record, verdict, logs, folder, source } = run
     const recording = record ? { record } : { reported: verdict!, whyNoRecord: 'its folder has none' }
-    report({ ...judgeAgain(recording, options.record, notesTo(terminal)), logs, folder }, options, terminal, setExit)
+    report(
+      { ...judgeAgain(recording, options.record, notesTo(terminal)), logs, folder, source },
+      options,
+      terminal,
+      setExit,
+    )
     return false
   }
   const { compareRuns, finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')

@@ -17,6 +17,7 @@ import type { RunResult } from '../../sdk/run.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import type { ExitCode, SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
+import { pastableCommand } from '../pastable-command.ts'
 import type { Terminal } from '../terminal.ts'
 
 export interface ReportOptions {
@@ -37,9 +38,9 @@ export const addReportOptions = (command: Command): Command =>
     .option('-v, --verbose', 'show all findings with their evidence, and the figures')
     .addOption(outputOption(['table', 'json', 'yaml']))
 
-/** Reports one run. Its record has been written already. */
+/** Reports one run. Its record has been written already. `source` is the file from which it was read. */
 export function report(
-  { record, verdict, seconds, whyNoRecord, folder, logs }: RunResult,
+  { record, verdict, seconds, whyNoRecord, folder, logs, source }: RunResult & { readonly source?: string | undefined },
   options: ReportOptions,
   terminal: Terminal,
   setExit: SetExit,
@@ -52,7 +53,9 @@ export function report(
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
   const report = record && (options.report ?? (folder && join(folder, 'report.html')))
   const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
-  terminal.out(verdictFor(verdict, options, terminal, results))
+  const stored = results.folder ?? source ?? (record && options.record)
+  const more = stored && !options.verbose ? pastableCommand(terminal, 'chaos', 'judge', stored, '-v') : undefined
+  terminal.out(verdictFor(verdict, options, terminal, { ...results, more }))
   if (folder && (options.output === 'json' || options.output === 'yaml')) terminal.err(`results: ${results.folder}`)
   setExit(exitCodes[verdict.result] as ExitCode)
 }
@@ -87,8 +90,7 @@ function verdictFor(
   results: Partial<SummaryOptions> = {},
 ): string {
   if (output === 'json' || output === 'yaml') return encode(verdict, output)
-  const more = verbose ? undefined : '-v shows all findings and figures'
-  return verdictText(verdict, { verbose, more, ...results, ...linesFor(terminal) })
+  return verdictText(verdict, { verbose, ...results, ...linesFor(terminal) })
 }
 
 /** Called before the run. Throws UsageError when a report could not be written after it. */

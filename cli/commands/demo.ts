@@ -1,10 +1,10 @@
 // trellis demo: starts the quickstart testnet, cuts it in half, heals it, prints the verdict, takes everything down.
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import type { SetExit } from '../exit-codes.ts'
+import { pastableCommand } from '../pastable-command.ts'
 import type { Terminal } from '../terminal.ts'
 import { chaosRun } from './chaos-run.ts'
 
@@ -28,8 +28,6 @@ export function addDemo(program: Command, terminal: Terminal, setExit: SetExit):
 async function demo(options: DemoOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
   terminal.err('demo: a testnet, an experiment on it, and the verdict; Ctrl-C takes everything down')
   const ended = await chaosRun(options.experiment, { on: options.testnet }, terminal, setExit)
-  // A package has no source, and its command is in PATH.
-  const command = existsSync(join(packageFolder(), 'cli')) ? 'bin/trellis' : terminal.program
-  if (ended)
-    terminal.err(`next: \`${command} up ${shownPath(options.testnet)} --detach\` starts a testnet that keeps running`)
+  const next = pastableCommand(terminal, 'up', shownPath(options.testnet), '--detach')
+  if (ended) terminal.err(`next: \`${next}\` starts a testnet that keeps running`)
 }

@@ -16,7 +16,7 @@ export const RUN_ARGUMENT =
   'RUN is the folder of a run, its name in `chaos list`, its journal, or a file that `chaos run --record` wrote. The name of an experiment, or in a cluster of a schedule, means its last run. Without RUN it is the last run on this machine.'
 
 /** A run of this machine. It has a record, a verdict or both; a file has only the record. */
-export type StoredRunEvidence = Partial<RunEvidence> & { readonly folder?: string }
+export type StoredRunEvidence = Partial<RunEvidence> & { readonly folder?: string; readonly source?: string }
 
 /** Returns the run that the argument means, or the name to look up in the cluster. @throws UsageError */
 export function findRun(
@@ -28,7 +28,7 @@ export function findRun(
   const isInCluster = namesCluster(options, terminal)
   const found = run === undefined ? undefined : attemptStat(run)
   if (!isName && found?.isDirectory()) return inFolder(resolve(run), terminal)
-  if (!isName || found?.isFile()) return { record: readRun(run!) }
+  if (!isName || found?.isFile()) return { record: readRun(run!), source: run! }
   const past = pastRuns(rootOfRunFolders(terminal.env))
   const named = past.find(({ name }) => name === run)
   if (named) return inFolder(named.folder, terminal)

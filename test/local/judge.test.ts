@@ -98,6 +98,9 @@ test.for([
   expect(cli.read('verdict.xml')).toContain(`name="result" value="${result}"`)
   expect(cli.read('verdict.xml')).toContain('time="2.500"')
 
+  const [, details] = /^Details +(.*)$/m.exec(text.stdout)!
+  expect((await cli.shell(details!).ended).stdout).toContain('Validity of the test')
+
   const json = await cli.run('chaos', 'judge', file, '-o', 'json')
   expect(json.code).toBe(code)
   expect(json.stdout).toBe(cli.read('verdict.json'))

@@ -1,0 +1,19 @@
+// A command of Trellis as the user can paste it into the shell from which this one was started.
+import { join } from 'node:path'
+import { packageFolder } from '../foundation/package-folder.ts'
+import { PROGRAM } from '../sdk/program-names.ts'
+import { findInPath, shellLine } from '../sdk/shell-line.ts'
+import { shownPath } from '../sdk/shown-path.ts'
+import type { Terminal } from './terminal.ts'
+
+/** Begins with `trellis` where that is in PATH, and otherwise with the path of the launcher, such as `bin/trellis`. */
+export function pastableCommand(
+  { program, env }: Pick<Terminal, 'program' | 'env'>,
+  ...words: readonly string[]
+): string {
+  if (program !== PROGRAM) return `${program} ${shellLine(...words)}`
+  const found = findInPath(PROGRAM, env)
+  if (!found) return shellLine(shownPath(join(packageFolder(), 'bin', PROGRAM)), ...words)
+  // npm adds that folder to PATH only for the command that it runs.
+  return shellLine(...(found.includes('node_modules/.bin/') ? ['npx'] : []), PROGRAM, ...words)
+}
