@@ -1,13 +1,11 @@
 // Shows a running experiment on stderr: a block that is redrawn on a terminal, elsewhere a line when something changed.
 import type { RunProgress } from '../chaos/progress/progress.ts'
-import type { ProgressDisplay } from './progress.ts'
+import { type ProgressDisplay, REPEAT_AFTER_MS } from './progress.ts'
 import type { Terminal } from './terminal.ts'
 import { progressBlock, progressLine } from './views/chaos-progress.ts'
 
 /** How often a line is printed while a fault is in force, and at most while a phase waits for changing things. */
 const PLAIN_EVERY_MS = 5_000
-/** How often a line is printed while a run waits for the same thing, to show that it is alive. */
-const SAME_WAIT_EVERY_MS = 30_000
 /** How often the countdown is redrawn. */
 const REDRAW_MS = 500
 
@@ -67,7 +65,7 @@ export class RunDisplay {
     const isNews = step !== this.#step && (last.phase !== 'inject' || active.length > 0)
     this.#step = step
     const isSameWait = active.length === 0 && last.message === this.#printedWait
-    const intervalMs = isNews ? 0 : isSameWait ? SAME_WAIT_EVERY_MS : PLAIN_EVERY_MS
+    const intervalMs = isNews ? 0 : isSameWait ? REPEAT_AFTER_MS : PLAIN_EVERY_MS
     if (this.#progress.update(progressLine(last, timeOfRun), intervalMs)) this.#printedWait = last.message
   }
 }

@@ -48,7 +48,7 @@ export function notReadyError(late: readonly StartingNode[], total: number, time
   return new LocalError(
     'not-ready',
     `${late.length} of ${pluralIs(total, 'node')} not ready after ${timeoutMs / 1_000} s: ${stateText(explained)}`,
-    `${remedy}, or allow more time with --timeout`,
+    `${remedy}, or allow more time with \`up --timeout\``,
   )
 }
 

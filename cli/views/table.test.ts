@@ -73,5 +73,7 @@ test('progress redraws in place on a terminal, and limits the lines of a log', (
   expect(written).toEqual(['a\n', 'b\n'])
   now = 6_000
   log.update('b')
-  expect(written).toEqual(['a\n', 'b\n', 'b (for 5 s)\n'])
+  now = 31_000
+  log.update('b')
+  expect(written).toEqual(['a\n', 'b\n', 'b (for 30 s)\n'])
 })
