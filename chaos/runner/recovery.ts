@@ -41,7 +41,10 @@ const awaited: Readonly<Partial<Record<Finding['id'], string>>> = {
 function awaitedText(open: readonly Finding['id'][]): string {
   if (open.includes('healed')) return 'the nodes to stay on one chain'
   if (open.length === 0) return 'the last transactions and reads'
-  return open.slice(0, 2).map(id => awaited[id] ?? `evidence for the rule \`${id}\``).join(', and for ')
+  return open
+    .slice(0, 2)
+    .map(id => awaited[id] ?? `evidence for the rule \`${id}\``)
+    .join(', and for ')
 }
 
 /** Between two stages the judge looks when the nodes have one head, and otherwise this often, because a long record takes time. */
