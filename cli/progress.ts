@@ -1,10 +1,11 @@
 // Progress on stderr: what a command waits for. A terminal shows one block of lines that changes in place. Elsewhere a line
-// is printed when its text changed, by default at most one per second, and again if it stays the same for five seconds.
+// is printed when its text changed, by default at most one per second, and again if it stays the same for half a minute.
 import { stripVTControlCharacters } from 'node:util'
 import { cut, widthOf } from '../foundation/width.ts'
 
 const PLAIN_INTERVAL_MS = 1_000
-const REPEAT_AFTER_MS = 5_000
+/** How often a log is shown that a command which waits for the same thing is alive. */
+export const REPEAT_AFTER_MS = 30_000
 
 export interface ProgressSink {
   write(text: string): void
@@ -27,9 +28,9 @@ export class ProgressDisplay {
     this.#now = now
   }
 
-  /** Replaces the changing lines; may be several. A log gets them only if its last line is `intervalMs` old. */
-  update(text: string, intervalMs = this.#sink.intervalMs ?? PLAIN_INTERVAL_MS): void {
-    if (text === this.#last && (this.#sink.live || this.#now() - this.#lastAt < REPEAT_AFTER_MS)) return
+  /** Replaces the changing lines; may be several. A log gets them only if its last line is `intervalMs` old. Returns whether they were written. */
+  update(text: string, intervalMs = this.#sink.intervalMs ?? PLAIN_INTERVAL_MS): boolean {
+    if (text === this.#last && (this.#sink.live || this.#now() - this.#lastAt < REPEAT_AFTER_MS)) return false
     if (this.#sink.live) {
       this.#erase()
       const columns = this.#sink.columns()
@@ -40,13 +41,14 @@ export class ProgressDisplay {
       this.#sink.write(`${lines.join('\n')}\n`)
       this.#shown = lines.length
     } else {
-      if (this.#now() - this.#lastAt < intervalMs) return
+      if (this.#now() - this.#lastAt < intervalMs) return false
       const isNew = text !== this.#last
       if (isNew) this.#changedAt = this.#now()
       this.#sink.write(isNew ? `${text}\n` : `${text} (for ${Math.round((this.#now() - this.#changedAt) / 1_000)} s)\n`)
     }
     this.#last = text
     this.#lastAt = this.#now()
+    return true
   }
 
   /** Prints a line that stays. */
