@@ -24,7 +24,8 @@ jobs:
   test:
     name: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full tier' || 'gate' }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    # On two cores the full tier takes about two hours.
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 240 || 90 }}
     # The tests need Debian, root, namespaces and cgroups. The cluster's containerd cannot keep its layers on the container's
     # overlay file system, so the cache is a volume.
     container:
