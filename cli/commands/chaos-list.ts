@@ -63,7 +63,7 @@ async function listHere(
   )
   const shown = output === 'table' ? past.slice(0, MAX_SHOWN_RUNS) : past
   const rows = [...running, ...shown]
-  const none = `no experiment ${name ? `${name} ` : ''}runs on this machine, and none has left a folder; start one with \`${program} chaos run FILE\``
+  const none = `no experiment ${name ? `${name} ` : ''}runs on this machine, and none has left a verdict; start one with \`${program} chaos run FILE\``
   const older =
     past.length > shown.length
       ? [`${plural(past.length - shown.length, 'older run')} not shown; \`-o wide\` shows all`]

@@ -1,5 +1,6 @@
 // The output of `chaos run`, `judge` and `report`: the verdict on stdout, reports in files, and the exit code.
 
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
@@ -50,7 +51,8 @@ export function report(
   if (record && options.report) writeReport(options.report, verdictHtml(record, verdict, logs))
   if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
-  const report = record && (options.report ?? (folder && join(folder, 'report.html')))
+  // A run that was killed has left no report in its folder.
+  const report = record && (options.report ?? (folder && [join(folder, 'report.html')].find(existsSync)))
   const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
   terminal.out(verdictFor(verdict, options, terminal, results))
   if (folder && (options.output === 'json' || options.output === 'yaml')) terminal.err(`results: ${results.folder}`)

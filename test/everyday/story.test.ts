@@ -54,6 +54,7 @@ test('a testnet is started, broken, judged and removed', async () => {
   await killed.ended
   const cut = await cli.run('chaos', 'judge')
   expect(cut).toMatchObject({ code: 2, stdout: expect.stringContaining('the journal ends before the run did') })
+  expect(cut.stdout).not.toContain('report.html')
 
   const down = await cli.run('down', 'story')
   expect(down.code, down.stderr).toBe(0)
