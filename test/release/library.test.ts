@@ -125,7 +125,12 @@ test('they pass in Vitest, and leave no testnet', { timeout: 900_000 }, async ()
 })
 
 test('they pass in node:test, and the library prints nothing', async () => {
-  const { ok, stdout, stderr } = await run({ nothrow: true })`${nodeOf('oldest')} --test-reporter=dot halves.test.mjs`
-  expectNoFailure(ok ? [] : [stdout + stderr])
+  // The dots do not say why a test failed.
+  const reporters = Object.entries({ dot: 'stdout', tap: 'report.tap' }).flatMap(([name, to]) => [
+    `--test-reporter=${name}`,
+    `--test-reporter-destination=${to}`,
+  ])
+  const { ok, stdout, stderr } = await run({ nothrow: true })`${nodeOf('oldest')} ${reporters} halves.test.mjs`
+  expectNoFailure(ok ? [] : [read(join(project, 'report.tap')) + stderr])
   expect({ stdout: stdout.trim(), stderr }).toEqual({ stdout: '.', stderr: '' })
 })
