@@ -33,7 +33,7 @@ __asm__(
     ".pushsection .rodata\n"
     ".macro marked_call number\n"
     "  mov w2, " VALUE(STUB_MARK & 0xffff) "; movk w2, " VALUE(STUB_MARK >> 16) ", lsl 16\n"
-    "  mov x8, \\number; svc 0\n"
+    "  mov x8, \\number; svc 0; mov w2, 0\n"
     ".endm\n"
     ".balign 8\n"
     "stub: .quad 0, 0, 0, 0\n"

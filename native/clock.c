@@ -1,8 +1,10 @@
 // Skews the wall clock of a client's processes (ADR 49). Programs read the time through a few functions of the vDSO, a library that the
 // kernel maps into every process, also into static ones. While a fault or a time lapse lasts, each of them begins with a jump to code of ours.
+// A program that makes the system call itself stops there (filter.c), and the tracer adds the offset to the result.
 #define WITH_CLOCK_STUB
 #include "native.h"
 #include <sys/auxv.h>
+#include <time.h>
 
 #define RETRY_MS 10
 
@@ -136,6 +138,48 @@ void clock_on_exec(pid_t process) {
   if (!is_changed()) return;
   uint64_t vdso = find_vdso(process, true);
   if (vdso) patch(process, vdso);
+}
+
+bool is_clock_call(long number) { return number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time; }
+
+bool reads_clock_itself(const struct tracee *tracee, unsigned clocks) {
+  if (!is_clock_call(tracee->call) || (uint32_t)tracee->arguments[2] == STUB_MARK) return false;
+  uint32_t clock = tracee->call == SYS_clock_gettime ? tracee->arguments[0] : CLOCK_REALTIME;
+  return clock < 32 && clocks >> clock & 1;
+}
+
+bool clock_changes_result(const struct tracee *tracee) {
+  return offset_us != 0 && is_of_client(tracee) && reads_clock_itself(tracee, WALL_CLOCKS);
+}
+
+void clock_on_entry(struct tracee *tracee, int64_t instruction) {
+  // Very old programs call a page of the kernel (vsyscall). Such a call has no exit at which its result could be changed.
+  if (instruction >= 0 || !clock_changes_result(tracee)) return;
+  has_missed_any = true;
+  tracee->call = -1;
+}
+
+void clock_on_exit(const struct tracee *tracee, int64_t result) {
+  if (result < 0 || !clock_changes_result(tracee)) return;
+  bool has_nanoseconds = tracee->call == SYS_clock_gettime;
+  pid_t thread = tracee->thread;
+  uint64_t address = tracee->arguments[has_nanoseconds], fractions = has_nanoseconds ? 1000000000 : 1000000;
+  if (tracee->call == SYS_time) {
+    // The result lacks the fraction of its second, which the offset may complete.
+    int64_t seconds = (now_ms() + offset_us / 1e3) / 1e3;
+    set_result(thread, seconds);
+    if (address) write_word(thread, address, seconds);
+  } else if (address) {
+    uint64_t time[2];
+    peek(tracee, address, time, sizeof time);
+    // The call has just written the time, so a 0 means that the tracer may not read it.
+    if (time[0] == 0) {
+      has_missed_any = true;
+      return;
+    }
+    uint64_t count = time[0] * fractions + time[1] + offset_us * (fractions / 1000000);
+    if (write_word(thread, address, count / fractions)) write_word(thread, address + sizeof *time, count % fractions);
+  }
 }
 
 const char *clock_attach(int user) {

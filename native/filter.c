@@ -1,5 +1,6 @@
-// Makes a running process install a seccomp filter, after which only the calls that may change or sync a file stop for the tracer
-// (ADR 65). No filter can be removed, and without a tracer those calls would fail, so the tracer then stays attached.
+// Makes a running process install a seccomp filter, after which only the calls that may change or sync a file (ADR 65), or that read
+// a wall clock (ADR 49), stop for the tracer. No filter can be removed, and without a tracer those calls would fail, so the tracer then
+// stays attached.
 //
 // The tracer replaces a call of one thread with one of the three that install the filter, and afterwards lets the thread repeat its own.
 //
@@ -9,6 +10,7 @@
 #include "native.h"
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <time.h>
 
 /** Writes to descriptors from this one on always stop. That bounds the number of filters. */
 #define LOW_DESCRIPTORS 64
@@ -18,6 +20,8 @@
 #define OPENS_TO_CHANGE (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)
 
 bool is_filter_wanted;
+/** Whether a fault has needed the calls on files, and whether one has needed those on clocks. */
+static bool stops_files, stops_clocks;
 
 /** When a call stops. All but the first depend on its `argument`. */
 enum condition { ALWAYS, IF_BITS, IF_VALUE, IF_FILE };
@@ -75,6 +79,12 @@ static const struct stopped_call {
     {.number = SYS_io_submit},
     {.number = IO_URING_SETUP},
     {.number = IO_URING_ENTER},
+    {SYS_clock_gettime, IF_VALUE, 0, CLOCK_REALTIME},
+    {SYS_clock_gettime, IF_VALUE, 0, CLOCK_REALTIME_COARSE},
+    {SYS_clock_gettime, IF_VALUE, 0, CLOCK_REALTIME_ALARM},
+    {SYS_clock_gettime, IF_VALUE, 0, CLOCK_TAI},
+    {.number = SYS_gettimeofday},
+    {.number = SYS_time},
 };
 #define CALL_COUNT (sizeof calls / sizeof *calls)
 
@@ -83,6 +93,11 @@ static const struct stopped_call {
 
 /** Writes the instructions that stop one call if its condition holds, and returns their end. */
 static struct sock_filter *add_decision(struct sock_filter *next, const struct stopped_call *call, uint64_t files) {
+  if (is_clock_call(call->number)) {
+    *next++ = LOAD_ARGUMENT(2);
+    *next++ = IF_EQUAL(STUB_MARK, 0, 1);
+    *next++ = RETURN(SECCOMP_RET_ALLOW);
+  }
   if (call->condition != ALWAYS) *next++ = LOAD_ARGUMENT(call->argument);
   if (call->condition == IF_BITS) *next++ = IF_ANY_BIT(call->value, 0, 1);
   if (call->condition == IF_VALUE) *next++ = IF_EQUAL(call->value, 0, 1);
@@ -108,6 +123,8 @@ static bool write_filter(const struct tracee *tracee, uint64_t address) {
   *next++ = STOP;
   *next++ = LOAD_CALL;
   for (const struct stopped_call *call = calls; call < calls + CALL_COUNT; call++) {
+    bool is_for_sandbox = call->number == SYS_prctl || call->number == SYS_seccomp;
+    if (!is_for_sandbox && !(is_clock_call(call->number) ? stops_clocks : stops_files)) continue;
     struct sock_filter *test = next;
     next = add_decision(test + 1, call, tracee->files);
     *test = IF_EQUAL(call->number, 0, next - test - 1);
@@ -149,6 +166,14 @@ void filter_add_file(const struct tracee *tracee, int64_t descriptor) {
   trace_set_role(tracee->process, STALE_FILTER, tracee->files | 1ul << descriptor);
 }
 
+void filter_serve(enum trace_user user) {
+  bool *stops = user == FOR_CLOCK ? &stops_clocks : &stops_files;
+  if (*stops) return;
+  *stops = true;
+  for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++)
+    if (tracee->role == FILTERED || tracee->setup.step != NO_SETUP) trace_set_role(tracee->process, STALE_FILTER, tracee->files);
+}
+
 void filter_notice_sandbox(const struct tracee *tracee) {
   bool installs = tracee->call == SYS_seccomp || (tracee->call == SYS_prctl && tracee->arguments[0] == PR_SET_SECCOMP);
   if (installs && is_target(tracee) && !tracee->setup.is_in_call)
@@ -167,7 +192,7 @@ static bool replace_call(struct tracee *tracee, long number, const uint64_t argu
 }
 
 bool filter_on_entry(struct tracee *tracee) {
-  if (!is_filter_wanted || tracee->call == FOREIGN_CALL) return false;
+  if (tracee->call == FOREIGN_CALL) return false;
   if (tracee->role == NEW_TARGET && has_more_filters(tracee->thread))
     trace_set_role(tracee->process, UNFILTERED, ALL_DESCRIPTORS);
   else if (tracee->role == NEW_TARGET || (tracee->role == STALE_FILTER && ++tracee->calm_calls > CALM_CALLS)) {

@@ -149,8 +149,7 @@ void lapse_on_entry(struct tracee *tracee, uint64_t stack) {
   const uint64_t *arguments = tracee->arguments;
   uint64_t value = arguments[call->time];
   if (call->form == CLOCK) {
-    bool is_cpu_time = call->number == SYS_clock_gettime && ((uint32_t)value > 31 || !((WALL_CLOCKS | STEADY_CLOCKS) >> (uint32_t)value & 1));
-    if (!is_cpu_time) lapse_note_escape(tracee->process, "reads the time with a system call of its own");
+    if (reads_clock_itself(tracee, WALL_CLOCKS | STEADY_CLOCKS)) lapse_note_escape(tracee->process, "reads the time with a system call of its own");
     return;
   }
   if (call->form == ALARM) {

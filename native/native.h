@@ -85,9 +85,17 @@ void programs_signal(int number);
 /** As bits: CLOCK_REALTIME with its coarse and alarm variants and CLOCK_TAI, and those of CLOCK_MONOTONIC and CLOCK_BOOTTIME. */
 #define WALL_CLOCKS 0x921
 #define STEADY_CLOCKS 0x2d2
-/** The third argument with which our code in the vDSO asks the kernel for the time. */
+/** The third argument with which our code in the vDSO asks the kernel for the time. It clears the register afterwards. */
 #define STUB_MARK 0x7e111500
 
+struct tracee;
+bool is_clock_call(long number);
+/** Whether the tracee's call reads one of these clocks, and does not come from our code in the vDSO. */
+bool reads_clock_itself(const struct tracee *tracee, unsigned clocks);
+/** Whether `clock_on_exit` adds an offset to the time that the tracee's call returns. */
+bool clock_changes_result(const struct tracee *tracee);
+void clock_on_entry(struct tracee *tracee, int64_t instruction);
+void clock_on_exit(const struct tracee *tracee, int64_t result);
 /** Traces the node for `user`, so that its clocks can be changed. Returns NULL, or the reason why they cannot. */
 const char *clock_attach(int user);
 /** Returns the offset that a clock fault gives this process. */
@@ -130,11 +138,13 @@ void repeat_call(pid_t thread, struct user_regs_struct *saved);
 
 /** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */
 enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8, FOR_FILTER = 16, FOR_FAILPOINT = 32, FOR_HOLD = 64 };
+/** The users that need the calls on files. */
+#define FOR_FILES (FOR_DISK | FOR_UNSYNCED | FOR_FAILPOINT)
 
 /** The number of every call of a 32-bit program. */
 #define FOREIGN_CALL -2
 
-/** What a process is to the faults of the disk. They act on all but the first two. */
+/** What a process is to the faults that change system calls. They act on all but the first two. */
 enum role {
   /** It only starts programs, or has not called exec yet. It never has the filter of filter.c. */
   STARTER,
@@ -142,7 +152,7 @@ enum role {
   EXEMPT,
   /** The tracer has not tried yet to give it the filter. */
   NEW_TARGET,
-  /** Its filter may spare a descriptor that now leads to a file. */
+  /** Its filter may spare a descriptor that now leads to a file, or the calls that a new fault needs. */
   STALE_FILTER,
   /** It is installing the filter, or cannot get it. */
   UNFILTERED,
@@ -197,6 +207,8 @@ extern struct tracee tracees[];
 extern int tracee_count;
 
 static inline bool is_target(const struct tracee *tracee) { return tracee->role >= NEW_TARGET; }
+/** A node of ours that runs a client is a target too, but neither a failpoint nor the client's clock acts on it. */
+static inline bool is_of_client(const struct tracee *tracee) { return is_target(tracee) && tracee->process != node; }
 /** Also ends a setup of the filter that is under way. */
 void trace_set_role(pid_t process, enum role role, uint64_t files);
 /** Returns a number in /proc/THREAD/status; 0 when the thread has ended. */
@@ -224,8 +236,10 @@ double trace_step(void);
 
 /** The data of the stops that this filter causes. */
 #define FILTER_MARK 0x7e11
-/** While it is true, each target gets the filter at its next call. */
+/** While it is true, and during a clock fault, each target gets the filter at its next call. */
 extern bool is_filter_wanted;
+/** Makes the filters stop the calls that this user needs, from now on. A filter that does not becomes stale. */
+void filter_serve(enum trace_user user);
 /** Whether the call may return a descriptor through which a file can be written. */
 bool may_open_file(const struct tracee *tracee);
 /** Makes the writes to this descriptor stop, if it leads to a file. */

@@ -1,5 +1,5 @@
 // The one tracer of a node. It is attached only while a fault needs it, or a seccomp filter of ours is in force. It stops at
-// system calls only for faults of the disk and in a time lapse.
+// system calls only for faults of the disk and the clock, and in a time lapse.
 #include "native.h"
 #include <dirent.h>
 
@@ -18,10 +18,15 @@ int tracee_count;
 static unsigned users;
 static const char *attach_problem;
 
-static bool sees_calls(void) { return users & (FOR_DISK | FOR_UNSYNCED | FOR_FAILPOINT); }
+/** A time lapse has a filter of its own for the calls that read a clock. */
+static bool sees_clocks(unsigned some_users) { return (some_users & (FOR_CLOCK | FOR_LAPSE)) == FOR_CLOCK; }
 
 /** Without the filter, the tracer finds the calls of interest only by stopping at all. */
-static bool stops_at_every_call(const struct tracee *tracee) { return sees_calls() && is_target(tracee) && tracee->role != FILTERED; }
+static bool needs_every_call(unsigned some_users, const struct tracee *tracee) {
+  return tracee->role != FILTERED && (some_users & FOR_FILES ? is_target(tracee) : sees_clocks(some_users) && is_of_client(tracee));
+}
+
+static bool stops_at_every_call(const struct tracee *tracee) { return needs_every_call(users, tracee); }
 
 uint64_t status_field(pid_t thread, const char *name, int base) {
   char text[8192];
@@ -148,7 +153,6 @@ static void seize_all(pid_t process) { each_thread(process, seize); }
 
 const char *trace_for(enum trace_user user, bool is_needed) {
   unsigned before = users;
-  bool saw_calls = sees_calls();
   users = is_needed ? users | user : users & ~user;
   attach_problem = NULL;
   // A thread may start another before it is seized.
@@ -157,9 +161,10 @@ const char *trace_for(enum trace_user user, bool is_needed) {
     each_process(seize_all);
   }
   if (attach_problem) users = before;
+  if (users & user & FOR_FILES || (user == FOR_CLOCK && sees_clocks(users))) filter_serve(user);
   for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
     if (!is_needed && user == FOR_DISK && tracee->held_until > 0) tracee->held_until = now_ms();
-    bool begins = !saw_calls && stops_at_every_call(tracee);
+    bool begins = !needs_every_call(before, tracee) && stops_at_every_call(tracee);
     if ((begins || !users) && !tracee->is_stopped) ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
   }
   return attach_problem;
@@ -182,10 +187,11 @@ static void on_entry(struct tracee *tracee, const struct call_info *info) {
   tracee->call = info->architecture == ARCHITECTURE ? (long)info->number : FOREIGN_CALL;
   memcpy(tracee->arguments, info->arguments, sizeof info->arguments);
   filter_notice_sandbox(tracee);
-  if (info->place == IN_ENTRY && filter_on_entry(tracee)) return;
+  if (info->place == IN_ENTRY && (is_filter_wanted || sees_clocks(users)) && filter_on_entry(tracee)) return;
   if (info->place != IN_ENTRY && info->filter_data != FILTER_MARK && users & FOR_LAPSE) lapse_on_entry(tracee, info->stack);
   tracee->is_entering = is_first_stop && is_target(tracee);
   if (!tracee->is_entering) return;
+  clock_on_entry(tracee, info->instruction);
   disk_on_entry(tracee);
   failpoint_on_entry(tracee);
 }
@@ -193,6 +199,7 @@ static void on_entry(struct tracee *tracee, const struct call_info *info) {
 static void on_exit_from_call(struct tracee *tracee, int64_t result) {
   if (tracee->setup.is_in_call) filter_on_exit(tracee, result);
   else if (may_open_file(tracee)) filter_add_file(tracee, result);
+  else clock_on_exit(tracee, result);
   if (tracee->shortened) lapse_on_exit(tracee, result);
   if (tracee->error) set_result(tracee->thread, -tracee->error);
   unsynced_after_call(tracee, result);
@@ -275,9 +282,6 @@ bool trace_stop_all(void) {
   return false;
 }
 
-/** A node of ours that runs a client must go on, because it reports the hold. */
-static bool is_of_client(const struct tracee *tracee) { return is_target(tracee) && tracee->process != node; }
-
 void trace_interrupt_client(void) {
   for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++)
     if (is_of_client(tracee) && !tracee->is_stopped) ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
@@ -288,7 +292,7 @@ static void resume(struct tracee *tracee) {
   if (tracee->is_entering && tracee->error) set_call_number(tracee->thread, SYS_getpid);
   else if (tracee->is_entering) unsynced_before_call(tracee);
   bool needs_exit = tracee->error || tracee->shortened || tracee->synced.inode || tracee->setup.is_in_call ||
-                    tracee->is_changing_folder || tracee->deleted_outside || tracee->failpoints ||
+                    tracee->is_changing_folder || tracee->deleted_outside || tracee->failpoints || clock_changes_result(tracee) ||
                     (users & FOR_FILTER && may_open_file(tracee));
   bool sees_next = needs_exit || stops_at_every_call(tracee);
   int request = sees_next ? PTRACE_SYSCALL : users ? PTRACE_CONT : PTRACE_DETACH;

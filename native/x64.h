@@ -28,7 +28,7 @@ __asm__(
     "stub: .quad 0, 0, 0, 0\n"
 
     "stub_clock_gettime:\n"
-    "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov " IMMEDIATE(SYS_clock_gettime) ", %eax; syscall\n"
+    "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov " IMMEDIATE(SYS_clock_gettime) ", %eax; syscall; xor %edx, %edx\n"
     "  test %eax, %eax; jnz 1f\n"
     "  cmp $11, %edi; ja 1f\n"
     "  mov " IMMEDIATE(WALL_CLOCKS | STEADY_CLOCKS) ", %ecx; bt %edi, %ecx; jnc 1f\n"
@@ -38,7 +38,7 @@ __asm__(
     "  jmp 2f\n"
 
     "stub_gettimeofday:\n"
-    "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov " IMMEDIATE(SYS_gettimeofday) ", %eax; syscall\n"
+    "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov " IMMEDIATE(SYS_gettimeofday) ", %eax; syscall; xor %edx, %edx\n"
     "  test %eax, %eax; jnz 1f\n"
     "  test %rdi, %rdi; jz 1f\n"
     "  mov stub+16(%rip), %rax\n"

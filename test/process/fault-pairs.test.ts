@@ -29,7 +29,7 @@ const leases = {
   cpu: { kind: 'cpu', milliCores: 10 },
   'slow disk': { ...healthy, delayMs: 30 },
   'failing disk': { ...healthy, errors: 0.5 },
-  // It is the last, because its filter stays in the process. So the other pairs run both without it and with it.
+  // It is the last, because its filter stays in the process. So the other pairs run both before it and with it.
   watch: { kind: 'powerLoss' },
 }
 type Name = keyof typeof leases

@@ -1,4 +1,4 @@
-// The clock fault of the native tracer, on a program that is always about to read the time.
+// The clock fault of the native tracer, on a program that is always about to read the time, through the vDSO and past it.
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -25,6 +25,7 @@ test('changes the wall clocks of running and new programs, and nothing else, unt
     monotonicHours: 0,
     reportsDuring: true,
     newProgram: -1,
+    isNewReaderOff: true,
     exemptProgram: 0,
     ownHours: 0,
     afterwards: { hours: 0, reports: false },

@@ -28,11 +28,11 @@ export const clockFault: FaultType<typeof schema, ClockAction> = {
     finds:
       'Validators that reject valid blocks or stop producing because of timestamps, timers that depend on the wall clock, and a chain whose time one wrong clock can move.',
     tookEffectWhen:
-      'the clock of each target was off by the offset. For a client, its own timestamps must show that. If it reports none, it is enough that Trellis has changed the clock functions of all its processes',
+      'the clock of each target was off by the offset. For a client, its own timestamps must show that. If it reports none, it is enough that Trellis has changed the time that all its processes read',
     example: { file: 'examples/chaos/clock-ahead.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The wall clock jumps by the offset, and jumps back when the fault ends. Monotonic clocks and the times of files do not change. The fault needs no root, and also reaches static Go programs.',
-      'A client that reads the time by a system call instead of the vDSO keeps the true time. Trellis notices that only if the client reports its time, so let your own client report `now`. Otherwise such a run can pass although the client never saw a wrong time.',
+      'A client gets the wrong time both from the vDSO and from its own system calls. For that, Trellis traces it with ptrace from its first clock fault on, also after the fault. No debugger can attach meanwhile, and `sudo` gains no privileges.',
     ],
   },
   schema,

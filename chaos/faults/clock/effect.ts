@@ -70,8 +70,8 @@ const timestampsOf = (rounds: readonly RunRound[], node: string): TimestampCount
     .at(-1)
 
 /**
- * The client's own timestamps come first, because the tracer cannot see a program that bypasses the vDSO. Their majority decides,
- * because the time of a block need not be from its clock.
+ * The client's own timestamps come first, because they also show a client that the tracer does not reach. Their majority
+ * decides, because the time of a block need not be from its clock.
  */
 function byTimestamps(node: string, { skewed, unskewed, patched }: TimestampCounts) {
   if (skewed + unskewed === 0)
