@@ -172,13 +172,10 @@ void clock_on_exit(const struct tracee *tracee, int64_t result) {
   } else if (address) {
     uint64_t time[2];
     peek(tracee, address, time, sizeof time);
-    // The call has just written the time, so a 0 means that the tracer may not read it.
-    if (time[0] == 0) {
-      has_missed_any = true;
-      return;
-    }
     uint64_t count = time[0] * fractions + time[1] + offset_us * (fractions / 1000000);
-    if (write_word(thread, address, count / fractions)) write_word(thread, address + sizeof *time, count % fractions);
+    // The call has just written the time, so a 0 means that the tracer may not read it, or that the process was killed.
+    if (time[0] == 0) has_missed_any |= is_still_stopped(tracee);
+    else if (write_word(thread, address, count / fractions)) write_word(thread, address + sizeof *time, count % fractions);
   }
 }
 

@@ -1,5 +1,6 @@
 // Makes the disk of a node full, slow or failing: delays or fails the calls that write or sync a file in its data folder.
 #include "native.h"
+#include <sys/mman.h>
 
 static double until, delay_ms, error_share;
 static int is_full;
@@ -49,11 +50,27 @@ enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]) {
   return access;
 }
 
-void disk_on_entry(struct tracee *tracee) {
+static bool maps_data;
+
+static void note_mapping(const struct tracee *tracee, struct mapping mapping) {
   char link[MAX_LINK];
-  enum access access = until > 0 ? access_of(tracee, link) : OTHER;
-  if (access == OTHER || !data_path_of(link)) return;
-  tracee->error = is_full && access != SYNCS ? ENOSPC : drand48() < error_share ? EIO : 0;
+  int file = open_as(tracee, AT_FDCWD, mapping.path, link);
+  maps_data |= data_path_of(link) != NULL;
+  close(file);
+}
+
+static bool syncs_mapped_data(const struct tracee *tracee) {
+  maps_data = false;
+  if (tracee->call == SYS_msync && tracee->arguments[2] & MS_SYNC) each_mapping(tracee, tracee->arguments[0], tracee->arguments[1], note_mapping);
+  return maps_data;
+}
+
+void disk_on_entry(struct tracee *tracee) {
+  if (until <= 0) return;
+  char link[MAX_LINK];
+  enum access access = access_of(tracee, link);
+  if (access == OTHER ? !syncs_mapped_data(tracee) : !data_path_of(link)) return;
+  tracee->error = is_full && access == WRITES ? ENOSPC : drand48() < error_share ? EIO : 0;
   if (tracee->error) counters->failed_calls++;
   if (delay_ms == 0) return;
   tracee->held_until = now_ms() + delay_ms;

@@ -274,6 +274,16 @@ void lapse_on_exit(struct tracee *tracee, int64_t result);
 void peek(const struct tracee *tracee, uint64_t address, void *target, size_t size);
 /** Opens a path as the tracee's `openat` would, and sets `link` to the link of the returned descriptor in /proc. */
 int open_as(const struct tracee *tracee, int folder, const char *path, char link[static MAX_LINK]);
+/** A part of a file that is mapped as shared. */
+struct mapping {
+  const char *path;
+  ino_t inode;
+  uint64_t from, to;
+  bool is_writable;
+};
+typedef void mapping_visitor(const struct tracee *tracee, struct mapping mapping);
+/** Visits what the thread has mapped at these addresses. Returns false and sets errno when it cannot. */
+bool each_mapping(const struct tracee *tracee, uint64_t address, uint64_t length, mapping_visitor *visit);
 const char *data_request(const char *path);
 /** Visits all that is in the data folders, until `visit` returns true. */
 void each_data_file(bool (*visit)(const char *path, const struct stat *file));

@@ -28,6 +28,24 @@ int open_as(const struct tracee *tracee, int folder, const char *path, char link
   return file;
 }
 
+bool each_mapping(const struct tracee *tracee, uint64_t address, uint64_t length, mapping_visitor *visit) {
+  char line[PATH_MAX + 128], rights[5];
+  snprintf(line, sizeof line, "/proc/%d/maps", tracee->thread);
+  FILE *maps = fopen(line, "r");
+  if (!maps) return false;
+  uint64_t last = address + length, start, end, offset, inode;
+  for (int path_at; fgets(line, sizeof line, maps);) {
+    if (sscanf(line, "%lx-%lx %4s %lx %*s %lu %n", &start, &end, rights, &offset, &inode, &path_at) != 5) continue;
+    if (start >= last) break;
+    if (end <= address || rights[3] != 's' || line[path_at] != '/') continue;
+    line[strcspn(line, "\n")] = '\0';
+    uint64_t from = offset + (address > start ? address - start : 0), to = offset + (last < end ? last : end) - start;
+    visit(tracee, (struct mapping){line + path_at, inode, from, to, rights[1] == 'w'});
+  }
+  fclose(maps);
+  return true;
+}
+
 /** The data folder and the further paths, up to a NULL. */
 static const char *roots[MAX_ROOTS + 1] = {data_folder};
 #define EACH_ROOT for (const char **root = roots; *root; root++)

@@ -237,36 +237,12 @@ static void sync_all(void) {
   folders_sync(ALL_FILES);
 }
 
-/** A part of a file that is mapped as shared. */
-struct mapping {
-  const char *path;
-  ino_t inode;
-  uint64_t from, to;
-  bool is_writable;
-};
-
-/** Visits what the thread has mapped at these addresses. */
-static void each_mapping(const struct tracee *tracee, uint64_t address, uint64_t length, void (*visit)(const struct tracee *, struct mapping)) {
-  char line[PATH_MAX + 128], rights[5];
-  snprintf(line, sizeof line, "/proc/%d/maps", tracee->thread);
-  FILE *maps = fopen(line, "r");
-  if (!maps) {
-    on_unreadable(tracee);
-    return;
-  }
-  uint64_t last = address + length, start, end, offset, inode;
-  for (int path_at; is_watching() && fgets(line, sizeof line, maps);) {
-    if (sscanf(line, "%lx-%lx %4s %lx %*s %lu %n", &start, &end, rights, &offset, &inode, &path_at) != 5) continue;
-    if (start >= last) break;
-    if (end <= address || rights[3] != 's' || line[path_at] != '/') continue;
-    line[strcspn(line, "\n")] = '\0';
-    uint64_t from = offset + (address > start ? address - start : 0), to = offset + (last < end ? last : end) - start;
-    visit(tracee, (struct mapping){line + path_at, inode, from, to, rights[1] == 'w'});
-  }
-  fclose(maps);
+static void watch_mappings(const struct tracee *tracee, uint64_t address, uint64_t length, mapping_visitor *visit) {
+  if (!each_mapping(tracee, address, length, visit)) on_unreadable(tracee);
 }
 
 static void watch_mapping(const struct tracee *tracee, struct mapping mapping) {
+  if (!is_watching()) return;
   char link[MAX_LINK];
   int file = open_as(tracee, AT_FDCWD, mapping.path, link);
   on_map(tracee, link, mapping.is_writable);
@@ -313,7 +289,7 @@ static void on_other_call(struct tracee *tracee) {
   case SYS_msync:
     // The kernel refuses an address within a page, and syncs whole pages, which have up to 64 KiB on arm64.
     if (arguments[2] & MS_SYNC && arguments[0] % page == 0)
-      each_mapping(tracee, arguments[0], (arguments[1] + page - 1) / page * page, sync_mapping);
+      watch_mappings(tracee, arguments[0], (arguments[1] + page - 1) / page * page, sync_mapping);
     break;
   case SYS_mmap:
     snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, (int)arguments[4]);
@@ -321,7 +297,7 @@ static void on_other_call(struct tracee *tracee) {
     break;
   case SYS_mprotect:
   case SYS_pkey_mprotect:
-    if (has_read_only_mapping && arguments[2] & PROT_WRITE) each_mapping(tracee, arguments[0], arguments[1], watch_as_writable);
+    if (has_read_only_mapping && arguments[2] & PROT_WRITE) watch_mappings(tracee, arguments[0], arguments[1], watch_as_writable);
     break;
   case SYS_ftruncate:
     snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, (int)arguments[0]);
@@ -407,7 +383,7 @@ static void inspect_tracees(void) {
     read_text(name, sizeof name, "/proc/%d/comm", tracee->thread);
     // This thread of the kernel takes requests without a system call.
     if (starts_with(name, "iou-sqp")) go_blind(URING);
-    else if (is_first_stopped(tracee)) each_mapping(tracee, 0, TO_THE_END, watch_mapping);
+    else if (is_first_stopped(tracee)) watch_mappings(tracee, 0, TO_THE_END, watch_mapping);
   }
   if (shadow_problem) go_blind(shadow_problem);
 }

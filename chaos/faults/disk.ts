@@ -74,7 +74,7 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
       'it failed calls of each target, or with only `delay` delayed some. With `damage`: it killed each target and changed at least one of its files',
     example: { file: 'examples/chaos/disk-full.yaml', on: 'examples/quickstart.yaml' },
     notes: [
-      "`full` fails writes in the node's data folder with `ENOSPC`, and `errors` fails writes and syncs with `EIO`. Reads, `mmap`, io_uring, and creating or deleting files are not affected.",
+      "`full` fails writes in the node's data folder with `ENOSPC`, and `errors` fails writes and syncs, including `msync`, with `EIO`. Reads, stores through a mapping, io_uring, and creating or deleting files are not affected.",
       'A node may exit while it cannot write, and Trellis starts it again after the fault. If your client by design keeps running but never writes again, add a later `restart`. If it ignores the error, add a later `kill`, so that it must read what it wrote.',
       '`damage` also hits keys and configuration files that match, so name the files of the database. A node that then refuses to start fails the run. If you expect that, add a later `kill: { wipe: true }`.',
     ],

@@ -76,15 +76,16 @@ const WATCH = "await apply({ kind: 'powerLoss' })"
 const ATTEMPT =
   "const attempt = work => { try { work(); return 'ok' } catch (error) { return error.code ?? 'failed' } }"
 
-describe.skipIf('problem' in tracer)('a power loss', () => {
-  let pageUser: string
-  beforeAll(() => {
-    const { root, remove } = temporaryRoot()
-    pageUser = join(root, 'page-user')
-    execFileSync('cc', ['-o', pageUser, join(import.meta.dirname, '../fixtures/page-user.c')])
-    return remove
-  })
+let pageUser: string
+beforeAll(() => {
+  if ('problem' in tracer) return
+  const { root, remove } = temporaryRoot()
+  pageUser = join(root, 'page-user')
+  execFileSync('cc', ['-o', pageUser, join(import.meta.dirname, '../fixtures/page-user.c')])
+  return remove
+})
 
+describe.skipIf('problem' in tracer)('a power loss', () => {
   /** Each begins with a file `f` that holds "old", and ends with what it must hold after the power loss. */
   const cases: Readonly<Record<string, readonly [script: string, kept: string]>> = {
     'an append': ["fs.appendFileSync(f, '1')", 'old'],
@@ -433,6 +434,14 @@ describe.skipIf('problem' in tracer)('a disk', () => {
       return [...during, attempt(() => fs.writeSync(d, '3'))]`)
     expect(result).toEqual(['ENOSPC', 'failed', 'ok', 'ok', 'ok'])
     expect([read('f'), counters.failedCalls]).toEqual(['3', 2])
+  })
+
+  test('that fails also fails the sync of a mapping, if its file is in the data folder', async () => {
+    const { result, counters } = await run(`${ATTEMPT}
+      await apply({ kind: 'disk', errors: 1 })
+      const steps = [['f', 'msync'], ['f', 'msync-later'], ['../g', 'msync']]
+      return steps.map(([file, step]) => attempt(() => sh('${pageUser} ' + file + ' truncate 1 map 0 store 0 ' + step + ' 0')))`)
+    expect([result, counters.failedCalls]).toEqual([['failed', 'ok', 'ok'], 1])
   })
 
   test('that is slow and failing delays each call, and fails its share', async () => {
