@@ -1,30 +1,27 @@
 // Bundles the programs into dist/: a bundled node process starts in half the time of an unbundled one.
-// With --node it bundles only the built-in node, for the demo. The command then runs from source.
+// If only the packages of the demo are installed, it bundles only the demo's programs, into a folder of their own.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { build } from 'esbuild'
 import { fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
 import { bundleSources, entryPointsOf, nativePackageNames, WEBRTC_PACKAGE } from './bundles.ts'
+import { missingInDemo } from './install-plan.mjs'
 import { takeInventory } from './notices/bundled.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
 import { printProgress } from './progress-lines.mjs'
 import { stubs } from './stubs.ts'
 import { NATIVE_ZEBRA, ZEBRA_FOLDER } from './zebra-sources.ts'
 
-const OUT_FOLDER = 'dist'
+const INSTALLED_FILE = 'node_modules/.installed-lock'
+const isForDemo = existsSync(INSTALLED_FILE) && readFileSync(INSTALLED_FILE, 'utf8').startsWith('demo')
+/** A bundle recognizes itself by the name of its folder. bin/trellis has these paths too. */
+const OUT_FOLDER = isForDemo ? '.demo/dist' : 'dist'
 const STAMP_FILE = 'node_modules/.cache/build-stamp'
 
-const isNodeOnly = process.argv.includes('--node')
-const INSTALLED_FILE = 'node_modules/.installed-lock'
-if (!isNodeOnly && existsSync(INSTALLED_FILE) && readFileSync(INSTALLED_FILE, 'utf8').startsWith('demo')) {
-  console.error('trellis: only the dependencies of the demo are installed; run `node tools/setup.mjs` first')
-  process.exit(3)
-}
-
 // Before the build, so that a file that changes during it causes another one.
-const inputs = fingerprintInputs('.')
+const inputs = isForDemo ? undefined : fingerprintInputs('.')
 const stamp = () => `${inputs} ${fingerprintOutputs('.')}`
-if (existsSync(STAMP_FILE) && readFileSync(STAMP_FILE, 'utf8') === stamp()) process.exit(0)
+if (inputs && existsSync(STAMP_FILE) && readFileSync(STAMP_FILE, 'utf8') === stamp()) process.exit(0)
 printProgress(() => 'building')
 // esbuild is a Go program, and collects garbage less often with this.
 process.env.GOGC ??= '400'
@@ -96,6 +93,7 @@ const sodiumOnlyIfUsed = {
   setup: ({ onResolve }) =>
     onResolve({ filter: /^sodium-native$/ }, ({ path }) => ({ path, external: true, sideEffects: false })),
 }
+const notInstalled = isForDemo ? missingInDemo(JSON.parse(readFileSync('package.json', 'utf8'))) : []
 const options = {
   outdir: OUT_FOLDER,
   bundle: true,
@@ -110,7 +108,7 @@ const options = {
   metafile: true,
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
-  external: [...nativePackageNames, WEBRTC_PACKAGE, 'react-devtools-core'],
+  external: [...nativePackageNames, WEBRTC_PACKAGE, 'react-devtools-core', ...notInstalled],
   plugins: [httpWithoutClient, zodInEnglish, onlyUnicode, fewMediaTypes, packedPrefixes, onlyEngineApi, withoutWebrtc],
   // CommonJS dependencies (express) call require at run time.
   banner: {
@@ -149,11 +147,19 @@ async function bundleInParts(name, own = {}) {
       rmSync(join(OUT_FOLDER, file), { force: true })
 }
 
-// A node loads only its own network stack.
-await bundleInParts('node')
+await Promise.all([
+  // A node loads only its own network stack.
+  bundleInParts('node'),
+  bundle({ entryPoints: entryPointsOf('pod-main', 'throttle-child', 'signature-worker') }),
+  bundleInParts('network'),
+  // The code for clusters takes longer to load than all the rest.
+  bundleInParts('trellis', {
+    entryPoints: entryPointsOf('trellis', ...(isForDemo ? [] : ['trellis-host', 'trellis-search'])),
+    define: { 'process.env.NODE_ENV': '"production"' },
+  }),
+])
 replaceFile(join(OUT_FOLDER, NATIVE_ZEBRA), readFileSync(join(ZEBRA_FOLDER, NATIVE_ZEBRA)))
-await bundle({ entryPoints: entryPointsOf('pod-main', 'throttle-child', 'signature-worker') })
-if (isNodeOnly) process.exit(0)
+if (isForDemo) process.exit(0)
 await bundle({
   entryPoints: { 'node-webrtc': '@libp2p/webrtc', ...entryPointsOf('keeper', 'dial-agent', 'execution', 'agent') },
 })
@@ -162,7 +168,6 @@ await bundleInParts('operator', {
   entryPoints: entryPointsOf('operator', 'lease-worker', 'judge-worker', 'runner', 'results'),
 })
 await bundleInParts('sidecar')
-await bundleInParts('network')
 await bundleInParts('engine-agent')
 // The simulator runs the same nodes, with other modules below them.
 const simulated = stubs('sim/stubs', {
@@ -226,11 +231,6 @@ await bundle({
       'node/validation/signature-thread.ts': 'signature',
     }),
   ],
-})
-// The code for clusters takes longer to load than all the rest.
-await bundleInParts('trellis', {
-  entryPoints: entryPointsOf('trellis', 'trellis-host', 'trellis-search'),
-  define: { 'process.env.NODE_ENV': '"production"' },
 })
 // These run on the user's Node, and people read the library in their debugger.
 await bundle({

@@ -1,3 +1,3 @@
-export const notInDemo: readonly string[]
-export function demoManifest<Manifest>(manifest: Manifest): Manifest
+export function missingInDemo(manifest: object): string[]
+export function nodePackageFor(lock: object, machine: { platform: string; arch: string }): { name: string } | undefined
 export function withArchives<Lock>(lock: Lock, registry: string): Lock

@@ -1,10 +1,13 @@
 // What tools/setup.mjs gives npm in place of package.json and its lock file. Pure, and plain JavaScript like that file.
 
-/** The large dependencies for clusters, containers, the dashboard, browsers and the clients of other projects. */
-export const notInDemo = [
+/** The large dependencies for clusters, containers, the dashboard, browsers, other stacks and the clients of other projects. */
+const notInDemo = [
   '@cosmjs/proto-signing',
+  '@grpc/grpc-js',
+  '@grpc/proto-loader',
   '@kubernetes/client-node',
   '@libp2p/webrtc',
+  '@peculiar/x509',
   'bitcoinjs-lib',
   'browser-level',
   'cosmjs-types',
@@ -24,6 +27,18 @@ export const demoManifest = manifest => ({
   dependencies: Object.fromEntries(Object.entries(manifest.dependencies).filter(([name]) => !notInDemo.includes(name))),
   devDependencies: { esbuild: manifest.devDependencies.esbuild },
 })
+
+const namesIn = ({ dependencies, devDependencies }) => Object.keys({ ...dependencies, ...devDependencies })
+
+/** Returns the names of our dependencies that the demo cannot import. */
+export const missingInDemo = manifest =>
+  namesIn(manifest).filter(name => !namesIn(demoManifest(manifest)).includes(name))
+
+/** Returns the name, version and hash of the Node for this machine, if there is one. Our optional dependencies are all Node. */
+export const nodePackageFor = ({ packages }, { platform, arch }) =>
+  Object.keys(packages[''].optionalDependencies)
+    .map(name => ({ ...packages[`node_modules/${name}`], name }))
+    .find(({ os, cpu }) => [os].flat().includes(platform) && [cpu].flat().includes(arch))
 
 /**
  * Returns the lock file with the address of each archive in that registry. Ours names no registry, so npm would first download

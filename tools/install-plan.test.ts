@@ -1,15 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { demoManifest, notInDemo, withArchives } from './install-plan.mjs'
+import { nodePackageFor, withArchives } from './install-plan.mjs'
 
-const read = (path: string) => JSON.parse(readFileSync(path, 'utf8'))
-
-test('the demo gets Node and the bundler, and none of what it leaves out', () => {
-  const manifest = read('package.json')
-  const { dependencies, devDependencies, optionalDependencies } = demoManifest(manifest)
-  expect(Object.keys(manifest.dependencies).filter(name => !(name in dependencies))).toEqual(notInDemo)
-  expect(Object.keys(devDependencies)).toEqual(['esbuild'])
-  expect(optionalDependencies).toEqual(manifest.optionalDependencies)
+test('each optional dependency is the Node of one platform', () => {
+  const lock = JSON.parse(readFileSync('package-lock.json', 'utf8'))
+  const nameFor = (platform: string, arch: string) => nodePackageFor(lock, { platform, arch })?.name
+  expect([nameFor('darwin', 'arm64'), nameFor('linux', 'arm64'), nameFor('linux', 'x64')]).toEqual(
+    Object.keys(lock.packages[''].optionalDependencies),
+  )
+  expect(nameFor('darwin', 'x64')).toBeUndefined()
 })
 
 test.each([

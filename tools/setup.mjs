@@ -8,6 +8,7 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -17,7 +18,8 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { demoManifest, withArchives } from './install-plan.mjs'
+import { takeLock } from './install-lock.mjs'
+import { demoManifest, nodePackageFor, withArchives } from './install-plan.mjs'
 import { printProgress } from './progress-lines.mjs'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
@@ -35,68 +37,111 @@ const lock = readFileSync(join(root, 'package-lock.json'))
 const complete = createHash('sha256').update(lock).digest('hex')
 const wanted = isForDemo ? `demo ${complete}` : complete
 const stamp = join(modules, '.installed-lock')
-const have = existsSync(stamp) ? readFileSync(stamp, 'utf8') : ''
+const readStamp = () => (existsSync(stamp) ? readFileSync(stamp, 'utf8') : '')
+const isInstalled = () => [wanted, complete].includes(readStamp())
+/** The folder in node_modules for the lock and the drafts. */
+const WORK = '.setup'
+// No package of the closure needs its install script: classic-level, sodium-native and esbuild ship prebuilt binaries.
+const NPM_OPTIONS = ['--ignore-scripts', '--no-progress', '--loglevel=error']
+const shell = process.platform === 'win32'
 
-/** Installs in that folder, from changed copies of our two files. Resolves with the exit code of npm. */
-async function installIn(folder) {
-  const options = { cwd: folder, shell: process.platform === 'win32' }
-  writeFileSync(join(folder, 'package.json'), JSON.stringify(isForDemo ? demoManifest(manifest) : manifest))
+/** Resolves with true if the program succeeds. What it prints goes to stderr, or with `isQuiet` only its errors. */
+async function run(cwd, program, args, isQuiet = false) {
+  const child = spawn(program, args, { cwd, shell, stdio: ['ignore', isQuiet ? 'ignore' : 2, 2] })
+  child.on('error', error => console.error(error.message))
+  return (await new Promise(resolve => child.on('close', resolve))) === 0
+}
+
+/** Makes a project of its own for npm, with our settings. */
+function prepare(folder, ownManifest) {
+  mkdirSync(folder)
+  writeFileSync(join(folder, 'package.json'), JSON.stringify(ownManifest))
   if (existsSync(join(root, '.npmrc'))) cpSync(join(root, '.npmrc'), join(folder, '.npmrc'))
-  const registry = spawnSync('npm', ['config', 'get', 'registry'], { ...options, encoding: 'utf8' }).stdout?.trim()
-  if (registry) {
-    if ((await runNpm(JSON.stringify(withArchives(JSON.parse(lock), registry)), options)) === 0) return 0
-    // A private registry may keep its archives at other addresses, and a scope may have its own registry.
-    console.error('trellis: trying again, and asking the registry for the address of each package ...')
+}
+
+/** Installs all packages but Node in that folder. Resolves with true if npm succeeds. */
+async function installPackages(cwd) {
+  prepare(cwd, { ...(isForDemo ? demoManifest(manifest) : manifest), optionalDependencies: {} })
+  const install = lockText => {
+    writeFileSync(join(cwd, 'package-lock.json'), lockText)
+    // The build needs the development packages, which npm leaves out with NODE_ENV=production, as in some CI jobs.
+    return run(cwd, 'npm', ['ci', '--include=dev', '--no-audit', '--no-fund', ...NPM_OPTIONS])
   }
-  return await runNpm(lock, options)
+  const registry = spawnSync('npm', ['config', 'get', 'registry'], { cwd, shell, encoding: 'utf8' }).stdout?.trim()
+  if (registry && (await install(JSON.stringify(withArchives(JSON.parse(lock), registry))))) return true
+  // A private registry may keep its archives at other addresses, and a scope may have its own registry.
+  console.error('trellis: trying again, and asking the registry for the address of each package ...')
+  return await install(lock)
 }
 
-/** Runs `npm ci` with this text as its lock file. Resolves with its exit code. */
-async function runNpm(lockText, options) {
-  writeFileSync(join(options.cwd, 'package-lock.json'), lockText)
-  // No package of the closure needs its install script: classic-level, sodium-native and esbuild ship prebuilt binaries.
-  // The build needs the development packages, which npm leaves out with NODE_ENV=production, as in some CI jobs.
-  const args = [
-    'ci',
-    '--ignore-scripts',
-    '--include=dev',
-    '--no-audit',
-    '--no-fund',
-    '--no-progress',
-    '--loglevel=error',
-  ]
-  const npm = spawn('npm', args, { ...options, stdio: ['ignore', 2, 2] })
-  npm.on('error', error => console.error(error.message))
-  return await new Promise(resolve => npm.on('close', resolve))
-}
-
-/** npm 10 deletes this link when it skips the Node of another platform, whose program has the same name. */
-function linkNode() {
-  const link = join(modules, '.bin/node')
-  const name = Object.keys(manifest.optionalDependencies).find(name => existsSync(join(modules, name, 'bin/node')))
-  if (!name) return
-  rmSync(link, { force: true })
-  symlinkSync(`../${name}/bin/node`, link)
-  chmodSync(link, 0o755)
-}
-
-if (have !== wanted && have !== complete) {
-  console.error('trellis: installing dependencies (npm ci) ...')
-  printProgress(() => 'installing dependencies')
-  const draft = join(modules, '.draft')
-  rmSync(draft, { recursive: true, force: true })
-  mkdirSync(draft, { recursive: true })
-  if ((await installIn(draft)) !== 0) {
-    console.error('trellis: npm ci failed; the messages above say why')
-    process.exit(3)
+/**
+ * Installs Node in that folder, if there is one for this machine. npm only downloads it: to unpack it too, npm needs twice the CPU time,
+ * and npm 10 deletes the link to it when it skips the Node of another platform.
+ */
+async function installNode(cwd) {
+  prepare(cwd, {})
+  const bin = join(cwd, 'node_modules/.bin')
+  mkdirSync(bin, { recursive: true })
+  const node = nodePackageFor(JSON.parse(lock), process)
+  if (!node) return true
+  const { name, version, integrity } = node
+  if (!(await run(cwd, 'npm', ['pack', `${name}@${version}`, ...NPM_OPTIONS], true))) return false
+  const archive = join(cwd, `${name}-${version}.tgz`)
+  if (`sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}` !== integrity) {
+    console.error(`trellis: the download of ${name} does not have the hash in package-lock.json`)
+    return false
   }
+  const folder = join(cwd, 'node_modules', name)
+  mkdirSync(folder)
+  // The headers for addons are 2,800 files.
+  if (!(await run(folder, 'tar', ['-xozf', archive, '--strip-components=1', '--exclude=package/include']))) return false
+  chmodSync(join(folder, 'bin/node'), 0o755)
+  symlinkSync(`../${name}/bin/node`, join(bin, 'node'))
+  return true
+}
+
+/** Moves the contents of one folder into another, in which no file is missing at any moment. */
+function moveInto(target, source) {
+  for (const entry of readdirSync(source, { withFileTypes: true })) {
+    const [from, to] = [join(source, entry.name), join(target, entry.name)]
+    if (entry.isDirectory() && existsSync(to)) moveInto(to, from)
+    else renameSync(from, to)
+  }
+}
+
+function removeAll(folder, isUnwanted) {
+  for (const name of readdirSync(folder).filter(isUnwanted)) rmSync(join(folder, name), { recursive: true })
+}
+
+if (isInstalled()) process.exit(0)
+printProgress(() => 'installing dependencies')
+const work = join(modules, WORK)
+mkdirSync(work, { recursive: true })
+await takeLock(join(work, 'lock'), pid =>
+  console.error(`trellis: waiting for process ${pid}, which installs here too ...`),
+)
+if (isInstalled()) process.exit(0)
+
+const hasDemo = readStamp() === `demo ${complete}`
+console.error(
+  hasDemo
+    ? 'trellis: the demo installed only what it needs; installing the rest (npm ci) ...'
+    : 'trellis: installing dependencies (npm ci) ...',
+)
+// Each attempt has its own draft, because the npm of one that was killed may still write.
+const draft = mkdtempSync(join(work, 'draft-'))
+const folders = [join(draft, 'node'), join(draft, 'packages')]
+if ((await Promise.all([installNode(folders[0]), installPackages(folders[1])])).includes(false)) {
+  console.error('trellis: the installation failed; the messages above say why')
+  process.exit(3)
+}
+// The packages of the demo are the same in a complete installation. They stay, because the demo may be running.
+if (!hasDemo) {
   // Until here the stamp describes the old packages. An exchange that is interrupted must not look complete.
   rmSync(stamp, { force: true })
   // The folder itself stays, because it may be a mounted volume.
-  for (const name of readdirSync(modules)) if (name !== '.draft') rmSync(join(modules, name), { recursive: true })
-  for (const name of readdirSync(join(draft, 'node_modules')))
-    renameSync(join(draft, 'node_modules', name), join(modules, name))
-  rmSync(draft, { recursive: true })
-  linkNode()
-  writeFileSync(stamp, wanted)
+  removeAll(modules, name => name !== WORK)
 }
+for (const folder of folders) moveInto(modules, join(folder, 'node_modules'))
+writeFileSync(stamp, wanted)
+removeAll(work, name => name.startsWith('draft-'))

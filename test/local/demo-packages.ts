@@ -2,13 +2,9 @@
 import { readFileSync } from 'node:fs'
 import { registerHooks } from 'node:module'
 import { join } from 'node:path'
-import { demoManifest } from '../../tools/install-plan.mjs'
+import { missingInDemo } from '../../tools/install-plan.mjs'
 
-const manifest = JSON.parse(readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8'))
-const namesIn = ({ dependencies, devDependencies }: typeof manifest) =>
-  Object.keys({ ...dependencies, ...devDependencies })
-const installed = namesIn(demoManifest(manifest))
-const missing = namesIn(manifest).filter(name => !installed.includes(name))
+const missing = missingInDemo(JSON.parse(readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8')))
 
 registerHooks({
   resolve: (specifier, context, next) => {

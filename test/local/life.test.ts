@@ -198,19 +198,21 @@ test.for(['interrupted', 'failed'])('demo that is %s: nothing left', async way =
 })
 
 test('the demo reaches its verdict from source, with only the packages that `npm run demo` installs', async () => {
-  const spec = `{ chain: { blockInterval: 200ms, finality: { checkpointInterval: 2 } }, network: { topology: { shape: full } }, groups: [{ name: miner, role: miner, count: 2 }] }`
+  // The stack and the experiment decide what is loaded on demand, so they are those of the demo.
+  const [stack] = /stack: \w+/.exec(readFileSync('examples/quickstart.yaml', 'utf8'))!
+  const spec = `{ chain: { blockInterval: 200ms, finality: { checkpointInterval: 2 } }, network: { ${stack}, topology: { shape: full } }, groups: [{ name: miner, role: miner, count: 2 }] }`
   const testnet = cli.file(
     'a.yaml',
     `{ apiVersion: trellis.dev/v1alpha1, kind: Testnet, metadata: { name: one }, spec: ${spec} }`,
   )
   const experiment = cli.file(
     'c.yaml',
-    experimentYaml('one', '{ name: cut, duration: 2s, partition: { shape: halves } }'),
+    readFileSync('examples/partition-halves.yaml', 'utf8').replace('duration: 20s', 'duration: 2s'),
   )
   const [hook, main] = ['demo-packages.ts', '../../cli/main.ts'].map(path => join(import.meta.dirname, path))
   const line = `${process.execPath} ${main} demo --testnet ${testnet} --experiment ${experiment}`
   const { stdout, stderr } = await cli.shell(`NODE_OPTIONS=--import=${hook} TRELLIS_NODE_PROGRAM= ${line}`).ended
-  expect(stdout, stderr).toMatch(/^Faults +cut: .*^Report /ms)
+  expect(stdout, stderr).toMatch(/^Faults +halves: .*^Report /ms)
   expect(stdout + stderr).not.toContain('leaves out of the demo')
 })
 
