@@ -1,9 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 
-/** The folder of Trellis: the nearest parent with a package.json. */
-export function packageFolder(here: string = import.meta.dirname): string {
+/** The folder of Trellis: the nearest parent with a package.json. The library calls this on Node 20.0, which lacks `import.meta.dirname`. */
+export function packageFolder(here: string = dirname(fileURLToPath(import.meta.url))): string {
   for (let folder = here; folder !== dirname(folder); folder = dirname(folder)) {
     if (existsSync(join(folder, 'package.json'))) return folder
   }
