@@ -80,6 +80,8 @@ export function controlArguments(
       '--leader-elect=false',
       '--bind-address=127.0.0.1',
       '--profiling=false',
+      // On a busy machine the scheduler can miss that a pod's volume was bound. By default it looks again only after 5 minutes.
+      '--pod-max-in-unschedulable-pods-duration=10s',
     ],
     coredns: ['-conf', join(folder, 'etc/Corefile')],
   }
