@@ -155,5 +155,7 @@ export interface GoPreset<Port extends string = never> extends Client<Port> {
   readonly variations: Variations
   /** What `trellis init` writes in place of `1s` and of the preset's name. */
   readonly starter?: { readonly blockInterval?: string; readonly command?: string }
+  /** Present if older releases cannot run. `trellis check` then asks the program for its `--version`. */
+  readonly oldest?: { readonly version: string; readonly why: string }
   readonly module: { readonly path: string; readonly version: string; readonly takes: string }
 }

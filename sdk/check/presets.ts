@@ -1,17 +1,22 @@
 // Checks which presets can run on this machine.
 
+import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { clientNames, presetFiles } from '../../api/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
 import { presetFileSpecs } from '../../clients/families/specs.ts'
+import type { GoPreset } from '../../clients/presets/client.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
+import { isOlder } from '../../foundation/versions.ts'
 import { whyNoRelays } from '../../local/network/choice.ts'
 import type { Obstacle } from '../../local/network/support.ts'
 import { expand } from '../../testnet/expand.ts'
 import { readTestnetFile } from '../documents.ts'
 import { findInPath, isInPath } from '../shell-line.ts'
 import { type CheckRow, ok, without } from './row.ts'
+
+const VERSION_WITHIN_MS = 30_000
 
 /** Returns a row for each preset, with the path of its program or what it lacks. */
 export function presetRows(env: NodeJS.ProcessEnv, obstacle: Obstacle | undefined): CheckRow[] {
@@ -21,11 +26,13 @@ export function presetRows(env: NodeJS.ProcessEnv, obstacle: Obstacle | undefine
       : ok(name, path)
   const go = isInPath('go', env) ? '' : 'install Go (https://go.dev/dl), then '
   const built = clientNames.map(name => {
-    const { program, module } = clients[name]
-    const path = findInPath(program, env) ?? builtProgram(program, module.version)
-    return path
-      ? found(name, path)
-      : without(name, `${program} is not in PATH and not built`, `${go}run \`trellis fetch ${name}\` (${module.takes})`)
+    const { program, module, oldest } = clients[name]
+    const fetch = `${go}run \`trellis fetch ${name}\` (${module.takes})`
+    const own = findInPath(program, env)
+    const unfit = own && oldest && whyUnfit(own, oldest, env)
+    if (unfit) return without(name, unfit, `install ${oldest.version} or later; or remove it from PATH, and ${fetch}`)
+    const path = own ?? builtProgram(program, module.version)
+    return path ? found(name, path) : without(name, `${program} is not in PATH and not built`, fetch)
   })
   const others = presetFiles.map(name => {
     const { program, source } = presetFileSpecs[name]
@@ -33,6 +40,14 @@ export function presetRows(env: NodeJS.ProcessEnv, obstacle: Obstacle | undefine
     return path ? found(name, path) : without(name, `${program} is not in PATH`, `install ${source}`)
   })
   return [...built, ...others]
+}
+
+/** Applies the rule for `client.version` to the version that a program prints. */
+function whyUnfit(path: string, oldest: NonNullable<GoPreset['oldest']>, env: NodeJS.ProcessEnv): string | undefined {
+  const { status, stdout } = spawnSync(path, ['--version'], { env, encoding: 'utf8', timeout: VERSION_WITHIN_MS })
+  if (status !== 0) return `\`${path} --version\` failed`
+  const version = /\d+\.\d+\.\d+/.exec(stdout)?.[0]
+  return isOlder(version, oldest.version) ? `${path} is v${version}, and ${oldest.why}` : undefined
 }
 
 /** Applies the rule of a start to the preset's example. */

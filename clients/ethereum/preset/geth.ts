@@ -5,7 +5,7 @@ import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../../api/node-config.ts'
 import type { ClientNode, GoPreset } from '../../presets/client.ts'
 import { enodeId, nodeKey } from '../../presets/secp256k1.ts'
-import { gethPorts } from '../spec.ts'
+import { gethExecution, gethPorts } from '../spec.ts'
 import { BLOCK_GAS_LIMIT, CHAIN_ID, developerAccounts, ethereumGenesis } from './ethereum.ts'
 
 /** Blocks that some nodes missed. */
@@ -26,6 +26,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   name: 'geth',
   program: 'geth',
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
+  oldest: gethExecution.oldest,
   image: `ethereum/client-go:${VERSION}`,
   ports: gethPorts,
   // The engine port is left out, because its caller chooses the chain.
