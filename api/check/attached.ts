@@ -215,7 +215,7 @@ function checkDistinct(groups: Spec['groups']): RuleViolation[] {
 }
 
 /** Returns the request or command that reads the node's head, as a text to compare; undefined if either is invalid. */
-function headRequestText({ client }: TestnetGroup, node: ListedNode, index: number): string | undefined {
+export function headRequestText({ client }: TestnetGroup, node: ListedNode, index: number): string | undefined {
   if (!URL.canParse(node.url)) return undefined
   const { api, status, watch } = fill(client?.exec ?? {}, listedNodeValues(node, index))
   if (!api) return (status ?? watch)?.join(' ')

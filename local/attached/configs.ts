@@ -13,6 +13,7 @@ import type { ExpandedTestnet, NodeSpec } from '../../testnet/spec.ts'
 import { LocalError } from '../errors.ts'
 import type { TestnetRecord } from '../record.ts'
 import { nodeConfigFile, nodeDataFolder, readJson } from '../state-folder.ts'
+import { refuseAliases } from './aliases.ts'
 
 /** The script that starts the nodes may have returned only a moment ago. */
 const ANSWER_WITHIN_MS = 10_000
@@ -68,6 +69,7 @@ export async function identifyNodes(folder: string, given: Testnet, signal: Abor
       ...group,
       nodes: group.nodes!.map(node => ({ ...node, ...found.get(node.name) })),
     }))
+    await refuseAliases(groups)
     const testnet: Testnet = { ...given, spec: { ...given.spec, groups } }
     const expanded = expand(testnet)
     const nodes = expanded.nodes.map(({ name, peerId, validator }) => ({ name, peerId, validator }))
