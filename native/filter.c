@@ -174,6 +174,8 @@ void filter_serve(enum trace_user user) {
     if (tracee->role == FILTERED || tracee->setup.step != NO_SETUP) trace_set_role(tracee->process, STALE_FILTER, tracee->files);
 }
 
+void filter_serve_none(void) { stops_files = stops_clocks = false; }
+
 void filter_notice_sandbox(const struct tracee *tracee) {
   bool installs = tracee->call == SYS_seccomp || (tracee->call == SYS_prctl && tracee->arguments[0] == PR_SET_SECCOMP);
   if (installs && is_target(tracee) && !tracee->setup.is_in_call)

@@ -240,6 +240,8 @@ double trace_step(void);
 extern bool is_filter_wanted;
 /** Makes the filters stop the calls that this user needs, from now on. A filter that does not becomes stale. */
 void filter_serve(enum trace_user user);
+/** Forgets those users. No filter may be in force. */
+void filter_serve_none(void);
 /** Whether the call may return a descriptor through which a file can be written. */
 bool may_open_file(const struct tracee *tracee);
 /** Makes the writes to this descriptor stop, if it leads to a file. */

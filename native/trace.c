@@ -161,6 +161,7 @@ const char *trace_for(enum trace_user user, bool is_needed) {
     each_process(seize_all);
   }
   if (attach_problem) users = before;
+  if (!users) filter_serve_none();
   if (users & user & FOR_FILES || (user == FOR_CLOCK && sees_clocks(users))) filter_serve(user);
   for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
     if (!is_needed && user == FOR_DISK && tracee->held_until > 0) tracee->held_until = now_ms();
