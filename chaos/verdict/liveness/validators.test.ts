@@ -197,6 +197,7 @@ test.each<[string, boolean, RecordChange]>([
   ['one has not had its turn', true, all(grows({ end: 43_000 }), turns, heal({ observeMs: 1_000 }))],
   ['a quarter of the weight has had no luck', true, all(grows({ end: 55_000 }), stops(40))],
   ['a sixth of the weight has had no luck', true, all(grows({ end: 55_000 }), set(0, [2, 2, 1, 1]), stops(40))],
+  ['blocks name no producer', false, all(grows({ end: 55_000 }), set(0, [2, 2, 1, 1]), stops(40), anonymous(50_000))],
   ['one has too little weight to wait for', false, all(turns, set(0, [90, 90, 90, 1]), stops(0))],
 ])('when %s, the runner goes on: %s', (_, isOpen, change) =>
   expect(staysOpen('validators', all(grows(), change))).toBe(isOpen),

@@ -158,7 +158,9 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
     if (count > 0 && count >= limit) return [missedCount(history, miss, { text, evidence: [rule] })]
     if (count > doubted) return [doubts('too-short', text)]
     const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
-    const isAwaited = owed.includes(validator) || (idle.includes(validator) && isProvable)
+    // A block that names no producer may be this validator's, so no wait would prove its absence.
+    const isShown = isRotation || aimed.has(name) || chain.every(({ isSigned }) => isSigned)
+    const isAwaited = owed.includes(validator) || (idle.includes(validator) && isProvable && isShown)
     return isAwaited ? [{ ...passes(`${name} has had no block yet`, true), delaysStage: true }] : []
   })
   const idleNames = idle.map(({ name }) => name)
