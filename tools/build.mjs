@@ -147,16 +147,19 @@ async function bundleInParts(name, own = {}) {
       rmSync(join(OUT_FOLDER, file), { force: true })
 }
 
+// The code for clusters takes longer to load than all the rest.
+const bundleCommand = (...others) =>
+  bundleInParts('trellis', {
+    entryPoints: entryPointsOf('trellis', ...others),
+    define: { 'process.env.NODE_ENV': '"production"' },
+  })
+
 await Promise.all([
   // A node loads only its own network stack.
   bundleInParts('node'),
   bundle({ entryPoints: entryPointsOf('pod-main', 'throttle-child', 'signature-worker') }),
   bundleInParts('network'),
-  // The code for clusters takes longer to load than all the rest.
-  bundleInParts('trellis', {
-    entryPoints: entryPointsOf('trellis', ...(isForDemo ? [] : ['trellis-host', 'trellis-search'])),
-    define: { 'process.env.NODE_ENV': '"production"' },
-  }),
+  isForDemo && bundleCommand(),
 ])
 replaceFile(join(OUT_FOLDER, NATIVE_ZEBRA), readFileSync(join(ZEBRA_FOLDER, NATIVE_ZEBRA)))
 if (isForDemo) process.exit(0)
@@ -232,6 +235,8 @@ await bundle({
     }),
   ],
 })
+// bin/trellis takes the time of this file for that of the build, so the programs that it starts come first.
+await bundleCommand('trellis-host', 'trellis-search')
 // These run on the user's Node, and people read the library in their debugger.
 await bundle({
   entryPoints: entryPointsOf('trellis-library', 'trellis-vitest', 'trellis-runtime'),

@@ -118,7 +118,7 @@ printProgress(() => 'installing dependencies')
 const work = join(modules, WORK)
 mkdirSync(work, { recursive: true })
 await takeLock(join(work, 'lock'), pid =>
-  console.error(`trellis: waiting for process ${pid}, which installs here too ...`),
+  console.error(`trellis: waiting for process ${pid}, which installs here too; if it does not, delete ${work}`),
 )
 if (isInstalled()) process.exit(0)
 
