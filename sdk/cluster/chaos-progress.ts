@@ -17,7 +17,10 @@ export interface NetworkView {
   readonly heads: readonly Branch[]
 }
 
-export type TargetsByFault = ReadonlyMap<string, Pick<FaultProgress, 'targets' | 'sides' | 'repetition'>>
+export type TargetsByFault = ReadonlyMap<
+  string,
+  Pick<FaultProgress, 'targets' | 'sides' | 'repetition' | 'mayEndEarly'>
+>
 
 /** What the runner has reported of its choices for each fault. */
 type Choices = readonly Pick<NonNullable<ExperimentStatus['faults']>[number], 'name' | 'repetition' | 'picked'>[]

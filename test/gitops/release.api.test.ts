@@ -201,7 +201,7 @@ describe.skipIf(isMissing)('deployment tools', { tags: 'full', timeout: 120_000 
     const metadata = { namespace, name: 'nightly' }
     await cluster.writer.applyStatus(experiments, { metadata, status: { ...status, runs } }, never)
     await first.becomes('Pending', 'RunnerStarting', 120_000)
-    expect((await first.stored())!.spec.faults).toMatchObject(spec.faults)
+    expect(await first.stored()).toMatchObject({ spec: { faults: spec.faults } })
     expect(await health(nightly)).toMatchObject({ status: 'Current' })
   })
 

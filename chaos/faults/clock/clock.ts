@@ -32,7 +32,7 @@ export const clockFault: FaultType<typeof schema, ClockAction> = {
     example: { file: 'examples/chaos/clock-ahead.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The wall clock jumps by the offset, and jumps back when the fault ends. Monotonic clocks and the times of files do not change. The fault needs no root, and also reaches static Go programs.',
-      'A client gets the wrong time both from the vDSO and from its own system calls. For that, Trellis traces it with ptrace from its first clock fault on, also after the fault. No debugger can attach meanwhile, and `sudo` gains no privileges.',
+      'A client gets the wrong time both from the vDSO and from its own system calls. For that, Trellis traces it with ptrace from its first clock fault on, also after the fault. No debugger can attach meanwhile, LeakSanitizer fails, and `sudo` gains no privileges.',
     ],
   },
   schema,
