@@ -23,7 +23,7 @@ export const TIMES_FILE = 'test/times.json'
 const budgetMinutes: Readonly<Record<TierName, FileTimes>> = {
   everyday: { cpu: 4.5, wall: 12 },
   gate: { cpu: 24, wall: 75 },
-  // Of these, 22 and 26 are for emulated arm64 and the image of the command (ADR 128).
+  // Of these, 22 and 26 were added for emulated arm64 and the image of the command (ADR 128).
   full: { cpu: 100, wall: 246 },
 }
 
