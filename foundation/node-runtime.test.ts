@@ -1,14 +1,15 @@
-import { mkdirSync, mkdtempDisposableSync, realpathSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { findRuntime } from './node-runtime.ts'
 
 function findBeside(script: string): string {
-  using folder = mkdtempDisposableSync(join(realpathSync(tmpdir()), 'runtime-'))
-  mkdirSync(join(folder.path, 'bin'))
-  writeFileSync(join(folder.path, 'bin/node'), script, { mode: 0o755 })
-  return findRuntime('20.19.0', folder.path).replace(folder.path, '')
+  const folder = mkdtempSync(join(realpathSync(tmpdir()), 'runtime-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  mkdirSync(join(folder, 'bin'))
+  writeFileSync(join(folder, 'bin/node'), script, { mode: 0o755 })
+  return findRuntime('20.19.0', folder).replace(folder, '')
 }
 
 test('an older Node finds the one of the package', () => {
