@@ -5,9 +5,10 @@ import { longestFirst, readStoredTimes } from '../../tools/ci/times.ts'
 import { inOrder } from '../in-order.ts'
 
 // Cases share the cluster, and run in phases. The quickstart installs the operator, and the one verdict has the machine to itself.
-// The others mostly wait for pods and judge nothing, so they run side by side. The last one looks back at the whole run.
+// The others mostly wait for pods and judge nothing, so they run side by side. Then one stops the store that all use, and the last one
+// looks back at the whole run.
 const first = ['quickstart', 'chaos-partition', 'attach']
-const last = ['afterwards']
+const last = ['store-outage', 'afterwards']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)
 const order = [...first, ...last]

@@ -1,6 +1,5 @@
 // Results outlive their experiments, and a search outlives its command and its pod.
 // @module-tag full
-import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { SearchReport } from '../../../api/search.ts'
 import { resources } from '../../../operator/runtime/resource.ts'
@@ -105,28 +104,6 @@ describe.skipIf(notInstallable)('the store of results', () => {
     )
     expect(await printed('ls found')).toContain('search.json')
     expect(await printed('trellis chaos list --kubeconfig view')).toMatch(new RegExp(`^${name} +small +Aborted `, 'm'))
-  })
-
-  test('gets the evidence of a run that ended while it was down for a minute', async () => {
-    const testnet = await space.testnet('late', [miners(2)], { network: { topology: { shape: 'full' } } })
-    await testnet.untilReady(120_000)
-    const chaos = new Experiments(testnet)
-    const scale = (replicas: number) =>
-      shell.type(`kubectl -n trellis-system scale deploy trellis-results --replicas ${replicas}`)
-    await scale(0)
-    try {
-      await chaos.apply('late', {
-        ...withoutWaiting,
-        faults: [{ name: 'cut', duration: '2s', partition: { shape: 'halves' } }],
-      })
-      await testnet.until('the run is judged', 240_000, async () => (await chaos.status('late')).reason === 'Judging')
-      await delay(60_000)
-    } finally {
-      await scale(1)
-    }
-    await testnet.until('the store has the run', 180_000, async () => (await chaos.status('late')).record)
-    await shell.type('TRELLIS_RUNS=late trellis chaos report late --context')
-    expect(await printed('ls late/*/logs')).toContain('miner-0.log')
   })
 
   test('lets a search start testnets with its own account, and deletes them when it is stopped', async () => {
