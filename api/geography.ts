@@ -31,3 +31,6 @@ export function distanceKm(a: Coordinates, b: Coordinates): number {
 export function modelledLatencyMs(a: Coordinates, b: Coordinates): number {
   return Math.round((FLOOR_MS + (PATH_STRETCH * distanceKm(a, b)) / FIBRE_KM_PER_MS) * 10) / 10
 }
+
+/** The latency between opposite places on Earth: 157.5 ms. */
+export const LONGEST_LATENCY_MS = modelledLatencyMs({ latitude: 90, longitude: 0 }, { latitude: -90, longitude: 0 })

@@ -1,12 +1,15 @@
 // When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
 
+import { LONGEST_LATENCY_MS } from '../../api/geography.ts'
+import { composeLinks, linkValue, openLink } from '../../api/link.ts'
 import { mayHaveLeader } from '../../api/promises.ts'
-import type { RunHistory } from '../history/history.ts'
+import type { RunHistory, Window } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { isWithin, lastIndexUpTo, partsOutside, unionOf } from '../history/spans.ts'
 import { type NodeAnswer, timelinesOf } from '../history/timeline.ts'
 import { unlistedWeight } from '../history/validator-sets.ts'
+import type { FaultWindow } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { blocksAbove, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../model/convergence.ts'
 import { drops } from '../model/grudge.ts'
@@ -21,10 +24,33 @@ interface Disturbance extends TimeSpan {
   readonly isUnproven?: boolean
 }
 
-/** Returns for each node the times in which it was healthy. A wait for another chain is like a cut. */
-export const healthOf = oncePerHistory(history =>
-  undisturbed(history, cuts => unionOf([...cuts, ...(history.record.upstream?.waits ?? [])])),
-)
+/** Returns for each node the times in which it was healthy. */
+export const healthOf = oncePerHistory(history => undisturbed(history, withWaits(history)))
+
+/** Returns when each node owes its part in the next block. An ordinary delay may slow a chain, but must not stop it. */
+export const blocksOwed = oncePerHistory(history => {
+  const ordinary = history.windows.filter(window => isOrdinaryDelay(history, window)).map(({ record }) => record)
+  return ordinary.length > 0 ? undisturbed(history, withWaits(history), ordinary) : healthOf(history)
+})
+
+/** A wait for another chain is like a cut. */
+const withWaits =
+  ({ record }: RunHistory) =>
+  (cuts: TimeSpan[]): TimeSpan[] =>
+    unionOf([...cuts, ...(record.upstream?.waits ?? [])])
+
+/**
+ * Whether the fault and the others of its time only delay traffic, as much as the Internet does and with a round trip that fits between
+ * two blocks. More than that can exceed the fixed timeouts of a sound client.
+ */
+function isOrdinaryDelay({ windows, record }: RunHistory, { compiled, from, gone }: Window): boolean {
+  if (!compiled.link.delayMs) return false
+  const link = windows
+    .filter(other => other.from <= gone && other.gone >= from && other.compiled.link.delayMs)
+    .reduce((sum, other) => composeLinks(sum, other.compiled.link), openLink)
+  const delayMs = linkValue(link, 'delayMs') + 2 * linkValue(link, 'jitterMs')
+  return !link.reordering && delayMs <= Math.min(LONGEST_LATENCY_MS, record.testnet.blockIntervalMs / 2)
+}
 
 /** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */
 export const answersOwed = oncePerHistory(history =>
@@ -34,11 +60,15 @@ export const answersOwed = oncePerHistory(history =>
     : undisturbed(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
 )
 
-/** `disturbing`: returns the disturbances of a node that is cut off in these times. */
-function undisturbed(history: RunHistory, disturbing: (cuts: TimeSpan[]) => TimeSpan[]): Map<string, TimeSpan[]> {
+/** `disturbing`: returns the disturbances of a node that is cut off in these times. `harmless`: faults that disturb no node. */
+function undisturbed(
+  history: RunHistory,
+  disturbing: (cuts: TimeSpan[]) => TimeSpan[],
+  harmless: readonly FaultWindow[] = [],
+): Map<string, TimeSpan[]> {
   const run = { from: history.injecting, to: history.lastRoundAt }
   const cutOff = cutOffSpans(history, run)
-  const touched = Map.groupBy(touches(history), ({ node }) => node)
+  const touched = Map.groupBy(touches(history, harmless), ({ node }) => node)
   return new Map(
     [...timelinesOf(history)].map(([name, timeline]) => {
       if (history.stopped.has(name) && timeline.answers.length === 0) return [name, []]
@@ -61,11 +91,11 @@ function undisturbed(history: RunHistory, disturbing: (cuts: TimeSpan[]) => Time
 }
 
 /** Every fault touches its targets, unless it found nothing to act on. `cutOffSpans` covers a plain cut, and the timelines an upgrade. */
-function touches(history: RunHistory): (Disturbance & { readonly node: string })[] {
+function touches(history: RunHistory, harmless: readonly FaultWindow[]): (Disturbance & { readonly node: string })[] {
   return history.record.windows.flatMap(window => {
     const compiled = history.compiled.get(window.fault)
     const effect = effectsOf(history).find(effect => effect.window.record === window)
-    if (!compiled || effect?.isIdle || compiled.fault.when?.halt) return []
+    if (!compiled || effect?.isIdle || compiled.fault.when?.halt || harmless.includes(window)) return []
     const { traits } = compiled
     // The user's commands cut and heal one link after the other, which may take long.
     if (effect && traits.splitsNetwork && actsByCommands(history.record.testnet))

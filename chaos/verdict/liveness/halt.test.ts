@@ -15,6 +15,7 @@ import {
   heal,
   killedForGood,
   type RecordChange,
+  slightDelay,
   testnet,
   withoutEvents,
 } from '../../../test/fixtures/chaos/record-changes.ts'
@@ -42,6 +43,9 @@ const within = (blockWithin: string) => testnet({ blockWithin })
 const idleFault = all(anotherFault({ kind: 'loss', loss: 0.1 }, names, 21_000, 39_000), run => {
   run.windows[1]!.counters = names.map(node => ({ node, links: [] }))
 })
+
+const delay = (delayMs: number, more = {}) => ({ ...slightDelay, delayMs, ...more })
+const delayed = (delayMs: number, more = {}) => faultOn(delay(delayMs, more), names)
 
 describe('during a fault', () =>
   testFinding('halt', [
@@ -78,7 +82,30 @@ describe('during a fault', () =>
     ['miners need no quorum', 'promise', 'on all sides of the cut', allAlong, fastLottery, cut('halves', names)],
     ['they go on mining', 'passed', '', grows(), fastLottery, cut('halves', names)],
     ['exactly two thirds lack it too', 'passed', '', stands(20, 41, ['a', 'b', 'c']), bft, paused(['c'])],
-    ['impaired nodes owe nothing', 'passed', '', allAlong, bft],
+    ['nodes that lose packets owe nothing', 'passed', '', allAlong, bft, faultOn({ kind: 'loss', loss: 0.1 }, names)],
+    ['a delay of the Internet excuses no halt', 'promise', 'although 4 of 4', allAlong, bft, delayed(150)],
+    [
+      'nor does it beside a cut',
+      'promise',
+      '3 of 4',
+      allAlong,
+      bft,
+      withoutD,
+      anotherFault(delay(50), names, 20_000, 40_000),
+    ],
+    ['but it may slow the chain', 'passed', '', crawls, bft, delayed(150)],
+    ['a longer one may exceed fixed timeouts', 'passed', '', allAlong, bft, delayed(200)],
+    ['so may its jitter', 'passed', '', allAlong, bft, delayed(100, { jitterMs: 50 })],
+    ['or two at once', 'passed', '', allAlong, bft, delayed(100), anotherFault(delay(100), names, 20_000, 40_000)],
+    [
+      'or a round trip longer than a block',
+      'passed',
+      '',
+      allAlong,
+      bft,
+      delayed(150),
+      testnet({ blockIntervalMs: 200 }),
+    ],
     [
       'two are missing, and most of the fault has no block',
       'too-short',
@@ -128,6 +155,7 @@ describe('after the faults', () => {
       '',
       stands(20, 58),
       bft,
+      delayed(1_000),
       heal({ withinMs: 30_000 }),
     ],
     ['a halt that ends is one too', 'promise', '', stands(45, 62), bft],

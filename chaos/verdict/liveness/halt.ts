@@ -17,7 +17,7 @@ import { Reachability, type TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { sumOfWeights } from '../../model/quorum.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
-import { healthOf, holdsQuorum } from '../health.ts'
+import { blocksOwed, healthOf, holdsQuorum } from '../health.ts'
 import { stateOf } from './network-state.ts'
 
 /** A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when one had; Infinity when none did. */
@@ -28,7 +28,7 @@ interface Pause extends TimeSpan {
 
 export function checkHalt(history: RunHistory): CheckResult {
   if (!history.faults) return { answers: [] }
-  const cores = coresOf(history)
+  const cores = coresOf(history, blocksOwed(history))
   const all = pausesOf(history)
   const pauses = unionOf(cores).flatMap(owed => partsInside(all, owed))
   const longestMs = Math.round(pauses.reduce((most, { from, to }) => Math.max(most, to - from), 0))
@@ -40,7 +40,7 @@ export function checkHalt(history: RunHistory): CheckResult {
     .reduce((most, { from, to, nextAt }) => Math.max(most, Math.min(nextAt, to + POLL_MS) - from), 0)
   const answers = [
     ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause), overcomeMs)),
-    ...cores.flatMap(core => crawl(history, core, partsInside(all, core))),
+    ...coresOf(history).flatMap(core => crawl(history, core, partsInside(all, core))),
     ...neverResumed(history),
   ]
   const during = pauses.filter(({ nextAt }) => nextAt < history.faults!.to)
@@ -80,9 +80,9 @@ export function blockWithinMs(
 type Core = TimeSpan & { readonly healthy: ReadonlySet<string> }
 
 /** Returns the times in which blocks were owed, with the nodes that were healthy in each. */
-export function coresOf(history: RunHistory): Core[] {
+export function coresOf(history: RunHistory, healthByNode = healthOf(history)): Core[] {
   const { expected, faults } = history
-  const health = [...healthOf(history)]
+  const health = [...healthByNode]
   const times = health.flatMap(([, spans]) => spans.flatMap(({ from, to }) => [from, to]))
   const edges = [...new Set([...times, faults!.to])].sort((a, b) => a - b)
   return edges.slice(1).flatMap((to, before) => {
@@ -110,7 +110,7 @@ function goesOnWithout(history: RunHistory, present: ReadonlySet<string>, taken:
 }
 
 function pausesOf(history: RunHistory): Pause[] {
-  const health = healthOf(history)
+  const health = blocksOwed(history)
   const seen = new Set<string | undefined>(history.before.at(-1)?.views.map(({ recent }) => recent[0]))
   const pauses = [
     { from: history.injecting, to: history.injecting, nextAt: Infinity, height: highestHead(history.before.at(-1)) },
