@@ -1,13 +1,11 @@
-// A lock between processes: a folder with one file, whose name begins with the pid of the holder. A rename takes it, which succeeds
-// only while the folder is absent or empty. No two holders have the same name, so a process that removes the file of a dead holder
-// cannot remove that of the next one.
+// Runs work in one process of this machine at a time.
 
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, rename, rm, rmdir, stat, unlink, writeFile } from 'node:fs/promises'
-import { uptime } from 'node:os'
+import { mkdir, rename, rm, rmdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { tryLock } from './try-lock.mjs'
 
 const POLL_EVERY_MS = 200
 
@@ -30,44 +28,6 @@ export async function exclusively<T>(path: string, withinMs: number, work: () =>
     await rm(join(path, own), { force: true })
     // The next holder may have it already.
     await rmdir(path).catch(() => {})
-  }
-}
-
-/** Takes the lock, or returns the pid of its holder. The lock of a dead process is taken over. */
-async function tryLock(path: string, own: string): Promise<number | undefined> {
-  const holders = await readdir(path).catch(async (error: NodeJS.ErrnoException) => {
-    // A file in place of the folder is nobody's lock.
-    if (error.code === 'ENOTDIR') await unlink(path).catch(() => {})
-    else if (error.code !== 'ENOENT') throw error
-    return []
-  })
-  for (const holder of holders) {
-    const pid = Number.parseInt(holder, 10)
-    const ageMs = Date.now() - ((await stat(join(path, holder)).catch(() => undefined))?.mtimeMs ?? 0)
-    // After a reboot, another process may have that pid.
-    if (pid > 0 && alive(pid) && ageMs <= uptime() * 1_000) return pid
-    await rm(join(path, holder), { force: true })
-  }
-  const prepared = `${path}.${own}`
-  await mkdir(prepared)
-  try {
-    await writeFile(join(prepared, own), '')
-    await rename(prepared, path)
-    return undefined
-  } catch (error) {
-    await rm(prepared, { recursive: true })
-    if (!['ENOTEMPTY', 'EEXIST'].includes((error as NodeJS.ErrnoException).code!)) throw error
-    return await tryLock(path, own)
-  }
-}
-
-/** Whether a process with this pid runs. */
-export function alive(pid: number): boolean {
-  try {
-    process.kill(pid, 0)
-    return true
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM'
   }
 }
 

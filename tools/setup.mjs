@@ -2,7 +2,7 @@
 // dependencies: it runs on the machine's own Node (20 or newer), before anything is installed.
 // With --demo it installs only what the demo needs, and a later call without that option adds the rest.
 import { spawn, spawnSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import {
   chmodSync,
   cpSync,
@@ -17,8 +17,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { takeLock } from './install-lock.mjs'
+import { tryLock } from '../foundation/try-lock.mjs'
 import { demoManifest, nodePackageFor, withArchives } from './install-plan.mjs'
 import { printProgress } from './progress-lines.mjs'
 
@@ -109,6 +110,19 @@ function moveInto(target, source) {
   }
 }
 
+/** Takes the lock until this process ends. */
+async function takeLock(path) {
+  const own = `${process.pid}-${randomUUID()}`
+  process.on('exit', () => rmSync(join(path, own), { force: true }))
+  for (let known, pid = await tryLock(path, own); pid !== undefined; known = pid, pid = await tryLock(path, own)) {
+    // A setup that was killed in an earlier container may have had our pid.
+    if (pid === process.pid) rmSync(path, { recursive: true })
+    else if (pid !== known)
+      console.error(`trellis: waiting for process ${pid}, which installs here too; if it does not, delete ${path}`)
+    await delay(200)
+  }
+}
+
 function removeAll(folder, isUnwanted) {
   for (const name of readdirSync(folder).filter(isUnwanted)) rmSync(join(folder, name), { recursive: true })
 }
@@ -117,9 +131,7 @@ if (isInstalled()) process.exit(0)
 printProgress(() => 'installing dependencies')
 const work = join(modules, WORK)
 mkdirSync(work, { recursive: true })
-await takeLock(join(work, 'lock'), pid =>
-  console.error(`trellis: waiting for process ${pid}, which installs here too; if it does not, delete ${work}`),
-)
+await takeLock(join(work, 'lock'))
 if (isInstalled()) process.exit(0)
 
 const hasDemo = readStamp() === `demo ${complete}`

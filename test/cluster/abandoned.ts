@@ -2,7 +2,7 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { alive } from '../../foundation/exclusively.ts'
+import { alive } from '../../foundation/try-lock.mjs'
 
 const ownerFile = 'owner'
 

@@ -13,7 +13,7 @@ import { $ } from 'zx'
 const FILES = [
   '.npmrc',
   'tools/setup.mjs',
-  'tools/install-lock.mjs',
+  'foundation/try-lock.mjs',
   'tools/install-plan.mjs',
   'tools/progress-lines.mjs',
 ]

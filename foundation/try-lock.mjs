@@ -1,0 +1,46 @@
+// A lock between processes: a folder with one file, whose name begins with the pid of the holder. A rename takes it, which succeeds
+// only while the folder is absent or empty. No two holders have the same name, so a process that removes the file of a dead holder
+// cannot remove that of the next one.
+// Plain JavaScript, because tools/setup.mjs uses it on the machine's own Node.
+
+import { mkdir, readdir, rename, rm, stat, unlink, writeFile } from 'node:fs/promises'
+import { uptime } from 'node:os'
+import { join } from 'node:path'
+
+/** Takes the lock under the name `own`, or returns the pid of its holder. The lock of a dead process is taken over. */
+export async function tryLock(path, own) {
+  const holders = await readdir(path).catch(async error => {
+    // A file in place of the folder is nobody's lock.
+    if (error.code === 'ENOTDIR') await unlink(path).catch(() => {})
+    else if (error.code !== 'ENOENT') throw error
+    return []
+  })
+  for (const holder of holders) {
+    const pid = Number.parseInt(holder, 10)
+    const ageMs = Date.now() - ((await stat(join(path, holder)).catch(() => undefined))?.mtimeMs ?? 0)
+    // After a reboot, another process may have that pid.
+    if (pid > 0 && alive(pid) && ageMs <= uptime() * 1_000) return pid
+    await rm(join(path, holder), { force: true })
+  }
+  const prepared = `${path}.${own}`
+  await mkdir(prepared)
+  try {
+    await writeFile(join(prepared, own), '')
+    await rename(prepared, path)
+    return undefined
+  } catch (error) {
+    await rm(prepared, { recursive: true })
+    if (!['ENOTEMPTY', 'EEXIST'].includes(error.code)) throw error
+    return await tryLock(path, own)
+  }
+}
+
+/** Whether a process with this pid runs. */
+export function alive(pid) {
+  try {
+    process.kill(pid, 0)
+    return true
+  } catch (error) {
+    return error.code === 'EPERM'
+  }
+}
