@@ -144,7 +144,15 @@ describe('shutdowns', () => {
     shutsDown('a', 2, ['SIGTERM'], 'panic: closed'),
     shutsDown('b', null, ['SIGTERM', 'SIGKILL']),
   ]
+  const traced = shutsDown(
+    'a',
+    1,
+    ['SIGTERM'],
+    '==9==HINT: LeakSanitizer does not work under ptrace (strace, gdb, etc)',
+  )
   testFinding('crash', [
+    ['a leak check that the tracer has prevented', 'interrupted', 'detect_leaks=0', traced],
+    ['a crash after that', 'proof', 'a crashed', traced, ends(['a'], 30_000)],
     ['a kill', 'passed', '', shutsDown('a', null, ['SIGKILL'])],
     ['a panic', 'proof', /^a failed to shut down .*panic: closed.*cleanExitCodes/, panics],
     ['a panic on a late machine', 'proof', 'a failed to shut down', panics, lateTimers(0, Infinity)],

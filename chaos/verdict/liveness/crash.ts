@@ -27,7 +27,9 @@ export function checkCrash(history: RunHistory): CheckResult {
     return { answers: timelines.flatMap(own => unexplainedReturn(history, own)) }
   // A crash that has an excuse must not hide a later one.
   const hasExcuse = ({ node, at }: NodeExit): boolean => !!findExcuse(history, 'start', [node], { from: at, to: at })
-  const first = [...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)}`).values()]
+  const first = [
+    ...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)} ${isOfTracing(exit)}`).values(),
+  ]
   const answers = [
     ...first.map(own => crashAnswer(history, own)),
     // An observer outside of a node takes any closed port for its end.
@@ -43,6 +45,10 @@ export function checkCrash(history: RunHistory): CheckResult {
   }
 }
 
+/** LeakSanitizer replaces the exit code of a traced process, so nobody knows whether its shutdown was clean. */
+const isOfTracing = ({ askedBy, output = '' }: NodeExit): boolean =>
+  askedBy !== undefined && output.includes('LeakSanitizer does not work under ptrace')
+
 /** `crashes`: those of one node. The first names the cause. */
 function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer {
   const wasKilled = ({ askedBy, sent }: NodeExit): boolean =>
@@ -53,6 +59,10 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
   if (report) evidence.push(...alarmLines(report.event))
   const said = { text: crashText(history, exit), at: exit.at, nodes: [exit.node], evidence }
   if (!exit.askedBy) return fails('proof', said)
+  if (isOfTracing(exit)) {
+    const text = `the shutdown of ${exit.node} cannot be judged: LeakSanitizer does not work while Trellis traces a client; set \`ASAN_OPTIONS: detect_leaks=0\` in \`client.env\``
+    return doubts('interrupted', { ...said, text })
+  }
   const limit = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
   if (!wasKilled(exit)) return fails('proof', { ...said, limit })
   // Nobody knows how much longer it needed. A process that lost most of its time had no fair chance.
