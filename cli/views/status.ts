@@ -16,7 +16,7 @@ export function testnetTable(
     ...(options.namespaces ? [{ title: 'NAMESPACE', cell: (row: TestnetSummary) => row.namespace }] : []),
     { title: 'NAME', cell: row => row.name },
     { title: 'STATE', cell: row => row.state },
-    { title: 'READY', cell: row => `${row.ready}/${row.nodes}`, right: true },
+    { title: 'NODES', cell: row => `${row.ready}/${row.nodes}`, right: true },
     { title: 'HEADS', cell: row => String(row.headCount || '-'), right: true },
     { title: 'HEIGHT', cell: row => heights(row), right: true },
     { title: 'FINALIZED', cell: row => String(row.finalized ?? '-'), right: true },
