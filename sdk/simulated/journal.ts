@@ -47,10 +47,14 @@ function showProgress(onProgress: NonNullable<RunRequest['onProgress']>) {
     observations ??= new Observations(record.testnet, record)
     if (!fold.apply(entry) || Date.now() - shownAt < SHOW_EVERY_MS) return
     shownAt = Date.now()
-    const virtualNow = Math.max(record.samples.at(-1)?.at ?? 0, record.phases.at(-1)?.at ?? 0)
+    // A fault may have begun after the last sample.
+    const virtualNow = record.windows.reduce(
+      (latest, { injectedAt }) => Math.max(latest, injectedAt ?? 0),
+      Math.max(record.samples.at(-1)?.at ?? 0, record.phases.at(-1)?.at ?? 0),
+    )
     const fromNow = <T extends { readonly until: number | null }>(wait: T): T => ({
       ...wait,
-      until: wait.until && shownAt + wait.until - virtualNow,
+      until: wait.until && shownAt + Math.round(wait.until - virtualNow),
     })
     const progress = fold.read(observations.readRounds().rounds)
     onProgress({ ...fromNow(progress), faults: progress.faults.map(fromNow) })
