@@ -5,7 +5,7 @@ import { cut, widthOf } from '../foundation/width.ts'
 
 const PLAIN_INTERVAL_MS = 1_000
 /** How often a log is shown that a command which waits for the same thing is alive. */
-export const REPEAT_AFTER_MS = 30_000
+const REPEAT_AFTER_MS = 30_000
 
 export interface ProgressSink {
   write(text: string): void
@@ -20,6 +20,7 @@ export class ProgressDisplay {
   readonly #now: () => number
   #shown = 0
   #last = ''
+  #subject = ''
   #lastAt = Number.NEGATIVE_INFINITY
   #changedAt = 0
 
@@ -28,10 +29,13 @@ export class ProgressDisplay {
     this.#now = now
   }
 
-  /** Replaces the changing lines; may be several. A log gets them only if its last line is `intervalMs` old. Returns whether they were written. */
-  update(text: string, intervalMs = this.#sink.intervalMs ?? PLAIN_INTERVAL_MS): boolean {
-    if (text === this.#last && (this.#sink.live || this.#now() - this.#lastAt < REPEAT_AFTER_MS)) return false
+  /**
+   * Replaces the changing lines; may be several. A log gets them only if its last line is `intervalMs` old, and half a minute if that
+   * line had the same `subject`, which is the part of the text whose change is worth a line.
+   */
+  update(text: string, intervalMs = this.#sink.intervalMs ?? PLAIN_INTERVAL_MS, subject = text): void {
     if (this.#sink.live) {
+      if (text === this.#last) return
       this.#erase()
       const columns = this.#sink.columns()
       // A line that wraps could not be erased again.
@@ -41,14 +45,15 @@ export class ProgressDisplay {
       this.#sink.write(`${lines.join('\n')}\n`)
       this.#shown = lines.length
     } else {
-      if (this.#now() - this.#lastAt < intervalMs) return false
+      const leastMs = subject === this.#subject ? Math.max(intervalMs, REPEAT_AFTER_MS) : intervalMs
+      if (this.#now() - this.#lastAt < leastMs) return
       const isNew = text !== this.#last
       if (isNew) this.#changedAt = this.#now()
       this.#sink.write(isNew ? `${text}\n` : `${text} (for ${Math.round((this.#now() - this.#changedAt) / 1_000)} s)\n`)
     }
     this.#last = text
+    this.#subject = subject
     this.#lastAt = this.#now()
-    return true
   }
 
   /** Prints a line that stays. */
@@ -62,6 +67,7 @@ export class ProgressDisplay {
   clear(): void {
     this.#erase()
     this.#last = ''
+    this.#subject = ''
   }
 
   #erase(): void {

@@ -14,7 +14,7 @@ function logOf(...steps: Step[]): string[] {
   const log = new ProgressDisplay({ live: false, columns: () => 80, write: text => void lines.push(text.trim()) })
   const display = new RunDisplay(log, { live: false } as Terminal)
   for (const [seconds, state, progress] of steps) {
-    const faults = [{ name: 'cut', state, until: 7_000, targets: [], sides: [] }]
+    const faults = [{ name: 'cut', state, until: 18_000, targets: [], sides: [] }]
     const nothing = { message: 'it', until: null, heads: [], views: [], silent: [], notes: [] }
     display.update({ ...nothing, phase: 'inject', faults, ...progress })
     vi.advanceTimersByTime(seconds * 1_000)
@@ -26,32 +26,28 @@ function logOf(...steps: Step[]): string[] {
 test('a log gets a line for each phase and each fault, and none for the moments between them', () =>
   expect(
     logOf(
-      [1, 'waiting', { phase: 'steady-state', until: 60_000 }],
+      [8, 'waiting', { phase: 'steady-state', until: 60_000 }],
+      [0, 'waiting', {}],
       [0, 'injecting', {}],
-      [6, 'active', {}],
+      [10, 'active', {}],
       [0, 'lifting', {}],
       [0, 'over', {}],
       [1, 'over', { phase: 'heal', until: 27_000 }],
     ),
-  ).toEqual([
-    'steady state, at most 60 s left: waiting for it',
-    'fault cut, 6 s left',
-    'fault cut, 1 s left',
-    'healing, at most 20 s left: waiting for it',
-  ]))
+  ).toEqual(['steady state: waiting for it', 'fault cut, 10 s left', 'fault cut, 5 s left', 'healing: waiting for it']))
 
-test('a phase gets another line when it waits for something else, and not for its countdown', () =>
+test('a longer wait for a fault gets a line', () =>
+  expect(logOf([8, 'waiting', {}], [1, 'active', {}])).toEqual(['fault: waiting for it', 'fault cut, 10 s left']))
+
+test('a phase gets another line when it waits for something else, and not when the nodes change', () =>
   expect(
     logOf(
-      [20, 'over', { phase: 'observe', until: 100_000 }],
+      [10, 'over', { phase: 'observe', until: 100_000 }],
+      [10, 'over', { phase: 'observe', until: 100_000, silent: ['a'] }],
       [1, 'over', { phase: 'observe', until: 100_000, message: 'a block' }],
       [20, 'over', { phase: 'observe', until: 100_000, message: 'a vote' }],
     ),
-  ).toEqual([
-    'observing, at most 100 s left: waiting for it',
-    'observing, at most 80 s left: waiting for a block',
-    'observing, at most 75 s left: waiting for a vote',
-  ]))
+  ).toEqual(['observing: waiting for it', 'observing: waiting for a block', 'observing: waiting for a vote']))
 
 test('a line that stays true says for how long, also after a note', () =>
   expect(

@@ -1,11 +1,13 @@
 // Shows a running experiment on stderr: a block that is redrawn on a terminal, elsewhere a line when something changed.
 import type { RunProgress } from '../chaos/progress/progress.ts'
-import { type ProgressDisplay, REPEAT_AFTER_MS } from './progress.ts'
+import type { ProgressDisplay } from './progress.ts'
 import type { Terminal } from './terminal.ts'
 import { progressBlock, progressLine } from './views/chaos-progress.ts'
 
 /** How often a line is printed while a fault is in force, and at most while a phase waits for changing things. */
 const PLAIN_EVERY_MS = 5_000
+/** The moments in which a fault is injected or lifted get no line of their own, unless they take longer than this. */
+const MOMENT_MS = 2_500
 /** How often the countdown is redrawn. */
 const REDRAW_MS = 500
 
@@ -18,8 +20,7 @@ export class RunDisplay {
   #updatedAt = 0
   #notes = 0
   #step = ''
-  /** What the run waited for in the last line of a log. */
-  #printedWait = ''
+  #stepBeganAt = 0
 
   /** The countdown of a simulated run moves only with its updates. */
   constructor(progress: ProgressDisplay, terminal: Terminal, { isSimulated = false } = {}) {
@@ -61,11 +62,13 @@ export class RunDisplay {
     }
     const active = last.faults.flatMap(({ state }, index) => (state === 'active' ? index : []))
     const step = `${last.phase} ${active}`
-    // The moments in which a fault is injected or lifted get no line of their own.
-    const isNews = step !== this.#step && (last.phase !== 'inject' || active.length > 0)
+    const isNewStep = step !== this.#step
+    if (isNewStep) this.#stepBeganAt = Date.now()
     this.#step = step
-    const isSameWait = active.length === 0 && last.message === this.#printedWait
-    const intervalMs = isNews ? 0 : isSameWait ? REPEAT_AFTER_MS : PLAIN_EVERY_MS
-    if (this.#progress.update(progressLine(last, timeOfRun), intervalMs)) this.#printedWait = last.message
+    const isBetweenFaults = last.phase === 'inject' && active.length === 0 && Date.now() < this.#stepBeganAt + MOMENT_MS
+    const isFaultEnding = last.faults.some(({ until }) => until && until <= timeOfRun && timeOfRun < until + MOMENT_MS)
+    if (isBetweenFaults || (isFaultEnding && !isNewStep)) return
+    const line = progressLine(last, timeOfRun)
+    this.#progress.update(line, isNewStep ? 0 : PLAIN_EVERY_MS, active.length > 0 ? line : `${step} ${last.message}`)
   }
 }

@@ -71,7 +71,7 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
   const [started, all] = [placements(testnet).length, placements(written).length]
   if (started < all) progress.line(`the check starts ${started} of ${all} nodes; ${ALL_NODES_HINT}`)
   const { stop, force, release } = listenForInterrupts()
-  const onProgress = (now: RunProgress): void => void progress.update(checkProgressLine(now))
+  const onProgress = (now: RunProgress): void => progress.update(checkProgressLine(now))
   const request = { testnet, file, force, recordFile: options.record, onProgress }
   const checked = await tryTestnet(driver, request, progress, stop).finally(() => {
     progress.clear()

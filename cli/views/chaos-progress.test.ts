@@ -85,7 +85,7 @@ test.each<[string, RunProgress, string[]]>([
 test('countdowns come first, so that a narrow terminal shows them', () => {
   const now = progress('active', { a: 'xy', b: 'xy' })
   const [phase, fault] = progressBlock(now, 1_000, plain).split('\n')
-  expect(phase).toBe('fault, at most 19 s left: waiting for the end of the last fault')
+  expect(phase).toBe('fault: waiting for the end of the last fault')
   expect(fault).toBe('  ▲ halves active, 9 s left, cuts 2 from 2 nodes')
   expect(progressLine(now, 1_000)).toMatch(/^fault halves, 9 s left \| side 1: trunk at 1 \(a, c\) \| side 2: /)
 })

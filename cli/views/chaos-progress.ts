@@ -8,7 +8,7 @@ import type { FaultProgress, RunProgress } from '../../chaos/progress/progress.t
 import { listed } from '../../foundation/listed.ts'
 import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'
 import { phases } from '../../sdk/model/phase-labels.ts'
-import { timeLeftText } from '../../sdk/model/time-left.ts'
+import { withTimeLeft } from '../../sdk/model/time-left.ts'
 
 /** Sides of a partition that are shown. */
 const MAX_SIDES = 6
@@ -16,14 +16,13 @@ const MAX_SIDES = 6
 /** Several lines, for a terminal that redraws them. */
 export function progressBlock(progress: RunProgress, now: number, paint: Paint): string {
   const { phase, faults, chains } = progress
-  const lines = [`${paint('strong', phases[phase])}${waitText(progress, now)}`]
+  const lines = [`${paint('strong', phases[phase])}${waitText(progress)}`]
   for (const fault of faults) lines.push(`  ${faultLine(fault, now, paint)}`)
   const states = chains?.flatMap(own => stateLines(own, paint).map(line => `  ${own.testnet}:${line.slice(1)}`))
   return [...lines, ...(states ?? stateLines(progress, paint))].join('\n')
 }
 
-const waitText = (progress: RunProgress, now: number): string =>
-  `${timeLeftText(progress, now)}${progress.message ? `: waiting for ${progress.message}` : ''}`
+const waitText = ({ message }: RunProgress): string => message && `: waiting for ${message}`
 
 function stateLines(progress: RunProgress, paint: Paint): string[] {
   const [cut, { silent }] = [cutOf(progress), progress]
@@ -37,8 +36,8 @@ export function progressLine(progress: RunProgress, now: number): string {
   const { phase, faults, chains } = progress
   const active = faults
     .filter(({ state }) => state === 'active')
-    .map(fault => `${faultLabel(fault)}${timeLeftText(fault, now)}`)
-  const what = active.length > 0 ? ` ${active.join('; ')}` : waitText(progress, now)
+    .map(fault => withTimeLeft(faultLabel(fault), fault, now))
+  const what = active.length > 0 ? ` ${active.join('; ')}` : waitText(progress)
   const states = chains?.flatMap(own => stateTexts(own).map(text => `${own.testnet}: ${text}`))
   return [`${phases[phase]}${what}`, ...(states ?? stateTexts(progress))].join(' | ')
 }
@@ -64,7 +63,8 @@ function faultLine(fault: FaultProgress, now: number, paint: Paint): string {
   const { state, targets, sides } = fault
   const [tone, glyph] = faultMarks[state] ?? (['dim', glyphs.idle] as const)
   const what = sides.length > 1 ? `cuts ${sides.map(side => side.length).join(' from ')} nodes` : nodes(targets)
-  return `${paint(tone, `${glyph} ${faultLabel(fault)} ${state}`)}${timeLeftText(fault, now)}${targets.length > 0 ? `, ${what}` : ''}`
+  const label = paint(tone, `${glyph} ${faultLabel(fault)} ${state}`)
+  return `${withTimeLeft(label, fault, now)}${targets.length > 0 ? `, ${what}` : ''}`
 }
 
 function headLines({ heads }: RunProgress, paint: Paint): string[] {

@@ -30,7 +30,6 @@ export function clusterExperiment(
     phase: status.phase ?? 'Pending',
     message: status.message ?? status.reason ?? '',
     startedAt: time(status.startedAt),
-    until: progress?.until ?? null,
     over,
     faults: progress
       ? progress.faults.map(fault => ({

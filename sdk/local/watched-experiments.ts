@@ -10,7 +10,7 @@ export function localExperiments(runs: ListedRuns, testnet: string): WatchedExpe
   const fold = run?.follow()
   const known = claim ?? run?.listed
   if (!known) return []
-  const { phase, message, until = null, faults = [], traffic, routes } = fold?.read() ?? {}
+  const { phase, message, faults = [], traffic, routes } = fold?.read() ?? {}
   const timeline = fold?.timeline() ?? []
   const shown = {
     name: known.experiment,
@@ -25,12 +25,12 @@ export function localExperiments(runs: ListedRuns, testnet: string): WatchedExpe
     const now = phase
       ? { phase: phases[phase], message: message ? `waiting for ${message}` : '' }
       : { phase: 'starting', message: `process ${claim.pid}` }
-    return [{ ...shown, ...now, until, over: false, verdict: [] }]
+    return [{ ...shown, ...now, over: false, verdict: [] }]
   }
   const verdict = run?.readVerdict()
   // The faults of a runner that was killed would seem to be in force forever.
   if (!verdict) return []
   const { result, reason } = verdict
   timeline.push({ at: timeline.at(-1)?.at ?? known.since, text: result })
-  return [{ ...shown, phase: result, message: reason, until: null, over: true, verdict: statusLines(verdict) }]
+  return [{ ...shown, phase: result, message: reason, over: true, verdict: statusLines(verdict) }]
 }

@@ -85,8 +85,6 @@ export interface WatchedExperiment {
   readonly phase: string
   readonly message: string
   readonly startedAt: number | null
-  /** When the phase ends or times out; null when unknown. */
-  readonly until: number | null
   readonly over: boolean
   readonly faults: readonly WatchedFault[]
   readonly traffic?: TrafficSeries | undefined

@@ -28,7 +28,6 @@ function experimentAt(at: number): WatchedExperiment {
     phase: over ? 'failed' : 'fault',
     message: '',
     startedAt: null,
-    until: null,
     over,
     faults: [{ name: 'split', state, until: null, targets: 6, sides: [3, 3], members: sides }],
     verdict: over ? ['Safety', 'passed: No fork: none', 'Liveness', 'failed: Healed (broken promise): 2 branches'] : [],

@@ -76,7 +76,7 @@ export function followedPictures(run: RunHistory): TestnetPicture[] {
       sides: members.map(side => side.length),
       members,
     }
-    const about = { name, testnet: record.testnet.name, phase: 'fault', message: '', startedAt: null, until: null }
+    const about = { name, testnet: record.testnet.name, phase: 'fault', message: '', startedAt: null }
     const experiment: WatchedExperiment = { ...about, over: false, faults: [fault], verdict: [], timeline: [] }
     const nodes = picture.nodes.map(node => {
       const consensus = lastRound(samples.get(node.name)!.filter(sample => sample.at <= at))

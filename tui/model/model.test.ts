@@ -212,7 +212,6 @@ const experiment = {
   phase: 'inject',
   message: '',
   startedAt: NOW,
-  until: NOW + 9_000,
   over: false,
   faults: [{ name: 'halves', state: 'active', until: NOW + 7_500, targets: 3, sides: [2, 1] }],
   verdict: [],

@@ -3,7 +3,6 @@
 import { utcTimeText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { wrapped } from '../../foundation/width.ts'
-import { timeLeftText } from '../../sdk/model/time-left.ts'
 import type { TimelineEntry, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import { type VerdictSection, verdictSections } from '../../sdk/watch/verdict-sections.ts'
 import { experimentListing, libraryListing } from '../model/lists.ts'
@@ -42,7 +41,7 @@ function detailLines(experiment: WatchedExperiment, now: number, columns: number
   const { name, verdict, phase, message, over } = experiment
   // The findings of a run that has not passed replace its message, which repeats them.
   if (verdict.length === 0) {
-    const text = over ? message : [`${phase}${timeLeftText(experiment, now)}`, message].filter(Boolean).join('; ')
+    const text = over ? message : [phase, message].filter(Boolean).join('; ')
     const faults = faultLines([experiment], now, columns, 10).slice(1)
     return [rule(name, columns), ...wrapped(` ${text}`, columns, ' ').map(part => line(part)), ...faults]
   }

@@ -4,7 +4,7 @@ import { shortHash } from '../../api/hash.ts'
 import { age } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { cut, padEnd, padStart, widthOf, wrapped } from '../../foundation/width.ts'
-import { timeLeftText } from '../../sdk/model/time-left.ts'
+import { withTimeLeft } from '../../sdk/model/time-left.ts'
 import { chainsOf, forkText } from '../../sdk/watch/branches.ts'
 import { faultAimText, type HeadSummary, type WatchedExperiment, type WatchedFault } from '../../sdk/watch/picture.ts'
 import { branchTone } from '../model/branch-tone.ts'
@@ -97,7 +97,7 @@ export function faultLines(
   if (!running) return []
   const head = line(
     ['warn', ` ${glyphs.warn} ${running.name}`],
-    [undefined, `: ${running.phase}${timeLeftText(running, now)}`],
+    [undefined, `: ${running.phase}`],
     ['dim', running.message === '' ? '' : `; ${running.message}`],
   )
   const faults = [...running.faults].sort((a, b) => Number(active.has(b.state)) - Number(active.has(a.state)))
@@ -131,5 +131,5 @@ function faultLine(fault: WatchedFault, now: number, columns: number): ScreenLin
         ? ['warn', `${glyphs.warn} ${name}`]
         : ['dim', `${glyphs.idle} ${name}`]
   const what = faultAimText(fault)
-  return line([undefined, '   '], mark, [undefined, cut(` ${state}${timeLeftText(fault, now)}, ${what}`, columns)])
+  return line([undefined, '   '], mark, [undefined, cut(` ${withTimeLeft(state, fault, now)}, ${what}`, columns)])
 }

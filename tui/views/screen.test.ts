@@ -23,7 +23,6 @@ const experiment = {
   phase: 'inject',
   message: '',
   startedAt: NOW,
-  until: null,
   over: false,
   faults: [{ name: 'halves', state: 'active', until: NOW + 7_500, targets: 3, sides: [2, 1] }],
   verdict: [],
@@ -84,12 +83,11 @@ describe('a testnet at 80x24', () => {
     expect(text).toContain('▲ halves active, 8 s left, cuts 2 from 1')
     expect(text).toMatch(/miner-2 .* 2f00 +bbbbbbbb/)
   })
-  test('a phase has only a time limit, and so has a fault that may end early', () => {
+  test('a fault that may end early has no countdown', () => {
     const faults = experiment.faults.map(fault => ({ ...fault, mayEndEarly: true }))
-    const limited = { ...experiment, until: faults[0]!.until, faults }
+    const limited = { ...experiment, faults }
     const text = shown(watching(picture([['miner-0', 'miner-1'], ['miner-2']], [limited]))).join('\n')
-    expect(text).toContain(`: ${experiment.phase}, at most 8 s left`)
-    expect(text).toContain('▲ halves active, at most 8 s left')
+    expect(text).toContain('▲ halves active, cuts 2 from 1')
   })
   test('asks for the cause of two chains only when no experiment explains them', () => {
     const titleWith = (...experiments: (typeof experiment)[]): string =>

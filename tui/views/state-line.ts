@@ -1,7 +1,7 @@
 // Describes a testnet in one line, for logs.
 
 import { listed } from '../../foundation/listed.ts'
-import { timeLeftText } from '../../sdk/model/time-left.ts'
+import { withTimeLeft } from '../../sdk/model/time-left.ts'
 import { branchLabel, TRUNK } from '../../sdk/watch/branches.ts'
 import type { HeadSummary, TestnetPicture } from '../../sdk/watch/picture.ts'
 
@@ -27,8 +27,8 @@ export function stateLine({
       : []),
     ...(heads.length > 1 ? heads.map(branchText) : []),
     ...(running ? [`${running.name} ${running.phase}`] : []),
-    ...faults.map(
-      fault => `fault ${fault.name}${fault.testnet ? ` on ${fault.testnet}` : ''}${timeLeftText(fault, at)}`,
+    ...faults.map(fault =>
+      withTimeLeft(`fault ${fault.name}${fault.testnet ? ` on ${fault.testnet}` : ''}`, fault, at),
     ),
     ...(progress?.halt ? [progress.halt, ...progress.rounds] : []),
     ...wrong.slice(0, 1).map(({ name, reason }) => `not ${name}: ${reason}`),

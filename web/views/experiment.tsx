@@ -135,7 +135,7 @@ const Progress = ({ experiment: { faults, message }, now }: { experiment: Watche
         <li key={name} class={state}>
           <b>{name}</b>
           <span>{faultAimText(fault)}</span>
-          <span>{timeLeftText(fault, now).slice(', '.length) || (faultStates[state] ?? state)}</span>
+          <span>{timeLeftText(fault, now) || (faultStates[state] ?? state)}</span>
         </li>
       ))}
     </ul>
