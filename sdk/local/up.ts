@@ -96,7 +96,8 @@ function startSupervisor(
     const waiting = isWaitShown ? undefined : now.nodes.find(({ state, reason }) => state === 'starting' && reason)
     if (waiting) progress.line(`${waiting.name} is not ready yet: ${waiting.reason}`)
     isWaitShown ||= waiting !== undefined
-    progress.update(startLine(now))
+    const line = startLine(now)
+    if (line) progress.update(line)
   }
   let wasReady = false
   // A client that cannot begin a new chain has a mistake in its file, and the others may wait for it in vain.

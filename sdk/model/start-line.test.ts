@@ -11,3 +11,6 @@ test('a service is awaited, but not counted as a node', () => {
   expect(startLine(record)).toBe('1/1 nodes ready, waiting for indexer: starting')
   expect(readyLine(record)).toBe('net: 1 node and 1 service ready')
 })
+
+test('a start that is over has no line beside the one that says so', () =>
+  expect(startLine({ nodes: [{ name: 'miner-0', role: 'miner', state: 'ready' }] } as TestnetRecord)).toBeUndefined())

@@ -15,15 +15,18 @@ const stateTexts: Partial<Record<NodeState, string>> = {
   killed: 'killed',
 }
 
-/** `5/8 nodes ready, waiting for miner-3: starting`. It gives no reasons, because the error will have them in full. */
-export function startLine(record: TestnetRecord): string {
+/**
+ * `5/8 nodes ready, waiting for miner-3: starting`. It gives no reasons, because the error will have them in full. It is undefined once
+ * all nodes are ready, which `readyLine` says.
+ */
+export function startLine(record: TestnetRecord): string | undefined {
   const nodes = record.nodes.filter(({ joins }) => !joins)
   const counted = nodes.filter(node => !isService(node))
   const ready = counted.filter(node => node.state === 'ready').length
   const unable = nodes.filter(cannotRun).map(node => node.name)
   const waiting = nodes.filter(node => node.state !== 'ready' && node.state !== 'finished' && !cannotRun(node))
   const line = `${ready}/${counted.length} nodes ready${unable.length > 0 ? `, cannot run: ${listed(unable)}` : ''}`
-  if (waiting.length === 0) return line
+  if (waiting.length === 0) return unable.length > 0 ? line : undefined
   const { state } = waiting.find(node => node.state === 'waiting') ?? waiting[0]!
   const names = waiting.flatMap(node => (node.state === state ? node.name : []))
   const text =
