@@ -352,6 +352,15 @@ describe('the cause', () => {
       reason: undefined,
     },
     {
+      name: 'of a pod that the scheduler has not tried again since its volume came',
+      input: {
+        pods: [pod(0, unscheduled('pod has unbound immediate PersistentVolumeClaims'), unplaced), ...others],
+        claims: [claim('Bound')],
+      },
+      reason: 'Unschedulable',
+      says: /Check that its claims are bound/,
+    },
+    {
       name: 'of a volume that is lost',
       input: { pods: [pod(0, {}, withClaim), ...others], claims: [claim('Lost')] },
       reason: 'VolumeNotBound',

@@ -240,12 +240,22 @@ function unschedulable({ pod, now }: PodView): PodProblem | undefined {
   return {
     reason: 'Unschedulable',
     what: `no machine can run it: ${quote(message)}`,
-    fix:
-      /Insufficient|Too many pods/.test(message) || !/taint|affinity|topology spread/.test(message)
-        ? 'Add machines, or lower resources.requests or the count'
-        : 'Add machines that fit, or change nodeSelector, tolerations, affinity or topologySpreadConstraints in `pod` of its group or of spec.defaults',
+    fix: placementFixes.find(([says]) => says.test(message))?.[1] ?? MORE_ROOM,
   }
 }
+
+const MORE_ROOM = 'Add machines, or lower resources.requests or the count'
+const placementFixes: readonly (readonly [says: RegExp, fix: string])[] = [
+  [/Insufficient|Too many pods/, MORE_ROOM],
+  [
+    /unbound .*PersistentVolumeClaims/,
+    'Check that its claims are bound, and if they are, delete the pod to have it placed again',
+  ],
+  [
+    /taint|affinity|topology spread/,
+    'Add machines that fit, or change nodeSelector, tolerations, affinity or topologySpreadConstraints in `pod` of its group or of spec.defaults',
+  ],
+]
 
 /** Only the first check that applies to a pod is reported. */
 const checks = [nodeLost, evicted, volumeNotBound, unschedulable, containerProblem]
