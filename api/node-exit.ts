@@ -47,6 +47,10 @@ export type ProcessExit = z.infer<typeof exitSchema>
 export const isCrash = (exit: ProcessExit): boolean =>
   (exit.askedBy === undefined && !exit.isConsequence) || hasFailedToStop(exit)
 
+/** LeakSanitizer replaces the exit code of a traced process, so nobody knows whether its shutdown was clean. */
+export const isMaskedByLeakCheck = ({ askedBy, sent, output = '' }: ProcessExit): boolean =>
+  askedBy !== undefined && !sent?.includes('SIGKILL') && output.includes('LeakSanitizer does not work under ptrace')
+
 /** Returns the signal that asked the process to shut down; undefined when it was only killed, or got no signal. */
 export const stopSignalOf = ({ sent }: Pick<ProcessExit, 'sent'>) => sent?.find(signal => signal !== 'SIGKILL')
 

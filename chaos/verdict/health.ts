@@ -40,15 +40,15 @@ const withWaits =
     unionOf([...cuts, ...(record.upstream?.waits ?? [])])
 
 /**
- * Whether the fault and the others of its time only delay traffic, as much as the Internet does and with a round trip that fits between
- * two blocks. More than that can exceed the fixed timeouts of a sound client.
+ * Whether the fault delays traffic no more than the Internet does, and with a round trip that fits between two blocks. More than that can
+ * exceed the fixed timeouts of a sound client. The delays that it finds in force are added, so the fault that makes a sum too long disturbs.
  */
-function isOrdinaryDelay({ windows, record }: RunHistory, { compiled, from, gone }: Window): boolean {
+function isOrdinaryDelay({ windows, record }: RunHistory, { compiled, from }: Window): boolean {
   if (!compiled.link.delayMs) return false
   const link = windows
-    .filter(other => other.from <= gone && other.gone >= from && other.compiled.link.delayMs)
+    .filter(other => other.from <= from && from <= other.gone && other.compiled.link.delayMs)
     .reduce((sum, other) => composeLinks(sum, other.compiled.link), openLink)
-  const delayMs = linkValue(link, 'delayMs') + 2 * linkValue(link, 'jitterMs')
+  const delayMs = (record.testnet.latencyMs ?? 0) + linkValue(link, 'delayMs') + 2 * linkValue(link, 'jitterMs')
   return !link.reordering && delayMs <= Math.min(LONGEST_LATENCY_MS, record.testnet.blockIntervalMs / 2)
 }
 

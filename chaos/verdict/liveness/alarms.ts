@@ -1,6 +1,7 @@
 // Finding: no client reported a defect of its own, or violated one of its assertions.
 
 import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM } from '../../../api/alarm.ts'
+import { isMaskedByLeakCheck } from '../../../api/node-exit.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { isWithin } from '../../history/spans.ts'
@@ -13,7 +14,10 @@ import { alarmLines, alarmText, assertionRemarks } from './alarm-text.ts'
 export function checkAlarms(history: RunHistory): CheckResult {
   const all = history
     .events('alarm')
-    .filter(({ node, event }) => !timelineOf(history, node).crashes.some(exit => hasEndedWith(exit, event)))
+    .filter(
+      ({ node, event }) =>
+        !timelineOf(history, node).crashes.some(exit => !isMaskedByLeakCheck(exit) && hasEndedWith(exit, event)),
+    )
     .map(({ node, event }) => ({
       node,
       event,

@@ -144,15 +144,12 @@ describe('shutdowns', () => {
     shutsDown('a', 2, ['SIGTERM'], 'panic: closed'),
     shutsDown('b', null, ['SIGTERM', 'SIGKILL']),
   ]
-  const traced = shutsDown(
-    'a',
-    1,
-    ['SIGTERM'],
-    '==9==HINT: LeakSanitizer does not work under ptrace (strace, gdb, etc)',
-  )
+  const hint = '==9==HINT: LeakSanitizer does not work under ptrace (strace, gdb, etc)'
+  const traced = shutsDown('a', 1, ['SIGTERM'], hint)
   testFinding('crash', [
     ['a leak check that the tracer has prevented', 'interrupted', 'detect_leaks=0', traced],
     ['a crash after that', 'proof', 'a crashed', traced, ends(['a'], 30_000)],
+    ['a hang with that hint', 'promise', 'still ran', shutsDown('a', null, ['SIGTERM', 'SIGKILL'], hint)],
     ['a kill', 'passed', '', shutsDown('a', null, ['SIGKILL'])],
     ['a panic', 'proof', /^a failed to shut down .*panic: closed.*cleanExitCodes/, panics],
     ['a panic on a late machine', 'proof', 'a failed to shut down', panics, lateTimers(0, Infinity)],
@@ -161,6 +158,15 @@ describe('shutdowns', () => {
     ['the same after it was late', 'promise', 'still ran', hangs, lateTimers(0, 15_000)],
     ['a crash after it', 'proof', /b crashed.*2 times in all/, hangs, lateTimers(19_000, 22_000), ends(['b'], 30_000)],
     ['both', 'proof', /a failed to shut down.*b failed to shut down/, panics, hangs],
+  ])
+  testFinding('alarms', [
+    [
+      'a panic before that leak check',
+      'proof',
+      'closed',
+      shutsDown('a', 1, ['SIGTERM'], `panic: closed\n${hint}`),
+      givesUp(['a'], 'panic: closed', 20_900),
+    ],
   ])
   test('a clean one passes, and the verdict lists it', () => {
     expect(judgeWith(upgrade({ pid: 101 }), shutsDown('a', 143, ['SIGTERM'], 'bye'))).toMatchObject({

@@ -1,6 +1,6 @@
 // Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
-import { shutdownOf } from '../../../api/node-exit.ts'
+import { isMaskedByLeakCheck, shutdownOf } from '../../../api/node-exit.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { crashText } from '../../history/process-lines.ts'
 import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
@@ -28,7 +28,7 @@ export function checkCrash(history: RunHistory): CheckResult {
   // A crash that has an excuse must not hide a later one.
   const hasExcuse = ({ node, at }: NodeExit): boolean => !!findExcuse(history, 'start', [node], { from: at, to: at })
   const first = [
-    ...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)} ${isOfTracing(exit)}`).values(),
+    ...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)} ${isMaskedByLeakCheck(exit)}`).values(),
   ]
   const answers = [
     ...first.map(own => crashAnswer(history, own)),
@@ -45,10 +45,6 @@ export function checkCrash(history: RunHistory): CheckResult {
   }
 }
 
-/** LeakSanitizer replaces the exit code of a traced process, so nobody knows whether its shutdown was clean. */
-const isOfTracing = ({ askedBy, output = '' }: NodeExit): boolean =>
-  askedBy !== undefined && output.includes('LeakSanitizer does not work under ptrace')
-
 /** `crashes`: those of one node. The first names the cause. */
 function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer {
   const wasKilled = ({ askedBy, sent }: NodeExit): boolean =>
@@ -59,7 +55,7 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
   if (report) evidence.push(...alarmLines(report.event))
   const said = { text: crashText(history, exit), at: exit.at, nodes: [exit.node], evidence }
   if (!exit.askedBy) return fails('proof', said)
-  if (isOfTracing(exit)) {
+  if (isMaskedByLeakCheck(exit)) {
     const text = `the shutdown of ${exit.node} cannot be judged: LeakSanitizer does not work while Trellis traces a client; set \`ASAN_OPTIONS: detect_leaks=0\` in \`client.env\``
     return doubts('interrupted', { ...said, text })
   }

@@ -110,12 +110,14 @@ function goesOnWithout(history: RunHistory, present: ReadonlySet<string>, taken:
 }
 
 function pausesOf(history: RunHistory): Pause[] {
-  const health = blocksOwed(history)
+  // Where the undisturbed nodes owe blocks by themselves, a head that only a delayed node has does not end their wait.
+  const undisturbed = unionOf(coresOf(history))
   const seen = new Set<string | undefined>(history.before.at(-1)?.views.map(({ recent }) => recent[0]))
   const pauses = [
     { from: history.injecting, to: history.injecting, nextAt: Infinity, height: highestHead(history.before.at(-1)) },
   ]
   for (const { name, recent, height, seenAt } of history.rounds.flatMap(({ views }) => views)) {
+    const health = isWithin(undisturbed, seenAt - 1) ? healthOf(history) : blocksOwed(history)
     if (!isWithin(health.get(name)!, seenAt - 1)) continue
     const last = pauses.at(-1)!
     if (seen.has(recent[0])) last.to = Math.max(last.to, seenAt)
