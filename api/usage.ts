@@ -30,7 +30,7 @@ export const usageSchema = z.object({
     .record(z.string().max(MAX_SELECTOR_CHARS), z.number())
     .refine(all => Object.keys(all).length <= MAX_METRICS)
     .optional(),
-  /** None of these processes serves the ports of the client, so they are only a wrapper such as `docker run`. */
+  /** The client or a part of it is not among these processes, which have only a wrapper such as `docker run`. */
   isOutOfReach: z.literal(true).optional(),
 })
 export type NodeUsage = z.infer<typeof usageSchema>

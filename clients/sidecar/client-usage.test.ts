@@ -13,16 +13,24 @@ const LEAKING_SERVER = `http.createServer((_, response) => {
   response.end('queue 3')
 }).listen(0, '127.0.0.1', function () { console.log('' + this.address().port) })`
 
+async function processNamed(name: string): Promise<number> {
+  const child = spawn('sh', ['-c', `printf ${name} > /proc/self/comm; echo; read _`])
+  onTestFinished(() => void child.kill())
+  await once(child.stdout, 'data')
+  return child.pid!
+}
+
 test.runIf(process.platform === 'linux')('measures a daemon of the node, and notices one that is not', async () => {
   const [server, wrapper] = [spawn(process.execPath, ['-e', LEAKING_SERVER]), spawn('cat')]
   for (const child of [server, wrapper]) onTestFinished(() => void child.kill())
   const api = Number(await once(server.stdout, 'data'))
   const client = { host: '127.0.0.1', api, ports: { api }, metricsUrl: `http://127.0.0.1:${api}` }
   const config = { client, dataDir: '' } as unknown as SidecarConfig
+  const programs = [wrapper.pid!]
   const meterOf = (...roots: number[]) =>
     createClientMeter(
       { config, node: { ...thisProcess, roots } },
-      () => [wrapper.pid!],
+      () => programs,
       () => true,
     )
   const query = { selectors: ['queue'], withGauges: false }
@@ -36,19 +44,24 @@ test.runIf(process.platform === 'linux')('measures a daemon of the node, and not
   expect(second).toMatchObject({ openFiles: first.openFiles! + 10, sockets: 8, metrics: { queue: 3 } })
   await exchangeText(apiTargetOf(client), undefined, { withinMs: 20_000, maxBytes: 100 })
   expect(await meter(query), 'without the connection of the observer').toMatchObject({ sockets: 8 })
+
+  const docker = await processNamed('docker')
+  expect(await meterOf(server.pid!, docker)(query), 'with a status command in a container').not.toHaveProperty(
+    'isOutOfReach',
+  )
+  programs.push(docker)
+  expect(await meterOf(server.pid!)(query), 'with a program in a container').toMatchObject({ isOutOfReach: true })
 })
 
 test.runIf(process.platform === 'linux').each([
   ['docker', true],
   ['chaind', undefined],
 ])('notices a container whose ports are not open here, if the node runs %s: %s', async (name, isOutOfReach) => {
-  const child = spawn('sh', ['-c', `printf ${name} > /proc/self/comm; echo; read _`])
-  onTestFinished(() => void child.kill())
-  await once(child.stdout, 'data')
+  const pid = await processNamed(name)
   const config = { client: { host: '127.0.0.1', api: 1, ports: { api: 1 } }, dataDir: '' } as unknown as SidecarConfig
   const meter = createClientMeter(
     { config, node: { ...thisProcess, roots: [] } },
-    () => [child.pid!],
+    () => [pid],
     () => true,
   )
   expect((await meter({ selectors: [], withGauges: false }))!.isOutOfReach).toBe(isOutOfReach)

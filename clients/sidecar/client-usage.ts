@@ -48,7 +48,7 @@ export function createClientMeter(
   }
 }
 
-/** Returns the processes of the node that listen at a port of the client, or may; `outside` when others serve instead. */
+/** Returns the processes of the node that listen at a port of the client, or may; `outside` when others serve instead, or a part runs in a container. */
 function findServers({ config, node }: Place, pids: readonly number[]): number[] | 'outside' {
   const ports = Object.values(config.client.ports)
   const relays = readDescriptors([process.pid])?.sockets
@@ -59,7 +59,8 @@ function findServers({ config, node }: Place, pids: readonly number[]): number[]
     return open.some(({ inode }) => sockets?.has(inode) ?? true)
   })
   // The ports of a container need not be open here, and `sudo` hides the sockets of the command that has started it.
-  const callsEngine = tree.some(pid => ENGINE_COMMAND.test(readProcFile(pid, 'comm')))
-  if (callsEngine && !servers.some(pid => readDescriptors([pid]))) return 'outside'
+  // Beside a server, only the client's own programs count: the node also runs commands such as `status`.
+  const suspects = servers.some(pid => readDescriptors([pid])) ? processTree(pids) : tree
+  if (suspects.some(pid => ENGINE_COMMAND.test(readProcFile(pid, 'comm')))) return 'outside'
   return open.length > 0 && servers.length === 0 ? 'outside' : servers
 }
