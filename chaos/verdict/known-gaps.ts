@@ -13,7 +13,7 @@ export const unknownProducers = (testnet: TestnetFacts, reason = 'no block names
     ? 'give each node its `validator`'
     : hasForeignGenesis(testnet)
       ? 'write `validators` beside the `port` of each group'
-      : "report a validator's name or public key as `producer`",
+      : "report a validator's name or public key as `producer` (with keys from `setup`, let that write trellis-identities.json)",
   isPromised: (hasRotation(testnet) || hasSlots(testnet)) && sumOfWeights(testnet.nodes) > 0,
 })
 

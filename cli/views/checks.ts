@@ -49,7 +49,8 @@ export const ALL_NODES_HINT = 'if the client needs all nodes of the file, add --
 
 /** Returns the last line of the check of a testnet. `isReduced`: it ran with fewer nodes than its file has. */
 export function checkSummary({ rows, result, isComplete }: TestnetCheck, isReduced: boolean): string {
-  const names = (state: CheckState): string => rows.flatMap(row => (row.state === state ? row.name : [])).join(', ')
+  const names = (state: CheckState): string =>
+    [...new Set(rows.flatMap(row => (row.state === state ? row.name : [])))].join(', ')
   if (result === 'inconclusive') return `the check is inconclusive; see the lines for: ${names('without')}`
   if (result === 'passed')
     return `the check passed${names('without') && `; verdicts will not measure all of: ${names('without')}`}`
