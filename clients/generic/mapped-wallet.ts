@@ -24,8 +24,17 @@ const MAX_VALUE_CHARS = 256
 export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet = idleWallet): Wallet {
   const { submit, lookup, read } = parts.config.client
   const requests = new ApiRequests(parts.config.client)
-  const keys = Array.from({ length: KEYS }, (_, index) => `${isLoad ? 'load' : 'trellis'}-${index}`)
+  const keys = Array.from({ length: KEYS + 1 }, (_, index) => `${isLoad ? 'load' : 'trellis'}-${index}`)
   const send = submit && transactionSender(parts, submit)
+
+  /**
+   * Half of a run's keys are written only once, because a node that has lost some of its state gets the others back when
+   * it syncs. The first is among the wallet's keys, so that even a long run reads it to the end.
+   */
+  function keyOf(run: string, serial: number): string {
+    if (isLoad || serial % 2 === 1) return keys[serial % KEYS]!
+    return serial === 0 ? keys[KEYS]! : `trellis-once-${run}-${serial}`
+  }
 
   async function answer(query: WalletQuery): Promise<QueryResult> {
     try {
@@ -58,7 +67,7 @@ export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet
     send: ({ run, orders, payloadBytes }) =>
       Promise.all(
         orders.map(async ({ serial }) => {
-          const [key, value] = [keys[serial % KEYS]!, `trellis-${run}-${serial}`]
+          const [key, value] = [keyOf(run, serial), `trellis-${run}-${serial}`]
           const sent = await send({ transaction: value.padEnd(payloadBytes, '.'), ...(read && { key, value }) })
           return sent.kind === 'send' ? { ...sent, changes: read ? [{ key, set: value }] : [] } : sent
         }),
