@@ -128,10 +128,14 @@ export class ClientView implements NodeReader {
     return watch.peers.map(peer => ({ ...peer, name: nameOf(peer.id), score: 0, latencyMs: null, head: null }))
   }
 
+  /** @throws HttpError with the client's error */
   async blocks(from: number, limit: number): Promise<BlockView[]> {
     const { api, watch } = this.#parts
     const to = Math.min(from + limit - 1, watch.head?.height ?? 0)
-    return (await servedBlocks(api, from, to)).map(block => this.#viewOf(block))
+    const blocks = await servedBlocks(api, from, to).catch((error: Error) => {
+      throw error instanceof HttpError ? error : new HttpError('bad-answer', error.message)
+    })
+    return blocks.map(block => this.#viewOf(block))
   }
 
   /** Finds a block. By hash it finds only the latest ones. */
