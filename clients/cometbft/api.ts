@@ -198,7 +198,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { total, total_bytes } = await ask('num_unconfirmed_txs')
       return { count: total, bytes: total_bytes }
     },
-    wallet: load => keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key'),
+    wallet: load => keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key', load),
     time: () => askDateHeader(config.client),
     crashIn: failureIn,
     async start(onBlock, signal) {

@@ -5,6 +5,7 @@ import { hash } from 'node:crypto'
 import type { StateChange } from '../../api/operations.ts'
 import type { Wallet } from '../../api/wallet.ts'
 import { RpcError } from '../observer/json-rpc.ts'
+import { workloadKeys } from '../observer/workload-keys.ts'
 import type { CometbftCalls } from './calls.ts'
 import { askCometbft } from './rpc.ts'
 import {
@@ -16,8 +17,8 @@ import {
   type StateReader,
 } from './transactions.ts'
 
-/** The state does not grow beyond this number of keys. */
-const KEYS = 32
+/** The keys that are written again and again. */
+const KEYS = 31
 const MAX_VALUE_BYTES = 32
 
 /** Returns a value as the journal has it: a long one as its beginning and a digest. */
@@ -33,13 +34,13 @@ const storeReader: StateReader = {
 }
 
 /** Returns a wallet whose keys begin with `prefix`. */
-export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix: string): Wallet {
-  const keys = Array.from({ length: KEYS }, (_, index) => `${prefix}-${index}`)
+export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix: string, isLoad = false): Wallet {
+  const { keys, keyOf, has } = workloadKeys(prefix, KEYS, isLoad)
 
   function changesOf(transaction: Buffer): StateChange[] {
     const end = transaction.indexOf('=')
     const key = transaction.toString('latin1', 0, end)
-    return keys.includes(key) ? [{ key, set: shortValue(transaction.subarray(end + 1)) }] : []
+    return has(key) ? [{ key, set: shortValue(transaction.subarray(end + 1)) }] : []
   }
 
   /** Recognizes kvstore and e2e by their answers. The result is not kept, because an upgrade can change it. */
@@ -81,7 +82,7 @@ export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix
     async send({ run, orders, payloadBytes }) {
       // kvstore rewrites its other form, `key:value`, which then has another hash.
       const writes = orders.map(({ serial }) =>
-        Buffer.from(`${keys[serial % KEYS]}=${`${run}-${serial}`.padEnd(payloadBytes, '.')}`),
+        Buffer.from(`${keyOf(run, serial)}=${`${run}-${serial}`.padEnd(payloadBytes, '.')}`),
       )
       return (await broadcast(calls, writes)).map((sent, index) => ({ ...sent, changes: changesOf(writes[index]!) }))
     },

@@ -6,6 +6,7 @@ import { withLargeAsText } from '../../foundation/exact-json.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { idleWallet, withParts } from '../observer/lasting-wallet.ts'
+import { workloadKeys } from '../observer/workload-keys.ts'
 import { AbsentItem, ApiRequests } from './api-requests.ts'
 import { wrongExpression } from './expressions.ts'
 import { readMappedField } from './mapped-api.ts'
@@ -24,17 +25,8 @@ const MAX_VALUE_CHARS = 256
 export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet = idleWallet): Wallet {
   const { submit, lookup, read } = parts.config.client
   const requests = new ApiRequests(parts.config.client)
-  const keys = Array.from({ length: KEYS + 1 }, (_, index) => `${isLoad ? 'load' : 'trellis'}-${index}`)
+  const { keys, keyOf } = workloadKeys(isLoad ? 'load' : 'trellis', KEYS, isLoad)
   const send = submit && transactionSender(parts, submit)
-
-  /**
-   * Half of a run's keys are written only once, because a node that has lost some of its state gets the others back when
-   * it syncs. The first is among the wallet's keys, so that even a long run reads it to the end.
-   */
-  function keyOf(run: string, serial: number): string {
-    if (isLoad || serial % 2 === 1) return keys[serial % KEYS]!
-    return serial === 0 ? keys[KEYS]! : `trellis-once-${run}-${serial}`
-  }
 
   async function answer(query: WalletQuery): Promise<QueryResult> {
     try {
