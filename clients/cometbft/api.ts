@@ -198,7 +198,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { total, total_bytes } = await ask('num_unconfirmed_txs')
       return { count: total, bytes: total_bytes }
     },
-    wallet: load => keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key', load),
+    wallet: load =>
+      keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key', load !== undefined),
     time: () => askDateHeader(config.client),
     crashIn: failureIn,
     async start(onBlock, signal) {

@@ -5,7 +5,7 @@ import { hash } from 'node:crypto'
 import type { StateChange } from '../../api/operations.ts'
 import type { Wallet } from '../../api/wallet.ts'
 import { RpcError } from '../observer/json-rpc.ts'
-import { workloadKeys } from '../observer/workload-keys.ts'
+import { writtenKeys } from '../observer/written-keys.ts'
 import type { CometbftCalls } from './calls.ts'
 import { askCometbft } from './rpc.ts'
 import {
@@ -35,7 +35,7 @@ const storeReader: StateReader = {
 
 /** Returns a wallet whose keys begin with `prefix`. */
 export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix: string, isLoad = false): Wallet {
-  const { keys, keyOf, has } = workloadKeys(prefix, KEYS, isLoad)
+  const { keys, keyOf, has } = writtenKeys(prefix, KEYS, isLoad)
 
   function changesOf(transaction: Buffer): StateChange[] {
     const end = transaction.indexOf('=')

@@ -6,7 +6,7 @@ import { withLargeAsText } from '../../foundation/exact-json.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { idleWallet, withParts } from '../observer/lasting-wallet.ts'
-import { workloadKeys } from '../observer/workload-keys.ts'
+import { writtenKeys } from '../observer/written-keys.ts'
 import { AbsentItem, ApiRequests } from './api-requests.ts'
 import { wrongExpression } from './expressions.ts'
 import { readMappedField } from './mapped-api.ts'
@@ -25,7 +25,7 @@ const MAX_VALUE_CHARS = 256
 export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet = idleWallet): Wallet {
   const { submit, lookup, read } = parts.config.client
   const requests = new ApiRequests(parts.config.client)
-  const { keys, keyOf } = workloadKeys(isLoad ? 'load' : 'trellis', KEYS, isLoad)
+  const { keys, keyOf } = writtenKeys(isLoad ? 'load' : 'trellis', KEYS, isLoad)
   const send = submit && transactionSender(parts, submit)
 
   async function answer(query: WalletQuery): Promise<QueryResult> {

@@ -52,6 +52,9 @@ const MAX_QUOTE = 320
 
 /** Returns the text in one line, without a full stop. A long one loses its middle, because a wrapped error ends with its cause. */
 export function quote(text: string): string {
-  const line = text.replaceAll(/\s+/g, ' ').trim().replace(/\.$/, '')
+  const line = text
+    .replaceAll(/\s+/g, ' ')
+    .trim()
+    .replace(/[.?!]$/, '')
   return line.length <= MAX_QUOTE ? line : `${line.slice(0, MAX_QUOTE / 2 - 1)}…${line.slice(-MAX_QUOTE / 2)}`
 }

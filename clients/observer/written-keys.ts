@@ -1,6 +1,6 @@
 // The keys that a wallet writes on a chain whose state is keys and values. Pure.
 
-export interface WorkloadKeys {
+export interface WrittenKeys {
   /** The keys that are read again and again. */
   readonly keys: string[]
   /** Returns the key that a transaction writes. */
@@ -14,7 +14,7 @@ export interface WorkloadKeys {
  * stale values. The others write a key once, because the sync of a node would repair a lost value that is written again. The first of
  * those is among `keys`, so that even a long run reads it to the end. A load only overwrites, so that its state does not grow.
  */
-export function workloadKeys(prefix: string, repeated: number, isLoad: boolean): WorkloadKeys {
+export function writtenKeys(prefix: string, repeated: number, isLoad: boolean): WrittenKeys {
   const keys = Array.from({ length: 1 + repeated }, (_, index) => `${prefix}-${index}`)
   const once = `${prefix}-once-`
   return {
