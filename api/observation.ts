@@ -261,7 +261,7 @@ export type NodeEvent = { readonly at: number } & (
     }
   /** A failpoint holds the client. `where` continues the words "it was held", and `height` is that of its last known head. */
   | { readonly kind: 'failpoint'; readonly id: string; readonly where: string; readonly height: number }
-  /** A sidecar has given up a query that its client did not answer in time. */
+  /** A sidecar has given up a query that its client did not answer in time, or refused as one too many. */
   | { readonly kind: 'timeout'; readonly reason: string }
   | Alarm
   | AssertionEvent
@@ -299,3 +299,6 @@ export interface FaultStatus {
 
 /** The `pid` of a node that Trellis did not start. */
 export const UNKNOWN_PID = 0
+
+/** Whether the error of a query says that the client limits the rate of requests. */
+export const isRateLimit = (error: string): boolean => error.includes('answered HTTP 429')

@@ -2,6 +2,7 @@
 // excuse reaches only some nodes, some time and some kinds of failure (ADR 99).
 
 import { shutdownOf } from '../../api/node-exit.ts'
+import { isRateLimit } from '../../api/observation.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Doubt } from '../../api/verdict.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -54,6 +55,7 @@ const listExcuses = oncePerHistory((history): Excuse[] => [
   ...endedWrappers(history),
   ...failpointRestarts(history),
   ...missingServices(history),
+  ...rateLimits(history),
 ])
 
 const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: RunHistory): Excuse[] => [
@@ -187,6 +189,20 @@ function missingServices(history: RunHistory): Excuse[] {
       const text = `the fault ${fault} hit ${listed(targets)}, which ${node} ${isKnown ? 'needs' : 'may need; if so, write that in `depends_on`'}`
       return { node, from, to, harm, doubt: 'missing-data', text }
     })
+  })
+}
+
+/** Returns the silences and refused readings of nodes that found Trellis' requests too many. The record keeps only the last errors of a node. */
+function rateLimits(history: RunHistory): Excuse[] {
+  const { statusErrors = [], history: readings } = history.record
+  return history.names.flatMap(node => {
+    const isLimited = statusErrors.some(error => error.node === node && isRateLimit(error.message))
+    const refused = readings.filter(reading => reading.node === node && isRateLimit(reading.problem ?? ''))
+    const text = `${node} refused the requests of Trellis as too many (HTTP 429); lift that limit for the test`
+    return [
+      ...(isLimited ? timelineOf(history, node).silences : []),
+      ...refused.map(({ at }) => ({ from: at, to: at })),
+    ].map(({ from, to }): Excuse => ({ node, from, to, harm: 'disturbance', doubt: 'interrupted', text }))
   })
 }
 

@@ -111,6 +111,13 @@ test('a query that fails at its time limit is an event, and one that fails at on
   expect(events.after(0)).toMatchObject([{ event: { kind: 'timeout', reason: 'failed after 3000 ms' } }])
 })
 
+test('a query that meets a rate limit is such an event at once', async () => {
+  const { api, events, pollUntil } = await watched()
+  api.head = () => Promise.reject(new Error('it answered HTTP 429'))
+  await pollUntil(() => events.last > 0)
+  expect(events.after(0)[0]).toMatchObject({ event: { kind: 'timeout', reason: 'it answered HTTP 429' } })
+})
+
 test('a client that prunes its head before the first poll has read it is never shown without blocks', async () => {
   const { headsWhenFinal } = await watched({
     chain: named('a', 24),

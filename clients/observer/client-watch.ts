@@ -1,6 +1,13 @@
 // Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
 // second without one.
-import { type BlockRef, type NodeStatus, type PeerStatus, UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
+import {
+  type BlockRef,
+  isRateLimit,
+  type NodeStatus,
+  type PeerStatus,
+  UNKNOWN_SENDER,
+  UNSEEN,
+} from '../../api/observation.ts'
 import { unsignedField } from '../../api/signers.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { firstWhere } from '../../foundation/first-where.ts'
@@ -244,7 +251,7 @@ export class ClientWatch {
         const isGone =
           code === 'ECONNREFUSED' || (error instanceof ShorterChain && this.#failedPolls >= MAX_FAILED_POLLS)
         if (isGone && this.startedWith && !signal.aborted) this.#parts.onGone?.()
-        if (!signal.aborted && this.#parts.now() - from >= QUERY_WITHIN_MS)
+        if (!signal.aborted && (this.#parts.now() - from >= QUERY_WITHIN_MS || isRateLimit(this.#error)))
           this.#parts.observer.events.emit({ kind: 'timeout', reason: this.#error })
       }
       polled.resolve()

@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { isRateLimit } from '../../api/observation.ts'
 import { ApiRequests } from '../generic/api-requests.ts'
 import type { ApiTarget } from './api-target.ts'
 import { ContractError } from './contract-error.ts'
@@ -25,7 +26,7 @@ const [node, caller] = [certify('node'), certify('caller')]
 const server = createServer(
   { cert: readFileSync(node.cert), key: readFileSync(node.key), ca: readFileSync(caller.cert), requestCert: true },
   ({ url, headers }, response) =>
-    response.writeHead(url === '/late' ? 404 : 200).end(JSON.stringify({ url, ...headers })),
+    response.writeHead({ '/late': 404, '/limited': 429 }[url!] ?? 200).end(JSON.stringify({ url, ...headers })),
 )
 await once(server.listen(0, '127.0.0.1'), 'listening')
 afterAll(() => {
@@ -65,6 +66,12 @@ test('a route that is missing yet is no mistake of the file', async () => {
     await expect(send()).rejects.toThrow('HTTP 404')
     await expect(send()).rejects.not.toBeInstanceOf(ContractError)
   }
+})
+
+test('a rate limit is reported in the words that the judge knows', async () => {
+  const mapped = new ApiRequests({ host: '', speaks: { url, tls: caller } })
+  for (const send of [() => ask({ url: `${url}/limited` }), () => mapped.send('api.head', { get: '/limited' })])
+    await expect(send()).rejects.toSatisfy(({ message }) => isRateLimit(message))
 })
 
 test("a mapping keeps the path and the query of a node's URL", async () => {

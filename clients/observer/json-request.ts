@@ -58,6 +58,7 @@ async function exchangeJson(target: ApiTarget, body: string | undefined, limits:
     throw new Error(
       `it answered HTTP 404 ${shownJson(text)}; unless it is still starting, write the path in \`api.url\``,
     )
+  if (status === 429) throw new Error(`it answered HTTP 429 ${shownJson(text)}`)
   if (json === undefined) throw new Error(`it answered HTTP ${status} without JSON: ${shownJson(text)}`)
   return json
 }

@@ -177,6 +177,13 @@ describe('lost blocks', () => {
       servedBefore(),
     ],
     ['one that keeps refusing', 'promise', 'busy', refuses(3), servedBefore()],
+    [
+      'unless Trellis has exceeded its rate limit',
+      'interrupted',
+      'lift that limit',
+      refuses(3),
+      read({ problem: 'it answered HTTP 429' }),
+    ],
     ['the same where only its peers show that it could serve', 'promise', 'busy', refuses(3)],
     ['the same on a late machine', 'promise', 'busy', refuses(3), servedBefore(), lateTimers(0, Infinity)],
     ['readings that failed before the faults too', 'missing-data', 'busy', refuses(3), servedBefore({}, 'busy')],

@@ -223,9 +223,9 @@ describe('a fault explains one new process of its target', () => {
 
 const mute = silent(45_000, Infinity, ['d'])
 const reports =
-  (at: number): RecordChange =>
+  (at: number, message = 'no parent'): RecordChange =>
   run =>
-    void Object.assign(run, { statusErrors: [{ node: 'd', at, message: 'no parent' }] })
+    void Object.assign(run, { statusErrors: [{ node: 'd', at, message }] })
 const killsNothing = all(
   action('kill', ['b']),
   lastWindow({ hits: [{ node: 'b', at: times.injected, until: times.gone, pid: null }] }),
@@ -250,5 +250,13 @@ testResult([
 
 testFinding('responsive', [
   ['the error of a silent node is quoted', 'promise', 'd reports "no parent"', mute, reports(45_000)],
+  ['a rate limit is no hang', 'interrupted', 'lift that limit', mute, reports(55_000, 'it answered HTTP 429')],
+  [
+    'it excuses no other node',
+    'promise',
+    'c hung',
+    silent(45_000, Infinity, ['c']),
+    reports(55_000, 'it answered HTTP 429'),
+  ],
   ['one from before its last answer is not', 'promise', /^(?!.*no parent)/, mute, reports(2_000)],
 ])
