@@ -74,16 +74,19 @@ function withOneReceipt(change: (receipt: Json) => object): Rewrites {
   }
 }
 
+const withOwnTransaction: Rewrites[string] = async (real, _, isFull) => {
+  const block = await real()
+  block?.transactions.unshift(isFull ? { hash: zeroHash, from: zeroAddress } : zeroHash)
+  return block
+}
+
 /** A rollup with the oldest transactions only, with one of its own in each block, and without past states. */
 const rollup: Rewrites = {
   eth_sendRawTransaction: (real, signed) => (parseTransaction(signed).type === 'legacy' ? real() : refuse('bad rlp')),
   eth_getBlockReceipts: () => refuse('no such method'),
   eth_getBalance: (real, _, tag) => (tag === 'latest' ? real() : refuse('gone')),
-  async eth_getBlockByHash(real, _, isFull) {
-    const block = await real()
-    block?.transactions.unshift(isFull ? { hash: zeroHash, from: zeroAddress } : zeroHash)
-    return block
-  },
+  eth_getBlockByHash: withOwnTransaction,
+  eth_getBlockByNumber: withOwnTransaction,
   async eth_getTransactionReceipt(real) {
     const receipt = await real()
     if (!receipt) return null
