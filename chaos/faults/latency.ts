@@ -50,7 +50,7 @@ export const latencyFault: FaultType<typeof schema, LatencyAction> = {
       'it delayed traffic on its links. With a delay of 100 ms or more, blocks must also have arrived later than before',
     example: { file: 'examples/chaos/slow-best-miner.yaml', on: 'examples/weights.yaml' },
     notes: [
-      'An ordinary delay may slow a chain, but must not halt it. A delay is ordinary if, with twice its jitter, it is at most 157 ms (that between opposite places on Earth) and at most half a block interval, and has no `reordering`. The longest latency between regions, and the delays that are already in force, are added to it. Under a longer delay the selected nodes owe no blocks, unless you set the limit `longestPause`.',
+      'An ordinary delay may slow a chain, but must not halt it. A delay is ordinary if, with twice its jitter, it is at most 157 ms (that between opposite places on Earth) and at most half a block interval, and has no `reordering`. The longest latency between regions, and the ordinary delays that are already in force, are added to it. Under a longer delay the selected nodes owe no blocks, unless you set the limit `longestPause`.',
       'For a delay that lasts as long as the testnet, use `network.regions` or `network.links` of the [Testnet](../testnet.md#network).',
     ],
   },

@@ -192,17 +192,19 @@ function missingServices(history: RunHistory): Excuse[] {
   })
 }
 
-/** Returns the silences and refused readings of nodes that found Trellis' requests too many. The record keeps only the last errors of a node. */
+/** Returns the silences and refused readings of nodes that found Trellis' requests too many. */
 function rateLimits(history: RunHistory): Excuse[] {
   const { statusErrors = [], history: readings } = history.record
   return history.names.flatMap(node => {
-    const isLimited = statusErrors.some(error => error.node === node && isRateLimit(error.message))
+    // The record keeps only the last errors of a node, so the first one since a silence began may be that of a later one.
+    const limited = timelineOf(history, node).silences.filter(({ from }) =>
+      isRateLimit(statusErrors.find(error => error.node === node && error.at >= from)?.message ?? ''),
+    )
     const refused = readings.filter(reading => reading.node === node && isRateLimit(reading.problem ?? ''))
     const text = `${node} refused the requests of Trellis as too many (HTTP 429); lift that limit for the test`
-    return [
-      ...(isLimited ? timelineOf(history, node).silences : []),
-      ...refused.map(({ at }) => ({ from: at, to: at })),
-    ].map(({ from, to }): Excuse => ({ node, from, to, harm: 'disturbance', doubt: 'interrupted', text }))
+    return [...limited, ...refused.map(({ at }) => ({ from: at, to: at }))].map(
+      ({ from, to }): Excuse => ({ node, from, to, harm: 'disturbance', doubt: 'interrupted', text }),
+    )
   })
 }
 

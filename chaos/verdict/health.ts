@@ -1,9 +1,9 @@
 // When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
 
 import { LONGEST_LATENCY_MS } from '../../api/geography.ts'
-import { composeLinks, linkValue, openLink } from '../../api/link.ts'
+import { composeLinks, type Link, linkValue, openLink } from '../../api/link.ts'
 import { mayHaveLeader } from '../../api/promises.ts'
-import type { RunHistory, Window } from '../history/history.ts'
+import type { RunHistory } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { isWithin, lastIndexUpTo, partsOutside, unionOf } from '../history/spans.ts'
@@ -29,7 +29,7 @@ export const healthOf = oncePerHistory(history => undisturbed(history, withWaits
 
 /** Returns when each node owes its part in the next block. An ordinary delay may slow a chain, but must not stop it. */
 export const blocksOwed = oncePerHistory(history => {
-  const ordinary = history.windows.filter(window => isOrdinaryDelay(history, window)).map(({ record }) => record)
+  const ordinary = ordinaryDelays(history)
   return ordinary.length > 0 ? undisturbed(history, withWaits(history), ordinary) : healthOf(history)
 })
 
@@ -40,16 +40,18 @@ const withWaits =
     unionOf([...cuts, ...(record.upstream?.waits ?? [])])
 
 /**
- * Whether the fault delays traffic no more than the Internet does, and with a round trip that fits between two blocks. More than that can
- * exceed the fixed timeouts of a sound client. The delays that it finds in force are added, so the fault that makes a sum too long disturbs.
+ * Returns the faults that delay traffic no more than the Internet does, and with a round trip that fits between two blocks. More than that
+ * can exceed the fixed timeouts of a sound client. Where short delays add up to a long one, the later fault disturbs its targets.
  */
-function isOrdinaryDelay({ windows, record }: RunHistory, { compiled, from }: Window): boolean {
-  if (!compiled.link.delayMs) return false
-  const link = windows
-    .filter(other => other.from <= from && from <= other.gone && other.compiled.link.delayMs)
-    .reduce((sum, other) => composeLinks(sum, other.compiled.link), openLink)
-  const delayMs = (record.testnet.latencyMs ?? 0) + linkValue(link, 'delayMs') + 2 * linkValue(link, 'jitterMs')
-  return !link.reordering && delayMs <= Math.min(LONGEST_LATENCY_MS, record.testnet.blockIntervalMs / 2)
+function ordinaryDelays({ windows, record: { testnet } }: RunHistory): FaultWindow[] {
+  const limitMs = Math.min(LONGEST_LATENCY_MS, testnet.blockIntervalMs / 2) - (testnet.latencyMs ?? 0)
+  const isShort = (link: Link): boolean =>
+    !link.reordering && linkValue(link, 'delayMs') + 2 * linkValue(link, 'jitterMs') <= limitMs
+  const short = windows.filter(({ compiled: { link } }) => link.delayMs && isShort(link))
+  return short.flatMap(({ record, from }) => {
+    const inForce = short.filter(other => other.record.plannedStart <= record.plannedStart && from <= other.gone)
+    return isShort(inForce.reduce((sum, { compiled }) => composeLinks(sum, compiled.link), openLink)) ? record : []
+  })
 }
 
 /** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */

@@ -82,7 +82,7 @@ export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix
     async send({ run, orders, payloadBytes }) {
       // kvstore rewrites its other form, `key:value`, which then has another hash.
       const writes = orders.map(({ serial }) =>
-        Buffer.from(`${keyOf(run, serial)}=${`${run}-${serial}`.padEnd(payloadBytes, '.')}`),
+        Buffer.from(`${keyOf(serial)}=${`${run}-${serial}`.padEnd(payloadBytes, '.')}`),
       )
       return (await broadcast(calls, writes)).map((sent, index) => ({ ...sent, changes: changesOf(writes[index]!) }))
     },

@@ -98,13 +98,15 @@ test.each<[unknown, number, object, object]>([
   ).toMatchObject(expected)
 })
 
-test('writes every other key only once, so that the sync of a node cannot repair all of a lost state', async () => {
+test('lets every other value last, so that the sync of a node cannot repair all of a lost state', async () => {
   const { send, terms } = await serve({ submit: post, read: { get: '/{key}' } }, says('a'))
   const sent = await send({ ...order, orders: Array.from({ length: 40 }, (_, serial) => ({ serial })) })
   const keys = sent.flatMap(it => (it.kind === 'send' ? it.changes!.map(({ key }) => key) : []))
   const lasting = new Set(keys.slice(0, 20)).difference(new Set(keys.slice(20)))
   expect(lasting.size).toBe(10)
   expect((await terms()).keys.filter(key => lasting.has(key))).toEqual([keys[0]])
+  const [later] = await send({ ...order, orders: [{ serial: 8_194 }] })
+  expect(later, 'the state has a bound').toMatchObject({ changes: [{ key: keys[2] }] })
 })
 
 test('reads what the transactions of a block did, and does not answer for another block of its height', async () => {

@@ -61,7 +61,7 @@ describe.skipIf(!(await hasClient('cometbft')))('the wallet of CometBFT', () => 
     )
     const { id, changes } = await executionOf(wallet, calls, sent[0])
     expect(changes).toEqual([{ key: 'key-0', set: expect.stringMatching(/^r-0\.+#/) }])
-    expect((await executionOf(wallet, calls, sent[2])).changes).toMatchObject([{ key: 'key-once-r-2' }])
+    expect((await executionOf(wallet, calls, sent[2])).changes).toMatchObject([{ key: 'key-lasting-2' }])
     const ask = () =>
       wallet.query([
         { kind: 'read', key: 'key-0' },

@@ -258,5 +258,6 @@ testFinding('responsive', [
     silent(45_000, Infinity, ['c']),
     reports(55_000, 'it answered HTTP 429'),
   ],
+  ['nor a later hang', 'promise', 'd hung', mute, reports(12_000, 'it answered HTTP 429')],
   ['one from before its last answer is not', 'promise', /^(?!.*no parent)/, mute, reports(2_000)],
 ])

@@ -103,7 +103,7 @@ describe('during a fault', () =>
       allAlong,
       bft,
       delayed(20),
-      anotherFault(delay(200), ['d'], 21_000, 22_000),
+      anotherFault(delay(200), ['d'], 20_000, 22_000),
     ],
     [
       'a delayed node does not go on for the others',
