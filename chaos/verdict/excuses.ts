@@ -192,17 +192,24 @@ function missingServices(history: RunHistory): Excuse[] {
   })
 }
 
-/** Returns the silences and refused readings of nodes that found Trellis' requests too many. */
+/** Returns the times without an answer, and the refused readings, of nodes that found Trellis' requests too many. */
 function rateLimits(history: RunHistory): Excuse[] {
   const { statusErrors = [], history: readings } = history.record
   return history.names.flatMap(node => {
-    // The record keeps only the last errors of a node, so the first one since a silence began may be that of a later one.
-    const limited = timelineOf(history, node).silences.filter(({ from }) =>
-      isRateLimit(statusErrors.find(error => error.node === node && error.at >= from)?.message ?? ''),
+    const { silences, answers } = timelineOf(history, node)
+    const errors = statusErrors.filter(error => error.node === node)
+    const refusals = errors.filter(({ message }) => isRateLimit(message))
+    // The record keeps only the last errors of a node, so the oldest one stands for the silences before it.
+    const limited = silences.filter(({ from, to }) =>
+      refusals.some(error => error.at >= from && (error.at <= to || error === errors[0])),
     )
+    // A node that has not answered since a kill or a pause is not in a silence.
+    const unanswered = refusals
+      .map(({ at }) => ({ from: at, to: answers.find(answer => answer.at > at)?.at ?? Infinity }))
+      .filter(({ from, to }) => to - from > SPELL_MS && !isWithin(limited, from))
     const refused = readings.filter(reading => reading.node === node && isRateLimit(reading.problem ?? ''))
     const text = `${node} refused the requests of Trellis as too many (HTTP 429); lift that limit for the test`
-    return [...limited, ...refused.map(({ at }) => ({ from: at, to: at }))].map(
+    return [...limited, ...unanswered, ...refused.map(({ at }) => ({ from: at, to: at }))].map(
       ({ from, to }): Excuse => ({ node, from, to, harm: 'disturbance', doubt: 'interrupted', text }),
     )
   })

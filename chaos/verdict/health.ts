@@ -3,7 +3,7 @@
 import { LONGEST_LATENCY_MS } from '../../api/geography.ts'
 import { composeLinks, type Link, linkValue, openLink } from '../../api/link.ts'
 import { mayHaveLeader } from '../../api/promises.ts'
-import type { RunHistory } from '../history/history.ts'
+import type { RunHistory, Window } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { isWithin, lastIndexUpTo, partsOutside, unionOf } from '../history/spans.ts'
@@ -42,16 +42,24 @@ const withWaits =
 /**
  * Returns the faults that delay traffic no more than the Internet does, and with a round trip that fits between two blocks. More than that
  * can exceed the fixed timeouts of a sound client. Where short delays add up to a long one, the later fault disturbs its targets.
+ * Of two that start together, that is the one with fewer targets.
  */
 function ordinaryDelays({ windows, record: { testnet } }: RunHistory): FaultWindow[] {
   const limitMs = Math.min(LONGEST_LATENCY_MS, testnet.blockIntervalMs / 2) - (testnet.latencyMs ?? 0)
   const isShort = (link: Link): boolean =>
     !link.reordering && linkValue(link, 'delayMs') + 2 * linkValue(link, 'jitterMs') <= limitMs
-  const short = windows.filter(({ compiled: { link } }) => link.delayMs && isShort(link))
-  return short.flatMap(({ record, from }) => {
-    const inForce = short.filter(other => other.record.plannedStart <= record.plannedStart && from <= other.gone)
-    return isShort(inForce.reduce((sum, { compiled }) => composeLinks(sum, compiled.link), openLink)) ? record : []
-  })
+  const delays = windows
+    .filter(({ compiled }) => compiled.link.delayMs)
+    .toSorted(
+      ({ record: a }, { record: b }) =>
+        a.plannedStart - b.plannedStart || b.targets.length - a.targets.length || a.fault.localeCompare(b.fault),
+    )
+  const ordinary: Window[] = []
+  for (const delay of delays) {
+    const inForce = [...ordinary.filter(({ gone }) => delay.from <= gone), delay]
+    if (isShort(inForce.reduce((sum, { compiled }) => composeLinks(sum, compiled.link), openLink))) ordinary.push(delay)
+  }
+  return ordinary.map(({ record }) => record)
 }
 
 /** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */

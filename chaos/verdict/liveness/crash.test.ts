@@ -225,7 +225,8 @@ const mute = silent(45_000, Infinity, ['d'])
 const reports =
   (at: number, message = 'no parent'): RecordChange =>
   run =>
-    void Object.assign(run, { statusErrors: [{ node: 'd', at, message }] })
+    void Object.assign(run, { statusErrors: [...(run.statusErrors ?? []), { node: 'd', at, message }] })
+const limits = (at: number): RecordChange => reports(at, 'it answered HTTP 429')
 const killsNothing = all(
   action('kill', ['b']),
   lastWindow({ hits: [{ node: 'b', at: times.injected, until: times.gone, pid: null }] }),
@@ -250,14 +251,21 @@ testResult([
 
 testFinding('responsive', [
   ['the error of a silent node is quoted', 'promise', 'd reports "no parent"', mute, reports(45_000)],
-  ['a rate limit is no hang', 'interrupted', 'lift that limit', mute, reports(55_000, 'it answered HTTP 429')],
-  [
-    'it excuses no other node',
-    'promise',
-    'c hung',
-    silent(45_000, Infinity, ['c']),
-    reports(55_000, 'it answered HTTP 429'),
-  ],
-  ['nor a later hang', 'promise', 'd hung', mute, reports(12_000, 'it answered HTTP 429')],
+  ['a rate limit is no hang', 'interrupted', 'lift that limit', mute, limits(55_000)],
+  ['it excuses no other node', 'promise', 'c hung', silent(45_000, Infinity, ['c']), limits(55_000)],
+  ['a rate limit may follow another error', 'interrupted', 'lift that limit', mute, reports(45_200), limits(46_000)],
+  ['nor an earlier hang', 'promise', 'd hung', silent(42_000, 55_000, ['d']), reports(46_000), limits(58_000)],
+  ['nor a later hang', 'promise', 'd hung', mute, limits(12_000)],
   ['one from before its last answer is not', 'promise', /^(?!.*no parent)/, mute, reports(2_000)],
+])
+
+const staysMute = all(
+  action('kill', ['d']),
+  lastWindow({ targets: ['d'], sides: [], hits: [{ node: 'd', at: times.injected, until: times.gone, pid: 4 }] }),
+  silent(times.injected + 100, Infinity, ['d']),
+)
+
+testFinding('healed', [
+  ['a node that only reports errors after its kill', 'promise', 'd gave no answer', staysMute, reports(42_000)],
+  ['unless it only limits the rate of requests', 'interrupted', 'lift that limit', staysMute, limits(42_000)],
 ])

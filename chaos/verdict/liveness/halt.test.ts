@@ -46,6 +46,14 @@ const idleFault = all(anotherFault({ kind: 'loss', loss: 0.1 }, names, 21_000, 3
 
 const delay = (delayMs: number, more = {}) => ({ ...slightDelay, delayMs, ...more })
 const delayed = (delayMs: number, more = {}) => faultOn(delay(delayMs, more), names)
+/** A halt under two delays that are too long together: one on all nodes, and one on d that is acknowledged at this time. */
+const bothDelays = (injectedAt: number): RecordChange[] => [
+  allAlong,
+  bft,
+  delayed(100),
+  anotherFault(delay(100), ['d'], 20_000, 40_000),
+  run => void Object.assign(run.windows[1]!, { plannedStart: run.windows[0]!.plannedStart, injectedAt }),
+]
 
 describe('during a fault', () =>
   testFinding('halt', [
@@ -123,6 +131,15 @@ describe('during a fault', () =>
       bft,
       delayed(100),
       anotherFault(delay(100), names, 20_000, 40_000),
+    ],
+    ['of two that start together, the wider one stays ordinary', 'promise', '3 of 4', ...bothDelays(20_000)],
+    ['even if the other is acknowledged first', 'promise', '3 of 4', ...bothDelays(19_900)],
+    [
+      'a delay that is not ordinary is not added to a later one',
+      'promise',
+      '3 of 4',
+      ...bothDelays(20_000),
+      anotherFault(delay(20), names, 21_000, 40_000),
     ],
     [
       'a round trip must fit between two blocks',
