@@ -9,6 +9,10 @@ export function followTimeLapse(lapse: TimeLapse): void {
   const [wallNow, steadyNow] = [Date.now, performance.now.bind(performance)]
   const trueMs = (ms = 0): number => Math.ceil(ms / lapse.factor)
   Date.now = () => toChainTime(lapse, wallNow())
+  // `new Date()` does not call `Date.now`. JSONata takes `$millis()` and `$now()` from it.
+  globalThis.Date = new Proxy(Date, {
+    construct: (date, args, subclass) => Reflect.construct(date, args.length > 0 ? args : [Date.now()], subclass),
+  })
   performance.now = () => toChainTime(lapse, performance.timeOrigin + steadyNow()) - performance.timeOrigin
   for (const name of ['setTimeout', 'setInterval'] as const) {
     const start = globalThis[name]
