@@ -39,12 +39,12 @@ test.each<[string, RunProgress, string[]]>([
   [
     'sides that still follow one chain',
     progress('active', { a: 'xyz', b: 'xy', c: 'xy', d: 'xy' }),
-    ['  side 1  trunk at 2: a, c', '  side 2  trunk at 1: b, d', '  still one chain'],
+    ['  side 1  trunk at 2: a, c', '  side 2  trunk at 1: b, d', '  no fork seen yet'],
   ],
   [
     'sides whose chains differ in one block',
     progress('active', { a: 'xyz', b: 'xyw', c: 'xyz', d: 'xyw' }),
-    ['  side 1  trunk at 2: a, c', '  side 2  trunk at 2: b, d', '  still one chain'],
+    ['  side 1  trunk at 2: a, c', '  side 2  trunk at 2: b, d', '  no fork seen yet'],
   ],
   [
     'sides keep their order whichever is ahead',
@@ -54,7 +54,7 @@ test.each<[string, RunProgress, string[]]>([
   [
     'a side that does not answer',
     progress('active', { a: 'xy', c: 'xy' }, { silent: ['b', 'd'] }),
-    ['  side 1  trunk at 1: a, c', '  side 2  no answer: b, d', '  still one chain', '  ▲ no answer from b, d'],
+    ['  side 1  trunk at 1: a, c', '  side 2  no answer: b, d', '  no fork seen yet', '  ▲ no answer from b, d'],
   ],
   [
     'healing, not healed',

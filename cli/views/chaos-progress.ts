@@ -116,7 +116,7 @@ function sideLines(cut: FaultProgress, progress: RunProgress, paint: Paint): str
 
 function partedText(heads: readonly Branch[]): string {
   const chains = chainsOf(heads)
-  return chains.length < 2 ? 'still one chain' : `different chains${forkText(chains)}`
+  return chains.length < 2 ? 'no fork seen yet' : `different chains${forkText(chains)}`
 }
 
 const nodes = ({ length }: readonly string[]): string => `${length} ${length === 1 ? 'node' : 'nodes'}`

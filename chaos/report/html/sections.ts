@@ -42,7 +42,7 @@ export function headsSection(
       hasCrash: crashedProcesses(history).length > 0,
     }),
     note(
-      `A branch is named by its first block after the fork. Blue is what all nodes ended up with. Times on the charts count from the first fault.${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
+      `A branch is named by its first block after the fork. Blue is the chain that all nodes share. Times on the charts count from the first fault.${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
     ),
   )
 }
