@@ -5,6 +5,7 @@ import { discards } from './container-signals.ts'
 
 const UNSHARE = ['--map-root-user', '--pid', '--kill-child']
 const canRun = spawnSync('unshare', [...UNSHARE, 'tini', '--version']).status === 0
+if (!canRun) console.log('skipped: this needs user namespaces and the program tini')
 const childOf = (pid: number): number => Number.parseInt(readProcFile(pid, `task/${pid}/children`), 10)
 
 test.skipIf(!canRun).each([
