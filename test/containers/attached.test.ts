@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import type { Verdict } from '../../api/verdict.ts'
+import { cometbftConsensus } from '../../clients/cometbft/spec.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectResult } from '../support/overload.ts'
@@ -36,6 +37,9 @@ const submit = {
   id: 'hash',
   refused: 'code != 0',
 }
+// A restart that meets a commit loses that block's index (findings/cometbft-loses-an-index-at-a-clean-stop.sh).
+const [lostIndex] = cometbftConsensus.promises.knownBugs
+const promises = { acceptGaps: ['durability'], knownBugs: [lostIndex, { ...lostIndex, symptom: 'not-indexed' }] }
 const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'net' } }
 
 describe.skipIf('missing' in programs)('containers that already run', () => {
@@ -53,7 +57,7 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
       { ...validators, name: 'validator', client },
       { name: 'full', role: 'full', containers: { ...full, port: 26_657 }, client },
     ]
-    const spec = { groups, load: { rate: 2 }, chain: { promises: { acceptGaps: ['durability'] } } }
+    const spec = { groups, load: { rate: 2 }, chain: { promises } }
     return cli.file('net.yaml', JSON.stringify({ ...header, kind: 'Testnet', spec }))
   }
   const experiment = (faults: object[], more = {}): string =>
