@@ -1,7 +1,7 @@
 // The one image that Trellis brings into an engine (ADR 114). It has /opt/trellis as a pod has it, the agent, and the agent's programs.
 
 import { createHash } from 'node:crypto'
-import { globSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { parse } from 'yaml'
@@ -110,6 +110,7 @@ function fromRelease([node, agent]: readonly string[]): string {
 /** Returns the last layer, below the folder `root`. The bundles always come from this installation. */
 function bundleFiles(): ContainerFile[] {
   const [dist, tools] = [join(packageFolder(), 'dist'), `root${TOOLS_FOLDER}`]
+  if (!existsSync(dist)) throw new Error(`${dist} is missing, which \`npm run build\` makes`)
   return [
     ...['root', 'root/run', 'root/opt', tools].map(path => ({ path })),
     { path: 'root/tmp', mode: 0o1777 },
