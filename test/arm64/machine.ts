@@ -1,5 +1,5 @@
 // A virtual machine with Debian's kernel for arm64. Its whole file system is an initramfs.
-import { existsSync, globSync, mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from 'zx'
 import { cacheFolder } from '../../foundation/cache-folder.ts'
@@ -47,8 +47,11 @@ export async function runOnArm(root: string, script: string, timeout: number): P
   for (const cwd of [join(debian, 'root'), root])
     await run({ cwd })`find . -path ./usr/share -prune -o -print | cpio -o -H newc >> ${image}`
   const machine = ['-machine', 'virt', '-cpu', 'cortex-a72', '-m', '3G', '-icount', 'shift=0,sleep=off']
-  const devices = ['-nodefaults', '-display', 'none', '-serial', 'stdio', '-no-reboot']
+  // The console sends single bytes. From a pipe, zx would decode the parts of a character separately.
+  const output = `${root}.console`
+  const devices = ['-nodefaults', '-display', 'none', '-serial', `file:${output}`, '-no-reboot']
   const [kernel] = globSync(join(debian, 'kernel/boot/vmlinuz-*'))
   const boot = ['-kernel', kernel, '-initrd', image, '-append', 'console=ttyAMA0 quiet panic=-1 mitigations=off']
-  return (await run({ timeout, nothrow: true })`exec ${QEMU} ${machine} ${devices} ${boot}`.text()).replaceAll('\r', '')
+  const { stderr } = await run({ timeout, nothrow: true })`exec ${QEMU} ${machine} ${devices} ${boot}`
+  return readFileSync(output, 'utf8').replaceAll('\r', '') + stderr
 }

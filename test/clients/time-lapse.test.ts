@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Verdict } from '../../api/verdict.ts'
 import { findNativeTracer } from '../../foundation/native-program.ts'
+import { toTrueTime } from '../../foundation/time-lapse.ts'
 import { fellBehind, firstFactor, lowerFactor } from '../../sdk/chosen-lapse.ts'
 import { readTestnetFile } from '../../sdk/documents.ts'
 import { exampleOf } from '../guide-examples.ts'
@@ -91,4 +92,17 @@ describe('a time lapse', { skip: !canRun }, () => {
   ])('refuses what it cannot make faster (%#)', async (testnet, fault, reason) => {
     expect(await run(testnet, 2, fault)).toMatchObject({ code: 3, stderr: expect.stringContaining(reason) })
   })
+})
+
+test('the expressions of a sidecar in a time lapse read the time of the chain', () => {
+  const lapse = { factor: 50, origin: Date.now() - 60_000 }
+  const script = `
+    import { evaluate } from '${import.meta.dirname}/../../clients/generic/expressions.ts'
+    import { followTimeLapse } from '${import.meta.dirname}/../../foundation/lapse-clocks.ts'
+    followTimeLapse(${JSON.stringify(lapse)})
+    console.log(String(await evaluate({ field: 'produce.body', text: '$millis()', variables: {} }, {})))`
+  const before = Date.now()
+  const at = toTrueTime(lapse, Number(execFileSync(process.execPath, ['--input-type=module', '--eval', script])))
+  expect(at).toBeGreaterThanOrEqual(before)
+  expect(at).toBeLessThanOrEqual(Date.now() + 1)
 })

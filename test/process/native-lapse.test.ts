@@ -42,16 +42,3 @@ describe.skipIf('problem' in tracer)('a time lapse', () => {
     ).toHaveLength(2)
   })
 })
-
-test('the expressions of a sidecar in a time lapse read the time of the chain', () => {
-  const lapse = { factor: 50, origin: Date.now() - 60_000 }
-  const script = `
-    import { evaluate } from '${import.meta.dirname}/../../clients/generic/expressions.ts'
-    import { followTimeLapse } from '${import.meta.dirname}/../../foundation/lapse-clocks.ts'
-    followTimeLapse(${JSON.stringify(lapse)})
-    console.log(String(await evaluate({ field: 'produce.body', text: '$millis()', variables: {} }, {})))`
-  const before = Date.now()
-  const at = toTrueTime(lapse, Number(execFileSync(process.execPath, ['--input-type=module', '--eval', script])))
-  expect(at).toBeGreaterThanOrEqual(before)
-  expect(at).toBeLessThanOrEqual(Date.now() + 1)
-})
