@@ -5,6 +5,7 @@ import { findTestFiles, type TestProjectName, testTags } from './tools/ci/test-f
 import { longestFirst, readStoredTimes } from './tools/ci/times.ts'
 
 const limits = (ms: number) => ({ testTimeout: ms, hookTimeout: ms })
+const apiTier = { globalSetup: ['test/cluster/api-tier.setup.ts'] }
 
 interface Phase {
   readonly maxWorkers: number
@@ -22,11 +23,12 @@ const phases: readonly Phase[] = [
     },
   },
   // These wait for most of their time.
-  { maxWorkers: 4, projects: { api: { globalSetup: ['test/cluster/api-tier.setup.ts'] }, process: {} } },
+  { maxWorkers: 4, projects: { api: apiTier, process: {} } },
   { maxWorkers: 3, projects: { kernel: { globalSetup: ['test/agent/tools.setup.ts'] } } },
   { maxWorkers: 3, projects: { judging: {} } },
   { maxWorkers: 1, projects: { alone: {} } },
   { maxWorkers: 2, projects: { untimed: limits(900_000) } },
+  { maxWorkers: 2, projects: { emulated: apiTier } },
 ]
 const files = findTestFiles()
 

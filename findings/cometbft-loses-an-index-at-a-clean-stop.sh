@@ -4,7 +4,6 @@
 #
 # Seen, on one validator with fast blocks that gets SIGTERM while it takes transactions:
 #   a transaction in a block is not found
-# An application that keeps no state hides this, because all blocks are replayed at each start.
 # It is a race, so the node is stopped up to 40 times. Needs Go and Python. Exits with 1 when CometBFT behaves differently.
 set -euo pipefail
 

@@ -41,6 +41,8 @@ export const HISTORY_PAGE_BLOCKS = 40
 export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
 /** The most entries in `exits`, in `interruptions` and in `statusErrors`. */
 export const MAX_NODE_ERRORS = 4_000
+/** A node that fails again and again must leave room for the others. */
+export const MAX_ERRORS_OF_NODE = 32
 /** The most readings of one service during the faults, and the most at other times. */
 export const MAX_READINGS = 400
 /** The most counters of one fault. A node that keeps restarting has many. */

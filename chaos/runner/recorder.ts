@@ -17,6 +17,7 @@ import {
   type FaultStart,
   type FaultWindow,
   type Interruption,
+  MAX_ERRORS_OF_NODE,
   MAX_EVENTS,
   MAX_NODE_ERRORS,
   MAX_RECENT,
@@ -35,8 +36,6 @@ import { ProgressFold } from '../progress/fold.ts'
 import type { JournalProgress } from '../progress/progress.ts'
 
 const MAX_NOTES = 1_000
-/** A node that fails again and again must leave room for the others. */
-const MAX_ERRORS_OF_NODE = 32
 /** Ends that went as requested leave the rest of the room to crashes. */
 const MAX_ORDERLY_EXITS = MAX_NODE_ERRORS / 4
 const MAX_ERROR_CHARS = 400

@@ -16,6 +16,7 @@ import { nodesNeeding } from '../history/services.ts'
 import { isWithin, partsInside, totalMs } from '../history/spans.ts'
 import { timelineOf } from '../history/timeline.ts'
 import { nodesOutOfReach } from '../history/usage-figures.ts'
+import { MAX_ERRORS_OF_NODE, MAX_NODE_ERRORS } from '../journal/record.ts'
 import { Reachability, type TimeSpan } from '../model/connectivity.ts'
 import { isLasting } from '../model/link-rules.ts'
 import { isSafeWith } from '../model/quorum.ts'
@@ -196,20 +197,19 @@ function missingServices(history: RunHistory): Excuse[] {
 function rateLimits(history: RunHistory): Excuse[] {
   const { statusErrors = [], history: readings } = history.record
   return history.names.flatMap(node => {
-    const { silences, answers } = timelineOf(history, node)
+    const { unanswered, answers } = timelineOf(history, node)
     const errors = statusErrors.filter(error => error.node === node)
-    const refusals = errors.filter(({ message }) => isRateLimit(message))
-    // The record keeps only the last errors of a node, so the oldest one stands for the silences before it.
-    const limited = silences.filter(({ from, to }) =>
-      refusals.some(error => error.at >= from && (error.at <= to || error === errors[0])),
-    )
-    // A node that has not answered since a kill or a pause is not in a silence.
-    const unanswered = refusals
-      .map(({ at }) => ({ from: at, to: answers.find(answer => answer.at > at)?.at ?? Infinity }))
-      .filter(({ from, to }) => to - from > SPELL_MS && !isWithin(limited, from))
+    // The record has only the last errors of a node, and each one only when it begins.
+    const mayLackErrors = errors.length >= MAX_ERRORS_OF_NODE || statusErrors.length >= MAX_NODE_ERRORS
+    const refusals = errors.flatMap(({ at, message }, index) => {
+      if (!isRateLimit(message)) return []
+      const to = Math.min(errors[index + 1]?.at ?? Infinity, answers.find(answer => answer.at > at)?.at ?? Infinity)
+      return { from: index === 0 && mayLackErrors ? history.began : at, to }
+    })
+    const limited = unanswered.filter(time => partsInside(refusals, time).length > 0)
     const refused = readings.filter(reading => reading.node === node && isRateLimit(reading.problem ?? ''))
     const text = `${node} refused the requests of Trellis as too many (HTTP 429); lift that limit for the test`
-    return [...limited, ...unanswered, ...refused.map(({ at }) => ({ from: at, to: at }))].map(
+    return [...limited, ...refused.map(({ at }) => ({ from: at, to: at }))].map(
       ({ from, to }): Excuse => ({ node, from, to, harm: 'disturbance', doubt: 'interrupted', text }),
     )
   })

@@ -110,7 +110,7 @@ function fromRelease([node, agent]: readonly string[]): string {
 /** Returns the last layer, below the folder `root`. The bundles always come from this installation. */
 function bundleFiles(): ContainerFile[] {
   const [dist, tools] = [join(packageFolder(), 'dist'), `root${TOOLS_FOLDER}`]
-  if (!existsSync(dist)) throw new Error(`${dist} is missing, which \`npm run build\` makes`)
+  if (!existsSync(dist)) throw new LocalError('no-image', `${dist} is missing`, 'run `npm run build`')
   return [
     ...['root', 'root/run', 'root/opt', tools].map(path => ({ path })),
     { path: 'root/tmp', mode: 0o1777 },

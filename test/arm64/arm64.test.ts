@@ -1,6 +1,6 @@
 // The packages for arm64 on a real arm64 kernel.
 // @module-tag full
-// @module-tag untimed
+// @module-tag emulated
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
@@ -37,7 +37,7 @@ async function addTracerTests(): Promise<void> {
   writeFileSync(join(root, 'usr/local/bin/cc'), compiler, { mode: 0o755 })
 }
 
-describe.skipIf(!canInstall())('on arm64', () => {
+describe.skipIf(!canInstall())('on arm64', { timeout: 900_000 }, () => {
   beforeAll(async () => {
     const archives = {
       '/node_modules/trellis': join(folder, 'trellis.tgz'),

@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import type { Verdict } from '../../api/verdict.ts'
-import { cometbftConsensus } from '../../clients/cometbft/spec.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectResult } from '../support/overload.ts'
@@ -37,9 +36,6 @@ const submit = {
   id: 'hash',
   refused: 'code != 0',
 }
-// A restart that meets a commit loses that block's index (findings/cometbft-loses-an-index-at-a-clean-stop.sh).
-const [lostIndex] = cometbftConsensus.promises.knownBugs
-const promises = { acceptGaps: ['durability'], knownBugs: [lostIndex, { ...lostIndex, symptom: 'not-indexed' }] }
 const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'net' } }
 
 describe.skipIf('missing' in programs)('containers that already run', () => {
@@ -57,7 +53,7 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
       { ...validators, name: 'validator', client },
       { name: 'full', role: 'full', containers: { ...full, port: 26_657 }, client },
     ]
-    const spec = { groups, load: { rate: 2 }, chain: { promises } }
+    const spec = { groups, load: { rate: 2 }, chain: { promises: { acceptGaps: ['durability'] } } }
     return cli.file('net.yaml', JSON.stringify({ ...header, kind: 'Testnet', spec }))
   }
   const experiment = (faults: object[], more = {}): string =>
@@ -106,8 +102,9 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     const faults = [
       { name: 'cut', ...on(2), partition: { shape: 'isolate' } },
       { name: 'freeze', at: '6s', ...on(1), pause: {} },
-      { name: 'kill', at: '12s', ...on(0), kill: {} },
-      { name: 'restart', at: '22s', ...on(2), restart: {} },
+      { name: 'kill', at: '12s', ...on(0), duration: '8s', kill: {} },
+      // The chain has halted by then. A stop during a commit would lose that block's index (findings/).
+      { name: 'restart', at: '15s', ...on(2), restart: {} },
     ]
     const verdict = await verdictOn(
       experiment(faults, { checks: [{ name: 'status', node: 'my-net-node1-1', request: { get: '/status' } }] }),

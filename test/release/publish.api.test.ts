@@ -1,6 +1,7 @@
 // Runs the steps of the release workflow against real registries, and installs the package and the charts from there. It cannot
 // run the signing of the provenance, or `gh release create`.
 // @module-tag full
+// @module-tag emulated
 import {
   copyFileSync,
   mkdirSync,

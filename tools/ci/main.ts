@@ -146,7 +146,13 @@ if (!selection.isDryRun) {
   printProgress(() => [...runningSteps].join(', '))
   const prepared = prepare()
   const tallies = await Promise.all([runInForeground(prepared), runInBackground(prepared)])
-  const tally = addTallies([...tallies.flat(), await recordTimes(), { ...emptyTally, skips: selection.leftOut }])
+  const emulated = await tests('tests of another processor', ['vitest', 'run'], filesIn('emulated'))
+  const tally = addTallies([
+    ...tallies.flat(),
+    emulated,
+    await recordTimes(),
+    { ...emptyTally, skips: selection.leftOut },
+  ])
   console.log(summarizeTally(tally))
   process.exitCode = tally.failures.length === 0 ? 0 : 1
 }

@@ -14,6 +14,7 @@ export const testTags = [
   },
   { name: 'alone', description: 'Judges several live networks at a time, so no other file runs beside it.' },
   { name: 'untimed', description: 'Does not depend on the speed of the machine, so it may get little CPU time.' },
+  { name: 'emulated', description: 'Emulates another processor for minutes, so it gets a core of its own.' },
 ]
 
 /** Each tier has all tests of the one before it. `everyday` is `npm test`. */
@@ -41,6 +42,7 @@ export type TestProjectName =
   | 'judging'
   | 'alone'
   | 'untimed'
+  | 'emulated'
   | 'cluster'
 
 export interface TestFile {
@@ -60,6 +62,7 @@ function describeTestFile(path: string, text: string): TestFile {
 function projectOfFile(path: string, tags: readonly string[]): TestProjectName {
   if (path.startsWith('test/cluster/cases/')) return 'cluster'
   if (path.startsWith('test/everyday/')) return 'everyday'
+  if (tags.includes('emulated')) return 'emulated'
   if (path.endsWith('.api.test.ts')) return 'api'
   if (path.endsWith('.kernel.test.ts')) return 'kernel'
   const tagged = (['judging', 'alone', 'untimed'] as const).find(project => tags.includes(project))

@@ -18,6 +18,7 @@ import {
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { NodeExit } from '../../journal/record.ts'
+import { MAX_ERRORS_OF_NODE } from '../../journal/record.ts'
 
 const [HALT, HALTED_AT, SWAPPED_AT, BACK_AT] = [19, 19_600, 21_000, 22_000]
 
@@ -227,6 +228,8 @@ const reports =
   run =>
     void Object.assign(run, { statusErrors: [...(run.statusErrors ?? []), { node: 'd', at, message }] })
 const limits = (at: number): RecordChange => reports(at, 'it answered HTTP 429')
+const limitsOften = all(...Array.from({ length: MAX_ERRORS_OF_NODE }, (_, index) => limits(58_000 + index)))
+const hungEarlier = silent(42_000, 55_000, ['d'])
 const killsNothing = all(
   action('kill', ['b']),
   lastWindow({ hits: [{ node: 'b', at: times.injected, until: times.gone, pid: null }] }),
@@ -254,7 +257,9 @@ testFinding('responsive', [
   ['a rate limit is no hang', 'interrupted', 'lift that limit', mute, limits(55_000)],
   ['it excuses no other node', 'promise', 'c hung', silent(45_000, Infinity, ['c']), limits(55_000)],
   ['a rate limit may follow another error', 'interrupted', 'lift that limit', mute, reports(45_200), limits(46_000)],
-  ['nor an earlier hang', 'promise', 'd hung', silent(42_000, 55_000, ['d']), reports(46_000), limits(58_000)],
+  ['nor an earlier hang', 'promise', 'd hung', hungEarlier, reports(46_000), limits(58_000)],
+  ['nor one before its first error', 'promise', 'd hung', hungEarlier, limits(58_000)],
+  ['unless older errors were dropped', 'interrupted', 'lift that limit', hungEarlier, limitsOften],
   ['nor a later hang', 'promise', 'd hung', mute, limits(12_000)],
   ['one from before its last answer is not', 'promise', /^(?!.*no parent)/, mute, reports(2_000)],
 ])
@@ -268,4 +273,12 @@ const staysMute = all(
 testFinding('healed', [
   ['a node that only reports errors after its kill', 'promise', 'd gave no answer', staysMute, reports(42_000)],
   ['unless it only limits the rate of requests', 'interrupted', 'lift that limit', staysMute, limits(42_000)],
+  [
+    'but not if the kill ended that',
+    'promise',
+    'd gave no answer',
+    staysMute,
+    limits(times.injected + 100),
+    reports(times.injected + 500),
+  ],
 ])
