@@ -35,6 +35,10 @@ const describe = ({ action, when }: ExperimentFault): FaultTraits => ({
   ...(isFailpoint(when) && { needsTrueTime: true }),
 })
 
+/** Returns why the fault cannot be made in a time lapse, or undefined if it can. */
+export const whyNoTimeLapse = (fault: ExperimentFault): string | undefined =>
+  describe(fault).needsTrueTime ? 'a time lapse makes no CPU or disk faster, so it has no such fault' : undefined
+
 function compileFault(
   fault: ExperimentFault,
   select: Select,

@@ -62,8 +62,6 @@ export interface NodeTimeline {
   readonly damagedAt: number
   /** When a start may lack writes that a crash alone would have left. A failed write or damage may show at any later one. */
   readonly lossOfWrites: readonly TimeSpan[]
-  /** The longer times in which it gave no answer and no fault stopped it. Unlike a silence, one may begin at the end of a stop. */
-  readonly unanswered: readonly TimeSpan[]
   readonly silences: readonly Silence[]
   /** When its events may be missing although its process ran. */
   readonly eventGaps: readonly TimeSpan[]
@@ -141,10 +139,6 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
       ...spans(losing('unsynced-writes'), ENDING_MS),
       ...[...spans(losing('failed-writes')), ...damages].map(({ from }) => ({ from, to: Infinity })),
     ],
-    unanswered: [history.began, ...answers.map(({ at }) => at)].flatMap((from, index) => {
-      const to = answers[index]?.at ?? Infinity
-      return to - from > SPELL_MS ? partsOutside(stops, { from, to }) : []
-    }),
     silences: silencesOf(history, answers, away),
     eventGaps: own(record.gaps).filter(({ to }) => to > joinedAt && !isWithin(reconnects, to)),
   }

@@ -7,7 +7,7 @@ import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import { whyImpossible } from '../experiment/plan.ts'
 import { commandsOf } from '../experiment/resolve.ts'
-import { whyOnlyKernel } from '../faults/compile.ts'
+import { whyNoTimeLapse, whyOnlyKernel } from '../faults/compile.ts'
 import { testnetLinkOf } from '../faults/link.ts'
 import { allFaultTypes } from '../faults/table.ts'
 import { blockTimeLagMs } from '../history/block-interval.ts'
@@ -137,9 +137,7 @@ export function faultProblems(target: ChaosTarget, all: readonly CompiledFault[]
       traits.commands === 'in-nodes' &&
         !target.maintenance &&
         'a script in a cluster cannot run commands in nodes or change their files',
-      traits.needsTrueTime &&
-        target.timeLapse &&
-        'a time lapse makes no CPU or disk faster, so it has no such fault; run it without one',
+      target.timeLapse && whyNoTimeLapse(fault)?.concat('; run it without one'),
       actsOnProcesses(traits) &&
         !target.lifecycle &&
         'it needs access to the processes of the nodes; run the experiment where the testnet was started',

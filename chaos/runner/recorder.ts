@@ -278,7 +278,7 @@ export class Recorder {
     if (hasRoom) this.#observe({ kind: 'exit', exit })
   }
 
-  /** Records what a node answered instead of its status, if that is new; undefined when it gave a status. Keeps the last ones. */
+  /** Records what a node answered instead of its status, if that is new; undefined when it gave a status or nothing. Keeps the last ones. */
   statusError(node: string, error: string | undefined): void {
     if (this.#statusErrors.get(node) === error) return
     this.#statusErrors.set(node, error)

@@ -105,7 +105,7 @@ export class Sampler {
       this.#clients.slice(from, from + BATCH.nodes).map(async client => {
         const timeoutMs = Math.ceil(asTrueMs(this.stopped.has(client.name) ? this.intervalMs : this.#patienceMs))
         const status = await client.status({ signal, timeoutMs }).catch(error => {
-          if (error instanceof NodeRefused) this.#recorder.statusError(client.name, error.message)
+          this.#recorder.statusError(client.name, error instanceof NodeRefused ? error.message : undefined)
           return null
         })
         if (status) this.#recorder.statusError(client.name, undefined)

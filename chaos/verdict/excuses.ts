@@ -13,7 +13,7 @@ import type { RunHistory, Window } from '../history/history.ts'
 import { beganInRecord, interruptionText, isAddressChange, isDisturbance } from '../history/interruptions.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { nodesNeeding } from '../history/services.ts'
-import { isWithin, partsInside, totalMs } from '../history/spans.ts'
+import { isWithin, partsInside, partsOutside, totalMs } from '../history/spans.ts'
 import { timelineOf } from '../history/timeline.ts'
 import { nodesOutOfReach } from '../history/usage-figures.ts'
 import { MAX_ERRORS_OF_NODE, MAX_NODE_ERRORS } from '../journal/record.ts'
@@ -195,24 +195,33 @@ function missingServices(history: RunHistory): Excuse[] {
 
 /** Returns the times without an answer, and the refused readings, of nodes that found Trellis' requests too many. */
 function rateLimits(history: RunHistory): Excuse[] {
-  const { statusErrors = [], history: readings } = history.record
   return history.names.flatMap(node => {
-    const { unanswered, answers } = timelineOf(history, node)
-    const errors = statusErrors.filter(error => error.node === node)
-    // The record has only the last errors of a node, and each one only when it begins.
-    const mayLackErrors = errors.length >= MAX_ERRORS_OF_NODE || statusErrors.length >= MAX_NODE_ERRORS
-    const refusals = errors.flatMap(({ at, message }, index) => {
-      if (!isRateLimit(message)) return []
-      const to = Math.min(errors[index + 1]?.at ?? Infinity, answers.find(answer => answer.at > at)?.at ?? Infinity)
-      return { from: index === 0 && mayLackErrors ? history.began : at, to }
-    })
-    const limited = unanswered.filter(time => partsInside(refusals, time).length > 0)
-    const refused = readings.filter(reading => reading.node === node && isRateLimit(reading.problem ?? ''))
+    const refused = history.record.history.filter(it => it.node === node && isRateLimit(it.problem ?? ''))
     const text = `${node} refused the requests of Trellis as too many (HTTP 429); lift that limit for the test`
-    return [...limited, ...refused.map(({ at }) => ({ from: at, to: at }))].map(
+    return [...limitedTimes(history, node), ...refused.map(({ at }) => ({ from: at, to: at }))].map(
       ({ from, to }): Excuse => ({ node, from, to, harm: 'disturbance', doubt: 'interrupted', text }),
     )
   })
+}
+
+/** Returns the longer times in which a node ran without an answer, if it refused requests in any part of them. */
+function limitedTimes(history: RunHistory, node: string): TimeSpan[] {
+  const { statusErrors = [], samples } = history.record
+  const errors = statusErrors.filter(error => error.node === node)
+  if (!errors.some(({ message }) => isRateLimit(message))) return []
+  const { stops } = timelineOf(history, node)
+  // The timeline lacks the answers of a node that is still catching up.
+  const answers = samples.flatMap(sample => (sample.node === node && sample.status ? sample.at : []))
+  const mayLackErrors = errors.length >= MAX_ERRORS_OF_NODE || statusErrors.length >= MAX_NODE_ERRORS
+  // An error is recorded when it begins, and lasts until the next error, answer or stop.
+  const refusals = errors.flatMap(({ at, message }, index) => {
+    const ends = [errors[index + 1]?.at, answers.find(it => it > at), stops.find(({ from }) => from > at)?.from]
+    const from = index === 0 && mayLackErrors ? history.began : at
+    return isRateLimit(message) ? { from, to: Math.min(...ends.map(end => end ?? Infinity)) } : []
+  })
+  return [history.began, ...answers]
+    .flatMap((from, index) => partsOutside(stops, { from, to: answers[index] ?? Infinity }))
+    .filter(time => time.to - time.from > SPELL_MS && partsInside(refusals, time).length > 0)
 }
 
 const mayHaveLostData = ({ harm }: Excuse): boolean => harm === 'lost-data' || harm === 'unknown'

@@ -18,7 +18,7 @@ import {
 } from '../../sdk/documents.ts'
 import type { RunDriver, RunRequest, StepListener } from '../../sdk/driver.ts'
 import { UnfitError, UsageError } from '../../sdk/errors.ts'
-import type { PlannedRun } from '../../sdk/experiment-plan.ts'
+import { assertFitsTimeLapse, type PlannedRun } from '../../sdk/experiment-plan.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { openSavedIfNamed } from '../../sdk/local/saved.ts'
 import { readResolved } from '../../sdk/local/selections.ts'
@@ -94,6 +94,7 @@ export async function chaosRun(
   const display = new RunDisplay(progress, terminal, { isSimulated: simulated })
   try {
     const { planned, unfit } = await planAll(driver, sources, on, inFolder && progress, stop)
+    if (options.timeLapse) planned.forEach(assertFitsTimeLapse)
     const isCompared = inFolder !== undefined || experiment.spec.variations !== undefined || options.seeds !== undefined
     const requests = requestsOf(planned, options, isCompared, {
       ...(isForOperator ? { keep: { replace, detach } } : {}),

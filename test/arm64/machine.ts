@@ -49,6 +49,7 @@ export async function runOnArm(root: string, script: string, timeout: number): P
   const machine = ['-machine', 'virt', '-cpu', 'cortex-a72', '-m', '3G', '-icount', 'shift=0,sleep=off']
   // The console sends single bytes. From a pipe, zx would decode the parts of a character separately.
   const output = `${root}.console`
+  writeFileSync(output, '')
   const devices = ['-nodefaults', '-display', 'none', '-serial', `file:${output}`, '-no-reboot']
   const [kernel] = globSync(join(debian, 'kernel/boot/vmlinuz-*'))
   const boot = ['-kernel', kernel, '-initrd', image, '-append', 'console=ttyAMA0 quiet panic=-1 mitigations=off']

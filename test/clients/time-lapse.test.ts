@@ -82,15 +82,19 @@ describe('a time lapse', { skip: !canRun }, () => {
     expect(stderr).not.toContain('fault cut')
   })
 
-  test.each([
-    [
-      two('cometbft'),
-      '{ name: dark, duration: 5s, powerLoss: {} }',
-      'fault dark: a time lapse makes no CPU or disk faster',
-    ],
-    [testnetYaml('net', { miner: 4 }), halves, 'use --simulated'],
-  ])('refuses what it cannot make faster (%#)', async (testnet, fault, reason) => {
-    expect(await run(testnet, 2, fault)).toMatchObject({ code: 3, stderr: expect.stringContaining(reason) })
+  test.each([[testnetYaml('net', { miner: 4 }), halves, 'use --simulated']])(
+    'refuses what it cannot make faster (%#)',
+    async (testnet, fault, reason) => {
+      expect(await run(testnet, 2, fault)).toMatchObject({ code: 3, stderr: expect.stringContaining(reason) })
+    },
+  )
+
+  test('refuses a fault of the disk before it starts a node', async () => {
+    const refused = await run(two('cometbft'), 2, '{ name: dark, duration: 5s, powerLoss: {} }')
+    expect(refused).toMatchObject({
+      code: 3,
+      stderr: expect.stringMatching(/^✗ fault dark: a time lapse makes no CPU/),
+    })
   })
 })
 

@@ -104,6 +104,10 @@ function crashPage(): string {
 const page = (run: RunRecord): string => verdictHtml(run, judge(run))
 const reports = {
   healthy: page(healthyRun()),
+  'a digest': verdictHtml(healthyRun(), {
+    ...judge(healthyRun()),
+    images: [{ image: '/usr/bin/etcd', digest: `sha256:${'a4'.repeat(32)}`, users: ['a'] }],
+  }),
   crowded: page(crowdedRun()),
   crash: crashPage(),
   matrix: matrixPage(),
@@ -150,6 +154,13 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
     expect(await page.evaluate(illegible), 'small, or of too little contrast').toEqual([])
     expect(page.requests).toHaveLength(1)
     expect(page.complaints).toEqual([])
+  })
+
+  test('a digest is wrapped on a phone', async () => {
+    const page = pages.get('a digest')!
+    await page.look({ width: 420 })
+    expect(await page.evaluate('document.body.innerText')).toContain('sha256:')
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(420)
   })
 
   test('dark and light are different, and paper is light whatever the reader prefers', async () => {

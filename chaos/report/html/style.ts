@@ -14,7 +14,7 @@ h2{font-size:17px;margin:20px 0 6px;padding-top:10px;border-top:1px solid var(--
 h3{font-size:13px;margin:22px 0 0;color:var(--soft);text-transform:uppercase;letter-spacing:.05em}
 p{margin:6px 0}
 .soft,.note,caption{color:var(--soft)}
-.note{font-size:13px}
+.note{font-size:13px;overflow-wrap:anywhere}
 .result{display:inline-block;padding:2px 12px;border-radius:4px;border:2px solid currentColor;font-weight:700;font-size:17px;margin:0 0 8px}
 .passed{color:var(--good)}.failed{color:var(--bad);border-style:double;border-width:4px}.inconclusive{color:var(--soft);border-style:dashed}
 h1 .result{margin:0 6px 0 0;padding:0 10px;white-space:nowrap}

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { describeExit } from '../../../api/node-exit.ts'
+import { keepHead } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   action,
   all,
@@ -17,8 +18,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import type { NodeExit } from '../../journal/record.ts'
-import { MAX_ERRORS_OF_NODE } from '../../journal/record.ts'
+import { MAX_ERRORS_OF_NODE, type NodeExit } from '../../journal/record.ts'
 
 const [HALT, HALTED_AT, SWAPPED_AT, BACK_AT] = [19, 19_600, 21_000, 22_000]
 
@@ -270,6 +270,13 @@ const staysMute = all(
   silent(times.injected + 100, Infinity, ['d']),
 )
 
+const staysBehind = all(
+  action('pause', ['d']),
+  lastWindow({ targets: ['d'], sides: [], hits: [{ node: 'd', at: times.injected, until: times.gone, pid: 4 }] }),
+  silent(times.injected, times.gone, ['d']),
+  keepHead(20_000, Infinity, ['d']),
+)
+
 testFinding('healed', [
   ['a node that only reports errors after its kill', 'promise', 'd gave no answer', staysMute, reports(42_000)],
   ['unless it only limits the rate of requests', 'interrupted', 'lift that limit', staysMute, limits(42_000)],
@@ -278,7 +285,14 @@ testFinding('healed', [
     'promise',
     'd gave no answer',
     staysMute,
-    limits(times.injected + 100),
-    reports(times.injected + 500),
+    limits(times.injected - 50),
+    silent(times.injected - 100, Infinity, ['d']),
+  ],
+  [
+    'one refusal after a pause does not excuse a stuck node',
+    'promise',
+    'd only at',
+    staysBehind,
+    limits(times.gone + 50),
   ],
 ])

@@ -50,9 +50,13 @@ const delayed = (delayMs: number, more = {}) => faultOn(delay(delayMs, more), na
 const bothDelays = (injectedAt: number): RecordChange[] => [
   allAlong,
   bft,
-  delayed(100),
-  anotherFault(delay(100), ['d'], 20_000, 40_000),
-  run => void Object.assign(run.windows[1]!, { plannedStart: run.windows[0]!.plannedStart, injectedAt }),
+  // The narrow one is first by its name.
+  faultOn(delay(100), ['d']),
+  anotherFault(delay(100), names, 20_000, 40_000),
+  ({ windows: [narrow, wide] }) => {
+    Object.assign(wide!, { plannedStart: narrow!.plannedStart })
+    Object.assign(narrow!, { injectedAt })
+  },
 ]
 
 describe('during a fault', () =>

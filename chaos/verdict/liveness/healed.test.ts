@@ -187,6 +187,13 @@ describe('a node that joins later', () => {
     ],
     ['never came at its time', 'promise', 'e joins at 00:00:20 UTC', joining({ at: 20_000 })],
     ['stays where it was', 'promise', 'and is at height 5 only', stuck(30_000)],
+    [
+      'even if it refused one request as too many',
+      'promise',
+      'and is at height 5 only',
+      stuck(30_000),
+      run => void Object.assign(run, { statusErrors: [{ node: 'e', at: 31_000, message: 'it answered HTTP 429' }] }),
+    ],
     ['has done so for less than `heal.within`', 'too-short', '', stuck(52_000)],
   ])
   testFindingAfter('validators', testnet({ blocks: 'turns' }), [
