@@ -53,6 +53,8 @@ export async function runOnArm(root: string, script: string, timeout: number): P
   const devices = ['-nodefaults', '-display', 'none', '-serial', `file:${output}`, '-no-reboot']
   const [kernel] = globSync(join(debian, 'kernel/boot/vmlinuz-*'))
   const boot = ['-kernel', kernel, '-initrd', image, '-append', 'console=ttyAMA0 quiet panic=-1 mitigations=off']
-  const { stderr } = await run({ timeout, nothrow: true })`exec ${QEMU} ${machine} ${devices} ${boot}`
+  // Linux divides the time among sessions first, so the processes of another test cannot take this one's core.
+  const ownSession = ['setpriv', '--pdeathsig', 'TERM', 'setsid']
+  const { stderr } = await run({ timeout, nothrow: true })`exec ${ownSession} ${QEMU} ${machine} ${devices} ${boot}`
   return readFileSync(output, 'utf8').replaceAll('\r', '') + stderr
 }
