@@ -145,8 +145,8 @@ export const lostDataSchema = z.object({
 })
 export type LostData = z.infer<typeof lostDataSchema>
 
-const abilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage', 'timeLapse', 'failpoint'] as const
-/** A fault that not every machine can make, or a time lapse, which not every client follows. */
+const abilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage', 'failpoint'] as const
+/** A fault that not every machine can make. */
 export type HostAbility = (typeof abilities)[number]
 /** The faults that a machine cannot make, each with a sentence that gives the reason and the fix. */
 export type UnsupportedFaults = { readonly [Ability in HostAbility]?: string | undefined }

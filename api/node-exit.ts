@@ -90,9 +90,9 @@ export function describeExit({ output, words = output, limit, sent = [], tookMs 
   return { ...facts, reason, ...(last !== '' && { output: last.toWellFormed() }) }
 }
 
-/** Returns the time from the first signal until the end of a process, which is empty without a signal. `timeLapse`: that of `at`. */
-export const shutdownOf = ({ at, tookMs = 0 }: Pick<ProcessExit, 'at' | 'tookMs'>, timeLapse = 1) => ({
-  from: at - tookMs * timeLapse,
+/** Returns the time from the first signal until the end of a process, which is empty without a signal. */
+export const shutdownOf = ({ at, tookMs = 0 }: Pick<ProcessExit, 'at' | 'tookMs'>) => ({
+  from: at - tookMs,
   to: at,
 })
 
@@ -101,9 +101,9 @@ export interface EndRequest extends Pick<ProcessExit, 'at' | 'sent'> {
   readonly askedBy: NonNullable<ProcessExit['askedBy']>
 }
 
-/** Returns the signals of a request, and the time from the first until the end. `timeLapse`: that of `endedAt`. */
-export const signalsOf = (request: EndRequest | undefined, endedAt: number, timeLapse = 1) =>
-  request && { sent: request.sent, tookMs: Math.round(Math.max(0, endedAt - request.at) / timeLapse) }
+/** Returns the signals of a request, and the time from the first until the end. */
+export const signalsOf = (request: EndRequest | undefined, endedAt: number) =>
+  request && { sent: request.sent, tookMs: Math.round(Math.max(0, endedAt - request.at)) }
 
 /** How the processes of a client ended. `error` says why, unless they were asked to. */
 export const clientReportSchema = z.object({ error: z.string().optional(), exits: z.array(exitSchema) })
@@ -124,7 +124,6 @@ export function readExits(
   }: Pick<SeenEnd, 'at' | 'code' | 'signal' | 'isDefect'> & { readonly client?: ClientReport | undefined },
   lines: readonly string[],
   request?: EndRequest,
-  timeLapse = 1,
 ): ProcessExit[] {
   // A client with an error had ended before the request came.
   const asked = request && !client?.error && { askedBy: request.askedBy }
@@ -134,7 +133,7 @@ export function readExits(
   const isExplained = logged.some(({ level }) => level === 'error') || readJsonLogLine(lines.at(-1) ?? '') !== undefined
   // A process that was killed had no time to say why, and its last error is about something else.
   const words = end.signal ? '' : isExplained ? lastWords(lines)!.split('\n')[0]! : output
-  return [{ ...asked, ...describeExit({ ...end, ...signalsOf(request, end.at, timeLapse), output, words }) }]
+  return [{ ...asked, ...describeExit({ ...end, ...signalsOf(request, end.at), output, words }) }]
 }
 
 /** Kubernetes gives a pod as long. */

@@ -212,8 +212,6 @@ export interface Verdict {
   readonly cause?: { readonly finding: Finding['id']; readonly kind: FindingCause } | undefined
   /** What made the faults on links: rules of the kernel, the nodes themselves, below encryption, or the simulator. */
   readonly fidelity: 'kernel' | 'userspace' | 'simulated' | 'commands'
-  /** How many times as fast as true time the nodes ran. All times of the verdict are those of the chain. */
-  readonly timeLapse?: number | undefined
   /** The seed and hash of a simulated run, as in its record. */
   readonly simulation?: { readonly seed: string; readonly hash: string } | undefined
   /** What ran, with its digest and the nodes, services and commands that used it. `image` is the name of an image, or the absolute path of a program. */

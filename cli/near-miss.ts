@@ -1,7 +1,7 @@
 // Finds the command that somebody meant who wrote it at the wrong level, or with the word of another tool.
 import type { Command } from 'commander'
 import { nearestOf } from '../api/explain.ts'
-import { INSTEAD_OF_VARY } from '../api/variations.ts'
+import { removedOptions } from '../sdk/removed-options.ts'
 import { commandPathOf } from './examples.ts'
 
 /** What Docker, kubectl and their like call our commands. */
@@ -19,7 +19,9 @@ const otherWords: Readonly<Record<string, readonly string[]>> = {
 /** Returns commander's error for an unknown command with the command that was probably meant, or what replaces a removed word. */
 export function withNearMiss(error: string, program: string, commands: readonly Command[]): string {
   const [unknown, word = ''] = /^unknown command '(.*)'/.exec(error) ?? []
-  if (/^unknown option '--vary\b/.test(error)) return `--vary was removed; ${INSTEAD_OF_VARY}\n`
+  const [, flag = ''] = /^unknown option '--([\w-]+)/.exec(error) ?? []
+  const instead = removedOptions.get(flag.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase()))
+  if (instead) return `--${flag} was removed; ${instead}\n`
   if (!unknown) return error
   if (word === 'replay')
     return `\`chaos replay\` was removed; \`${program} chaos report\` has the timeline with the events and the logs\n`

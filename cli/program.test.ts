@@ -72,6 +72,7 @@ test.each([
   [['nodes', '--wtch'], 'Did you mean --watch?'],
   [['run', 'cut.yaml', '--on', 'net.yaml'], 'Did you mean `trellis chaos run`?'],
   [['reprot'], 'Did you mean `trellis chaos report`?'],
+  [['chaos', 'run', 'halves', '--time-lapse=5'], '--time-lapse was removed; to save time, shorten'],
   [['chaos', 'replay'], 'was removed; `trellis chaos report` has the timeline'],
   [['plan', 'examples/quickstart.yaml', '-n', 'lab'], 'kubectl diff'],
   [['plan', 'examples/attach/pods/testnet.yaml'], 'needs a cluster'],

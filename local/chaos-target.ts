@@ -9,7 +9,6 @@ import type { Experiment } from '../chaos/model/values.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import type { ChaosTarget } from '../chaos/target/target.ts'
-import { toChainTime } from '../foundation/time-lapse.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { longestStartMs, longestStopMs } from '../testnet/start-timeout.ts'
@@ -24,7 +23,6 @@ import { isAlive } from './process-identity.ts'
 import { ranPrograms } from './ran-programs.ts'
 import { hasAttachedNodes, hasNamespaces, readRecord, recordReader, type TestnetRecord } from './record.ts'
 import { nodeConfigFile, readJson } from './state-folder.ts'
-import { inTimeLapse } from './time-lapse.ts'
 
 export interface LocalTarget {
   readonly target: ChaosTarget
@@ -34,15 +32,9 @@ export interface LocalTarget {
 
 /** `record`: the record in the testnet's `folder`. Throws PreflightFailed when no injector can make the faults. */
 export async function chaosTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
-  const local = await trueTimeTarget(folder, record, experiment)
-  return record.timeLapse ? { ...local, target: inTimeLapse(local.target, record.timeLapse) } : local
-}
-
-async function trueTimeTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
   const target = userspaceTarget(folder, record)
   if (hasNamespaces(record) || record.engine?.appliesLinks) {
-    // The wait for a common start would delay a fault by many blocks of a time lapse.
-    const { linksAt, usesDelayLine } = await runLinks(folder, experiment, target.testnet, !record.timeLapse)
+    const { linksAt, usesDelayLine } = await runLinks(folder, experiment, target.testnet)
     const note = 'this kernel has no netem, so a process of Trellis delays the packets'
     const testnet = record.testnet as Testnet
     const linksToOthers = testnet.spec.compose ? neighbourRows(testnet, folder, linksAt) : target.linksToOthers
@@ -152,8 +144,8 @@ const adminTokenOf = (folder: string, node: string): string =>
 const listManualRestarts = (record: TestnetRecord | undefined): Interruption[] =>
   (record?.nodes ?? []).flatMap(({ name, manualRestarts = [] }) =>
     manualRestarts.map(({ from, to, wipe }) => ({
-      ...changeAt(toChainTime(record!.timeLapse, from), name, 'restarted'),
-      to: to && toChainTime(record!.timeLapse, to),
+      ...changeAt(from, name, 'restarted'),
+      to,
       data: wipe ? 'lost' : 'kept',
     })),
   )

@@ -1,7 +1,6 @@
 // Starts the nodes of groups that join later. The heights of the other nodes are requested only while a group waits for one.
 import { hasCome } from '../api/join-time.ts'
 import { pause } from '../foundation/pause.ts'
-import { toChainTime } from '../foundation/time-lapse.ts'
 import { greatestOf } from '../testnet/convergence.ts'
 import { askNodes } from './ask-nodes.ts'
 import type { Supervisor } from './supervisor.ts'
@@ -25,8 +24,7 @@ export async function awaitJoins(supervisor: Pick<Supervisor, 'record' | 'join'>
       answers.flatMap(status => status ?? []),
       ({ head }) => head.height,
     )
-    for (const { name, joins } of awaited)
-      if (hasCome(joins, height, toChainTime(record.timeLapse, Date.now()))) supervisor.join(name)
-    await pause(everyMs / (record.timeLapse?.factor ?? 1), signal)
+    for (const { name, joins } of awaited) if (hasCome(joins, height, Date.now())) supervisor.join(name)
+    await pause(everyMs, signal)
   }
 }

@@ -42,7 +42,6 @@ import { setUp } from './setup.ts'
 import { claimFolder, discardUnused, keepFromNowOn, makeRoot, nodeConfigFile, testnetFolder } from './state-folder.ts'
 import { endOrphans, leaveStopped } from './stop-testnet.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from './testnets.ts'
-import { checkTimeLapse } from './time-lapse.ts'
 
 /** Choosing addresses takes well below a second, but many testnets may wait for their turn. */
 const ADDRESSES_WITHIN_MS = 120_000
@@ -60,8 +59,6 @@ export interface ProvisionOptions {
   readonly from?: SavedFile | undefined
   /** What it uses of other testnets, which run. */
   readonly used?: readonly UsedProcess[] | undefined
-  /** The factor by which the clients' clocks run faster. */
-  readonly timeLapse?: number | undefined
   /** It chooses the container engine. */
   readonly env?: NodeJS.ProcessEnv
   /** Ends the setup of the clients. */
@@ -80,7 +77,7 @@ export interface ProvisionedTestnet {
  * run left, and reports that to `progress`.
  */
 export async function provision(
-  { root, testnet: given, file, program, clientCommand, from, used = [], timeLapse, signal, env }: ProvisionOptions,
+  { root, testnet: given, file, program, clientCommand, from, used = [], signal, env }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
   const stopped = findTestnet(root, given.metadata.name)?.record?.testnet as Testnet | undefined
@@ -103,7 +100,6 @@ export async function provision(
   }
   const images = namesImages(testnet.spec) ? await import('./containers/images/prepare.ts') : undefined
   if (!images) checkResourceLimits(testnet)
-  if (timeLapse) checkTimeLapse(testnet)
   assertKnownVariables(testnet, used)
   const expanded = expand(testnet)
   images?.checkForContainers(testnet, expanded, from !== undefined)
@@ -136,7 +132,6 @@ export async function provision(
       const owner = kept?.engine?.owner ?? randomBytes(6).toString('hex')
       if (engine) chosen.engine = { host: engine.host, owner, appliesLinks: direct || attaching !== undefined }
       if (used[0]) Object.assign(chosen, planRelays(chosen, used, addresses.get(RELAYS)!))
-      if (timeLapse) chosen.timeLapse = { factor: timeLapse, origin: chosen.createdAt }
       if (from) {
         const { nodes, block } = from.manifest
         chosen.restored = {

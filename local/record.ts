@@ -134,8 +134,6 @@ const record = z.object({
   createdAt: z.number(),
   /** End of its ttl; absent when it has none. */
   endsAt: z.number().optional(),
-  /** The nodes and `joins` count in the time of the chain. All other times here are true. */
-  timeLapse: z.object({ factor: z.int(), origin: z.number() }).optional(),
   /** These nodes have just got their data from the file of a saved testnet, and must have its block. */
   restored: z
     .object({ path: z.string(), nodes: z.array(z.string()), block: z.object({ height: z.int(), hash: z.string() }) })

@@ -5,7 +5,6 @@ import type { SharedCalls, SharedReports } from '../clients/sidecar/shared.ts'
 import { endText } from '../foundation/process-end.ts'
 import { ipcChannel } from '../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../foundation/rpc/connection.ts'
-import { timeLapseEnvironment } from '../foundation/time-lapse.ts'
 import { commandLine } from '../runtime/supervisor/command-line.ts'
 import { killDaemons } from '../runtime/supervisor/daemons.ts'
 import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
@@ -42,7 +41,7 @@ export class Sidecars {
     const nodes = record.nodes.filter(node => hasSidecar(record, node))
     if (!nodes[0]) return
     const [folder, network, tracer] = [this.#folder, this.#network, nativeTracer()]
-    this.#rpc = this.#spawn(nodes[0].program ?? record.program, record)
+    this.#rpc = this.#spawn(nodes[0].program ?? record.program)
     const { call } = this.#rpc
     for (const node of nodes) {
       const { name, stopTimeoutMs = 0 } = node
@@ -92,13 +91,13 @@ export class Sidecars {
     clearTimeout(timer)
   }
 
-  #spawn(command: readonly string[], { timeLapse }: TestnetRecord): RpcConnection<SharedCalls> {
+  #spawn(command: readonly string[]): RpcConnection<SharedCalls> {
     // By the last argument `trellis down` finds a process that has lost its supervisor.
     const mark = nodeFolder(this.#folder, '*')
     const [program = '', ...args] = commandLine([...command, '--shared', mark], {
       enter: this.#network?.enterGateway(),
     })
-    const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment, ...timeLapseEnvironment(timeLapse) }
+    const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment }
     const proc = this.#network ? [openSync('/proc', 'r')] : []
     // In a new session, so that Ctrl-C reaches only this process, which then ends the nodes in order.
     const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'ignore', 'inherit', 'ipc', ...proc] })

@@ -6,7 +6,6 @@ import type { z } from 'zod'
 import type { ConfigLayer } from '../api/config-layers.ts'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import { isTwin } from '../api/roles.ts'
-import { workLimitMs } from '../foundation/time-lapse.ts'
 import { configFiles, readConfig } from './config.ts'
 import { stayDormant } from './dormant.ts'
 import { Log } from './observe/log.ts'
@@ -14,7 +13,7 @@ import { RosterWatch } from './roster-watch.ts'
 import { logFailure } from './start-errors.ts'
 
 /** The process exits after this even if it is not done: supervisors kill after their own grace period anyway. */
-const STOP_WITHIN_MS = workLimitMs(4_000)
+const STOP_WITHIN_MS = 4_000
 
 interface Runnable<R extends Roster> {
   start(): Promise<void>
@@ -76,7 +75,7 @@ async function run<Config extends Common & Roster, R extends Roster>({
     stop = () => {}
     log.info('stopping', { signal })
     watch.stop()
-    const afterMs = STOP_WITHIN_MS + workLimitMs(running.stopTimeoutMs ?? 0)
+    const afterMs = STOP_WITHIN_MS + (running.stopTimeoutMs ?? 0)
     setTimeout(() => {
       log.warn('stopped before everything was closed', { afterMs })
       process.exit(0)

@@ -112,8 +112,8 @@ export interface StepListener {
   line(text: string): void
 }
 
-/** `from`, `timeLapse`, `allowsFailedNodes` and `force` are for this machine. A cluster prefers `written`. */
-export interface UpRequest extends Pick<ProvisionOptions, 'testnet' | 'from' | 'timeLapse'> {
+/** `from`, `allowsFailedNodes` and `force` are for this machine. A cluster prefers `written`. */
+export interface UpRequest extends Pick<ProvisionOptions, 'testnet' | 'from'> {
   readonly written?: TestnetFile['written']
   /** Paths in the testnet are relative to this file. */
   readonly file: string

@@ -9,12 +9,11 @@ import { checkAgainst } from '../chaos/experiment/check.ts'
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
 import { type ExperimentPlan, planExperiment, type Warning } from '../chaos/experiment/plan.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
-import { compile, whyNoTimeLapse } from '../chaos/faults/compile.ts'
+import { compile } from '../chaos/faults/compile.ts'
 import type { TestnetOutlook } from '../chaos/faults/fault-type.ts'
 import { traitsOf } from '../chaos/faults/table.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../chaos/model/values.ts'
-import { writtenName } from '../chaos/model/values.ts'
 import { gapWarnings } from '../chaos/verdict/gaps.ts'
 import { listed } from '../foundation/listed.ts'
 import { unsupportedHere } from '../local/program.ts'
@@ -65,14 +64,6 @@ export interface TestnetUnderTest {
 export function assertNotAborted({ metadata, spec }: ChaosExperiment): void {
   if (spec.abort)
     throw new UsageError(`${metadata.name} has \`abort: true\`, which ends it before it begins`, 'remove that line')
-}
-
-/** Throws UsageError if a fault of the run cannot be made in a time lapse. */
-export function assertFitsTimeLapse({ experiment, testnet }: PlannedRun): void {
-  for (const fault of experimentOn(experiment, testnet).faults) {
-    const why = whyNoTimeLapse(fault)
-    if (why) throw new UsageError(`fault ${writtenName(fault)}: ${why}`, 'run it without one')
-  }
 }
 
 export interface PlannedRun extends MatrixRun {

@@ -10,7 +10,7 @@ import type { CompiledFault } from '../model/link-rules.ts'
 import type { Select, SelectableNode } from '../model/select.ts'
 import { selectNodes, servicesOf } from '../model/select.ts'
 import { type FaultTraits, keepsNodesDown } from '../model/traits.ts'
-import { type Experiment, type ExperimentFault, isFailpoint } from '../model/values.ts'
+import type { Experiment, ExperimentFault } from '../model/values.ts'
 import { faultTypeOf, traitsOf } from './table.ts'
 /**
  * Makes the random choices of every fault from the experiment's seed and the fault's name, so that adding a fault changes no other.
@@ -29,15 +29,7 @@ export function compile(
   })
 }
 
-/** A failpoint stops the client at every system call. */
-const describe = ({ action, when }: ExperimentFault): FaultTraits => ({
-  ...faultTypeOf(action).traits(action, when),
-  ...(isFailpoint(when) && { needsTrueTime: true }),
-})
-
-/** Returns why the fault cannot be made in a time lapse, or undefined if it can. */
-export const whyNoTimeLapse = (fault: ExperimentFault): string | undefined =>
-  describe(fault).needsTrueTime ? 'a time lapse makes no CPU or disk faster, so it has no such fault' : undefined
+const describe = ({ action, when }: ExperimentFault): FaultTraits => faultTypeOf(action).traits(action, when)
 
 function compileFault(
   fault: ExperimentFault,

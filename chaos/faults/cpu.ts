@@ -36,7 +36,6 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
     tests: consensusPromises,
     impairs: 'work',
     needs: 'cpu',
-    needsTrueTime: true,
     leasesHostFault: true,
   }),
   // The node may also be too slow to handle the request that lifts the limit.

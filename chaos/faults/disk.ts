@@ -101,7 +101,6 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
           impairs: 'work',
           ...((action.full || action.errors > 0) && { loses: 'failed-writes' }),
           needs: 'disk',
-          needsTrueTime: true,
           leasesHostFault: true,
         },
   rules: ({ damage, full, delay, errors }) => [

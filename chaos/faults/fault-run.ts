@@ -33,9 +33,9 @@ export interface FaultActuator {
   readonly renew?: (node: string, until: number) => Promise<void>
   /** True when the lease does not outlast the fault, so that it must be renewed as soon as the end is known. */
   readonly endsWithLease?: boolean
-  /** How long the lease lasts, in true time. Default: LEASE_MS. */
+  /** How long the lease lasts. Default: LEASE_MS. */
   readonly leaseMs?: number
-  /** The true time until the first renewal. It doubles with each one, up to the usual interval. */
+  /** The time until the first renewal. It doubles with each one, up to the usual interval. */
   readonly firstRenewalMs?: number
 }
 
@@ -76,8 +76,6 @@ export interface LiveTestnet {
   /** Aborts when the run does. */
   readonly signal: AbortSignal
   readonly now: () => number
-  readonly elapse: (ms: number, signal?: AbortSignal) => Promise<void>
-  readonly asChainMs: (trueMs: number) => number
   clientOf(node: string): NodeControls
   /** Brings the events of a running node up to date. Rejects if it does not answer in time. */
   refresh(node: string, timeoutMs: number): Promise<void>

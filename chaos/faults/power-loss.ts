@@ -63,7 +63,6 @@ export const powerLossFault: FaultType<typeof schema, Stagger & PowerLoss> = {
     process: 'kill',
     loses: 'unsynced-writes',
     needs: 'powerLoss',
-    needsTrueTime: true,
     staggerMs,
   }),
   act: (compiled, run) => holdDown(compiled, run, { loss: lossOf(compiled.fault.action) }),

@@ -64,14 +64,12 @@ export const USUAL_TURNS = 1.5
 /** Under one leader, fewer than this share of the blocks have another producer than their parent. */
 export const SHARED_BLOCKS = 1 / 5
 
-// Attacks and time lapses.
+// Attacks.
 
 /** Fewer deliveries say nothing about a share. */
 export const FEWEST_DELIVERIES = 20
 /** A delivery that takes more than this many medians is a stall. One before an attack must not excuse late blocks during it. */
 export const STALL_MEDIANS = 10
-/** Nodes that run this many times slower than a time lapse have seen another network than they would in true time. */
-export const LAPSE_SLOWDOWN = 3
 
 // Bridges.
 

@@ -237,7 +237,7 @@ function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsA
   // A restart is confirmed only when the shutdown is over.
   const shutdowns = (record.exits ?? []).filter(({ askedBy, tookMs }) => askedBy === 'experiment' && tookMs)
   const planned = Math.min(...windows.map(({ record }) => record.plannedStart))
-  const begun = shutdowns.map(exit => shutdownOf(exit, record.timeLapse).from).filter(at => at >= planned)
+  const begun = shutdowns.map(exit => shutdownOf(exit).from).filter(at => at >= planned)
   return { from: Math.min(...windows.map(({ from }) => from), ...begun), to: Math.max(...ends) }
 }
 

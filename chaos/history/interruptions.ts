@@ -60,7 +60,7 @@ function readFormerChanges(record: RunRecord): Interruption[] {
   return (record.changes ?? []).flatMap(({ at, node, change }) => {
     if (change !== 'restarted') return changeAt(at, node, change)
     const exits = (record.exits ?? []).filter(exit => exit.node === node && exit.askedBy === 'user')
-    const times = exits.length > 0 ? exits.map(exit => shutdownOf(exit, record.timeLapse)) : [{ from: at, to: at }]
+    const times = exits.length > 0 ? exits.map(shutdownOf) : [{ from: at, to: at }]
     return times.map(({ from, to }): Interruption => {
       const start = findNextStart(record, node, from)
       const isSoon = (startedAt = Infinity): boolean => startedAt < to + NOTICED_WITHIN_MS

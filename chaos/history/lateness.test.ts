@@ -5,7 +5,6 @@ import {
   forked,
   heal,
   historyWith,
-  lapsed,
   lateTimers,
   type RecordChange,
   unsampled,
@@ -73,7 +72,6 @@ test.each<[string, number, ...RecordChange[]]>([
   ['it waits under its CPU limit', 0, spends('a', 'waitMs', 0.4), cpuLimit(['a'])],
   ['another node waits', 0, spends('b', 'waitMs', 0.4)],
   ['it works', 0, spends('a', 'cpuMs', 0.1)],
-  ['it works in a time lapse', 4_000, spends('a', 'cpuMs', 0.1), lapsed(5)],
 ])('when %s, node a loses %i ms of ten seconds', (_, ms, ...changes) => {
   const history = historyWith(lateTimers(0, Infinity, 5), ...changes)
   expect(lateMs(history, { from: 40_000, to: 50_000 }, 'a')).toBeCloseTo(ms)
@@ -93,12 +91,4 @@ testFinding('healed', [
   ['they are not late enough', 'promise', '', slowHeal, lateTimers(40_000, 48_000, 260)],
   ['they are late at other times', 'promise', '', slowHeal, lateTimers(0, 40_000), lateTimers(49_000, Infinity)],
   ['one of the nodes waits for a CPU', 'late-machine', '', slowHeal, spends('b', 'waitMs', 0.8)],
-  [
-    'one works in a time lapse',
-    'late-machine',
-    'repeat the run without it',
-    slowHeal,
-    spends('b', 'cpuMs', 0.1),
-    lapsed(10),
-  ],
 ])

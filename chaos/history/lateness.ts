@@ -27,10 +27,7 @@ export const lateTimersMs = (history: RunHistory, time: TimeSpan): number =>
   totalMs(partsInside(lostTimes(history).machine, time))
 
 /** Continues a sentence about a time in which so much was lost. */
-export const latenessText = ({ record: { timeLapse } }: RunHistory, lostMs: number): string =>
-  timeLapse
-    ? `work took ${span(lostMs)} of that time in this time lapse, so repeat the run without it`
-    : `the machine was late by ${span(lostMs)} in that time`
+export const latenessText = (lostMs: number): string => `the machine was late by ${span(lostMs)} in that time`
 
 const lostTimes = oncePerHistory(history => {
   const usage = Map.groupBy(history.record.usage, ({ node }) => node)
@@ -67,19 +64,17 @@ function lateTimers(history: RunHistory): TimeSpan[] {
   })
 }
 
-/** The kernel counts how long the threads of a node waited for a CPU. A time lapse makes no work faster, so there work is lost time too. */
+/** The kernel counts how long the threads of a node waited for a CPU. */
 function cpuWaits({ record, lastRoundAt }: RunHistory, timeline: NodeTimeline, usage: RunRecord['usage']): TimeSpan[] {
   const { slowed, stops, answers } = timeline
-  const { timeLapse = 1 } = record
   const waits = usage.slice(1).flatMap((now, index) => {
     const before = usage[index]!
     const time = { from: before.at, to: now.at }
     // The counters of a new process begin at zero.
-    const since =
-      now.cpuMs < before.cpuMs || (now.waitMs ?? 0) < (before.waitMs ?? 0) ? { cpuMs: 0, waitMs: 0 } : before
+    const since = now.cpuMs < before.cpuMs || (now.waitMs ?? 0) < (before.waitMs ?? 0) ? { waitMs: 0 } : before
     const waitMs = (now.waitMs ?? 0) - (since.waitMs ?? 0)
     if (partsInside(slowed, time).length > 0) return []
-    return lostPart(time, timeLapse * waitMs + (timeLapse - 1) * (now.cpuMs - since.cpuMs))
+    return lostPart(time, waitMs)
   })
   // A node reports nothing while it starts. That is all work, so it loses the same share of its time as the runner.
   const starts = stops.flatMap(({ how, from: endedAt, to: from }) => {
@@ -87,7 +82,7 @@ function cpuWaits({ record, lastRoundAt }: RunHistory, timeline: NodeTimeline, u
     if (how === 'pause' || !Number.isFinite(from)) return []
     const to = first?.at ?? lastRoundAt
     const share = runnerShare(record, { from, to })
-    return to > from ? lostPart({ from, to }, (to - from) * (1 - (1 - share) / timeLapse)) : []
+    return to > from ? lostPart({ from, to }, (to - from) * share) : []
   })
   return [...waits, ...starts]
 }

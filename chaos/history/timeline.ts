@@ -114,7 +114,7 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
   )
   const processes = processesOf(answers, stops, allowed, mayEnd)
   // A node gives no answers from the beginning of its shutdown.
-  const away = [...stops, ...exits.map(exit => shutdownOf(exit, record.timeLapse))]
+  const away = [...stops, ...exits.map(shutdownOf)]
   // A new process starts a new stream of events, and so does a node that joins.
   const reconnects = [...away, ...mayEnd].map(({ from, to }) => ({
     from,

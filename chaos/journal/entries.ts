@@ -42,8 +42,8 @@ const packedSampleSchema = shape.samples.element.omit({ round: true }).extend({
 })
 
 const chainEntrySchema = z.discriminatedUnion('kind', [
-  /** The first entry, with the record from which the fold starts. A time lapse shows true time at its origin. */
-  entry('run', { record: runRecordSchema, lapseOrigin: z.number().optional() }),
+  /** The first entry, with the record from which the fold starts. */
+  entry('run', { record: runRecordSchema }),
   entry('facts', { facts: factsSchema }),
   entry('phase', shape.phases.element.shape),
   /**

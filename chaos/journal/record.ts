@@ -269,8 +269,6 @@ const nodeRecordSchema = z.object({
     ),
   testnet: testnetFactsSchema,
   injector: z.enum(['kernel', 'userspace', 'simulated', 'commands']),
-  /** The factor of a time lapse. All times of the record are then those of the chain. */
-  timeLapse: z.int().min(2).optional(),
   /** The seed and hash of a simulated run. Runs of one seed are the same, and then have the same hash. */
   simulation: z.object({ seed: text, hash: text }).optional(),
   /** In a cluster: all images that the pods ran. */

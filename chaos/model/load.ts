@@ -39,15 +39,8 @@ interface LoadedTestnet {
   readonly blockIntervalMs: number
 }
 
-/**
- * Returns the streams of a run that takes at most `lengthMs`. `factor` is that of a time lapse, and `usualRate` a
- * wallet's.
- */
-export function planLoad(
-  testnet: LoadedTestnet,
-  lengthMs: number,
-  { factor = 1, usualRate = Infinity } = {},
-): LoadStream[] {
+/** Returns the streams of a run that takes at most `lengthMs`. `usualRate` is that of a wallet. */
+export function planLoad(testnet: LoadedTestnet, lengthMs: number, usualRate = Infinity): LoadStream[] {
   const { load, emptyBlocks, blockIntervalMs } = testnet
   if (!load || load.whyNoSending !== undefined) return []
   const namesOf = (fits: (role: string) => boolean) =>
@@ -56,10 +49,7 @@ export function planLoad(
   const seconds = lengthMs / 1_000
   // A chain without empty blocks must grow as others do, also on each side of a cut.
   const needed = emptyBlocks ? 0 : 4_000 / blockIntervalMs
-  const modest = Math.max(
-    needed,
-    Math.min(load.modestRate / factor, usualRate / factor, MAX_MODEST_TRANSACTIONS / seconds),
-  )
+  const modest = Math.max(needed, Math.min(load.modestRate, usualRate, MAX_MODEST_TRANSACTIONS / seconds))
   const rate = Math.max(needed, load.rate ?? modest)
   const hasGroup = loaded.size > 0 && loaded.size < nodes.size
   if (!hasGroup && (rate <= modest || rate * seconds <= MAX_CHECKED_TRANSACTIONS))

@@ -70,8 +70,6 @@ export interface FaultTraits {
 
   /** What the hosts of its targets must be able to do. */
   readonly needs?: HostAbility
-  /** A time lapse rules it out, because it slows the CPU or stops the client at every system call. */
-  readonly needsTrueTime?: boolean
   /** Nodes hold a host fault for it, which an earlier run may have left. */
   readonly leasesHostFault?: boolean
 

@@ -51,12 +51,6 @@ test('says which faults may end before their time', () => {
   expect(mayEndEarly({ sampleMs: 500 })).toBe(true)
 })
 
-test('gives true times in a time lapse', () => {
-  const { fold, apply } = beginRun({ timeLapse: 4 }, 1_000)
-  apply(...active, { kind: 'wait', phase: 'inject', message: 'the end', until: 21_000 })
-  expect(fold.read()).toMatchObject({ until: 6_000, faults: [{ until: 3_000 }] })
-})
-
 test('takes a fault from the record of the testnet that it hits', () => {
   const { experiment, testnet } = healthyRun()
   const faults = experiment.faults.map(fault => ({

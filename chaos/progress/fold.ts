@@ -1,7 +1,6 @@
 // Turns the entries of a journal into the progress of its run. Every screen gets it from here, in the runner's
 // process or in another, and so does the status of a ChaosExperiment. Pure.
 
-import { type TimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import { compile } from '../faults/compile.ts'
 import type { RunRound } from '../history/rounds.ts'
 import { countTransfers } from '../history/transfers.ts'
@@ -25,14 +24,12 @@ const phaseNews: Readonly<Record<PhaseName, string>> = {
   done: 'judging the record',
 }
 
-/** All times that it returns are true ones, also in a time lapse. */
 export class ProgressFold {
   readonly #record: RunRecord
   /** A script replaces its plan as it goes, but the plan still bounds the run. */
   #planned: RunRecord['experiment']
   readonly #names = new BranchNames()
   readonly #others = new Map<RunRecord, ProgressFold>()
-  #lapse: TimeLapse | undefined
   #wait: EntryOf<'wait'> | undefined
   #traffic: JournalProgress['traffic']
   #end: EntryOf<'end'> | undefined
@@ -56,9 +53,8 @@ export class ProgressFold {
 
   /** Takes an entry that the record already has. Returns whether the screens should be drawn again. */
   apply(entry: JournalEntry): boolean {
-    const { timeLapse: factor, steady, experiment } = this.#record
+    const { steady, experiment } = this.#record
     if (!steady) this.#planned = experiment
-    if (entry.kind === 'run' && factor && entry.lapseOrigin) this.#lapse = { factor, origin: entry.lapseOrigin }
     if (entry.kind === 'wait') this.#wait = entry
     if (entry.kind === 'traffic') this.#traffic = entry.traffic
     if (entry.kind === 'end') this.#end = entry
@@ -82,9 +78,7 @@ export class ProgressFold {
     for (const { views } of rounds.slice(this.#namedRounds)) this.#heads = this.#names.of(views)
     this.#namedRounds = rounds.length
     this.#compiled ??= this.#compile(record.experiment)
-    this.#faults ??= readFaults(record, this.#compiled, this.#end !== undefined).map(fault =>
-      fault.until === null ? fault : { ...fault, until: this.#trueTime(fault.until) },
-    )
+    this.#faults ??= readFaults(record, this.#compiled, this.#end !== undefined)
     this.#routes ??= record.routes?.map(countTransfers)
     const { phase = 'preflight', message = '', until = null } = this.#wait ?? {}
     const { views = [], silent = [] } = rounds.at(-1) ?? {}
@@ -92,7 +86,7 @@ export class ProgressFold {
     return {
       phase,
       message,
-      until: until === null ? null : this.#trueTime(until),
+      until,
       heads: this.#heads,
       views,
       silent,
@@ -101,7 +95,7 @@ export class ProgressFold {
       routes: this.#routes,
       notes: record.notes,
       fidelity: record.injector,
-      injectingAt: injectingAt && this.#trueTime(injectingAt),
+      injectingAt,
       traffic: this.#traffic,
       isAborted: this.#end?.isRequested ?? false,
     }
@@ -112,7 +106,7 @@ export class ProgressFold {
     const began = this.#record.phases[0]?.at
     if (began === undefined) return undefined
     const { steadyMs, restMs } = runLength(this.#planned, this.#compile(this.#planned), this.#record.testnet)
-    return this.#trueTime((this.#enteredAt('inject') ?? began + steadyMs) + restMs) + JUDGE_MS
+    return (this.#enteredAt('inject') ?? began + steadyMs) + restMs + JUDGE_MS
   }
 
   /** Returns the changes of the phase and of the faults, oldest first. */
@@ -132,7 +126,7 @@ export class ProgressFold {
         0,
         ...ofFaults.flatMap(({ at, text }) => (at === null ? [] : { at, text })),
       )
-      .map(({ at, text }) => ({ at: this.#trueTime(at), text }))
+      .map(({ at, text }) => ({ at, text }))
       .sort((a, b) => a.at - b.at)
   }
 
@@ -148,9 +142,5 @@ export class ProgressFold {
 
   #enteredAt(name: PhaseName): number | undefined {
     return this.#record.phases.find(({ phase }) => phase === name)?.at
-  }
-
-  #trueTime(chainTime: number): number {
-    return toTrueTime(this.#lapse, chainTime)
   }
 }

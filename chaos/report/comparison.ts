@@ -2,7 +2,7 @@
 
 import { type ComparedRun, type Comparison, type PhaseFigures, type Result, worst } from '../../api/verdict.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'
-import { fidelityLines, timeLapseText } from './fidelity.ts'
+import { fidelityLines } from './fidelity.ts'
 import { figureOf, resultWords } from './outcome.ts'
 
 /** `combinations`: how many there are, also of those that were not run. */
@@ -77,8 +77,6 @@ export function valuesText(values: ComparedRun['values']): string {
     .join(', ')
 }
 
-/** A line for simulated runs and for a time lapse, so that nobody takes their times for measurements; none for other runs. */
+/** A line for simulated runs, so that nobody takes their times for measurements; none for other runs. */
 export const fidelityNote = ({ runs }: Comparison): string[] =>
-  runs.some(({ verdict }) => verdict.simulation)
-    ? [fidelityLines.simulated]
-    : runs.slice(0, 1).flatMap(({ verdict: { timeLapse } }) => (timeLapse ? timeLapseText(timeLapse) : []))
+  runs.some(({ verdict }) => verdict.simulation) ? [fidelityLines.simulated] : []

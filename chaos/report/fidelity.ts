@@ -8,8 +8,6 @@ export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
   simulated: 'The code of the nodes ran in virtual time (fidelity: simulated)',
 }
 
-/** What follows the fidelity of a simulated run or a time lapse; empty for other runs. */
-export const fidelityDetails = ({ simulation, timeLapse }: Pick<Verdict, 'simulation' | 'timeLapse'>): string =>
-  simulation ? `; seed ${simulation.seed}, hash ${simulation.hash}` : timeLapse ? `; ${timeLapseText(timeLapse)}` : ''
-
-export const timeLapseText = (factor: number): string => `time lapse of ${factor}: all times are those of the chain`
+/** What follows the fidelity of a simulated run; empty for other runs. */
+export const fidelityDetails = ({ simulation }: Pick<Verdict, 'simulation'>): string =>
+  simulation ? `; seed ${simulation.seed}, hash ${simulation.hash}` : ''

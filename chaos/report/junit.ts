@@ -81,14 +81,13 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
       : isUnexplained(verdict)
         ? `<failure type="verdict" message=${quoted(verdict.reason)}/>`
         : ''
-  const { fidelity, result, cause, simulation, timeLapse } = verdict
+  const { fidelity, result, cause, simulation } = verdict
   const properties = Object.entries({
     ...(fidelity && { fidelity }),
     result,
     ...(cause && { finding: cause.finding, cause: cause.kind }),
     ...values,
     ...simulation,
-    ...(timeLapse && { timeLapse }),
   })
   return [
     `  <testsuite name=${quoted(suite)} ${attributes}>`,

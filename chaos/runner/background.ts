@@ -11,7 +11,6 @@ import { namedMetrics } from '../model/limits.ts'
 import { runLength } from '../model/run-length.ts'
 import type { NodeClient } from '../target/node-client.ts'
 import type { Session } from './session.ts'
-import { asChainMs } from './time.ts'
 
 const USAGE_EVERY_MS = 2_000
 /** A node that gets little CPU time answers late, and its answer is the one that shows why. */
@@ -32,7 +31,7 @@ export async function publishTraffic(session: Session, signal: AbortSignal): Pro
       const traffic = session.record.operations && trafficSeriesOf(session.history(), MAX_LIVE_INTERVALS)
       if (!traffic) continue
       session.recorder.append({ kind: 'traffic', traffic })
-      everyMs = Math.min(most, Math.max(least, traffic.intervalMs / (session.record.timeLapse ?? 1)))
+      everyMs = Math.min(most, Math.max(least, traffic.intervalMs))
     } catch (error) {
       // A chart must not end a run whose faults are in force.
       return session.recorder.note(`the figures of the workload are no longer shown: ${error}`)
@@ -98,6 +97,6 @@ export async function holdStandingLoad({ testnet, clients }: Session, signal: Ab
   const options = { signal: new AbortController().signal, timeoutMs: LOAD_LEASE.renewalMs / 2 }
   const hold = (ms: number) => Promise.allSettled(senders.map(client => client.yieldLoad(ms, options)))
   for (; senders.length > 0 && !signal.aborted; await pause(LOAD_LEASE.renewalMs, signal))
-    await hold(asChainMs(LOAD_LEASE.lastsMs))
+    await hold(LOAD_LEASE.lastsMs)
   await hold(0)
 }

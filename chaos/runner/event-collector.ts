@@ -1,6 +1,6 @@
+import { pause } from '../../foundation/pause.ts'
 import type { NodeClient } from '../target/node-client.ts'
 import type { Recorder } from './recorder.ts'
-import { elapse } from './time.ts'
 
 const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot,start,exit,process,timeout,alarm,assertion'
 /** No finding reads these. */
@@ -35,7 +35,7 @@ export async function collectEvents(
     untilRetry: async () => {
       const stepMs = triggers ? TRIGGER_RECONNECT_MS : RECONNECT_MS
       for (let ms = 0; ms < RECONNECT_MS && (ms === 0 || !recorder.listeners?.size); ms += stepMs)
-        await elapse(stepMs, signal)
+        await pause(stepMs, signal)
     },
   })
 }

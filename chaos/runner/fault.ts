@@ -1,6 +1,7 @@
 // One fault from its start to its end: injected, renewed, lifted.
 // No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
 
+import { pause } from '../../foundation/pause.ts'
 import type { FaultActuator, HoldOptions } from '../faults/fault-run.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { nodesNeeding } from '../history/services.ts'
@@ -12,7 +13,6 @@ import { runStep } from './commands.ts'
 import { leasedActuator } from './leases.ts'
 import { maintenanceActuator } from './maintenance.ts'
 import type { Session } from './session.ts'
-import { asChainMs, elapse } from './time.ts'
 
 /** Length and renewal interval of leases, milliseconds. */
 export interface LeaseTiming {
@@ -54,7 +54,7 @@ async function hold(
   const { window, report, now } = context
   const durationMs = compiled.fault.durationMs ?? window.plannedEnd - window.plannedStart
   const stagger = staggerOf(compiled)
-  const { lease = { lastsMs: asChainMs(act.leaseMs ?? LEASE_MS), renewMs: asChainMs(RENEW_MS) } } = context
+  const { lease = { lastsMs: act.leaseMs ?? LEASE_MS, renewMs: RENEW_MS } } = context
   if (isLasting(compiled)) return await untilTheEnd(act, durationMs, stagger, context, signal)
   if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, context, signal)
   else await around(() => allAtOnce(act, durationMs, { ...context, lease }, signal))
@@ -76,7 +76,7 @@ async function untilTheEnd(
   onLasting(async () => {
     await Promise.allSettled(act.targets.map(node => act.lift(node)))
   })
-  const until = now() + durationMs + asChainMs(ALLOWANCE_MS)
+  const until = now() + durationMs + ALLOWANCE_MS
   if (act.whyNotDue) {
     const injected = await Promise.all(act.targets.map(node => injectWhenDue(act, node, until, context)))
     if (injected.every(Boolean)) report({ injectedAt: now() })
@@ -85,7 +85,7 @@ async function untilTheEnd(
     const firstTurn = Math.max(window.plannedStart, now())
     let done = 0
     for (const nodes of turns) {
-      if (done > 0) await elapse(firstTurn + done * staggerMs - now(), signal)
+      if (done > 0) await pause(firstTurn + done * staggerMs - now(), signal)
       if ((done > 0 && signal.aborted) || !(await inject(act, nodes, until, context))) break
       done++
     }
@@ -107,7 +107,7 @@ async function allAtOnce(
 ): Promise<void> {
   const { window, report, now, lease } = context
   const lapse = (end: number): number =>
-    Math.min(act.renew ? now() + lease.lastsMs : Number.POSITIVE_INFINITY, end + asChainMs(ALLOWANCE_MS))
+    Math.min(act.renew ? now() + lease.lastsMs : Number.POSITIVE_INFINITY, end + ALLOWANCE_MS)
   const renewAll = (): void => {
     for (const node of act.targets) void act.renew?.(node, lapse(window.plannedEnd))
   }
@@ -121,10 +121,7 @@ async function allAtOnce(
       if (act.targets.includes(node)) await act.renew?.(node, lapse(window.plannedEnd))
     })
     for (let earlyMs = act.firstRenewalMs ?? Infinity; !signal.aborted && now() < window.plannedEnd; earlyMs *= 2) {
-      await elapse(
-        Math.min(asChainMs(earlyMs), act.renew ? lease.renewMs : Infinity, window.plannedEnd - now()),
-        signal,
-      )
+      await pause(Math.min(earlyMs, act.renew ? lease.renewMs : Infinity, window.plannedEnd - now()), signal)
       if (signal.aborted || now() >= window.plannedEnd) break
       renewAll()
     }
@@ -148,11 +145,11 @@ async function oneAfterTheOther(
   const firstTurn = Math.max(window.plannedStart, now())
   await Promise.all(
     act.targets.map(async (node, turn) => {
-      await elapse(firstTurn + turn * staggerMs - now(), either)
+      await pause(firstTurn + turn * staggerMs - now(), either)
       if (either.aborted) return
-      if (!(await inject(act, [node], now() + durationMs + asChainMs(ALLOWANCE_MS), context))) return over.abort()
+      if (!(await inject(act, [node], now() + durationMs + ALLOWANCE_MS, context))) return over.abort()
       if (window.injectedAt === null) report({ injectedAt: now() })
-      await elapse((window.hits?.find(hit => hit.node === node)?.at ?? now()) + durationMs - now(), either)
+      await pause((window.hits?.find(hit => hit.node === node)?.at ?? now()) + durationMs - now(), either)
       await lift(act, [node], context)
     }),
   )

@@ -1,11 +1,11 @@
 // Reads old blocks before and after the faults, so that the judge can see whether a node now tells another history.
 import { createHash } from 'node:crypto'
+import { pause } from '../../foundation/pause.ts'
 import { HISTORY_PAGE_BLOCKS, MAX_HISTORY_NODES, type OldBlock, pageStarts, type RunRecord } from '../journal/record.ts'
 import { commonHeight, heightBelow } from '../model/convergence.ts'
 import { type NodeClient, NodeRefused } from '../target/node-client.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { Session } from './session.ts'
-import { asChainMs, elapse } from './time.ts'
 
 /** Blocks below the common head that are left out, because an ordinary fork may still replace them. */
 const TIP_BLOCKS = 4
@@ -27,8 +27,8 @@ export async function withinPhase<T>(
   read: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const over = new AbortController()
-  const leftMs = Math.max(0, limitAt - now()) + asChainMs(LAST_READING_MS)
-  void elapse(leftMs, over.signal).then(() => over.abort(new Error('the time for reading the chain was over')))
+  const leftMs = Math.max(0, limitAt - now()) + LAST_READING_MS
+  void pause(leftMs, over.signal).then(() => over.abort(new Error('the time for reading the chain was over')))
   return await read(AbortSignal.any([signal, over.signal])).finally(() => over.abort())
 }
 

@@ -9,7 +9,6 @@ import { type FaultContext, runFault } from './fault.ts'
 import { abortForJudge, healBeforeStage } from './recovery.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
-import { asChainMs } from './time.ts'
 
 /** The usual time of the heals before and after a last stage, and of the observation: block intervals, and true milliseconds more. */
 const ENDING_BLOCKS = 12
@@ -36,10 +35,10 @@ export async function injectFaults(session: Session, endsBy = Number.POSITIVE_IN
   }
 }
 
-/** Whether the run would be over at this true time, if the stage began now and were its last. */
+/** Whether the run would be over at this time, if the stage began now and were its last. */
 const endsInTime = ({ testnet }: Session, faults: readonly CompiledFault[], endsBy: number): boolean =>
   endOf(faults) - faults[0]!.fault.stage!.atMs + ENDING_BLOCKS * testnet.blockIntervalMs <=
-  asChainMs(endsBy - Date.now() - ENDING_MS)
+  endsBy - Date.now() - ENDING_MS
 
 async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
   const runs = new Map<string, Promise<void>>()

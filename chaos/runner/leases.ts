@@ -1,9 +1,9 @@
 // Injects a fault into one node under a lease, and lifts it again. fault.ts decides when.
 
+import { pause } from '../../foundation/pause.ts'
 import type { FaultActuator, Leased, LeaseTerms } from '../faults/fault-run.ts'
 import { ALLOWANCE_MS } from '../model/run-length.ts'
 import type { ActuatorContext } from './actuator-context.ts'
-import { elapse } from './time.ts'
 
 /** Injection fails when a node has not accepted its row within this time. */
 const INJECT_TIMEOUT_MS = 3_000
@@ -44,7 +44,7 @@ export function leasedActuator<Item extends Leased, Status>(
         await put(node, lapses.get(node) ?? now(), lifting.signal, STOPPED_TIMEOUT_MS)
         return true
       } catch {
-        await elapse(RETRY_MS, lifting.signal)
+        await pause(RETRY_MS, lifting.signal)
       }
     }
     return false
@@ -64,7 +64,7 @@ export function leasedActuator<Item extends Leased, Status>(
         const left = (lapses.get(node) ?? 0) + (terms.endsWithLease ? ALLOWANCE_MS : 0) - now()
         if (left <= 0 || isGone() || isDown(node)) return
         await revive(node)
-        await elapse(Math.min(RETRY_MS, left), always)
+        await pause(Math.min(RETRY_MS, left), always)
       }
     }
   }

@@ -9,7 +9,6 @@ import { COMMAND_START_MS } from '../model/run-length.ts'
 import type { ActuatorContext } from './actuator-context.ts'
 import { outputRoom, recordedText } from './commands.ts'
 import type { Session } from './session.ts'
-import { asChainMs } from './time.ts'
 
 const POLL_MS = 250
 
@@ -22,14 +21,14 @@ export function maintenanceActuator(
   const orders = target.maintenance!
   // An order must be withdrawn even when the run was aborted.
   const always = { signal: new AbortController().signal }
-  const startsWithinMs = asChainMs((target.stopsWithinMs ?? 0) + COMMAND_START_MS)
+  const startsWithinMs = (target.stopsWithinMs ?? 0) + COMMAND_START_MS
   const known = (): CommandRun | undefined => commandRunOf(record, window.fault)
   const restarted = new Set<string>()
 
   async function awaitReport(
     node: string,
   ): Promise<Omit<MaintenanceReport, 'startedAt'> & Pick<CommandRun, 'startedAt'>> {
-    const deadline = now() + startsWithinMs + asChainMs(maintenance.timeoutMs)
+    const deadline = now() + startsWithinMs + maintenance.timeoutMs
     for (; ; await pause(POLL_MS, signal)) {
       // The node does not answer while it restarts.
       const report = await orders.report(node, id, always).catch(() => undefined)

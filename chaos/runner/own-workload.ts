@@ -4,7 +4,6 @@ import type { Operation } from '../../api/operations.ts'
 import { span } from '../../foundation/format.ts'
 import { OutputTail } from '../../foundation/output-tail.ts'
 import { pause } from '../../foundation/pause.ts'
-import { toChainTime } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { exitText } from '../history/command-runs.ts'
 import { reasonOf } from '../target/reason.ts'
@@ -12,7 +11,6 @@ import type { WorkloadProgram } from '../target/target.ts'
 import { chooseNode, recordedText } from './commands.ts'
 import { ReportedOperations } from './reported-operations.ts'
 import type { Session } from './session.ts'
-import { asChainMs } from './time.ts'
 
 const POLL_MS = 50
 const MAX_LINE_CHARS = 1_024 * 1_024
@@ -88,7 +86,7 @@ export class OwnWorkload {
         if (Date.now() < deadline) await pause(POLL_MS)
         else this.#giveUp(`reported no operation within ${span(timeoutMs)} ${since}; ${fix}`)
     }
-    await session.showWait('an operation of your workload', session.now() + asChainMs(timeoutMs), wait())
+    await session.showWait('an operation of your workload', session.now() + timeoutMs, wait())
   }
 
   /** Ends it, and resolves when all its operations have been passed on. */
@@ -100,7 +98,7 @@ export class OwnWorkload {
   #read(text: string, reader: ReportedOperations): Operation[] {
     const lines = (this.#unfinished + text).split('\n')
     this.#unfinished = lines.pop()!.slice(0, MAX_LINE_CHARS)
-    const [at, { timeLapse }] = [Date.now(), this.#session.target]
+    const at = Date.now()
     const operations: Operation[] = []
     // The operations after a wrong line could contradict the record only because that line is missing.
     for (const line of lines.values().filter(() => !this.#problem))
@@ -108,12 +106,7 @@ export class OwnWorkload {
         this.#counts.lines++
         const found = reader.read(line, at)
         if (!found) this.#otherOutput.add(`${line}\n`)
-        else
-          operations.push({
-            ...found,
-            start: toChainTime(timeLapse, found.start),
-            end: toChainTime(timeLapse, found.end),
-          })
+        else operations.push(found)
       } catch (error) {
         const quoted = truncated(this.#recorded(line), MAX_QUOTED_CHARS)
         this.#giveUp(`has a mistake in line ${this.#counts.lines}: ${(error as Error).message}. The line is ${quoted}`)

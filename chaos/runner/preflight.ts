@@ -2,15 +2,13 @@
 
 import type { JoinTime } from '../../api/join-time.ts'
 import { hasFinishedTask } from '../../api/node-exit.ts'
-import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import { whyImpossible } from '../experiment/plan.ts'
 import { commandsOf } from '../experiment/resolve.ts'
-import { whyNoTimeLapse, whyOnlyKernel } from '../faults/compile.ts'
+import { whyOnlyKernel } from '../faults/compile.ts'
 import { testnetLinkOf } from '../faults/link.ts'
 import { allFaultTypes } from '../faults/table.ts'
-import { blockTimeLagMs } from '../history/block-interval.ts'
 import { isOverdue } from '../history/newcomers.ts'
 import { withServicesAsNodes } from '../history/services.ts'
 import { type CompiledFault, rowId } from '../model/link-rules.ts'
@@ -20,7 +18,6 @@ import { writtenName } from '../model/values.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
 import type { Session } from './session.ts'
-import { asChainMs } from './time.ts'
 
 /** The experiment cannot run on this testnet: a problem of usage or environment, not a verdict. */
 export class PreflightFailed extends Error {
@@ -35,10 +32,6 @@ export class PreflightFailed extends Error {
 /** Nodes that the experiment before this one stopped or replaced may still be starting. */
 const STARTING_MS = 20_000
 const RETRY_MS = 250
-const ESCAPES_WITHIN_MS = 1_000
-/** A busy machine explains that all blocks are reported so late, in true time. */
-const LATE_REPORT_MS = 2_000
-export const NOT_FOLLOWING = 'the client does not follow the time lapse'
 
 /**
  * Also ends rows and faults of machines that an earlier run of the experiment may have left. Resolves early when the signal aborts. Throws
@@ -49,7 +42,7 @@ export async function preflight(session: Session): Promise<void> {
   await Promise.all(allFaultTypes.map(({ cleanUp }) => cleanUp?.(session))).catch(error => {
     throw new PreflightFailed([reasonOf(error)])
   })
-  const deadline = now() + asChainMs(Math.max(STARTING_MS, session.target.startsWithinMs ?? 0))
+  const deadline = now() + Math.max(STARTING_MS, session.target.startsWithinMs ?? 0)
   for (;;) {
     const { problems, awaited, mayPass } = await inspect(session)
     if (problems.length === 0 || signal.aborted) return
@@ -76,22 +69,6 @@ export async function prepareCommands({ experiment, target, signal }: Session, i
   } catch (error) {
     if (!signal.aborted) throw new PreflightFailed([`steps and checks cannot run: ${reasonOf(error)}`])
   }
-}
-
-/** Returns how a client has not followed the time lapse so far; undefined when all have. */
-export async function whyNotFollowing({ clients, record, signal }: Session): Promise<string | undefined> {
-  if (signal.aborted) return undefined
-  const reasons = await Promise.all(
-    clients.values().map(async client => {
-      const why = (await client.machine({ signal, timeoutMs: ESCAPES_WITHIN_MS }).catch(() => undefined))?.unsupported
-        .timeLapse
-      return why && `${client.name}: ${why}`
-    }),
-  )
-  const behindMs = blockTimeLagMs(record) ?? 0
-  if (behindMs > asChainMs(LATE_REPORT_MS)) reasons.push(`the times of its blocks are ${span(behindMs)} or more behind`)
-  const why = reasons.find(Boolean)
-  return why && `${NOT_FOLLOWING}: ${why}; run it without one`
 }
 
 /** Asks the targets of these faults whether their machines can make them, and returns one reason for each fault that one cannot. */
@@ -137,7 +114,6 @@ export function faultProblems(target: ChaosTarget, all: readonly CompiledFault[]
       traits.commands === 'in-nodes' &&
         !target.maintenance &&
         'a script in a cluster cannot run commands in nodes or change their files',
-      target.timeLapse && whyNoTimeLapse(fault)?.concat('; run it without one'),
       actsOnProcesses(traits) &&
         !target.lifecycle &&
         'it needs access to the processes of the nodes; run the experiment where the testnet was started',

@@ -44,7 +44,7 @@ const ROOM_FOR_ALARMS = 1_000
 
 const compiledDigest = compileLazily(digestSchema)
 
-type FirstFacts = Pick<RunRecord, 'experiment' | 'testnet' | 'injector' | 'timeLapse'>
+type FirstFacts = Pick<RunRecord, 'experiment' | 'testnet' | 'injector'>
 type ObservationEntry = EntryOf<'round' | 'event' | 'gap' | 'exit' | 'status-error' | 'usage'>
 
 /** What the recorders of the nodes and of the services share. */
@@ -54,17 +54,12 @@ interface OpenJournal {
   readonly append: (entry: JournalEntry) => void
 }
 
-interface ProgressOptions {
-  readonly onProgress?: ((progress: JournalProgress) => void) | undefined
-  readonly lapseOrigin?: number | undefined
-}
-
 /** Begins a journal, and returns the recorder of the nodes. */
 export function startRecording(
   facts: FirstFacts,
   now: () => number,
   sink?: JournalSink,
-  { onProgress, lapseOrigin }: ProgressOptions = {},
+  onProgress?: (progress: JournalProgress) => void,
 ): Recorder {
   const nothingObserved = () => ({ samples: [], events: [], gaps: [], usage: [] })
   const hasServices = withServicesAsNodes(facts.testnet).nodes.length > 0
@@ -81,7 +76,7 @@ export function startRecording(
     ...(hasServices && { services: { ...nothingObserved(), readings: [] } }),
   }
   const store = (entry: JournalEntry): JournalEntry => sink?.append(entry) ?? entry
-  const first = store({ kind: 'run', record, lapseOrigin })
+  const first = store({ kind: 'run', record })
   const fold = new RecordFold(first)
   const progress = new ProgressFold(fold.record)
   progress.apply(first)

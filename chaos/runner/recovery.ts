@@ -1,6 +1,7 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
 import type { Finding } from '../../api/verdict.ts'
+import { pause } from '../../foundation/pause.ts'
 import { historySince } from '../faults/history-of.ts'
 import { followsWithinMs, healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
@@ -13,7 +14,6 @@ import { hasFailedBeforeHeal, judgeStage, openFindings } from '../verdict/judge.
 import { readHistory, targetsFirst, withinPhase } from './history.ts'
 import type { OwnWorkload } from './own-workload.ts'
 import type { Session } from './session.ts'
-import { elapse } from './time.ts'
 
 /** Shorter rounds while the network heals, to measure the time to one head. */
 const HEAL_SAMPLE_MS = 250
@@ -71,7 +71,7 @@ export async function healBeforeStage(session: Session, next: readonly CompiledF
     firstStable(rounds, experiment.heal.samples, followsWithinMs(testnet))
   while (!signal.aborted) {
     const lookAt = now() + UNHEALED_LOOK_MS
-    await elapse(sampler.intervalMs, signal)
+    await pause(sampler.intervalMs, signal)
     const together = sampler.until(
       rounds => isStable(rounds.slice(earlier).filter(({ at }) => at > since)),
       lookAt,
@@ -113,7 +113,7 @@ async function watchUntilWell(session: Session, next: readonly CompiledFault[], 
       recorder.note(`no further stage begins, because ${open[0]}`)
       return false
     }
-    await elapse(Math.min(UNHEALED_LOOK_MS, restMs), signal)
+    await pause(Math.min(UNHEALED_LOOK_MS, restMs), signal)
   }
   return false
 }
@@ -170,7 +170,7 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
     sampler.stopped = session.stoppedForGood()
     const settledAt = session.shared ? session.shared.settledAt() : 0
     if (settledAt === undefined) {
-      await elapse(lookMs, signal)
+      await pause(lookMs, signal)
       continue
     }
     const { history, isWhole } = readLatest(session)
@@ -205,7 +205,7 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
     if (isNearlyOver && (staysApart || (await readTheEnd(session, heal !== undefined, latest)))) return
     // A look at all stages of a long run takes time, and a few seconds more do not matter there.
     const restMs = whole && !isWhole ? Math.min(UNHEALED_LOOK_MS, (now() - whole.began) / 100, latest - now()) : 0
-    await elapse(Math.max(restMs, heal && now() + lookMs >= enough ? lookMs : 2 * lookMs), signal)
+    await pause(Math.max(restMs, heal && now() + lookMs >= enough ? lookMs : 2 * lookMs), signal)
   }
 }
 

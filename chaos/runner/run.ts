@@ -1,7 +1,6 @@
 // Runs an experiment: preflight, steady state, faults, heal. All I/O of the run is in this folder. The caller stores the
 // entries of the journal as they come, and judges the record.
 
-import { toChainTime } from '../../foundation/time-lapse.ts'
 import type { JournalSink } from '../journal/entries.ts'
 import type { RunRecord } from '../journal/record.ts'
 import type { Experiment } from '../model/values.ts'
@@ -13,7 +12,7 @@ import { collectEvents } from './event-collector.ts'
 import { recordDiskCalls } from './failpoint.ts'
 import { injectFaults } from './injection.ts'
 import { OwnWorkload } from './own-workload.ts'
-import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './preflight.ts'
+import { PreflightFailed, preflight, prepareCommands } from './preflight.ts'
 import { abortForJudge, recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
 import { ServiceWatch } from './service-watch.ts'
@@ -21,7 +20,6 @@ import { Session } from './session.ts'
 import type { SharedRun } from './shared-run.ts'
 import { reachSteadyState } from './steady-state.ts'
 import { SyncWatch } from './sync-watch.ts'
-import { withFactor } from './time.ts'
 import { runFinalChecks, startRepeatedChecks } from './user-checks.ts'
 
 /** The event history of larger testnets would not fit into the record. */
@@ -36,7 +34,7 @@ export interface ExperimentOptions {
   readonly script?: ScriptSource | undefined
   /** Aborting lifts every fault at once and ends the run with the record so far. */
   readonly signal?: AbortSignal | undefined
-  /** No stage begins after which the run would not be over at this true time, in milliseconds since the epoch. */
+  /** No stage begins after which the run would not be over at this time, in milliseconds since the epoch. */
   readonly endsBy?: number | undefined
   /** Called on every round and change; must not throw. */
   readonly onProgress?: ((progress: JournalProgress) => void) | undefined
@@ -48,19 +46,16 @@ export interface ExperimentOptions {
   readonly now?: () => number
 }
 
-/** Runs the experiment and resolves with its record, also when aborted. Rejects with PreflightFailed before any fault. */
-export const recordExperiment = (options: ExperimentOptions): Promise<RunRecord> =>
-  withFactor(options.target.timeLapse?.factor, () => runPhases(options))
-
 /** @throws PreflightFailed when the experiment names an injector that the target does not have */
 export function assertInjector({ experiment, target }: ExperimentOptions): void {
   if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
     throw new PreflightFailed([`the ${experiment.injector} injector is not available here: write \`injector: auto\``])
 }
 
-async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
+/** Runs the experiment and resolves with its record, also when aborted. Rejects with PreflightFailed before any fault. */
+export async function recordExperiment(options: ExperimentOptions): Promise<RunRecord> {
   const { experiment, target, script, journal } = options
-  const { now = () => toChainTime(target.timeLapse, Date.now()) } = options
+  const { now = Date.now } = options
   assertInjector(options)
   const ended = new AbortController()
   const abort = (reason: string): void => ended.abort(new Error(reason))
@@ -90,8 +85,6 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
       const steady = session.shared ? await session.shared.steady(isReady) : isReady
       session.recorder.set({ steady })
       await session.flush()
-      const unfit = target.timeLapse && (await whyNotFollowing(session))
-      if (unfit) throw new PreflightFailed([unfit])
       if (!steady || session.signal.aborted) return
       await watched
       if (session.signal.aborted) return
@@ -108,9 +101,6 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
     () => work().finally(() => own?.stop()),
     () => endRepeatedChecks(),
   )
-  // Another build, or code that only a fault has reached, may not follow either.
-  const aborted = target.timeLapse && (await whyNotFollowing(session))
-  if (aborted) session.recorder.set({ aborted })
   if (session.shared) await session.shared.beforeEnd()
   session.recorder.append({ kind: 'end', ...(options.signal?.aborted && { isRequested: true }) })
   return session.record

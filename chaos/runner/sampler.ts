@@ -1,10 +1,10 @@
 // Requests the status of every node in rounds, until it is stopped.
 
+import { pause } from '../../foundation/pause.ts'
 import type { RunRound } from '../history/rounds.ts'
 import { withoutNodes } from '../model/convergence.ts'
 import { type NodeClient, NodeRefused } from '../target/node-client.ts'
 import type { Recorder } from './recorder.ts'
-import { asChainMs, asTrueMs, elapse } from './time.ts'
 
 /** A node that does not answer in this time counts as silent in the round: longer than a busy machine needs. */
 const PATIENT_MS = 2_000
@@ -43,11 +43,10 @@ export class Sampler {
     return this.#recorder.rounds
   }
 
-  /** In a time lapse an answer takes much of the chain's time, so a busy node would look silent. */
   get #patienceMs(): number {
-    const { timeLapse, windows, phases } = this.#recorder.record
+    const { windows, phases } = this.#recorder.record
     const isInFault = phases.at(-1)?.phase === 'inject' && windows.some(({ endedAt }) => endedAt === null)
-    return isInFault && !timeLapse ? IMPATIENT_MS : PATIENT_MS
+    return isInFault ? IMPATIENT_MS : PATIENT_MS
   }
 
   /** The last round in which a node answered, without the stopped nodes. One that has halted still answers, with an old head. */
@@ -77,7 +76,7 @@ export class Sampler {
       if (seen !== undefined || signal.aborted || this.#now() >= deadline || this.#stop.signal.aborted) return seen
       const waited = new AbortController()
       const next = new Promise<void>(resolve => this.#waiting.push(resolve))
-      await Promise.race([next, elapse(deadline - this.#now(), AbortSignal.any([signal, waited.signal]))])
+      await Promise.race([next, pause(deadline - this.#now(), AbortSignal.any([signal, waited.signal]))])
       waited.abort()
     }
   }
@@ -88,14 +87,14 @@ export class Sampler {
       const begun = this.#now()
       const batches = [this.#poll(0, signal)]
       for (let from = BATCH.nodes; from < this.#clients.length; from += BATCH.nodes) {
-        await Promise.race([batches.at(-1), elapse(asChainMs(BATCH.waitMs))])
+        await Promise.race([batches.at(-1), pause(BATCH.waitMs)])
         batches.push(this.#poll(from, signal))
       }
       const answers = (await Promise.all(batches)).flat()
       if (signal.aborted) return
       onRound(this.#recorder.round(1 + this.rounds.length, answers))
       this.#wake()
-      await elapse(this.intervalMs - (this.#now() - begun), signal)
+      await pause(this.intervalMs - (this.#now() - begun), signal)
     }
   }
 
@@ -103,7 +102,7 @@ export class Sampler {
   #poll(from: number, signal: AbortSignal) {
     return Promise.all(
       this.#clients.slice(from, from + BATCH.nodes).map(async client => {
-        const timeoutMs = Math.ceil(asTrueMs(this.stopped.has(client.name) ? this.intervalMs : this.#patienceMs))
+        const timeoutMs = Math.ceil(this.stopped.has(client.name) ? this.intervalMs : this.#patienceMs)
         const status = await client.status({ signal, timeoutMs }).catch(error => {
           this.#recorder.statusError(client.name, error instanceof NodeRefused ? error.message : undefined)
           return null

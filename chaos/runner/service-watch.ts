@@ -2,6 +2,7 @@
 // data is compared only before and after the faults, because those requests would count as traffic of their links.
 
 import type { ServiceReading } from '../../api/service.ts'
+import { pause } from '../../foundation/pause.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { whyBehind } from '../history/services.ts'
 import { MAX_READINGS, type RecordedReading } from '../journal/record.ts'
@@ -15,7 +16,6 @@ import { collectEvents } from './event-collector.ts'
 import type { Recorder } from './recorder.ts'
 import { Sampler } from './sampler.ts'
 import type { Session } from './session.ts'
-import { elapse } from './time.ts'
 
 const READ_EVERY_MS = 500
 /** A branch that is to be reverted may last for only a moment. */
@@ -76,7 +76,7 @@ export class ServiceWatch {
     if (!this.isEmpty) session.waitUntil(deadline, 'the services to catch up')
     const waits = this.#services.filter(isRead).map(async service => {
       const goal = digests?.get(service.uses[0]!)?.head.height ?? 0
-      for (; ; await elapse(READ_EVERY_MS, signal)) {
+      for (; ; await pause(READ_EVERY_MS, signal)) {
         const reading = await this.#read(service, signal)
         const why = service.hasProgress ? whyBehind(reading, goal) : undefined
         if (why && now() < deadline && !signal.aborted) continue
@@ -94,7 +94,7 @@ export class ServiceWatch {
     const { record, now } = this.#session
     let known: ServiceReading['progress']
     for (let count = 0; hasProgress && count < MAX_READINGS && !signal.aborted; ) {
-      await elapse(FORKED_READ_EVERY_MS, signal)
+      await pause(FORKED_READ_EVERY_MS, signal)
       if (!record.windows.some(({ reorg, endedAt }) => reorg && endedAt === null)) continue
       const asked = this.#clients.get(name)!.reading(undefined, { signal, timeoutMs: READ_WITHIN_MS })
       const progress = (await asked.catch(() => undefined))?.progress
@@ -113,7 +113,7 @@ export class ServiceWatch {
     for (let count = 1; isRead(service) && count < MAX_READINGS && !signal.aborted; ) {
       const { experiment, testnet } = session
       const longestMs = experiment.heal.withinMs + settleMs(experiment, testnet) + (experiment.othersMs ?? 0)
-      await elapse(Math.max(READ_EVERY_MS, longestMs / MAX_READINGS), signal)
+      await pause(Math.max(READ_EVERY_MS, longestMs / MAX_READINGS), signal)
       if (session.enteredAt('heal') === undefined || session.stoppedForGood().has(service.name)) continue
       const reading = await this.#read(service, signal)
       if (!signal.aborted) this.#recorder.append({ kind: 'reading', reading })

@@ -25,7 +25,6 @@ import { withLostRowsCovered } from './lost-rows.ts'
 import { type Recorder, startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
 import type { SharedRun } from './shared-run.ts'
-import { asChainMs, elapse } from './time.ts'
 
 /** Least time between two requests for the ends of processes. */
 const EXITS_MS = 1_000
@@ -60,9 +59,6 @@ export class Session implements LiveTestnet {
     isDown: (node: string): boolean => this.isDown(node),
     isGone: (): boolean => this.gone,
   }
-  /** These two let the modules of faults count in the time of the chain. */
-  readonly elapse = elapse
-  readonly asChainMs = asChainMs
   readonly clients: ReadonlyMap<string, NodeClient>
   /** Those of the nodes, and those of the services. */
   readonly processClients: ReadonlyMap<string, NodeClient>
@@ -117,9 +113,7 @@ export class Session implements LiveTestnet {
       lifecycle && fidelity === 'userspace' ? withLostRowsCovered(lifecycle, this) : lifecycle,
       now,
     )
-    const lapse = target.timeLapse && { timeLapse: target.timeLapse.factor }
-    const facts = { experiment, testnet, injector: fidelity, ...lapse }
-    this.recorder = startRecording(facts, now, journal, { onProgress, lapseOrigin: target.timeLapse?.origin })
+    this.recorder = startRecording({ experiment, testnet, injector: fidelity }, now, journal, onProgress)
     this.recorder.beforeProcessEnd = () => this.noteExits()
     this.revise(experiment)
     this.sampler = new Sampler([...this.clients.values()], this.recorder, {

@@ -1,6 +1,7 @@
 // The start of a fault: waits for its time or its trigger, and picks its targets. What it has seen goes into `record.starts`.
 
 import { span } from '../../foundation/format.ts'
+import { pause } from '../../foundation/pause.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { commandRunOf } from '../history/command-runs.ts'
 import { heightAt } from '../history/rounds.ts'
@@ -13,7 +14,6 @@ import { eventTypes, holdsNode, isSynced, watchedNodes, watchedText } from '../m
 import { type ExperimentFault, isFailpoint, type Trigger } from '../model/values.ts'
 import type { Failpoint } from './failpoint.ts'
 import type { Session } from './session.ts'
-import { elapse } from './time.ts'
 
 /** An event that recurs is skipped at this age: its node was paused, or its stream was broken. */
 const STALE_MS = 2_000
@@ -37,7 +37,7 @@ export async function waitForStart(
   const { record, signal, now } = session
   const { fault } = compiled
   const { when, select } = fault
-  if (!when) await elapse(startedAt + fault.atMs - now(), signal)
+  if (!when) await pause(startedAt + fault.atMs - now(), signal)
   if (signal.aborted || !(when || select.pick)) return !signal.aborted
   const start = session.recorder.start(fault.name)
   const giveUp = (reason: string): false => {
@@ -60,12 +60,12 @@ export async function waitForStart(
       : fault.stage
         ? startedAt + fault.stage.atMs
         : session.enteredAt('inject')!
-    await elapse(since - now(), signal)
+    await pause(since - now(), signal)
     const cause = await waitForCause(session, compiled, when, since, failpoint)
     if (typeof cause === 'string') return giveUp(cause)
     session.recorder.start(fault.name, { cause })
     if (!holdsNode(compiled)) await failpoint.release()
-    await elapse(cause.at + when.delayMs - now(), signal)
+    await pause(cause.at + when.delayMs - now(), signal)
   }
   if (select.pick && !signal.aborted) {
     const picked = await pickTargets(session, fault, start.cause)
@@ -139,7 +139,7 @@ async function firstEvent<T>(
   }
   recorder.record.events.forEach(listener)
   recorder.listeners.add(listener)
-  await elapse(deadline - now(), AbortSignal.any([signal, found.signal]))
+  await pause(deadline - now(), AbortSignal.any([signal, found.signal]))
   recorder.listeners.delete(listener)
   return result
 }

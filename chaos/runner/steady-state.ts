@@ -29,7 +29,7 @@ import type { Session } from './session.ts'
 
 /** Where nothing is promised, the judge expects blocks of the validators that had one before the faults. They get so many intervals. */
 const PRODUCER_BLOCKS = 32
-/** A time lapse, and a limit such as `1.5x`, depend on the figures of the steady state, which so many intervals show. */
+/** A limit such as `1.5x` depends on the figures of the steady state, which so many intervals show. */
 const PACE_BLOCKS = 30
 /** A checkpoint that lags the head by more than this many intervals is not "finalizing". */
 const MAX_FINALITY_LAG = 4
@@ -52,8 +52,7 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   const producersMs =
     testnet.blocks === 'unknown' ? Math.min(withinMs / 2, PRODUCER_BLOCKS * testnet.blockIntervalMs) : 0
   const isCompared = experiment.limits?.some(({ atLeastTimes, atMostTimes }) => atLeastTimes ?? atMostTimes)
-  const paceMs =
-    session.record.timeLapse || isCompared ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
+  const paceMs = isCompared ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
   const isSteady = (rounds: readonly RunRound[]): true | undefined => {
     const last = rounds.at(-1)
     if (!last || now() - begun < baselineBlocks(testnet) * testnet.blockIntervalMs || !isOneHead(last)) return undefined
@@ -75,8 +74,7 @@ async function settleInterval(session: Session, begun: number): Promise<boolean>
   const { testnet, experiment, sampler, signal, now } = session
   const { withinMs } = experiment.steadyState
   const measure = (): MeasuredInterval | undefined => measureInterval(sampler.rounds, testnet)
-  // A time lapse has its own test of the pace.
-  if (testnet.blockIntervalFrom === 'file' && !session.record.timeLapse) {
+  if (testnet.blockIntervalFrom === 'file') {
     const declaredMs = testnet.blockIntervalMs
     const compared = (): { readonly contradiction?: string } | undefined => {
       const measured = measure()

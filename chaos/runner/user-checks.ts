@@ -8,13 +8,13 @@ import {
   MAX_CHECK_PASSES,
   type UserCheck,
 } from '../../api/user-checks.ts'
+import { pause } from '../../foundation/pause.ts'
 import { failedStep } from '../history/command-runs.ts'
 import { COMMAND_START_MS } from '../model/run-length.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { CommandEnd, RepeatRequest } from '../target/target.ts'
 import { chooseNode, recordedText, timeoutText, tryCommand } from './commands.ts'
 import type { Session } from './session.ts'
-import { elapse } from './time.ts'
 
 /** The output of a try that does not break its check is cut shorter, because a check may have many. */
 const MAX_MISS_CHARS = 1_000
@@ -119,6 +119,6 @@ async function* tryHere(session: Session, check: UserCheck, request: RepeatReque
   do {
     if (send) yield { from: session.now(), ...(await Promise.race([send(timeoutMs), aborted])), to: session.now() }
     else yield await tryCommand(session, { command, image, timeoutMs }, id, node)
-    await elapse(everyMs, over)
+    await pause(everyMs, over)
   } while (!over.aborted)
 }

@@ -2,12 +2,11 @@
 import { z } from 'zod'
 import type { Wallet } from '../../api/wallet.ts'
 import { WALLET_PATH, walletCalls } from '../../api/wallet-calls.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { callNode, type NodeEndpoint, NodeRefused } from './node-client.ts'
 import { reasonOf } from './reason.ts'
 
 /** A call may take several requests to the client. Their own limits should end first, because those keep the ids. */
-const CALL_WITHIN_MS = workLimitMs(15_000)
+const CALL_WITHIN_MS = 15_000
 const BUSY = 503
 
 const compiled = new Map<keyof Wallet, z.ZodType>()

@@ -18,7 +18,6 @@ import type { FaultStatus } from '../../api/observation.ts'
 import type { RanImage } from '../../api/ran-images.ts'
 import type { CheckTry, UserRequest } from '../../api/user-checks.ts'
 import type { Wallet } from '../../api/wallet.ts'
-import type { TimeLapse } from '../../foundation/time-lapse.ts'
 import type { Interruption, NodeExit } from '../journal/record.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
@@ -30,8 +29,6 @@ export interface ChaosTarget {
   readonly nodes: readonly NodeEndpoint[]
   /** Whether the kernel, the nodes themselves or the user's commands apply link rows. */
   readonly fidelity: 'kernel' | 'userspace' | 'commands'
-  /** With it, all times of this interface are those of the chain. */
-  readonly timeLapse?: TimeLapse
   readonly links: FaultStore<LinkRow>
   /** The rows of all links to the other testnets that this one uses. Each of those is a peer, with its name as the identity. */
   readonly linksToOthers?: Omit<FaultStore<LinkRow>, 'inForce'> | undefined

@@ -112,7 +112,7 @@ export function missedLimit(
   }
   // The lateness leaves a doubt, but a quieter machine would not shorten the client's wait before it dials again.
   if (alone && alone.ms > lostMs) return doubts('no-peers', statement, time.to >= history.lastRoundAt)
-  const text = `${statement.text}, but ${latenessText(history, lostMs)}`
+  const text = `${statement.text}, but ${latenessText(lostMs)}`
   return doubts('late-machine', { ...statement, text }, time.to >= history.lastRoundAt)
 }
 

@@ -133,7 +133,7 @@ function unprovenHeal({ blocks, lastRoundAt, stopped }: RunHistory, { compiled, 
 
 /** Returns the restarts that Trellis made for a failpoint in a shutdown, where the fault then did not hit that node. No window shows them. */
 function failpointRestarts(history: RunHistory): Excuse[] {
-  const { starts = [], exits = [], windows, testnet, timeLapse } = history.record
+  const { starts = [], exits = [], windows, testnet } = history.record
   return starts.flatMap(({ fault: name }) => {
     const fault = history.compiled.get(name)?.fault
     if (fault?.when?.during !== 'stop') return []
@@ -143,7 +143,7 @@ function failpointRestarts(history: RunHistory): Excuse[] {
       .filter(({ node, askedBy }) => askedBy === 'trellis' && missed.includes(node))
       .map((exit): Excuse => {
         const { node } = exit
-        const time = { from: shutdownOf(exit, timeLapse).from, to: followsAgainAt(history, node, exit.at) }
+        const time = { from: shutdownOf(exit).from, to: followsAgainAt(history, node, exit.at) }
         return {
           node,
           ...time,

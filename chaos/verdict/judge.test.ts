@@ -44,8 +44,8 @@ test('a run that healed passes with all findings that apply', () => {
   expect(verdict.targets).toEqual([{ fault: 'cut', nodes: names, sides: healthyRun().windows[0]!.sides }])
 })
 
-test('the verdict has the seed and hash of a simulated run, and the factor of a time lapse', () => {
-  const fields = { simulation: { seed: 's', hash: 'h' }, timeLapse: 10 }
+test('the verdict has the seed and hash of a simulated run', () => {
+  const fields = { simulation: { seed: 's', hash: 'h' } }
   expect(judge({ ...healthyRun(), ...fields })).toMatchObject(fields)
 })
 

@@ -224,7 +224,6 @@ function judgeChain(history: RunHistory, own: readonly Finding[]): Verdict {
     ...conclude(history, findings, caveats, results.find(({ id }) => id === 'healed')!.answers[0]),
     // The link to another testnet is a relay, except within a Compose project.
     fidelity: history.compiled.values().some(testnetLinkOf) && !record.testnet.isListed ? 'userspace' : record.injector,
-    ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
     ...(record.images && { images: record.images }),
     targets: record.windows.flatMap(({ fault, targets, sides }) => {

@@ -18,7 +18,7 @@ import { WorkloadReader } from './reader.ts'
 import { readCursors } from './sender.ts'
 import { type LastSends, WorkloadTraffic } from './traffic.ts'
 
-/** A step lasts half a block interval within these limits. All these times are true ones, also in a time lapse. */
+/** A step lasts half a block interval within these limits. */
 const STEP_MS = { least: 50, most: 250 }
 /** A node is visited once in a block interval, but not more often than this. */
 const VISIT_MS = { least: 1_000, perNode: 50 }
@@ -55,7 +55,6 @@ export interface WorkloadParts {
 export class Workload {
   readonly #parts: WorkloadParts
   #streams: readonly LoadStream[]
-  readonly #factor: number
   readonly #log: OperationLog
   readonly #desk: OrderDesk
   readonly #ended = new AbortController()
@@ -73,10 +72,9 @@ export class Workload {
   #closings = { count: 0, dueAt: 0 }
 
   constructor(parts: WorkloadParts) {
-    const { testnet, timeLapse = 1 } = parts.record
+    const { testnet } = parts.record
     this.#parts = parts
-    this.#factor = timeLapse
-    this.#streams = planLoad(testnet, parts.lengthMs, { factor: timeLapse })
+    this.#streams = planLoad(testnet, parts.lengthMs)
     this.#log = new OperationLog(parts.append)
     this.#desk = new OrderDesk(Math.floor(parts.now()).toString(36), testnet.load ?? { payloadBytes: 0 })
     for (const { name, role } of testnet.nodes) {
@@ -93,7 +91,7 @@ export class Workload {
     for (let recordAt = 0; !signal.aborted; await pause(this.#stepMs, signal)) {
       this.#step()
       if (now() < recordAt) continue
-      recordAt = now() + REFRESH_MS * this.#factor
+      recordAt = now() + REFRESH_MS
       this.#record()
     }
     this.#ended.abort(new Error('the run ended before the answer came'))
@@ -139,7 +137,7 @@ export class Workload {
       const closed = new AbortController()
       void reader.close(highest.chain, record.operations ?? []).then(() => closed.abort())
       await pause(CLOSING_MS, AbortSignal.any([signal, closed.signal]))
-      this.#closings.dueAt = now() + Math.min(REFRESH_MS, ++this.#closings.count * STEP_MS.most) * this.#factor
+      this.#closings.dueAt = now() + Math.min(REFRESH_MS, ++this.#closings.count * STEP_MS.most)
     }
     await this.#settle(blocks, signal)
     this.#record()
@@ -152,7 +150,7 @@ export class Workload {
   }
 
   get #stepMs(): number {
-    const halfMs = this.#parts.record.testnet.blockIntervalMs / 2 / this.#factor
+    const halfMs = this.#parts.record.testnet.blockIntervalMs / 2
     return Math.max(STEP_MS.least, Math.min(STEP_MS.most, halfMs))
   }
 
@@ -185,10 +183,10 @@ export class Workload {
     const isGrowing = !emptyBlocks || now() - this.#top.at < Math.max(REFRESH_MS, STILL_BLOCKS * blockIntervalMs)
     const cuts = record.windows.filter(it => it.sides.length > 1 && it.injectedAt !== null && it.liftedAt === null)
     const sending = new Map(nodes.filter(node => !this.#stopped && canSend(node)).map(node => [node.name, node]))
-    const [stepMs, isWorking] = [this.#stepMs * this.#factor, isGrowing && cuts.length === 0]
+    const [stepMs, isWorking] = [this.#stepMs, isGrowing && cuts.length === 0]
     this.#traffic?.step({ nodes: sending, stepMs, blockIntervalMs, isWorking }, cuts)
     this.#reading.blocks.step(nodes.filter(({ name }) => !this.#light.has(name)))
-    const leastMs = Math.max(VISIT_MS.least, VISIT_MS.perNode * nodes.length) * this.#factor
+    const leastMs = Math.max(VISIT_MS.least, VISIT_MS.perNode * nodes.length)
     this.#log.progress = (now() - record.phases[0]!.at) / lengthMs
     this.#reading.reader.step(nodes, Math.max(blockIntervalMs, leastMs))
     return nodes
@@ -198,7 +196,7 @@ export class Workload {
     const { record, now, heightOf } = this.#parts
     const [log, nodes] = [this.#log, this.#wallets.size]
     const blocks = new BlockReader(views, { log, now, heightOf })
-    const lookupsPerSecond = record.testnet.indexDepth === 0 ? 0 : LOOKUPS_PER_SECOND / nodes / this.#factor
+    const lookupsPerSecond = record.testnet.indexDepth === 0 ? 0 : LOOKUPS_PER_SECOND / nodes
     const rng = fastRng(`${record.experiment.seed}/workload`)
     return { blocks, reader: new WorkloadReader({ blocks, log, now, rng, nodes, lookupsPerSecond }) }
   }
@@ -230,7 +228,7 @@ export class Workload {
       const whyUnsent = `the wallet of ${node} does not answer: ${reasonOf(error)}`
       this.#obstacles.getOrInsert(node, { whyUnsent })
     }
-    known.dueAt = this.#parts.now() + REFRESH_MS * this.#factor
+    known.dueAt = this.#parts.now() + REFRESH_MS
   }
 
   /**
@@ -272,7 +270,7 @@ export class Workload {
   #begin({ terms }: ReadNode, cursors: readonly (string | null)[], reader: WorkloadReader): void {
     const { record, lengthMs, now } = this.#parts
     const usualRate = Math.min(...this.#findNodes().flatMap(node => node.terms.usualRate ?? []))
-    this.#streams = planLoad(record.testnet, lengthMs, { factor: this.#factor, usualRate })
+    this.#streams = planLoad(record.testnet, lengthMs, usualRate)
     this.#traffic = new WorkloadTraffic({
       streams: this.#streams,
       terms,

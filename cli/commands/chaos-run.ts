@@ -18,7 +18,7 @@ import {
 } from '../../sdk/documents.ts'
 import type { RunDriver, RunRequest, StepListener } from '../../sdk/driver.ts'
 import { UnfitError, UsageError } from '../../sdk/errors.ts'
-import { assertFitsTimeLapse, type PlannedRun } from '../../sdk/experiment-plan.ts'
+import type { PlannedRun } from '../../sdk/experiment-plan.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { openSavedIfNamed } from '../../sdk/local/saved.ts'
 import { readResolved } from '../../sdk/local/selections.ts'
@@ -40,7 +40,6 @@ export interface RunOptions extends PlaceOptions, ReportOptions {
   /** A file, or the name of a testnet; the one that the experiment names when absent. */
   readonly on?: string
   readonly from?: string
-  readonly timeLapse?: number | true
   readonly simulated?: boolean
   readonly seed?: string
   readonly seeds?: number
@@ -94,7 +93,6 @@ export async function chaosRun(
   const display = new RunDisplay(progress, terminal, { isSimulated: simulated })
   try {
     const { planned, unfit } = await planAll(driver, sources, on, inFolder && progress, stop)
-    if (options.timeLapse) planned.forEach(assertFitsTimeLapse)
     const isCompared = inFolder !== undefined || experiment.spec.variations !== undefined || options.seeds !== undefined
     const requests = requestsOf(planned, options, isCompared, {
       ...(isForOperator ? { keep: { replace, detach } } : {}),
@@ -205,13 +203,12 @@ async function planAll(
 function checkWorld(options: RunOptions, isInCluster: boolean): void {
   const refuse = (flags: readonly (keyof RunOptions)[], why: string, fix: string): void => {
     const flag = flags.find(name => options[name] !== undefined)
-    if (flag) throw new UsageError(`--${flag.replace('timeLapse', 'time-lapse')} ${why}`, fix)
+    if (flag) throw new UsageError(`--${flag} ${why}`, fix)
   }
   if (isInCluster) refuse(['simulated'], 'works only on this machine', 'leave out --context')
   if (!options.simulated) refuse(['seed', 'seeds', 'jobs'], 'needs --simulated', 'add it')
   if (isInCluster)
     refuse(['from'], 'works only on this machine: Trellis cannot copy saved data into pods', 'leave it out')
-  if (isInCluster) refuse(['timeLapse'], 'works only on this machine: all nodes must share one clock', 'leave it out')
   else refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
 }
 
@@ -246,10 +243,9 @@ function assertFollowable({ parsed: { value } }: ExperimentFile, { detach, repor
 }
 
 /** Returns how the testnet is started for the runs; undefined when it runs already, or is simulated. */
-async function startOf({ on, from, timeLapse, simulated }: RunOptions, isFile: boolean) {
-  if (isFile && !simulated) return { file: on!, timeLapse, from: await openSavedIfNamed(from) }
-  const flag = from ? '--from' : timeLapse && '--time-lapse'
-  if (flag) throw new UsageError(`${flag} needs a testnet that is started for the run`, 'name its file with --on')
+async function startOf({ on, from, simulated }: RunOptions, isFile: boolean) {
+  if (isFile && !simulated) return { file: on!, from: await openSavedIfNamed(from) }
+  if (from) throw new UsageError('--from needs a testnet that is started for the run', 'name its file with --on')
   return undefined
 }
 

@@ -8,7 +8,7 @@ import { addJudge } from './chaos-judge.ts'
 import { addList } from './chaos-list.ts'
 import { addReportOptions } from './chaos-reports.ts'
 import { chaosRun, type RunOptions } from './chaos-run.ts'
-import { numberFrom, timeLapseOption } from './numbers.ts'
+import { numberFrom } from './numbers.ts'
 import { addPlaceOptions, callDriver, type PlaceOptions } from './place.ts'
 
 export function addChaos(program: Command, terminal: Terminal, setExit: SetExit): void {
@@ -21,7 +21,6 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     )
   addReportOptions(addPlaceOptions(run))
     .option('--on <testnet>', 'use this testnet: a file, which is started for the run, or the name of one that runs')
-    .addOption(timeLapseOption("run other projects' clients faster; needs --on with a file"))
     .addOption(
       new Option('--from <saved>', 'begin with the chain that `trellis save` wrote; needs --on with a file').conflicts(
         'simulated',

@@ -1,7 +1,6 @@
 // Options that are numbers.
-import { InvalidArgumentError, Option } from 'commander'
+import { InvalidArgumentError } from 'commander'
 import { duration, milliseconds } from '../../api/units.ts'
-import { MAX_TIME_LAPSE } from '../../foundation/time-lapse.ts'
 
 /** Returns the milliseconds of a number of seconds, or of a duration such as `90s`. @throws InvalidArgumentError */
 export function parseSeconds(text: string): number {
@@ -22,11 +21,3 @@ export const numberFrom =
       throw new InvalidArgumentError(`Expected a ${what} from ${least} to ${most}.`)
     return number
   }
-
-export const timeLapseOption = (description: string): Option =>
-  new Option(
-    '--time-lapse [factor]',
-    `${description}. Without a factor, Trellis chooses one and lowers it if necessary`,
-  )
-    .argParser(numberFrom(2, 'whole number', MAX_TIME_LAPSE))
-    .conflicts('simulated')

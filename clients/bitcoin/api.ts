@@ -1,7 +1,6 @@
 // Asks a node of Bitcoin or of one of its forks. Only with the starting blocks does it assume that blocks have Bitcoin's format.
 import { z } from 'zod'
 import { pause } from '../../foundation/pause.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { RpcError } from '../observer/json-rpc.ts'
@@ -72,7 +71,7 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
    */
   async function waitForPeers(signal: AbortSignal): Promise<void> {
     // A peer that takes longer to start may never do so.
-    const withinMs = workLimitMs(config.client.startTimeoutMs)
+    const withinMs = config.client.startTimeoutMs
     const { firstPeers = 0 } = config.nodes.find(({ name }) => name === config.name) ?? {}
     for (
       let ms = 0;

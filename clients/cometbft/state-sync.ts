@@ -14,7 +14,6 @@ import { boundedText } from '../../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { pause } from '../../foundation/pause.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
@@ -28,11 +27,11 @@ const CONFIG_FILE = 'config/config.toml'
 /** Exists from an empty start until the first block. No fault touches its folder. */
 const UNFINISHED_FILE = join(HOST_FOLDER, 'state-sync')
 /** The client waits 5 s for an answer, and a paused peer must not use that up. */
-const limits = { withinMs: workLimitMs(1_500), maxBytes: 4 * 1_024 * 1_024 }
+const limits = { withinMs: 1_500, maxBytes: 4 * 1_024 * 1_024 }
 const MAX_REQUEST_BYTES = 65_536
 const RETRY_MS = 250
 /** A state sync of a small chain takes its 5 s of discovery and a few more. */
-const OVERDUE_MS = workLimitMs(30_000)
+const OVERDUE_MS = 30_000
 /** The light client needs two, and drops one for good when a request to it times out. */
 const SERVER_COPIES = 4
 const NO_APPLICATION =
@@ -150,7 +149,7 @@ export class StateSync {
   async #highestHead(): Promise<(BlockRef & { readonly url: string }) | undefined> {
     const { config, signal } = this.#parts
     const waits = this.#peers().length > 0 && (this.#data === 'wiped' || config.client.stateSync!.isLate)
-    const deadline = Date.now() + (waits ? workLimitMs(config.client.startTimeoutMs) : 0)
+    const deadline = Date.now() + (waits ? config.client.startTimeoutMs : 0)
     for (; !signal.aborted; await pause(RETRY_MS, signal)) {
       const answers = await Promise.allSettled(
         this.#peers().map(async url => {

@@ -11,7 +11,6 @@ import { z } from 'zod'
 import { type ProposalState, REFUSED_FOR_NOW } from '../../api/governance.ts'
 import { span } from '../../foundation/format.ts'
 import { tryParseJson } from '../../foundation/json.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
 import { commitTimeoutMs } from '../cometbft/spec.ts'
 import { commandRunner } from '../generic/exec-commands.ts'
@@ -21,7 +20,7 @@ import { requiredFee, TRANSFER_GAS_LIMIT } from './fee.ts'
 import type { ChainFacts } from './preset/accounts.ts'
 
 const GAS_LIMIT = 2 * TRANSFER_GAS_LIMIT
-const COMMAND_WITHIN_MS = workLimitMs(12_000)
+const COMMAND_WITHIN_MS = 12_000
 /** The time in which the program signs the proposal, and the blocks that it and its tally may have to wait for. */
 const MARGIN = { ms: 3_000, blocks: 6 }
 /** The codes for a bad signature, which a restarted node gives until its next block, a full mempool and a wrong sequence. */

@@ -4,14 +4,13 @@ import { createHmac } from 'node:crypto'
 import { readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import { callRpc, parseResult, RpcError } from '../observer/json-rpc.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
 import { prefixedHash } from './beacon-requests.ts'
 
 export const ETHEREUM_ANSWER_WITHIN_MS = 3_000
-const limits = { withinMs: workLimitMs(ETHEREUM_ANSWER_WITHIN_MS), maxBytes: 16 * 1_024 * 1_024 }
+const limits = { withinMs: ETHEREUM_ANSWER_WITHIN_MS, maxBytes: 16 * 1_024 * 1_024 }
 /** geth makes it at its first start, below `--datadir`. */
 const SECRET_FILE = 'data/geth/jwtsecret'
 

@@ -5,7 +5,6 @@ import { endText } from '../../foundation/process-end.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
 import { type CommandExit, RunningCommand } from '../../foundation/running-command.ts'
 import { replaceUrlPasswords } from '../../foundation/secret-fields.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'
@@ -13,7 +12,7 @@ import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 import { clientEnvironment } from '../presets/environment.ts'
 
 /** A command that keeps running loads its libraries first. */
-const FIRST_ANSWER_WITHIN_MS = workLimitMs(10_000)
+const FIRST_ANSWER_WITHIN_MS = 10_000
 /** The end of its errors is enough for the reason and a stack trace below it. */
 const MAX_CHARS = { stdout: 16 * 1_024 * 1_024, stderr: 8_192 }
 export const MAX_SHOWN_CHARS = 200

@@ -2,7 +2,6 @@
 import type { ProduceRequest } from '../../api/client-api.ts'
 import { fill } from '../../api/placeholders.ts'
 import { tryParseJson } from '../../foundation/json.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { hashSchema } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'
@@ -12,7 +11,7 @@ import { commandRunner } from './exec-commands.ts'
 import { wrongExpression } from './expressions.ts'
 
 /** Monero takes seconds of CPU time for its first block. */
-const PRODUCE_WITHIN_MS = workLimitMs(30_000)
+const PRODUCE_WITHIN_MS = 30_000
 
 type Produce = NonNullable<ChainApi['produce']>
 

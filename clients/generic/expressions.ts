@@ -4,13 +4,12 @@ import type { Expression } from 'jsonata'
 import type { ownFunctions } from '../../api/client-api.ts'
 import { isLargeInteger, type LargeInteger, parseExactJson } from '../../foundation/exact-json.ts'
 import { loadJsonata } from '../../foundation/load-jsonata.cjs'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { makeExact } from './exact-arithmetic.ts'
 
-const bounds = { timeout: workLimitMs(3_000), stack: 200, sequence: 100_000 }
+const bounds = { timeout: 3_000, stack: 200, sequence: 100_000 }
 /** JSONata's code for an evaluation that took too long. */
 const TOO_SLOW = 'D1012'
 const MAX_EXPRESSION_CHARS = 200

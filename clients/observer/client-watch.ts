@@ -12,7 +12,6 @@ import { unsignedField } from '../../api/signers.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { firstWhere } from '../../foundation/first-where.ts'
 import { pause } from '../../foundation/pause.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { ConsensusWatch } from './consensus-watch.ts'
@@ -24,12 +23,12 @@ const POLL_EVERY_MS = 1_000
 /** A poll comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
 const POLL_JITTER_MS = 300
 /** For so long after its start, a client is asked more often for its first answer. */
-const FIRST_ANSWER_MS = workLimitMs(5_000)
+const FIRST_ANSWER_MS = 5_000
 const FIRST_POLL_EVERY_MS = 200
 /** After a reported block the next one usually causes the next poll, also when it is a little late. */
 const POLL_AFTER_BLOCK_MS = 1_500
 /** For so long after a `refresh`, a client is asked so often. */
-const CLOSE_WATCH = { lastsMs: workLimitMs(1_000), everyMs: workLimitMs(40) }
+const CLOSE_WATCH = { lastsMs: 1_000, everyMs: 40 }
 /** The list of peers is the longest answer. While it agrees with the carried connections, it is requested only so often. */
 const PEERS_EVERY_MS = 5_000
 /** Blocks that the status lists. */
@@ -48,7 +47,7 @@ const MAX_FAILED_POLLS = 3
 /** The client counts as silent after this. */
 const SILENT_AFTER_MS = 4_000
 /** ... and as unable to run after this, which is longer than the delays of a busy machine. */
-const FAILED_AFTER_MS = workLimitMs(15_000)
+const FAILED_AFTER_MS = 15_000
 
 export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly api: ChainApi
@@ -212,7 +211,7 @@ export class ClientWatch {
 
   /** The same, when it has lasted for too long. */
   get failure(): string | undefined {
-    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + workLimitMs(this.#parts.startTimeoutMs)
+    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + this.#parts.startTimeoutMs
     const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
     return this.#parts.now() < failsAt || this.#ended.signal.aborted ? undefined : this.silence
   }

@@ -3,7 +3,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { agentsByProtocol, requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
-import { ownTimeLapse, workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { type ApiClient, type ApiTarget, apiTargetOf, readCredentials } from './api-target.ts'
 import type { ClientTime } from './client-times.ts'
@@ -13,8 +12,7 @@ import { ContractError } from './contract-error.ts'
 const IDLE_MS = 4_000
 /** For the observer, and as many for the wallet. Further requests wait: Bitcoin Core refuses more than 16 open ones. */
 const MAX_CONNECTIONS = 8
-// The client counts that time in its time lapse, and a socket in true time.
-const pooling = { keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS / (ownTimeLapse?.factor ?? 1) }
+const pooling = { keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS }
 const [observerAgents, walletAgents] = [agentsByProtocol(pooling), agentsByProtocol(pooling)]
 const chosenAgents = new AsyncLocalStorage<typeof walletAgents>()
 const agentFor = (url: string) => (chosenAgents.getStore() ?? observerAgents)(url)
@@ -99,7 +97,7 @@ export async function askDateHeader(client: ApiClient): Promise<ClientTime | und
   const [from, target] = [Date.now(), apiTargetOf(client)]
   // Some servers send a body with the answer to HEAD, which would spoil the next answer on that connection.
   const root = { ...target, url: new URL(target.url).origin, headers: { connection: 'close' } }
-  const { headers } = await send(root, 'HEAD', undefined, { withinMs: workLimitMs(3_000), maxBytes: 0 })
+  const { headers } = await send(root, 'HEAD', undefined, { withinMs: 3_000, maxBytes: 0 })
   const time = Date.parse(headers.date ?? '')
   return Number.isNaN(time) ? undefined : { time, stepMs: 1_000, from, to: Date.now() }
 }

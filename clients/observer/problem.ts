@@ -1,6 +1,5 @@
 // Why a client that runs and answers does not work: what its API says, a line of its output, or its refusal to make blocks.
 
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
 import type { Production } from './production.ts'
@@ -8,7 +7,7 @@ import type { Production } from './production.ts'
 /** A client that has a block made so long after the line has recovered. Allows for the clocks of other machines. */
 const RECOVERED_AFTER_MS = 5_000
 /** What an API reports may pass by itself, as while a client starts. */
-const LASTING_MS = workLimitMs(10_000)
+const LASTING_MS = 10_000
 
 export class ClientProblem {
   readonly #api: Pick<ChainApi, 'crashIn'>

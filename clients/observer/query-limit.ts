@@ -1,4 +1,2 @@
-import { workLimitMs } from '../../foundation/time-lapse.ts'
-
 /** The time limit for one request to a client. One that it ends is the event `timeout`. */
-export const QUERY_WITHIN_MS = workLimitMs(3_000)
+export const QUERY_WITHIN_MS = 3_000

@@ -61,7 +61,7 @@ interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
 
 const SERVING_POLL_MS = 50
 
-/** One timer serves all clients of this process. It starts late, because a time lapse first changes the clocks. */
+/** One timer serves all clients of this process. It starts with the first of them. */
 let lateness: Lateness | undefined
 
 const identitiesOf = ({ nodes, genesis }: SidecarRoster): string =>

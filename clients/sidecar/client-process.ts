@@ -7,7 +7,6 @@ import type { ProcessExit } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { saveInitialData } from '../../runtime/host/initial-data.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
@@ -169,7 +168,7 @@ export class ClientProcess {
     if (prepare.length === 0 || this.#folder.isPrepared) return true
     for (const command of prepare) {
       if (signal.aborted) return false
-      const timeUp = AbortSignal.timeout(workLimitMs(commandTimeoutMs))
+      const timeUp = AbortSignal.timeout(commandTimeoutMs)
       // They set up the machine, and are not run again after a fault has hit what they wrote.
       const { code, reason } = await this.#run(command, timeUp)
       if (code === 0 && !timeUp.aborted) continue
@@ -190,11 +189,7 @@ export class ClientProcess {
     const { signal } = this.#ending
     const { host, ports, startTimeoutMs } = this.#parts.config.client
     const port = ports[listens]!
-    for (
-      const deadline = Date.now() + workLimitMs(startTimeoutMs);
-      Date.now() < deadline;
-      await pause(CONNECT_EVERY_MS, signal)
-    ) {
+    for (const deadline = Date.now() + startTimeoutMs; Date.now() < deadline; await pause(CONNECT_EVERY_MS, signal)) {
       if (signal.aborted) return false
       if (!isRunning() || (await isListening(host, port))) return true
     }

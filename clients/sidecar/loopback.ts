@@ -5,13 +5,12 @@ import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { ownNode } from '../../foundation/own-node.ts'
 import { pause } from '../../foundation/pause.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import { readSockets } from '../../runtime/network/socket-table.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { apiTargetOf, LOOPBACK_HOSTS } from '../observer/api-target.ts'
 
-const LOOK_EVERY_MS = { atFirst: workLimitMs(200), later: workLimitMs(5_000) }
+const LOOK_EVERY_MS = { atFirst: 200, later: 5_000 }
 /** A client may open the same port at the node's address a moment later, and must not find it taken. */
 const SETTLING_LOOKS = 5
 
@@ -39,7 +38,7 @@ export async function forwardLoopback(
   if (client.speaks && api.hostname === host) wanted.push(Number(api.port))
   /** How often each port was seen on loopback alone. */
   const looks = new Map(wanted.flatMap(port => (isOnlyLoopback.get(`${host}:${port}`) === false ? [] : [[port, 0]])))
-  for (const startEndsAt = Date.now() + workLimitMs(client.startTimeoutMs); looks.size > 0; ) {
+  for (const startEndsAt = Date.now() + client.startTimeoutMs; looks.size > 0; ) {
     await pause(Date.now() < startEndsAt ? LOOK_EVERY_MS.atFirst : LOOK_EVERY_MS.later, signal)
     await node.untilRunning?.()
     if (signal.aborted) return

@@ -7,7 +7,6 @@ import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { span } from '../../foundation/format.ts'
 import { Redactor } from '../../foundation/redaction.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { MaintenanceFile } from '../../runtime/supervisor/maintenance-file.ts'
 import type { ClientProcess } from './client-process.ts'
@@ -59,7 +58,7 @@ async function carryOut(
     throw new Error('the node has no {home} and no `files`; use `run` with the paths of its container')
   await client.changeFiles(fill(files, values))
   done.files.push(...Object.keys(files))
-  const timeUp = AbortSignal.timeout(workLimitMs(timeoutMs))
+  const timeUp = AbortSignal.timeout(timeoutMs)
   for (const command of fill(run, values)) {
     done.commands.push(command.join(' '))
     const { code, reason, output } = await client.runWhileStopped(command, timeUp)

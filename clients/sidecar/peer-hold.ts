@@ -2,12 +2,11 @@
 // hide what a crash has destroyed (ADR 64), or what a wipe has missed.
 import type { ClientStart } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { ClientConnections } from './connections.ts'
 
 /** TCP sends dropped bytes again after 1.4 s and 3 s, and then only after 6.2 s. */
-const MAX_HELD_MS = workLimitMs(2_000)
-const STEP_MS = workLimitMs(100)
+const MAX_HELD_MS = 2_000
+const STEP_MS = 100
 /** The process was paused in a longer step. */
 const MAX_STEP_MS = 5 * STEP_MS
 
@@ -31,7 +30,7 @@ export async function holdPeers(
 ): Promise<Pick<ClientStart, 'heldMs' | 'ranOut'>> {
   const isUnprotected = connections.cannotHold === true && !isDone()
   let [elapsedMs, heldMs] = [0, 0]
-  const hasTime = (): boolean => elapsedMs < workLimitMs(startTimeoutMs) && (heldMs < MAX_HELD_MS || isSettingUp())
+  const hasTime = (): boolean => elapsedMs < startTimeoutMs && (heldMs < MAX_HELD_MS || isSettingUp())
   while (!isDone() && hasTime() && !signal.aborted) {
     await untilRunning?.()
     const [isWaiting, from] = [connections.hasTraffic, performance.now()]

@@ -11,18 +11,17 @@ import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { pause } from '../../foundation/pause.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { readSockets, type SocketEntry } from '../../runtime/network/socket-table.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { hasPort } from '../presets/endpoints.ts'
 import type { Listener } from './silence.ts'
 
 /** The processes of a killed client keep their ports for a moment. */
-const FREED_WITHIN_MS = workLimitMs(5_000)
+const FREED_WITHIN_MS = 5_000
 /** A client opens its other ports about when it first answers. A node is ready without one that takes longer. */
-const OPEN_WITHIN_MS = workLimitMs(5_000)
+const OPEN_WITHIN_MS = 5_000
 /** Without such a port, only time shows that a client runs: its status may come from a file that it wrote just before a crash. */
-const RUNS_AFTER_MS = workLimitMs(2_000)
+const RUNS_AFTER_MS = 2_000
 const SOON_MS = 100
 const LATER_MS = 2_000
 

@@ -1,15 +1,13 @@
 // The process that supervises and observes all clients of a testnet on one machine. local/sidecars.ts starts and calls
-// it. It runs in the testnet's namespaces and in its time lapse, but the times and pids in its calls are the machine's.
+// it. It runs in the testnet's namespaces, but the pids in its calls are the machine's.
 import { fstatSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Server } from 'node:net'
 import { setFlagsFromString } from 'node:v8'
 import { logStamp, printable } from '../../api/log-line.ts'
 import { exitLine, type ProcessExit } from '../../api/node-exit.ts'
 import { MAX_CONNECTIONS } from '../../foundation/http-listener.ts'
-import { followTimeLapse } from '../../foundation/lapse-clocks.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
-import { ownTimeLapse, toChainTime, toTrueTime } from '../../foundation/time-lapse.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
 import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
 import {
@@ -41,7 +39,6 @@ export type SharedCalls = ReturnType<typeof serveTestnet>
 
 /** Serves the parent process, and ends all clients when that is gone. */
 export function serveTestnet() {
-  if (ownTimeLapse) followTimeLapse(ownTimeLapse)
   const nodes = new Map<string, ReturnType<typeof superviseNode>>()
   const supervised = (name: string): SupervisedProcess => nodes.get(name)!.supervised
   let isStarting = true
@@ -65,8 +62,7 @@ export function serveTestnet() {
     },
     start: (name: string) => supervised(name).start(),
     stop: (name: string, force: boolean) => supervised(name).stop(force),
-    act: (name: string, action: NodeAction, { until, ...options }: ActionOptions) =>
-      supervised(name).act(action, { ...options, until: until && toChainTime(ownTimeLapse, until) }),
+    act: (name: string, action: NodeAction, options: ActionOptions) => supervised(name).act(action, options),
     limitMemory: (name: string, limit: string) => supervised(name).limitMemory(limit),
     readiness: (name: string) => nodes.get(name)!.readiness(),
   }
@@ -110,11 +106,7 @@ function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, i
     onStatus,
     onExits: (exits, at, askedBy) => {
       write(`${logStamp(at, 'trellis')}${printable(exitLine(name, exits[0]!, askedBy))}\n`)
-      parent.notify(
-        'exits',
-        name,
-        exits.map(exit => ({ ...exit, at: toTrueTime(ownTimeLapse, exit.at) })),
-      )
+      parent.notify('exits', name, exits)
     },
   })
   const readiness = () => {

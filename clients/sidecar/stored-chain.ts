@@ -5,7 +5,6 @@ import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { Redactor } from '../../foundation/redaction.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { commandRunner } from '../generic/exec-commands.ts'
@@ -19,7 +18,7 @@ export async function readStoredChain(node: NodeProcess, config: SidecarConfig):
   const { stored, startTimeoutMs } = config.client
   if (!stored) return undefined
   try {
-    const printed = await commandRunner({ node, config, isTraced: true }, workLimitMs(startTimeoutMs))(stored)
+    const printed = await commandRunner({ node, config, isTraced: true }, startTimeoutMs)(stored)
     const json = tryParseJson(printed)
     const { data } = newestBlock.safeParse(typeof json === 'number' ? { height: json } : json)
     if (!data) throw new Error(`expected a height, or JSON with \`height\`, but it printed "${printed.trim()}"`)

@@ -11,7 +11,6 @@ import { WATCH_PROTOCOL } from '../../api/status-change.ts'
 import { listen } from '../../foundation/http-listener.ts'
 import { OutputTail } from '../../foundation/output-tail.ts'
 import { pause } from '../../foundation/pause.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { readConfig } from '../../runtime/config.ts'
 import { dormantTwin, type PortHandlers } from '../../runtime/dormant.ts'
 import { requireToken } from '../../runtime/http/admin.ts'
@@ -35,7 +34,7 @@ const LAG_RESOLUTION_MS = 500
 /** The start of a testnet waits until its sidecars have read the identities of its nodes. */
 const IDENTITIES_EVERY_MS = 250
 /** A start waits at most this long until the one before it has closed its relays. */
-const CLOSES_WITHIN_MS = workLimitMs(4_000)
+const CLOSES_WITHIN_MS = 4_000
 
 export interface SupervisedClientParts extends GroupPlace {
   /** The files of the configuration, which are read again at each start. */

@@ -11,7 +11,7 @@ import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { runIp } from '../../runtime/network/kernel.ts'
 import { forward } from './forward.ts'
 import type { Links } from './links.ts'
-import { fasterTcpScript, gatewayCommands, HUB_NAMESPACE, hubCommands, namespaceOf, nodeCommands } from './plan.ts'
+import { gatewayCommands, HUB_NAMESPACE, hubCommands, namespaceOf, nodeCommands } from './plan.ts'
 import type { NetworkCalls } from './protocol.ts'
 
 const run = promisify(execFile)
@@ -50,8 +50,6 @@ const calls: NetworkCalls = {
     const hasIpv6 = existsSync('/proc/net/if_inet6')
     for (const [index, name] of names.entries())
       await runIp(namespaceOf(name), nodeCommands(index, names.length, hasIpv6))
-    const script = testnet.timeLapse && fasterTcpScript(testnet.timeLapse.factor)
-    if (script) await Promise.all(names.map(name => run('nsenter', [`--net=${namespaceOf(name)}`, 'sh', '-c', script])))
     if (testnet.regionLinks) await links()
   },
   forward: async (to, socket) => forward(socket, to),

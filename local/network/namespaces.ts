@@ -15,7 +15,6 @@ import { nodeEnvironment } from '../../testnet/program.ts'
 import { LocalError } from '../errors.ts'
 import { hasSidecar, networkProgram, sidecarEnvironment } from '../program.ts'
 import type { NodeRecord, SocketAddress, TestnetRecord } from '../record.ts'
-import { trueLink } from '../time-lapse.ts'
 import { gateRules, namespaceOf, sharedHostOf } from './plan.ts'
 import type { NetworkCalls } from './protocol.ts'
 import { asUser, inNewNamespaces, needsUserNamespace, OPT_OUT, withParent } from './support.ts'
@@ -91,10 +90,9 @@ export class Namespaces {
 
   /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */
   async build(record: TestnetRecord): Promise<void> {
-    const { name, nodes, regionLinks: written, timeLapse } = record
-    const regionLinks = written?.map(each => ({ ...each, link: trueLink(each.link, timeLapse?.factor ?? 1) }))
+    const { name, nodes, regionLinks } = record
     try {
-      await this.call('build', { nodes, regionLinks, timeLapse })
+      await this.call('build', { nodes, regionLinks })
       await Promise.all(nodes.map(node => this.#forwardPorts(node, hasSidecar(record, node))))
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException

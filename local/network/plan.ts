@@ -47,12 +47,6 @@ export const nodeCommands = (index: number, count: number, hasIpv6: boolean): st
     .map(other => `neighbour add ${hostAt(other)} lladdr ${macAt(other)} dev eth0 nud permanent`),
 ]
 
-/** Returns a shell script that divides TCP's shortest and longest wait for a retransmission, where the kernel has these settings. */
-export const fasterTcpScript = (factor: number): string =>
-  Object.entries({ tcp_rto_min_us: 200_000, tcp_rto_max_ms: 120_000 })
-    .map(([name, usual]) => `echo ${Math.ceil(usual / factor)} > /proc/sys/net/ipv4/${name} || true`)
-    .join('\n')
-
 /**
  * Rules for `nft` that keep the packets of peers from a starting client (clients/sidecar/peer-hold.ts), until its sidecar sends a datagram to the node's `p2p`
  * port (clients/sidecar/direct.ts). Peers can connect meanwhile, and TCP sends their first bytes again. Traffic of that port

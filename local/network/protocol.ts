@@ -26,7 +26,7 @@ export interface LinkCalls {
 }
 
 export interface NetworkCalls extends LinkCalls {
-  build(request: Pick<TestnetRecord, 'nodes' | 'regionLinks' | 'timeLapse'>): Promise<void>
+  build(request: Pick<TestnetRecord, 'nodes' | 'regionLinks'>): Promise<void>
   /** Forwards what arrives at the socket that comes with the request. */
   forward(request: { readonly host: string; readonly port: number }, socket: unknown): Promise<void>
   /** Opens a port inside, and passes its socket to the supervisor's `take`. */

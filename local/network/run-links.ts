@@ -22,12 +22,7 @@ export interface RunLinks {
 }
 
 /** The caller must hold the claim on the testnet. @throws PreflightFailed when the faults cannot be injected, LocalError */
-export async function runLinks(
-  folder: string,
-  experiment: Experiment,
-  facts: TestnetFacts,
-  startsTogether: boolean,
-): Promise<RunLinks> {
+export async function runLinks(folder: string, experiment: Experiment, facts: TestnetFacts): Promise<RunLinks> {
   const otherwise = hasForeignGenesis(facts) ? 'choose other faults' : USE_RELAYS
   if (experiment.injector === 'userspace')
     throw new PreflightFailed([
@@ -39,9 +34,9 @@ export async function runLinks(
   const agents = nodes.map(node => ({ node, primitives }))
   const { reasons } = chooseInjector('kernel', needed, agents)
   if (reasons.length > 0) throw new PreflightFailed([`${reasons.join('; ')}; ${otherwise}`])
-  const start = startsTogether ? new CommonStart(needed.size) : undefined
+  const start = new CommonStart(needed.size)
   const storeAt = (folder: string): FaultStore<LinkRow> => ({
-    put: async (node, row) => void (await askNetwork(folder, 'put', { node, row, startsAt: start?.of(row) })),
+    put: async (node, row) => void (await askNetwork(folder, 'put', { node, row, startsAt: start.of(row) })),
     end: (node, id, { liftedAt }) =>
       askNetwork(folder, 'end', { node, id, liftedAt }).catch(error => ({
         id,
@@ -53,5 +48,5 @@ export async function runLinks(
   })
   const classes = [...needed.values()].flat().flatMap(row => row.classes)
   const needsNetem = classes.some(({ link, direction }) => primitivesFor(link, direction).includes('netem'))
-  return { linksAt: at => start?.awaitedBy(storeAt(at)) ?? storeAt(at), usesDelayLine: hasDelayLine && needsNetem }
+  return { linksAt: at => start.awaitedBy(storeAt(at)) ?? storeAt(at), usesDelayLine: hasDelayLine && needsNetem }
 }

@@ -117,8 +117,6 @@ async function checkSave({ name, record, standing }: LocalTestnet, path: string)
       `the data of ${name} are in containers, which cannot be saved`,
       'run it as processes',
     )
-  if (record.timeLapse)
-    throw new LocalError('refused', `the blocks of ${name} are from the future`, 'start it without a time lapse')
   if (chainPromises(record.testnet as Testnet).survivesCrash === 'nothing')
     throw new LocalError(
       'refused',

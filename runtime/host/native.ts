@@ -102,11 +102,6 @@ export class NativeTracer {
     return this.#problem
   }
 
-  /** Resolves with what a process has done that a time lapse cannot make faster, if any has. */
-  whyNoTimeLapse(): Promise<string | undefined> {
-    return this.#ask('lapse')
-  }
-
   /** Resolves with whether the tracer has given the offset of the clock faults to every process of the client. */
   async hasSkewedAll(): Promise<boolean> {
     return (await this.#ask('skewed')) === undefined

@@ -1,6 +1,5 @@
 // The host of a real process: Trellis' own node, or a client beside its sidecar.
 import type { HostFault } from '../../api/host-faults.ts'
-import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../node-process.ts'
 import { type DataPaths, dataRoots } from './data-files.ts'
 import { type FailpointListener, Failpoints, readCountedCalls } from './failpoints.ts'
@@ -60,7 +59,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
     shutDown: () => client?.shutDown(),
   })
   let isSkewed = false
-  let standing = config.watchWrites && !ownTimeLapse ? [STANDING_WATCH] : []
+  let standing = config.watchWrites ? [STANDING_WATCH] : []
   const hasLostPower = hasSettled(config.dataDir)
   const isOver = (fault: HostFault): boolean => fault.kind === 'powerLoss' && fault.isLast === true && hasLostPower
   let started: Promise<void> | undefined
@@ -86,11 +85,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
   async function skewClient(faults: readonly HostFault[]): Promise<void> {
     if (!client || (faults.length === 0 && !isSkewed)) return
     const { offsetMs } = combineFaults(faults)
-    await tracer.request(
-      'clock',
-      offsetMs,
-      Math.max(0, ...faults.map(({ endsAt }) => toTrueTime(ownTimeLapse, endsAt))),
-    )
+    await tracer.request('clock', offsetMs, Math.max(0, ...faults.map(({ endsAt }) => endsAt)))
     isSkewed = faults.length > 0
     client.onClock(isSkewed ? offsetMs : undefined)
   }
@@ -98,9 +93,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
   return {
     unsupported: async () => {
       const problem = await tracer.problem()
-      const timeLapse = ownTimeLapse && (await tracer.whyNoTimeLapse())
       return {
-        timeLapse,
         cpu: whyNoThrottle(),
         clock: client && problem,
         disk: problem,

@@ -1,9 +1,8 @@
 // Reads metrics in the text format of Prometheus.
 import { MAX_METRICS, MAX_SELECTOR_CHARS, type MetricsQuery } from '../../api/usage.ts'
 import { requestText } from '../../foundation/http-request.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 
-const scrapeLimits = { withinMs: workLimitMs(1_500), maxBytes: 8 * 1_024 * 1_024 }
+const scrapeLimits = { withinMs: 1_500, maxBytes: 8 * 1_024 * 1_024 }
 const LABEL = /\b\w+="(?:[^"\\]|\\.)*"/g
 const SERIES = /^([\w:]+)(?: ?\{((?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*)\})?[ \t]+(\S+)/gm
 

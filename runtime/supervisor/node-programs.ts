@@ -2,14 +2,13 @@
 // their order, and whether one has ended because a fault took another from it.
 import type { HostFault, ProcessFault } from '../../api/host-faults.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../node-process.ts'
 import type { NewEvent } from '../observe/events.ts'
 import type { ProgramLife } from './program-life.ts'
 import { SupervisedProcess } from './supervised-process.ts'
 
 /** A process may take so long after the end of a fault to give up. */
-const NOTICED_WITHIN_MS = workLimitMs(3_000)
+const NOTICED_WITHIN_MS = 3_000
 /** Stands for a cut among the names of processes, because it acts on both of its ends. */
 const CUT = ''
 
@@ -86,7 +85,7 @@ export class NodePrograms {
     for (const program of running) void program.act('resume')
     const from = Date.now()
     for (const program of running) {
-      const graceMs = Math.max(0, this.#parts.stopTimeoutMs - (Date.now() - from) / workLimitMs(1))
+      const graceMs = Math.max(0, this.#parts.stopTimeoutMs - (Date.now() - from))
       await program.act('halt', { graceMs })
     }
     return running.flatMap(({ exits }) => exits)

@@ -1,9 +1,8 @@
 // Splits one output of a client's process into lines, and writes each to the node's log with the time of its arrival.
 import { logStamp, MAX_LOG_LINE_CHARS, printable, withCutNote } from '../../api/log-line.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 
 /** An unfinished line is logged after this time, because its end may never come. The rest follows as another line. */
-const UNFINISHED_MS = workLimitMs(250)
+const UNFINISHED_MS = 250
 
 export interface OutputParts {
   /** The name of the process. The main process has none. */

@@ -10,7 +10,6 @@ import { withNode } from '../../foundation/node-command.ts'
 import { pause } from '../../foundation/pause.ts'
 import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
 import { sendToGroup } from '../../foundation/signals.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { type AskTracer, tracerAt } from '../host/native.ts'
 import type { ChildOptions, NodeChild } from '../node-child.ts'
 import type { NodeProcess } from '../node-process.ts'
@@ -22,10 +21,10 @@ import { niceSession } from './priority.ts'
 import { TracerPrograms } from './tracer-programs.ts'
 
 /** A process that has escaped may keep the output of a killed one open, so it is read only for this long. */
-const DRAIN_MS = workLimitMs(1_000)
+const DRAIN_MS = 1_000
 /** A killed process first completes a call that waits for the disk. */
-const GONE_WITHIN_MS = workLimitMs(3_000)
-const GONE_POLL_MS = workLimitMs(5)
+const GONE_WITHIN_MS = 3_000
+const GONE_POLL_MS = 5
 
 /** These changes give the programs of an image its variables back (testnet/container-start.ts). */
 const imageEnv: NodeJS.ProcessEnv = Object.fromEntries(

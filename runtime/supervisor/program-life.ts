@@ -4,7 +4,6 @@ import { freeze, thaw } from '../../foundation/freeze.ts'
 import { pause } from '../../foundation/pause.ts'
 import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
-import { ownTimeLapse, workLimitMs } from '../../foundation/time-lapse.ts'
 import type { NodeChild } from '../node-child.ts'
 import { endOfChild, type LifeEnd, type NodeLife } from './node-life.ts'
 import { OutputLines, type OutputParts } from './output-lines.ts'
@@ -12,8 +11,8 @@ import { OutputLines, type OutputParts } from './output-lines.ts'
 /** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
 const MAX_TAIL_CHARS = 32_768
 /** After a program's end its output is read for so long, although another that it started keeps it open. */
-const LAST_WORDS_MS = workLimitMs(1_000)
-const STOP_POLL_MS = workLimitMs(50)
+const LAST_WORDS_MS = 1_000
+const STOP_POLL_MS = 50
 
 interface ProgramLifeParts extends Omit<OutputParts, 'onLine'>, Pick<NodeLife, 'stopSignal'> {
   /** Returns the reader of the lines of one output. */
@@ -95,7 +94,7 @@ export class ProgramLife implements NodeLife {
       at,
       code,
       signal,
-      ...signalsOf(request, at, ownTimeLapse?.factor),
+      ...signalsOf(request, at),
       ...(hasCleanCode && { hasCleanCode }),
     }
     return describeExit({ ...facts, process: name, output: this.output, limit: 'client.exec.stopTimeout' })

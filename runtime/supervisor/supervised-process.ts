@@ -8,7 +8,6 @@ import { lastWords } from '../../api/json-log.ts'
 import { type EndRequest, type ProcessExit, readExits, USUAL_STOP_TIMEOUT_MS } from '../../api/node-exit.ts'
 import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
-import { ownTimeLapse, toTrueTime, workLimitMs } from '../../foundation/time-lapse.ts'
 import type { DataPaths } from '../host/data-files.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
 import { alarmAt } from './alarm.ts'
@@ -318,7 +317,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
       // A paused process handles the signal only after it was resumed.
       this.#running?.resume()
     }
-    const timer = setTimeout(kill, workLimitMs(graceMs))
+    const timer = setTimeout(kill, graceMs)
     await this.#exited
     clearTimeout(timer)
   }
@@ -344,7 +343,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     const lines = this.#site.lastLines?.() ?? []
     const known = failure ? `cannot be started: ${failure}` : this.#killedFor
     const exit = life.describe?.(whole, request) ?? (known && { at, code: null, reason: known })
-    this.exits = exit ? [exit] : readExits(end, lines, request, ownTimeLapse?.factor)
+    this.exits = exit ? [exit] : readExits(end, lines, request)
     this.#site.onExits?.(this.exits, at, request?.askedBy)
     if (!hasCrashed || !this.#isWanted) return
     if (this.#site.onCrash) {
@@ -356,14 +355,12 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     const ofClient = end.client?.error?.slice(0, MAX_REASON_CHARS)
     const own = signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`
     const how = failure ?? this.#killedFor ?? ofClient ?? own
-    // A time lapse makes no start faster, so the rule counts in true time.
-    const now = toTrueTime(ownTimeLapse, at)
     if (this.#site.awaitsPeers?.()) this.#crashes = this.#crashes.slice(-2)
     const decision =
       failure === undefined
-        ? decideRestart(this.#crashes, now, code, Math.random, this.#site.isStarting?.())
+        ? decideRestart(this.#crashes, at, code, Math.random, this.#site.isStarting?.())
         : ({ kind: 'give-up', reason: 'could not be started' } as const)
-    this.#crashes = [...this.#crashes.filter(earlier => now - earlier < CRASH_WINDOW_MS), now]
+    this.#crashes = [...this.#crashes.filter(earlier => at - earlier < CRASH_WINDOW_MS), at]
     if (decision.kind === 'give-up') {
       const explained = ofClient ?? words?.replace(/^cannot run: /, '')
       this.#set('failed', (code === EXIT_UNUSABLE && explained) || `${decision.reason} (${how})`)
@@ -373,7 +370,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     this.#restartTimer = setTimeout(() => {
       this.#restarts++
       this.start()
-    }, workLimitMs(decision.delayMs))
+    }, decision.delayMs)
   }
 
   #set(state: SupervisedState, reason?: string): void {

@@ -50,7 +50,7 @@ test('a missing kernel primitive is no failure, and its row says what needs it',
 
 test('a tracer that does not run limits its faults, each with the reason and the fix', () => {
   const rows = tracerRows(whyNoTracing({ TRELLIS_NATIVE_PROGRAM: '/no/such/program' }))
-  expect(rows.map(({ name }) => name)).toEqual(['powerLoss', 'disk faults', 'clock faults', 'time lapse'])
+  expect(rows.map(({ name }) => name)).toEqual(['powerLoss', 'disk faults', 'clock faults'])
   for (const row of rows)
     expect(row).toMatchObject({
       state: 'without',

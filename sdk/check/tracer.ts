@@ -7,7 +7,6 @@ const uses = {
   powerLoss: 'writes that were not synced are lost',
   'disk faults': 'a disk can be full, slow or failing',
   'clock faults': 'the clock of a client can be skewed',
-  'time lapse': 'the clocks of a testnet can run faster',
 }
 const ANSWER_WITHIN_MS = 30_000
 /** Sends the request `check` as a node does, and prints the answer. */

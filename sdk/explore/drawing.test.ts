@@ -409,6 +409,7 @@ test.each<[Parameters<typeof searchOf>[1], RegExp]>([
     /spec.variations.network.stack\[1\]: spec.network.stack: /,
   ],
   [{ faults: ['wipe'], variations: { 'groups.miner.count': [1, 2] } }, /no fault `wipe` can be drawn/],
+  [{ timeLapse: 5 } as object, /timeLapse: .*shorten the block interval/],
   [{ vary: {} } as object, /vary: .*`variations: \{/],
   [{ for: '10' }, /options: for: /],
 ])('%j is refused', (options, message) => {

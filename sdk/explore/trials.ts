@@ -4,7 +4,6 @@ import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { withWriteWatch } from '../../chaos/faults/write-watch.ts'
-import { NOT_FOLLOWING } from '../../chaos/runner/preflight.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import type { RunRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
@@ -100,7 +99,7 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
       } catch (error) {
         signal.throwIfAborted()
         if (!(error instanceof TrellisError)) throw error
-        if (hasStarted ? error.message.startsWith(NOT_FOLLOWING) : ['invalid-input', 'refused'].includes(error.code))
+        if (!hasStarted && ['invalid-input', 'refused'].includes(error.code))
           throw new UsageError(error.message, 'then start the search again', error.code)
         return lostRun(candidate, error, 'userspace')
       } finally {

@@ -71,7 +71,7 @@ export class LibraryHost implements Handlers {
 
   async start({ testnet: input, options }: Request<'start'>, signal: AbortSignal): Promise<TestnetLayout> {
     this.#settings = checkArguments('options', hostSettingsSchema, options)
-    const { simulated, cluster, within, keep, timeLapse } = this.#settings
+    const { simulated, cluster, within, keep } = this.#settings
     checkLocalSettings(this.#settings)
     const { file, documents } = readHostInput(input, 'Testnet')
     const original = readTestnetFile(file, undefined, documents)
@@ -97,7 +97,7 @@ export class LibraryHost implements Handlers {
     await assertFreeName(this.#driver, this.#name)
     const timeoutMs = within === undefined ? undefined : milliseconds(within)
     const lifetime = keep === 'always' ? 'detached' : 'temporary'
-    const started = await this.#driver.up({ ...own, file, from, timeLapse, timeoutMs, lifetime }, silent, signal)
+    const started = await this.#driver.up({ ...own, file, from, timeoutMs, lifetime }, silent, signal)
     if (keep !== 'always') this.#owned = started
     try {
       await started.ready()

@@ -7,13 +7,12 @@ import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain, type ParsedDocument } from '../../api/parse.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import { duration } from '../../api/units.ts'
-import { INSTEAD_OF_VARY } from '../../api/variations.ts'
 import { parseResources, type Resource } from '../../chaos/experiment/resources.ts'
-import { MAX_TIME_LAPSE } from '../../foundation/time-lapse.ts'
 import { type ExperimentFile, experimentPath, readDocuments, readExperimentFile, refuse } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import type { HostInput } from '../library/protocol.ts'
 import { testnetKindIn } from '../presets.ts'
+import { removedOptions } from '../removed-options.ts'
 
 const text = z.string().optional()
 export const withinSchema = duration({ min: '100ms', max: '24h' })
@@ -24,7 +23,6 @@ export const hostSettingsSchema = z.strictObject({
   keep: z.enum(['never', 'on-failure', 'always']).optional(),
   within: withinSchema.optional(),
   from: text,
-  timeLapse: z.int().min(2).max(MAX_TIME_LAPSE).optional(),
 })
 
 /** @throws UsageError when settings that need processes of this machine meet a cluster or a simulation */
@@ -32,12 +30,10 @@ export function checkLocalSettings({
   cluster,
   simulated,
   from,
-  timeLapse,
-}: Partial<Record<'cluster' | 'simulated' | 'from' | 'timeLapse', unknown>>): void {
-  const what = (from !== undefined && 'a saved testnet') || (timeLapse && 'a time lapse')
-  if (what && (cluster || simulated))
+}: Partial<Record<'cluster' | 'simulated' | 'from', unknown>>): void {
+  if (from !== undefined && (cluster || simulated))
     throw new UsageError(
-      `${what} works only with processes of this machine`,
+      'a saved testnet works only with processes of this machine',
       `leave out the ${cluster ? 'cluster' : 'simulation'}`,
       'invalid-input',
     )
@@ -45,10 +41,7 @@ export function checkLocalSettings({
 
 /** Checks the arguments of a call, because programs in JavaScript have no types. @throws InputError */
 export function checkArguments<T>(call: string, schema: z.ZodType<T>, value: unknown): T {
-  const checked = checkPlain(
-    { kind: call, schema, hint: ([option]) => (option === 'vary' ? INSTEAD_OF_VARY : undefined) },
-    value,
-  )
+  const checked = checkPlain({ kind: call, schema, hint: ([option]) => removedOptions.get(String(option)) }, value)
   if ('value' in checked) return checked.value
   throw new InputError(
     checked.violations.map(({ path, message, fix }) => ({ file: call, path: formatPath(path), message, fix })),

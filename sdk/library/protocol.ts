@@ -17,10 +17,7 @@ import type {
 /** The absolute path of a file, or a document. */
 export type HostInput = string | object
 
-export type HostSettings = Pick<
-  RunOnceOptions,
-  'cluster' | 'simulated' | 'name' | 'keep' | 'within' | 'from' | 'timeLapse'
->
+export type HostSettings = Pick<RunOnceOptions, 'cluster' | 'simulated' | 'name' | 'keep' | 'within' | 'from'>
 export type ScriptSettings = Omit<ScriptOptions, 'signal'>
 
 /** What a workload function has reported since the last exchange, and how it has ended. */

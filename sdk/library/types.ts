@@ -58,8 +58,6 @@ export interface RunOnceOptions extends StartOptions, JudgeOptions {
   readonly workload?: WorkloadFunction
   /** Runs Trellis' own nodes in virtual time. The same seed gives the same run. */
   readonly simulated?: boolean | { readonly seed: string }
-  /** Runs the clients of other projects so many times as fast, from 2 to 50 (docs/guides/time-lapse.md). Only on this machine. */
-  readonly timeLapse?: number | undefined
 }
 
 interface SearchOptions extends AttachOptions, Pick<StartOptions, 'from'> {

@@ -2,7 +2,6 @@
 import { appendFileSync, statSync } from 'node:fs'
 import { type LogLine, parseLog } from '../../api/log-line.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import { toChainTime } from '../../foundation/time-lapse.ts'
 import { logCopies, readAt, sizeOf, tailLog } from '../../local/log-file.ts'
 import { followLogs } from '../../local/log-follow.ts'
 import type { TestnetRecord } from '../../local/record.ts'
@@ -17,7 +16,7 @@ export const SUPERVISOR = 'supervisor'
 const END_BYTES = 256 * 1024
 const MAX_EARLIER_RUNS = 200
 
-type LoggingTestnet = Pick<TestnetRecord, 'nodes' | 'timeLapse'>
+type LoggingTestnet = Pick<TestnetRecord, 'nodes'>
 
 interface LogFile {
   readonly node: string
@@ -37,9 +36,9 @@ export async function localLogs(
 ): Promise<void> {
   const files =
     request.node === SUPERVISOR
-      ? [logFile(record, SUPERVISOR, supervisorLog(folder), request.source === 'client' ? 'client' : 'trellis')]
+      ? [logFile(SUPERVISOR, supervisorLog(folder), request.source === 'client' ? 'client' : 'trellis')]
       : nodeLogs(folder, record).filter(({ node }) => request.node === undefined || node === request.node)
-  const now = toChainTime(record.timeLapse, Date.now())
+  const now = Date.now()
   const read = (file: LogFile): LogLine[] => {
     const end = readEnd(file)
     return selectLines(hasAllChosen(end, request, now) ? end : readWhole(file), request, now)
@@ -55,7 +54,7 @@ export async function localLogs(
 /** Notes that the run is over, and returns the function that reads its logs from the start of the nodes, without earlier runs. */
 export function logsOfRun(folder: string, record: LoggingTestnet, run: RunRecord): () => Promise<LogLine[]> {
   const earlier = tailLog(runTimesFile(folder), MAX_EARLIER_RUNS).map(line => line.split(' ').map(Number))
-  const now = toChainTime(record.timeLapse, Date.now())
+  const now = Date.now()
   try {
     appendFileSync(runTimesFile(folder), `${run.phases[0]?.at ?? now} ${now}\n`)
   } catch {
@@ -73,16 +72,16 @@ export function logsOfRun(folder: string, record: LoggingTestnet, run: RunRecord
 
 const nodeLogs = (folder: string, record: LoggingTestnet): LogFile[] =>
   record.nodes.map(({ name, address }) =>
-    logFile(record, name, nodeLogFile(folder, name), address.client ? 'trellis' : 'client'),
+    logFile(name, nodeLogFile(folder, name), address.client ? 'trellis' : 'client'),
   )
 
-function logFile({ timeLapse }: LoggingTestnet, node: string, path: string, source: LogLine['source']): LogFile {
+function logFile(node: string, path: string, source: LogLine['source']): LogFile {
   const lastWrite = (): number => Math.round(statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now())
   return {
     node,
     path,
     size: sizeOf(path),
-    parse: text => parseLog(text, node, { source, endAt: toChainTime(timeLapse, lastWrite()) }),
+    parse: text => parseLog(text, node, { source, endAt: lastWrite() }),
   }
 }
 

@@ -13,7 +13,6 @@ import { savedPart } from '../../local/saved/manifest.ts'
 import { stopTestnet } from '../../local/stop-testnet.ts'
 import { findTestnet, type LocalTestnet } from '../../local/testnets.ts'
 import { usedProcessOf } from '../../testnet/used-testnets.ts'
-import { assertAlone } from '../documents.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { askAccess } from './access.ts'
@@ -29,7 +28,6 @@ export async function upSeveral(
   progress: StepListener,
   signal: AbortSignal,
 ): ReturnType<typeof upHere> {
-  if (request.timeLapse) assertAlone(request.testnet, 'a time lapse')
   const all = testnetsIn(request.testnet)
   const { root, removeRoot } = stateRootFor(request, env)
   const hadData = all.some(({ metadata }) => findTestnet(root, metadata.name))

@@ -39,7 +39,7 @@ export async function upHere(
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<StartedTestnet & { readonly root: string }> {
-  const { testnet: given, file, from, used, timeLapse } = request
+  const { testnet: given, file, from, used } = request
   const hasImages = namesImages(given.spec)
   const shipping = (each: Testnet) =>
     ({ ...each, ...withScripts({ testnet: each, written: each }, file, 'a container') }) as Testnet
@@ -57,7 +57,6 @@ export async function upHere(
     ...programsOf(testnet, file, env),
     from,
     used,
-    timeLapse,
     signal,
     env,
   }

@@ -55,7 +55,7 @@ describe.skipIf(!canInstall())('on arm64', { timeout: 900_000 }, () => {
 
   test('the tracer passes its tests', async () => {
     await addTracerTests()
-    const files = ['clock', 'lapse', 'failpoints', 'disk']
+    const files = ['clock', 'failpoints', 'disk']
     const script = `uname -m; TRELLIS_NATIVE_PROGRAM=${PLATFORM}/${nativeBuild('arm64')} node /test/arm64/guest-tests.mjs ${files.join(' ')}`
     const output = await runOnArm(root, script, MAX_RUN_MS)
     const lines = ['aarch64', ...files.map(file => `pass: ${file}`)]

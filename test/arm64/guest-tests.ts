@@ -3,7 +3,6 @@ import { startTests, type Task, type VitestRunnerConfig } from '@vitest/runner'
 
 const files: Readonly<Record<string, () => Promise<unknown>>> = {
   clock: () => import('../process/native-clock.test.ts'),
-  lapse: () => import('../process/native-lapse.test.ts'),
   failpoints: () => import('../process/native-failpoints.test.ts'),
   disk: () => import('../process/native-disk.test.ts'),
 }

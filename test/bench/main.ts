@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts`, `worlds`, `pods` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size`, `workload`, `first-run` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos`, `mutants`, `verdicts`, `worlds`, `pods` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size`, `workload`, `first-run` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed unless you add `--record`, and so is everything with `--dry-run`, and a speed that was measured on a busy machine.
 
 import { parseArgs } from 'node:util'
@@ -12,7 +12,6 @@ import { clientsBench } from './clients/index.ts'
 import { overheadBench } from './clients/overhead.ts'
 import { powerLossBench } from './clients/power-loss.ts'
 import { savedBench } from './clients/saved.ts'
-import { timeLapseBench } from './clients/time-lapse.ts'
 import { clusterSize } from './cluster-size/index.ts'
 import { explore } from './explore.ts'
 import { firstRun } from './first-run.ts'
@@ -37,7 +36,6 @@ const benches: Readonly<Record<string, Bench>> = {
   versus,
   clients: clientsBench,
   cosmos: cosmosRows,
-  'time-lapse': timeLapseBench,
   saved: savedBench,
   bridges: bridgesBench,
   overhead: overheadBench,

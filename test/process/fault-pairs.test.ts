@@ -1,5 +1,4 @@
-// Every pair of faults on one client with threads, at the level of signals, the tracer and files. A time lapse is refused together with
-// faults of disks and CPUs, so it meets only the others.
+// Every pair of faults on one client with threads, at the level of signals, the tracer and files.
 // @module-tag full
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,7 +10,6 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import type { HostCounters } from '../../api/host-faults.ts'
 import { freeze, thaw } from '../../foundation/freeze.ts'
 import { findNativeTracer } from '../../foundation/native-program.ts'
-import { timeLapseEnvironment } from '../../foundation/time-lapse.ts'
 import { applyFileLoss } from '../../runtime/host/lose-data.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
@@ -36,7 +34,7 @@ type Name = keyof typeof leases
 const names = Object.keys(leases) as Name[]
 
 /** Starts the tracer, a sidecar and the client, in a new data folder unless one is given. */
-async function startNode(folder = mkdtempSync(join(root, 'data-')), env: NodeJS.ProcessEnv = {}) {
+async function startNode(folder = mkdtempSync(join(root, 'data-'))) {
   const reportFile = `${folder}.report`
   writeFileSync(reportFile, Buffer.alloc(48))
   const sidecar = [
@@ -48,7 +46,6 @@ async function startNode(folder = mkdtempSync(join(root, 'data-')), env: NodeJS.
   ]
   const child = spawn(process.execPath, sidecar, {
     detached: true,
-    env: { ...process.env, ...env },
     stdio: ['pipe', 'pipe', 'inherit'],
   })
   const ended = once(child, 'exit')
@@ -209,17 +206,6 @@ describe.skipIf('problem' in tracer)('a client with threads', () => {
     const fifth = await ownNode(first.folder)
     await fifth.end('SIGKILL')
     expect(applyFileLoss(first.folder, { kind: 'powerLoss' }, Date.now())).toBeUndefined()
-  })
-
-  test('in a time lapse is paused, has its clock skewed, and is restarted', async () => {
-    const node = await ownNode(undefined, timeLapseEnvironment({ factor: 2, origin: Date.now() }))
-    await expectPaused(node)
-    thaw(node.pid)
-    await node.apply('clock')
-    await expectPaused(node)
-    thaw(node.pid)
-    await expectInForce(node, 'clock')
-    await node.end('SIGTERM')
   })
 
   test('that a pause may not stop is reported with its threads', async ({ skip }) => {

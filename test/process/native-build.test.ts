@@ -9,7 +9,6 @@ import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { nativeBuild } from '../../foundation/native-program.ts'
-import { timeLapseEnvironment } from '../../foundation/time-lapse.ts'
 import built from '../../native/build.json' with { type: 'json' }
 import { TracerPrograms } from '../../runtime/supervisor/tracer-programs.ts'
 import { compileTracer, tracerTargets } from '../../tools/native-compiler.ts'
@@ -41,15 +40,6 @@ describe.skipIf('problem' in tracer)('the native tracer', () => {
     const script = temporaryFile('script')
     writeFileSync(script, 'echo "$2"', { mode: 0o755 })
     expect((await promisify(execFile)(nativeBuild(), ['above', script, 'a', 'b c'])).stdout).toBe('b c\n')
-  })
-
-  test('shortens the wait of a program in a time lapse', async () => {
-    const env = { ...process.env, ...timeLapseEnvironment({ factor: 50, origin: Date.now() }) }
-    const command = ['above', 'sh', '-c', 'date +%s; sleep 40; date +%s']
-    const { stdout, stderr } = await promisify(execFile)(program, command, { env, timeout: 30_000 })
-    const [before = 0, after = 0] = stdout.split('\n').map(Number)
-    expect(stderr).toBe('')
-    expect(after - before).toBeGreaterThanOrEqual(40)
   })
 
   test('starts a program for its supervisor, ignores malformed requests, and ends with its supervisor', async () => {

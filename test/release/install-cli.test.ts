@@ -92,9 +92,7 @@ test('`trellis check` names the faults that work without a compiler, and how to 
   const { stdout } = await shellWith('20.19.0')({ nothrow: true })`node_modules/.bin/trellis check -o json`
   expect(JSON.parse(stdout)).toEqual(
     expect.arrayContaining([
-      ...['powerLoss', 'disk faults', 'clock faults', 'time lapse'].map(name =>
-        expect.objectContaining({ name, state: 'ok' }),
-      ),
+      ...['powerLoss', 'disk faults', 'clock faults'].map(name => expect.objectContaining({ name, state: 'ok' })),
       expect.objectContaining({
         name: 'cosmos',
         state: 'without',

@@ -17,7 +17,6 @@ const places = {
   ownNode: 'On one machine, built-in node',
   clients: 'On one machine, other clients',
   simulated: '[Simulated](../../guides/simulation.md), built-in node',
-  timeLapse: 'In a [time lapse](../../guides/time-lapse.md), other clients',
   cluster: 'On Kubernetes',
   agents: 'On Kubernetes with [net agents](../../guides/kubernetes/real-packets.md)',
   system: 'What the machine needs, unless simulated',
@@ -36,7 +35,6 @@ const betweenTestnets: Support = {
   ownNode: 'yes',
   clients: 'yes',
   simulated: 'no',
-  timeLapse: 'no',
   cluster: 'yes',
   agents: 'yes',
   system: 'nothing special',
@@ -46,7 +44,7 @@ const betweenTestnets: Support = {
 function supportOf(fault: Fault, fields: unknown): Support {
   if (fault.page.onlyOn === 'several testnets') return betweenTestnets
   const action = fault.resolve(fault.schema.parse(fields))
-  const { link, commands, needs, needsTrueTime } = fault.traits(action)
+  const { link, commands, needs } = fault.traits(action)
   const [maintenance, step] = [commands === 'in-nodes', commands === 'beside-nodes']
   const isRefused = (isSimulated: boolean) => fault.localRules?.(action, isSimulated).some(([isBroken]) => isBroken)
   const needsKernel = link !== undefined && whyKernelOnly(link) !== undefined
@@ -66,7 +64,6 @@ function supportOf(fault: Fault, fields: unknown): Support {
     ownNode: answer(onOwnNode),
     clients: forClients(onClients),
     simulated: answer(onOwnNode && !isRefused(true) && !step),
-    timeLapse: forClients(onClients && !needsTrueTime),
     cluster: needsKernel ? 'no' : inPods,
     agents: inPods,
     system: systemFor[needs ?? ''] ?? (needsKernel ? 'Linux' : 'nothing special'),
@@ -169,12 +166,11 @@ function faultPage(fault: Fault, fields: string): string {
 function indexPage(): string {
   const link = ({ kind }: Fault) => `[\`${kind}\`](${kind}.md)`
   const support = allFaultTypes.flatMap(fault =>
-    formsOf(fault).map(([label, { ownNode, clients, simulated, timeLapse, cluster, system }]) => [
+    formsOf(fault).map(([label, { ownNode, clients, simulated, cluster, system }]) => [
       `${link(fault)}${fault.page.forms ? ` (${label.replace(/^\w/, first => first.toLowerCase())})` : ''}`,
       ownNode,
       clients,
       simulated,
-      timeLapse,
       cluster === 'no' ? 'with net agents' : cluster,
       system === 'nothing special' ? '' : system,
     ]),
@@ -193,10 +189,10 @@ ${table(
 \`trellis check\` says which faults this machine lacks, and why. Trellis refuses a fault that it cannot inject, and gives the reason.
 The columns of the built-in node and of other clients are for one machine. Where a fault works with only some clients, its page says with which.
 
-${table(['Fault', 'Built-in node', 'Other clients', 'Simulated', 'Time lapse', 'Kubernetes', 'Needs'], support)}
+${table(['Fault', 'Built-in node', 'Other clients', 'Simulated', 'Kubernetes', 'Needs'], support)}
 
 A "yes" means that Trellis accepts the fault there. Its tests do not run every combination, and [the installation](../../start/install.md) says on which platforms it was run.
-Faults that need Linux run on x86-64 and arm64. On macOS they need containers or a simulated run, and there is no time lapse.
+Faults that need Linux run on x86-64 and arm64. On macOS they need containers or a simulated run.
 In a cluster, \`clock\`, \`disk\` and \`powerLoss\` are refused for a node whose processes run in different images.
 `
 }

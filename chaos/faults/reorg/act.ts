@@ -2,6 +2,7 @@
 // then the partition ends.
 
 import type { BlockRef } from '../../../api/observation.ts'
+import { pause } from '../../../foundation/pause.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs } from '../../history/spans.ts'
 import type { NodeChain } from '../../model/convergence.ts'
@@ -142,7 +143,7 @@ class Producers {
   async allow(nodes: readonly string[], heights: Heights): Promise<void> {
     const names = producersAmong(this.#net.testnet.nodes).flatMap(({ name }) => (nodes.includes(name) ? name : []))
     for (const name of names) this.#limits.set(name, heights)
-    await Promise.all(names.map(name => this.#put(name, this.#net.asChainMs(LEASE_MS))))
+    await Promise.all(names.map(name => this.#put(name, LEASE_MS)))
   }
 
   /** Ends all limits, except that `kept` have one until the heal is over. */
@@ -153,7 +154,7 @@ class Producers {
       [...this.#limits.keys()].map(async node => {
         if (!kept.includes(node)) return await this.#end(node)
         this.#limits.set(node, heights)
-        await this.#put(node, experiment.heal.withinMs + this.#net.asChainMs(ALLOWANCE_MS))
+        await this.#put(node, experiment.heal.withinMs + ALLOWANCE_MS)
         onLasting(() => this.#end(node))
       }),
     )
@@ -161,9 +162,8 @@ class Producers {
 
   async #renew(): Promise<void> {
     const { signal } = this.#released
-    const { elapse } = this.#net
-    for (await elapse(RENEW_MS, signal); !signal.aborted; await elapse(RENEW_MS, signal))
-      await Promise.all([...this.#limits.keys()].map(node => this.#put(node, this.#net.asChainMs(LEASE_MS))))
+    for (await pause(RENEW_MS, signal); !signal.aborted; await pause(RENEW_MS, signal))
+      await Promise.all([...this.#limits.keys()].map(node => this.#put(node, LEASE_MS)))
   }
 
   #put(node: string, lastsMs: number): Promise<void> {

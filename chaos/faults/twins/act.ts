@@ -2,6 +2,7 @@
 // Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/dormant.ts).
 
 import { span } from '../../../foundation/format.ts'
+import { pause } from '../../../foundation/pause.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS } from '../../model/run-length.ts'
@@ -24,7 +25,6 @@ export async function withTwins(
   { net, window, report, signal }: FaultRun,
   partition: () => Promise<void>,
 ): Promise<void> {
-  const { elapse, asChainMs } = net
   const [before, ended] = [lastEnds.get(net), Promise.withResolvers<void>()]
   lastEnds.set(net, ended.promise)
   await before
@@ -34,12 +34,12 @@ export async function withTwins(
         act(node).catch(error => report({ failures: [{ node, message: `${what}: ${reasonOf(error)}` }] })),
       ),
     )
-  const until = net.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + asChainMs(ALLOWANCE_MS)
+  const until = net.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + ALLOWANCE_MS
   await onEach('did not start', node => startTwin(net, node, terms, until, signal))
   if (window.failures.length === 0 && !signal.aborted) await partition()
   // A script lifts the partition by its signal, and the copies are then still to meet.
   if (window.failures.length === 0 && window.liftedAt !== null)
-    await elapse(window.liftedAt + terms.togetherMs - net.now(), net.signal)
+    await pause(window.liftedAt + terms.togetherMs - net.now(), net.signal)
   await onEach('could not be ended', node => stopTwin(net, node))
   ended.resolve()
 }
@@ -59,11 +59,11 @@ async function startTwin(
   until: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const { sampler, now, elapse } = net
+  const { sampler, now } = net
   const client = net.clientOf(node)
   const options = { signal, timeoutMs: ANSWER_WITHIN_MS }
   let [state, caughtUpAt] = ['', Number.POSITIVE_INFINITY]
-  for (const deadline = now() + catchUpWithinMs; !signal.aborted; await elapse(POLL_EVERY_MS, signal)) {
+  for (const deadline = now() + catchUpWithinMs; !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
     if (now() >= deadline)
       throw new Error(`${state} after ${span(catchUpWithinMs)}; see its log, or raise \`twins.catchUpWithin\``)
     try {
@@ -85,7 +85,6 @@ async function startTwin(
 /** The process that follows a restart is dormant. */
 async function stopTwin(net: LiveTestnet, node: string): Promise<void> {
   const client = net.clientOf(node)
-  const { elapse, asChainMs } = net
   const isRunning = (): Promise<boolean> =>
     client.faults({ signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }).then(
       () => true,
@@ -93,7 +92,7 @@ async function stopTwin(net: LiveTestnet, node: string): Promise<void> {
     )
   if (!(await isRunning())) return
   await net.processes.restart(node)
-  for (const deadline = net.now() + asChainMs(STOP_WITHIN_MS); await isRunning(); await elapse(POLL_EVERY_MS))
+  for (const deadline = net.now() + STOP_WITHIN_MS; await isRunning(); await pause(POLL_EVERY_MS))
     if (net.now() >= deadline) throw new Error(`${node} still runs`)
 }
 

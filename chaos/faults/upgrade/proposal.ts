@@ -2,6 +2,7 @@
 
 import pLimit from 'p-limit'
 import { type ProposalState, REFUSED_FOR_NOW, type SentProposal } from '../../../api/governance.ts'
+import { pause } from '../../../foundation/pause.ts'
 import { POLL_MS, REPEATS } from '../../history/constants.ts'
 import type { FaultStart } from '../../journal/record.ts'
 import { highestOf } from '../../model/convergence.ts'
@@ -34,7 +35,7 @@ export async function passProposal(
       // After any other error the proposal may have been sent, or can never be.
       if (!reasonOf(error).includes(REFUSED_FOR_NOW) || signal.aborted || now() >= deadline)
         return `the plan ${plan} could not be proposed: ${reasonOf(error)}`
-      await net.elapse(testnet.blockIntervalMs, signal)
+      await pause(testnet.blockIntervalMs, signal)
     }
   }
   const { height: haltHeight, transaction } = sent
@@ -65,7 +66,7 @@ export async function passProposal(
         }
       })
     }
-    await net.elapse(POLL_MS / 2, signal)
+    await pause(POLL_MS / 2, signal)
   }
   return undefined
 }
@@ -84,7 +85,7 @@ function leadingClient(net: LiveTestnet): NodeControls {
 export async function noteAppliedPlan({ net, report }: FaultRun, node: string, plan: string) {
   const { signal } = net
   for (let attempt = 0; attempt < REPEATS && !signal.aborted; attempt++) {
-    if (attempt > 0) await net.elapse(POLL_MS, signal)
+    if (attempt > 0) await pause(POLL_MS, signal)
     const height = await net
       .clientOf(node)
       .appliedHeight(plan, { signal })

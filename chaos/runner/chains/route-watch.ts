@@ -10,12 +10,12 @@ import {
   type RouteEnds,
   type Transfer,
 } from '../../../api/bridge.ts'
+import { pause } from '../../../foundation/pause.ts'
 import { truncated } from '../../../foundation/truncated.ts'
 import type { RouteRecord } from '../../journal/record.ts'
 import { runLength } from '../../model/run-length.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { Session } from '../session.ts'
-import { elapse } from '../time.ts'
 
 const LEAST_PERIOD_MS = 1_000
 const CALL_WITHIN_MS = 30_000
@@ -62,7 +62,7 @@ export class RouteWatch {
     const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
     const periodMs = Math.max(LEAST_PERIOD_MS, (2 * (steadyMs + restMs)) / MAX_TRANSFERS)
     const repeat = async (done: readonly unknown[], step: () => Promise<void>): Promise<void> => {
-      for (; !signal.aborted && done.length < MAX_TRANSFERS; await elapse(periodMs, signal)) await step()
+      for (; !signal.aborted && done.length < MAX_TRANSFERS; await pause(periodMs, signal)) await step()
     }
     await Promise.all([
       repeat(this.record.sends, () => this.#send(signal)),

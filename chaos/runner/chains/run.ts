@@ -3,6 +3,7 @@
 
 import { once } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
+import { pause } from '../../../foundation/pause.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { EntryOf, JournalEntry, JournalSink } from '../../journal/entries.ts'
 import type { RunRecord } from '../../journal/record.ts'
@@ -16,7 +17,6 @@ import { abortForJudge, stepAfterStage } from '../recovery.ts'
 import { assertInjector, type ExperimentOptions, recordExperiment } from '../run.ts'
 import type { Session } from '../session.ts'
 import type { SharedRun } from '../shared-run.ts'
-import { elapse } from '../time.ts'
 import { type RouteEnd, RouteWatch, type WatchedRoute } from './route-watch.ts'
 
 const LOOK_MS = 500
@@ -213,7 +213,7 @@ class SeveralRuns {
   async #waitFor(message: string, isDone: () => boolean, deadline: number, signal: AbortSignal): Promise<void> {
     const { now } = this.#first
     const wait = async (): Promise<void> => {
-      while (!signal.aborted && !isDone() && now() < deadline) await elapse(LOOK_MS, signal)
+      while (!signal.aborted && !isDone() && now() < deadline) await pause(LOOK_MS, signal)
     }
     await this.#first.showWait(message, deadline, wait())
   }
@@ -226,7 +226,7 @@ class SeveralRuns {
       this.#sessions.some(({ testnet }) => dependenciesOf(testnet).size > 0)
     while (!signal.aborted && !this.#sessions.every(session => session.enteredAt('heal'))) {
       if (mayWait && this.#sessions.every(session => session.enteredAt('inject'))) this.#readHistories()
-      await elapse(LOOK_MS, signal)
+      await pause(LOOK_MS, signal)
     }
   }
 

@@ -71,9 +71,9 @@ function outagesOf(history: RunHistory, node: string | undefined): TimeSpan[] {
   const own = history.names.includes(node) ? history : serviceHistoryOf(history)
   if (!own.names.includes(node)) return []
   const { stops, incomplete, mayEnd, answers } = timelineOf(own, node)
-  const { exits = [], timeLapse } = own.record
+  const { exits = [] } = own.record
   const ends = exits.filter(it => it.node === node && (it.askedBy === 'experiment' || isWithin(mayEnd, it.at)))
-  const all = [...stops.filter(({ fault }) => fault), ...incomplete, ...ends.map(exit => shutdownOf(exit, timeLapse))]
+  const all = [...stops.filter(({ fault }) => fault), ...incomplete, ...ends.map(shutdownOf)]
   return all.map(({ from, to }) => ({
     from: from - POLL_MS,
     to: (answers.find(({ at, status }) => at > to + CLOCK_MS && !status.problem)?.at ?? Infinity) + SPELL_MS,

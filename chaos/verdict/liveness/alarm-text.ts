@@ -21,13 +21,13 @@ const deeds = new Map([
 /** Returns a sentence such as `miner-0 reported a race 1.2 s after the last fault: WARNING: DATA RACE (pool.go:31)`. */
 export function alarmText(history: RunHistory, node: string, { name, process, at, text }: Alarm): string {
   const deed = deeds.get(name) ?? `raised the alarm \`${name}\``
-  const { exits = [], timeLapse = 1 } = history.record
+  const { exits = [] } = history.record
   const isInShutdown = exits.some(
     exit =>
       exit.node === node &&
       exit.sent?.some(signal => signal !== 'SIGKILL') &&
       at <= exit.at &&
-      at >= shutdownOf(exit, timeLapse).from - EXIT_SEEN_MS * timeLapse,
+      at >= shutdownOf(exit).from - EXIT_SEEN_MS,
   )
   const when = at < history.began ? 'before the run' : isInShutdown ? 'during its shutdown' : moment(history, at)
   return `${node} ${deed}${process ? ` in its process ${process}` : ''} ${when}: ${text}`

@@ -62,7 +62,7 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
   const limit = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
   if (!wasKilled(exit)) return fails('proof', { ...said, limit })
   // Nobody knows how much longer it needed. A process that lost most of its time had no fair chance.
-  const { from, to } = shutdownOf(exit, history.record.timeLapse)
+  const { from, to } = shutdownOf(exit)
   return missedLimit(history, { from, to, node: exit.node, missedMs: (to - from) / 2 }, said)
 }
 

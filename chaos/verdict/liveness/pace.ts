@@ -100,7 +100,7 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
     return excusedBy(excused.by, { text: slower }, true)
   if (failed) return fails(failed.ground, { text: slower, at: time.from, evidence, premises: [] }, isOpen)
   if (isDoubted(tests) || part * speedUp === 1) return mayBeChance
-  const lateness = latenessText(history, lateMs(history, { ...time, from: began }))
+  const lateness = latenessText(lateMs(history, { ...time, from: began }))
   return doubts('late-machine', `${slower}, but ${lateness}`, true)
 }
 

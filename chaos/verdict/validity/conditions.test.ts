@@ -2,14 +2,10 @@ import {
   aborted,
   action,
   all,
-  forked,
-  lapsed,
   lastWindow,
   lateTimers,
   type RecordChange,
-  reorgsUpTo,
   silent,
-  testnet,
   unsampled,
   withoutBlocks,
   withoutBlocksOf,
@@ -29,7 +25,6 @@ const unsteady: RecordChange = run => void Object.assign(run, { steady: false, w
 const joined: RecordChange = run => {
   run.changes = ['miner-6', 'miner-7'].map(node => ({ at: 30_000, node, change: 'joined' }))
 }
-const lapse = lapsed(10)
 
 testFinding('conditions', [
   ['late timers alone', 'passed', 'the machine was late by', lateTimers(0, Infinity)],
@@ -43,15 +38,6 @@ testFinding('conditions', [
   ['the same after a restart', 'missing-data', 'd stopped reporting', action('restart', ['d']), unreported(30_000)],
   ['events that pause', 'passed', '', unreported(42_000, 55_000)],
   ['last events that are late', 'passed', '', unreported(56_000)],
-  ['timers of a time lapse are less than a second late', 'passed', '', lapse, lateTimers(0, Infinity, 990)],
-  ['they are later', 'late-machine', 'cannot keep up', lapse, lateTimers(0, Infinity, 1_010)],
-  [
-    'its blocks are slow before the faults',
-    'late-machine',
-    /a block took .*, not 200 ms/,
-    lapse,
-    testnet({ blocks: 'turns', blockIntervalMs: 200 }),
-  ],
 ])
 
 const neverBack = all(
@@ -64,9 +50,5 @@ const neverBack = all(
 testResult([
   ['a run whose observation was skipped', 'inconclusive', 'did not observe', unobserved],
   ['a run without a steady state', 'inconclusive', /^no steady state to start from: 2 head groups$/, unsteady],
-  ['a time lapse heals', 'passed', '', lapse],
-  ['its sides never join', 'failed', 'had not healed', lapse, forked(times.gone, Infinity)],
-  ['its reorg is too deep', 'failed', 'deepest reorg', lapse, reorgsUpTo(0)],
   ['a killed node is not back', 'failed', 'a gave no answer', neverBack],
-  ['the same in a time lapse, which makes no start faster', 'inconclusive', 'time lapse', neverBack, lapse],
 ])

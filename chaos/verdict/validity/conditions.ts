@@ -1,15 +1,12 @@
 // Finding: the run was a valid test. It began in a steady state, the testnet was left alone, and it was observed until its end.
 
-import { hasRotation } from '../../../api/promises.ts'
 import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { median } from '../../../foundation/statistics.ts'
-import { blockGaps } from '../../history/blocks.ts'
-import { DEEP_BLOCKS, ENDING_MS, LAPSE_SLOWDOWN, POLL_MS } from '../../history/constants.ts'
+import { DEEP_BLOCKS, ENDING_MS, POLL_MS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { changesText, interruptionText, isDisturbance } from '../../history/interruptions.ts'
-import { lateMs, lateTimersMs } from '../../history/lateness.ts'
+import { lateMs } from '../../history/lateness.ts'
 import { usualRoundMs } from '../../history/rounds.ts'
 import { isWithin } from '../../history/spans.ts'
 import { timelineOf } from '../../history/timeline.ts'
@@ -40,12 +37,11 @@ export function checkConditions(history: RunHistory): CheckResult {
       aborted === null &&
       doubts('missing-data', `the last samples are from ${span(ended - lastRoundAt)} before the end`),
     ...stoppedEvents(history),
-    ...laggingTimeLapse(history),
   ].flatMap(answer => answer || [])
   const lostMs = Math.round(lateMs(history, { from: began, to: lastRoundAt }))
   const late = lostMs > 0 ? `; the machine was late by ${span(lostMs)} in ${span(lastRoundAt - began)}` : ''
   return {
-    answers: orPasses(answers, `testnet unchanged${record.timeLapse ? '' : late}`),
+    answers: orPasses(answers, `testnet unchanged${late}`),
     limit: 'a steady state, an unchanged testnet, and samples until the end',
     checked: { count: record.samples.length, unit: 'sample' },
     figures: { changes: changes.length, lateMs: lostMs },
@@ -69,18 +65,4 @@ function stoppedEvents(history: RunHistory): Answer[] {
   return quiet.length > 0
     ? [doubts('missing-data', `events are missing: ${listed(quiet, 3)} stopped reporting blocks`, true)]
     : []
-}
-
-/** Nodes that cannot keep up with a time lapse have seen another network than in true time, so a pass proves nothing either. */
-function laggingTimeLapse(history: RunHistory): Answer[] {
-  const { record, began: from, injecting, lastRoundAt: to } = history
-  const { timeLapse, testnet } = record
-  if (!timeLapse) return []
-  const blockMs = median(blockGaps(history, { from, to: injecting })) ?? 0
-  const text = `the machine cannot keep up with a time lapse of ${timeLapse}`
-  const lagging = (why: string): Answer[] => [doubts('late-machine', `${text}: ${why}; choose a lower factor`)]
-  if (hasRotation(testnet) && blockMs > LAPSE_SLOWDOWN * testnet.blockIntervalMs)
-    return lagging(`before the faults a block took ${span(blockMs)}, not ${span(testnet.blockIntervalMs)}`)
-  const keptMs = to - from - lateTimersMs(history, { from, to })
-  return to - from > LAPSE_SLOWDOWN * keptMs ? lagging('timers were late most of the time') : []
 }

@@ -86,7 +86,7 @@ function latenessAtEnd(history: RunHistory, { holds, window }: WindowEffect): st
   const isCounted = actsOnLinks(compiled) && !actsByCommands(history.record.testnet)
   if (holds !== null || !isCounted || record.counters.length > 0) return undefined
   const lostMs = lateMs(history, { from: record.plannedEnd, to: gone })
-  return lostMs >= (history.record.timeLapse ?? 1) * ALLOWANCE_MS ? latenessText(history, lostMs) : undefined
+  return lostMs >= ALLOWANCE_MS ? latenessText(lostMs) : undefined
 }
 
 /**
@@ -99,8 +99,8 @@ function unproven(repetitions: readonly WindowEffect[]): WindowEffect[] {
 }
 
 /** The supervisor ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */
-function hasLapsed({ rounds, ended, record: { timeLapse = 1 } }: RunHistory, { compiled, record }: Window): boolean {
-  const lapsedAt = record.plannedEnd + timeLapse * ALLOWANCE_MS
+function hasLapsed({ rounds, ended }: RunHistory, { compiled, record }: Window): boolean {
+  const lapsedAt = record.plannedEnd + ALLOWANCE_MS
   const { process, ends } = compiled.traits
   if (!stopsForGood(compiled))
     return process === 'replace' && ends !== 'never' && isLasting(compiled) && ended > lapsedAt

@@ -6,7 +6,6 @@ import { z } from 'zod'
 import type { ExecutionConfig } from '../../../api/execution-config.ts'
 import { HOST_FOLDER } from '../../../api/host-faults.ts'
 import { pause } from '../../../foundation/pause.ts'
-import { workLimitMs } from '../../../foundation/time-lapse.ts'
 import { steadyNow } from '../../../runtime/clock.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
 import { callRpc } from '../../observer/json-rpc.ts'
@@ -17,8 +16,8 @@ const RETRY_MS = 1_000
 /** Each new target interrupts the download, but peers serve only their last 128 states. */
 const RETARGET_BLOCKS = 16
 /** The limit is the same as for other clients (state-sync.ts). */
-const OVERDUE_MS = workLimitMs(30_000)
-const limits = { withinMs: workLimitMs(1_500), maxBytes: 1_024 * 1_024 }
+const OVERDUE_MS = 30_000
+const limits = { withinMs: 1_500, maxBytes: 1_024 * 1_024 }
 
 const answerSchema = z.object({ payloadStatus: z.object({ status: z.string() }) })
 type Target = z.infer<typeof ethereumBlock>

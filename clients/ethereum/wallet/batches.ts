@@ -1,7 +1,6 @@
 // Joins the JSON-RPC calls of one turn of the event loop into batches, as far as the client takes them.
 
 import { z } from 'zod'
-import { workLimitMs } from '../../../foundation/time-lapse.ts'
 import type { ApiTarget } from '../../observer/api-target.ts'
 import { postJson, shownJson } from '../../observer/json-request.ts'
 import { parseResult } from '../../observer/json-rpc.ts'
@@ -9,7 +8,7 @@ import { EthereumError } from '../rpc.ts'
 
 const MAX_BATCH = 64
 /** A client that mines for each transaction answers only after that. */
-const limits = { withinMs: workLimitMs(5_000), maxBytes: 64 * 1_024 * 1_024 }
+const limits = { withinMs: 5_000, maxBytes: 64 * 1_024 * 1_024 }
 
 const answerSchema = z.object({
   id: z.unknown().optional(),

@@ -16,7 +16,6 @@ import {
 import { HOST_FOLDER } from '../../../api/host-faults.ts'
 import { IMAGE_ENV_VARIABLE } from '../../../api/pod-layout.ts'
 import { tryParseJson } from '../../../foundation/json.ts'
-import { ownTimeLapse, toChainTime, workLimitMs } from '../../../foundation/time-lapse.ts'
 import { truncated } from '../../../foundation/truncated.ts'
 import type { Events } from '../../../runtime/observe/events.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
@@ -28,7 +27,7 @@ const KEPT_FILE = 'alarms.json'
 /** A file of assertions is named by the start of its process, and by the name of that. */
 const ASSERTIONS_FILE = /^(\d+)\.([\w-]*)\.jsonl$/
 /** The kernel usually reports a write at once, but it limits the number of watches. */
-const POLL_MS = workLimitMs(1_000)
+const POLL_MS = 1_000
 /** A client may panic in every request. */
 const MAX_ALARMS_A_SECOND = 4
 
@@ -150,7 +149,7 @@ export class Alarms {
   #readAssertions(file: AssertionFile, process: string | undefined, startedAt: number): void {
     const { assertions, writtenAt } = file.read()
     // The clock of files is coarse.
-    const at = Math.max(startedAt, toChainTime(ownTimeLapse, writtenAt))
+    const at = Math.max(startedAt, writtenAt)
     for (const assertion of assertions) {
       if ('isReached' in assertion) {
         const message = shortened(assertion.message)

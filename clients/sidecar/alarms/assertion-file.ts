@@ -51,7 +51,7 @@ export class AssertionFile {
     this.#path = path
   }
 
-  /** Returns what was written since the last call, and when that was in true time. @throws the system's error */
+  /** Returns what was written since the last call, and when that was. @throws the system's error */
   read(): { readonly assertions: Assertion[]; readonly writtenAt: number } {
     // A pipe in its place must not block the sidecar.
     const descriptor = openSync(this.#path, constants.O_RDONLY | constants.O_NONBLOCK)

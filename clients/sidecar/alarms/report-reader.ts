@@ -1,14 +1,13 @@
 // Finds the reports of defects in one output stream of a process, and gathers the lines of each.
 import { PANIC_ALARM } from '../../../api/alarm.ts'
 import { headlineOf, LOG_ENTRY, PANIC_FRAME } from '../../../foundation/alarm-patterns.ts'
-import { workLimitMs } from '../../../foundation/time-lapse.ts'
 import type { AlarmRule } from './rules.ts'
 
 /** The start of a line that is searched. */
 const MAX_LINE_CHARS = 4_096
 const MAX_REPORT_LINES = 128
 /** A sanitizer pauses while it looks up the symbols of a stack. */
-const REPORT_MS = workLimitMs(2_000)
+const REPORT_MS = 2_000
 /** The frame of a panic comes at most so many lines after the words that were logged with its stack. */
 const MAX_LINES_BEFORE_FRAME = 16
 
