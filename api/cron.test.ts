@@ -57,6 +57,7 @@ test.each([
 })
 
 test('the last time of a schedule is found when most months lack its day', () => {
-  const [after, until] = [Date.parse('2019-01-01T00:00:00Z'), Date.parse('2026-12-28T08:00:00Z')]
+  const after = Date.parse('2019-01-01T00:00:00Z')
+  const until = Date.parse('2026-12-28T08:00:00Z')
   expect(lastTime('0 0 29 2 *', 'UTC', after, until)).toBe(Date.parse('2024-02-29T00:00:00Z'))
 })

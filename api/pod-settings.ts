@@ -87,7 +87,8 @@ export function mergeResources(...layers: readonly PodSettingsLayer[]): Resource
   const last = (of: 'requests' | 'limits', field: 'cpu' | 'memory') =>
     layers.findLast(({ resources }) => resources?.[of]?.[field] !== undefined)?.resources?.[of]?.[field]
   const amountsOf = (of: 'requests' | 'limits') => {
-    const [cpu, memory] = [last(of, 'cpu'), last(of, 'memory')]
+    const cpu = last(of, 'cpu')
+    const memory = last(of, 'memory')
     return {
       ...(cpu !== undefined && { cpu: canonicalCpu(cpu) }),
       ...(memory !== undefined && { memory: canonicalMemory(memory) }),

@@ -82,7 +82,8 @@ function resolveClients(written: object, read: PresetReader): Resolution {
   const uses = groups.flatMap((group: unknown, index) => {
     const own = splitClient(valueAt(group, ['client']))
     if (!own) return []
-    const [whole, path] = [read(own.from), ['spec', 'groups', index, 'client', ...own.field]]
+    const whole = read(own.from)
+    const path = ['spec', 'groups', index, 'client', ...own.field]
     const layers = Array.isArray(whole) && listsNodes(group) ? whole.map(it => readingPart(it, mayWrite)) : whole
     if ('from' in own.rest || (own.field[0] === 'from' && 'preset' in own.rest))
       violations.push({ path, message: 'a client has either `preset` or `from`', fix: 'remove one of them' })

@@ -5,7 +5,8 @@ import { percentage } from './units.ts'
 /** Every percentage with one or two decimals, and the hundredths of a percent that it has. */
 const percentages = Array.from({ length: 10_000 }, (_, index) => index + 1).flatMap(
   (hundredths): [string, number][] => {
-    const [whole, rest] = [Math.floor(hundredths / 100), hundredths % 100]
+    const whole = Math.floor(hundredths / 100)
+    const rest = hundredths % 100
     const texts = [`${whole}.${String(rest).padStart(2, '0')}%`]
     if (rest % 10 === 0) texts.push(`${whole}.${rest / 10}%`)
     if (rest === 0) texts.push(`${whole}%`)

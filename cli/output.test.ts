@@ -34,6 +34,7 @@ test('without rows there is only an empty list for programs', () => {
 test('the content of a line ignores its age', () => {
   const older = { ...listing, rows: rows.map(row => ({ ...row, ageMs: 999, height: row.name === 'a' ? 5 : 7 })) }
   const contents = (of: typeof listing): string[] => linesOf(of, 'table', true).map(line => line.content)
-  const [before, after] = [contents(listing), contents(older)]
+  const before = contents(listing)
+  const after = contents(older)
   expect(after.map((text, at) => text === before[at])).toEqual([true, true, false, true])
 })

@@ -24,7 +24,8 @@ export function exactNumber(source: string): number | LargeInteger {
   if (/^-?[1-9]\d*$/.test(source)) return rawJSON(source)
   if (!Number.isFinite(value)) return value
   const [, whole, fraction = '', exponent = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(source)!
-  const [digits, shift] = [BigInt(whole + fraction), BigInt(Number(exponent) - fraction.length)]
+  const digits = BigInt(whole + fraction)
+  const shift = BigInt(Number(exponent) - fraction.length)
   return exactInteger(shift < 0 ? digits / 10n ** -shift : digits * 10n ** shift)
 }
 

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { exclusively, LockBusy } from './exclusively.ts'
 
 const folder = mkdtempDisposableSync(join(tmpdir(), 'lock-'))
-const [left, lock] = [join(folder.path, 'left'), join(folder.path, 'lock')]
+const left = join(folder.path, 'left')
+const lock = join(folder.path, 'lock')
 beforeAll(() => {
   const dies = `await (await import(process.argv[1])).exclusively(process.argv[2], 0, () => process.exit(7))`
   expect(spawnSync(process.execPath, ['-e', dies, join(import.meta.dirname, 'exclusively.ts'), left]).status).toBe(7)

@@ -3,7 +3,8 @@ import { expect, test } from 'vitest'
 import { withNode } from './node-command.ts'
 
 const own = process.execPath
-const [some, none] = [{ PATH: dirname(own) }, { PATH: '/nowhere' }]
+const some = { PATH: dirname(own) }
+const none = { PATH: '/nowhere' }
 
 test.each([
   [['{node}', 'a'], some, [own, 'a']],

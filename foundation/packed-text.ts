@@ -41,7 +41,8 @@ export function streamPacker(): (text: string) => string {
  * passes unchanged. The function throws when a line is damaged, or longer than `maxBytes`.
  */
 export function streamUnpacker(onText: (text: string) => void, maxBytes: number): (arrived: string) => void {
-  let [known, rest] = ['', '']
+  let known = ''
+  let rest = ''
   let isPlain: boolean | undefined
   return arrived => {
     isPlain ??= !isPacked(arrived)

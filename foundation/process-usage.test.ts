@@ -23,7 +23,8 @@ test.runIf(/ [1-9]\d*$/m.test(readProcFile(process.pid, 'schedstat')))(
     const script = 'spin() { while :; do :; done; }; spin & a=$!; spin & b=$!; read line; kill $a $b; wait'
     const shell = spawn('taskset', ['-c', cpu!, 'sh', '-c', script])
     onTestFinished(() => void shell.stdin.end())
-    const [waits, began] = [new CpuWaits(), performance.now()]
+    const waits = new CpuWaits()
+    const began = performance.now()
     const read = (): number => waits.read(processTree([shell.pid!])) ?? 0
     await expect.poll(read, { timeout: 30_000 }).toBeGreaterThan(100)
     for (let again = 0; again < 50; again++) read()

@@ -3,7 +3,8 @@
 /** Returns the probability of at most `count` events of a Poisson process with this mean. */
 export function poissonAtMost(count: number, mean: number): number {
   // The terms are kept as logarithms, because exp(-mean) underflows for a long run.
-  let [logTerm, sum] = [-mean, 0]
+  let logTerm = -mean
+  let sum = 0
   for (let events = 0; events <= count; events++) {
     sum += Math.exp(logTerm)
     logTerm += Math.log(mean / (events + 1))
@@ -18,7 +19,8 @@ export const poissonAtLeast = (count: number, mean: number): number => 1 - poiss
 export function studentAbove(t: number, degrees: number): number {
   const angle = Math.atan(t / Math.sqrt(degrees))
   const isOdd = degrees % 2 === 1
-  let [term, sum] = [isOdd ? Math.cos(angle) : 1, 0]
+  let term = isOdd ? Math.cos(angle) : 1
+  let sum = 0
   for (let power = degrees % 2; power <= degrees - 2; power += 2) {
     sum += term
     term *= (Math.cos(angle) ** 2 * (power + 1)) / (power + 2)

@@ -75,7 +75,8 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
   const moves = new Map<string, Interruption>()
   function addressChanges(): Iterable<Interruption> {
     for (const { name, container, exits } of readLatest()?.nodes ?? []) {
-      const [before, endedAt] = [hosts.get(name), Math.max(begunAt, exits?.at(-1)?.at ?? Date.now())]
+      const before = hosts.get(name)
+      const endedAt = Math.max(begunAt, exits?.at(-1)?.at ?? Date.now())
       if (before && container?.host && container.host !== before)
         moves.getOrInsert(name, addressChangeAt(endedAt, name, before, container.host))
     }

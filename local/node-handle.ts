@@ -45,11 +45,14 @@ interface ChildSite {
 export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildSite): SupervisedHandle {
   const { folder, record, network, isStarting } = site
   const { name, address, stopTimeoutMs = 0, program: own = record.program } = node
-  const [cwd, dataDir, log] = [nodeFolder(folder, name), nodeDataFolder(folder, name), nodeLogFile(folder, name)]
+  const cwd = nodeFolder(folder, name)
+  const dataDir = nodeDataFolder(folder, name)
+  const log = nodeLogFile(folder, name)
   let logStart = 0
 
   function begin(build: OtherBuild | undefined): NodeLife {
-    const [tracer, nice] = [nativeTracer(), niceOf(record)]
+    const tracer = nativeTracer()
+    const nice = niceOf(record)
     let fd: number | undefined
     try {
       boundLog(log)

@@ -40,7 +40,9 @@ export class Sidecars {
   async start(record: TestnetRecord): Promise<void> {
     const nodes = record.nodes.filter(node => hasSidecar(record, node))
     if (!nodes[0]) return
-    const [folder, network, tracer] = [this.#folder, this.#network, nativeTracer()]
+    const folder = this.#folder
+    const network = this.#network
+    const tracer = nativeTracer()
     this.#rpc = this.#spawn(nodes[0].program ?? record.program)
     const { call } = this.#rpc
     for (const node of nodes) {
@@ -49,7 +51,10 @@ export class Sidecars {
       const paths = { folder: nodeFolder(folder, name), dataDir: nodeDataFolder(folder, name), logFile }
       await call
         .add({
-          ...{ name, stopTimeoutMs, ...paths, files: [nodeConfigFile(folder, name)] },
+          name,
+          stopTimeoutMs,
+          ...paths,
+          files: [nodeConfigFile(folder, name)],
           tracer,
           nice: niceOf(record),
           ...network?.placeOfClient(node),

@@ -121,7 +121,8 @@ export class SupervisedNode {
 
   /** Limits the size of the log file and the memory, and checks whether a ready node still is. Call it periodically. */
   async poll(): Promise<void> {
-    const [status, { name, state, limits }] = [this.#status, this.#record]
+    const status = this.#status
+    const { name, state, limits } = this.#record
     boundLog(nodeLogFile(this.#options.folder, name))
     if (limits?.memory !== undefined) await this.#process.limitMemory(limits.memory)
     if (state !== 'ready' && state !== 'unable') return

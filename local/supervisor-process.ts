@@ -100,7 +100,8 @@ export async function serveOwner(
   signals: { readonly stop: AbortSignal; readonly force: AbortSignal },
 ): Promise<number> {
   let { lifetime, ...assignment } = JSON.parse(argument) as Assignment
-  const [abandoned, killed] = [new AbortController(), new AbortController()]
+  const abandoned = new AbortController()
+  const killed = new AbortController()
   const detach = (): void => {
     lifetime = 'detached'
   }

@@ -168,7 +168,8 @@ function allowsRange(entries: readonly string[], range: string): boolean {
 }
 
 function containsRange(outer: string, inner: string): boolean {
-  const [[network = '', bits], [address = '', innerBits]] = [outer.split('/'), inner.split('/')]
+  const [network = '', bits] = outer.split('/')
+  const [address = '', innerBits] = inner.split('/')
   const version = isIP(network)
   const length = Number(bits)
   if (version === 0 || version !== isIP(address) || !(length <= Math.min(Number(innerBits), version === 4 ? 32 : 128)))

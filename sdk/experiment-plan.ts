@@ -97,7 +97,8 @@ export function planRuns(
     ({ testnet, experiment }, index) =>
       planOnOne({ ...document, value: experiment }, { ...place, testnet }, now, names.toSpliced(index, 1))[0]!,
   )
-  const [first, plans] = [runs[0]!, runs.map(({ plan }) => plan)]
+  const first = runs[0]!
+  const plans = runs.map(({ plan }) => plan)
   const faults = first.experiment.spec.faults.map(({ select }, index) => {
     const own = plans.find(plan => plan.testnet === select!.testnet)!
     return { ...own.faults[index]!, testnet: own.testnet, finality: own.finality }

@@ -49,7 +49,8 @@ export function parseRun(pieces: Iterable<string>, source: string): RunRecord {
 
 /** How long a run took. */
 export function secondsOf(phases: readonly { readonly at: number }[]): number {
-  const [first, last] = [phases[0], phases.at(-1)]
+  const first = phases[0]
+  const last = phases.at(-1)
   return first && last ? (last.at - first.at) / 1_000 : 0
 }
 
@@ -57,7 +58,8 @@ function* readOutput(file: string): Generator<string> {
   let opened: number | undefined
   try {
     opened = openSync(file, 'r')
-    const [piece, decoder] = [Buffer.allocUnsafe(PIECE_BYTES), new StringDecoder()]
+    const piece = Buffer.allocUnsafe(PIECE_BYTES)
+    const decoder = new StringDecoder()
     for (let bytes = readSync(opened, piece); bytes > 0; bytes = readSync(opened, piece))
       yield decoder.write(piece.subarray(0, bytes))
   } catch (error) {

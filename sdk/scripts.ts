@@ -50,7 +50,8 @@ export function withScripts(
     if (scripts.length === MAX_SCRIPTS) throw refuse(`is one more than ${MAX_SCRIPTS} files`)
     const content = readFileSync(path)
     if (!isUtf8(content) || content.includes(0)) throw refuse('is not a text')
-    const [text, from] = [content.toString(), relative(home, path)]
+    const text = content.toString()
+    const from = relative(home, path)
     const executable = (stats.mode & 0o100) !== 0
     scripts.push({ path: from.startsWith('../') ? from : `./${from}`, ...(executable && { executable }), text })
     if (!/\.[cm]?[jt]s$/.test(path)) return
@@ -66,7 +67,8 @@ export function withScripts(
 
 /** Returns each Testnet of the file as a cluster gets it, in the order in which they start. @throws UsageError */
 export function documentsForCluster({ testnet, written }: TestnetFile, file: string): TestnetFile[] {
-  const [all, first] = [testnetsIn(testnet), testnet.metadata]
+  const all = testnetsIn(testnet)
+  const first = testnet.metadata
   const linked = linkedTestnets(all, first.name)
   const apart = all.slice(1).find(each => !linked.includes(each) || each.metadata.namespace !== first.namespace)
   if (apart)

@@ -25,7 +25,8 @@ async function run(...events: (readonly [SimulatedProcess, number, number])[]): 
 }
 
 test('events of a busy process wait in the order in which they were due, and other processes do not', async () => {
-  const [busy, other] = [createProcess(1, 1), createProcess(2, 1)]
+  const busy = createProcess(1, 1)
+  const other = createProcess(2, 1)
   const ran = await run([busy, 0, 10], [busy, 10, 0], [busy, 2, 5], [busy, 1, 5], [other, 3, 0])
   expect(ran.join(' ')).toBe('0,0 4,3 3,10 2,15 1,20')
 })

@@ -83,7 +83,8 @@ test('with `dials: once`, only the later node of a pair dials', () => {
 test('a word, a flag with its value, or an item of a list in a file repeats for each peer', () => {
   const client = { exec: running('--dial {peer}', '-c={peer.a}', 'end'), files: { 'p.json': { all: ['{peer}'] } } }
   const [first, , last] = clientsOf(program, { ...validator(client), count: 2 }, { name: 'b', role: 'full', client })
-  const [one, two] = ['b-0:17500', 'b-0:17501']
+  const one = 'b-0:17500'
+  const two = 'b-0:17501'
   expect(first!.command).toEqual(['chaind', '--dial', 'a-0:17500', '--dial', 'a-0:17501', '-c=a-0:17500', 'end'])
   expect(last!.command).toEqual(['chaind', '--dial', one, '--dial', two, `-c=${one}`, `-c=${two}`, 'end'])
   expect(JSON.parse(last!.files['p.json']!)).toEqual({ all: [one, two] })

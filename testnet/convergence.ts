@@ -244,7 +244,8 @@ export function oneChain(answered: readonly HeadStatus[], maxLag: number): Condi
   if (following.length === 0) return withoutStore(answered)
   const groups = statusHeadGroups(following)
   const heights = following.map(({ head }) => head.height)
-  const [low, high] = [Math.min(...heights), Math.max(...heights)]
+  const low = Math.min(...heights)
+  const high = Math.max(...heights)
   if (groups.length > 1) {
     const shown = groups.slice(0, MAX_SHOWN).map(group => `${plural(group.members.length, 'node')} at ${group.height}`)
     const more = groups.length > MAX_SHOWN ? ', ...' : ''

@@ -67,7 +67,9 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
 
 /** The longest time for which such faults follow each other without a gap. Faults that never end need no heal. */
 function longestMs(faults: readonly ExperimentFault[], counts: (traits: FaultTraits) => unknown): number {
-  let [longest, from, to] = [0, 0, 0]
+  let longest = 0
+  let from = 0
+  let to = 0
   for (const { action, atMs, durationMs } of faults.toSorted((a, b) => a.atMs - b.atMs)) {
     if (durationMs === null || !counts(traitsOf(action))) continue
     if (atMs > to) from = atMs

@@ -13,10 +13,8 @@ const namedImage = (spec: Spec, group: TestnetGroup) => group.client?.image ?? g
 
 /** Returns the image that the Testnet names for the group, or else the one that the client's makers publish, or else `usual`. */
 export function groupImage(spec: Spec, group: TestnetGroup, usual?: string): string | undefined {
-  const [image, tag] = [
-    namedImage(spec, group) ?? clientOf({ spec }, group)?.client.image ?? usual,
-    group.client?.version,
-  ]
+  const image = namedImage(spec, group) ?? clientOf({ spec }, group)?.client.image ?? usual
+  const tag = group.client?.version
   return image && tag ? `${image.replace(/(:[^/:@]+)?(@.*)?$/, '')}:${tag}` : image
 }
 

@@ -55,7 +55,8 @@ export function testnetSamples(seen: SeenTestnet): GaugeSample[] {
     labels: { namespace, testnet, ...more },
     value,
   })
-  const [lowest, highest] = [least(heights.map(({ head }) => head)), -least(heights.map(({ head }) => -head))]
+  const lowest = least(heights.map(({ head }) => head))
+  const highest = -least(heights.map(({ head }) => -head))
   const divided = (branches: NonNullable<typeof heads>): GaugeSample[] => {
     const branchOf = branchByNode(branches)
     // A side that halts makes no branch, and would otherwise raise no alert.

@@ -10,7 +10,8 @@ const testnetOf = (spec: object) =>
     testnetKind,
   ])[0]!.value
 const withClient = (client: object) => ({ groups: [{ ...validators, client }] })
-const [cometbft, cosmos] = [{ protocol: 'cometbft' }, { protocol: 'cosmos' }]
+const cometbft = { protocol: 'cometbft' }
+const cosmos = { protocol: 'cosmos' }
 const withSetup = (...words: string[]) => withClient({ exec: { setup: [words] } })
 
 test.each<[string, chain: object, earlier: object, now: object]>([

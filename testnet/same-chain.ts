@@ -18,7 +18,8 @@ type ChainParts = ReadonlyMap<string, unknown>
 
 /** Returns the words for what makes the two testnets different chains; undefined when the data of one fit the other. */
 export function chainDifference(testnet: Testnet, earlier: Testnet): string | undefined {
-  const [own, other] = [chainOf(testnet), chainOf(earlier)]
+  const own = chainOf(testnet)
+  const other = chainOf(earlier)
   const differing = (parts: 'fixed' | 'inputs'): string[] =>
     [...other[parts]].flatMap(([what, value]) => {
       const ownValue = own[parts].get(what)

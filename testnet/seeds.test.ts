@@ -20,7 +20,8 @@ spec:
 }
 
 test('the addresses that clients have passed on stay valid when a testnet with seeds is scaled', () => {
-  const [before, after] = [clientOfSeed(1), clientOfSeed(4)]
+  const before = clientOfSeed(1)
+  const after = clientOfSeed(4)
   expect(after.dials).toEqual(expect.arrayContaining(before.dials))
   expect(new Set(after.dials.map(({ host, port }) => `${host}:${port}`)).size).toBe(5)
   const [announced] = /external_address.*/.exec(before.files['config/config.toml']!)!

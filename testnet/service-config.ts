@@ -27,7 +27,12 @@ function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: S
   const absolute = (words: readonly string[]): string[] => places.commandOf(service, words)
   const { stopSignal, cleanExitCodes, alarms } = settings
   return sidecarConfigSchema.parse({
-    ...{ name, group, role, region, peerId, logLevel },
+    name,
+    group,
+    role,
+    region,
+    peerId,
+    logLevel,
     testnet: testnet.name,
     genesis: testnet.genesis,
     genesisHash: NO_CHAIN,
@@ -38,12 +43,21 @@ function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: S
       name: 'exec',
       command: absolute(serviceCommand({ command })),
       prepare: prepare.map(absolute),
-      ...{ env, files, processes: [], initial: {}, keep: [], dials: [] },
+      env,
+      files,
+      processes: [],
+      initial: {},
+      keep: [],
+      dials: [],
       ...timeoutsOf(settings),
       ...(stopSignal && { stopSignal }),
       ...(cleanExitCodes && { cleanExitCodes }),
       ...(alarms && { alarms }),
-      ...{ host, p2p, ports, api: ports[requestPortOf(settings) ?? ''] ?? p2p, endpointPorts: Object.keys(ports) },
+      host,
+      p2p,
+      ports,
+      api: ports[requestPortOf(settings) ?? ''] ?? p2p,
+      endpointPorts: Object.keys(ports),
       ...(places.direct && { direct: true }),
     },
     service: {
@@ -53,7 +67,9 @@ function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: S
       ...(compare && { compare }),
     },
     // It has no peers. In a pod these replace the lists that all nodes share.
-    ...{ nodes: [], roster: [], links: [] },
+    nodes: [],
+    roster: [],
+    links: [],
   })
 }
 

@@ -50,8 +50,12 @@ export async function aptOptionsFor(architecture: string): Promise<string[]> {
   const folder = join(cacheFolder(), `apt-${architecture}`)
   await mkdir(join(folder, 'lists/partial'), { recursive: true })
   const options = [
-    ...[`APT::Architecture=${architecture}`, `APT::Architectures=${architecture}`, 'APT::Sandbox::User=root'],
-    ...[`Dir::State::Lists=${folder}/lists`, `Dir::Cache=${folder}`, 'Dir::State::status=/dev/null'],
+    `APT::Architecture=${architecture}`,
+    `APT::Architectures=${architecture}`,
+    'APT::Sandbox::User=root',
+    `Dir::State::Lists=${folder}/lists`,
+    `Dir::Cache=${folder}`,
+    'Dir::State::status=/dev/null',
   ].flatMap(option => ['-o', option])
   await apt([...options, 'update'])
   return options
@@ -75,7 +79,8 @@ export async function unpack(
 ): Promise<void> {
   await mkdir(cacheFolder(), { recursive: true })
   const work = await mkdtemp(join(cacheFolder(), 'debian-'))
-  const [archives, ownLists] = [join(work, 'archives'), join(work, 'lists')]
+  const archives = join(work, 'archives')
+  const ownLists = join(work, 'lists')
   try {
     await Promise.all([mkdir(archives), mkdir(join(ownLists, 'partial'), { recursive: true })])
     // apt's own download user may not write to this folder.

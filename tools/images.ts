@@ -89,7 +89,8 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
 /** Builds the image for CI jobs: the package on the whole base, with `trellis` as its entry point. */
 export async function buildCommandImage(options: ImageOptions = {}): Promise<BuiltImage> {
   using work = mkdtempDisposableSync(join(tmpdir(), 'trellis-image-'))
-  const [archive, unpacked] = [join(work.path, 'trellis.tgz'), join(work.path, 'package')]
+  const archive = join(work.path, 'trellis.tgz')
+  const unpacked = join(work.path, 'package')
   await writePackage(archive)
   await $({ quiet: true, cwd: work.path })`umask 022 && tar -xzf ${archive}`
   stageFiles(unpacked, [nativeBuild(options.arch), 'native/third-party.json'])

@@ -104,7 +104,8 @@ async function installNode(cwd) {
 /** Moves the contents of one folder into another, in which no file is missing at any moment. */
 function moveInto(target, source) {
   for (const entry of readdirSync(source, { withFileTypes: true })) {
-    const [from, to] = [join(source, entry.name), join(target, entry.name)]
+    const from = join(source, entry.name)
+    const to = join(target, entry.name)
     if (entry.isDirectory() && existsSync(to)) moveInto(to, from)
     else renameSync(from, to)
   }

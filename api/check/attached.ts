@@ -27,7 +27,12 @@ type Spec = Testnet['spec']
 
 /** Paths below `spec`, without the index of a group. */
 const ofAll = [
-  ...['seed', 'ttl', 'load.rate', 'load.payload', 'load.limit', 'network.topology.shape'],
+  'seed',
+  'ttl',
+  'load.rate',
+  'load.payload',
+  'load.limit',
+  'network.topology.shape',
   ...['protocol', 'blockInterval', 'finality', 'promises'].map(field => `chain.${field}`),
   ...['name', 'role', 'count', 'weight', 'peers', 'nodes'].map(field => `groups.${field}`),
   ...['api', 'status', 'watch', 'submit', 'lookup', 'read', 'accounts', 'startTimeout'].map(

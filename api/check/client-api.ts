@@ -110,7 +110,8 @@ function checkReader({ standard, ...api }: ApiSettings, { submit }: ExecSettings
     const fixed = (['head', 'block'] as const).flatMap(kind =>
       FIXED_FIELDS.filter(field => field in (api[kind] ?? {})).map(field => [kind, field]),
     )
-    const [besides, fix] = [`with \`api: ${standard}\``, 'remove it, or remove `standard` and map the whole API']
+    const besides = `with \`api: ${standard}\``
+    const fix = 'remove it, or remove `standard` and map the whole API'
     return [...others.map(field => [field]), ...fixed].map(path => refused(path, besides, fix)).concat(unlisted)
   }
   if (!api.head)

@@ -126,7 +126,8 @@ export function checkResources(path: Path, ...layers: readonly PodSettingsLayer[
   const { requests, limits } = mergeResources(...layers)
   return (['cpu', 'memory'] as const).flatMap(field => {
     const size = field === 'cpu' ? milliCores : memoryBytes
-    const [request, limit] = [requests[field], limits[field]]
+    const request = requests[field]
+    const limit = limits[field]
     if (request === undefined || limit === undefined || size(request) <= size(limit)) return []
     return [
       {

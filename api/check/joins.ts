@@ -38,7 +38,8 @@ function checkQuorum({ groups, defaults, chain }: Testnet['spec']): RuleViolatio
   }
   const sum = (list: readonly TestnetGroup[]): number => list.reduce((total, group) => total + weightOf(group), 0)
   const miners = groups.filter(isProducer)
-  const [all, first] = [sum(miners), sum(miners.filter(({ joins }) => !joins))]
+  const all = sum(miners)
+  const first = sum(miners.filter(({ joins }) => !joins))
   const { numerator, denominator } = fractionParts(chain.finality.quorum)
   const isMajority = protocolOf({ chain }) !== 'trellis' && 2 * numerator === denominator
   const needsMore =

@@ -66,7 +66,8 @@ export const usableNodeNames = ({ groups }: Spec): string[] =>
 
 function checkUses(service: ServiceSettings, spec: Spec): RuleViolation[] {
   const needs = new Map(spec.services!.map(each => [each.name, usedServicesOf(each)]))
-  const [all, names] = [namesIn(spec.groups), [...usableNodeNames(spec), ...needs.keys()]]
+  const all = namesIn(spec.groups)
+  const names = [...usableNodeNames(spec), ...needs.keys()]
   const other = `name a node such as \`${names[0]}\``
   const ofNames = [service.uses].flat().flatMap((node, position, used) => {
     const path = Array.isArray(service.uses) ? ['uses', position] : ['uses']

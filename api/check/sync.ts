@@ -20,7 +20,8 @@ export function checkSync({ spec }: Testnet): RuleViolation[] {
 }
 
 function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
-  const [protocol, first] = [protocolOf(spec), firstSnapshotHeight(spec)]
+  const protocol = protocolOf(spec)
+  const first = firstSnapshotHeight(spec)
   const { execution, finality } = spec.chain
   const longestInterval = execution ? executionSpecs[execution].maxCheckpointInterval : Infinity
   return spec.groups.flatMap(({ sync, client, joins, role }, index): RuleViolation[] => {

@@ -121,7 +121,8 @@ const withinLimit = (field: 'cpu' | 'memory', ...layers: readonly string[]): str
       (below, layer) => `(${isGiven(layer, name)} ? quantity(string(${layer}.${name})) : ${below})`,
       `quantity('${nothing}')`,
     )
-  const [request, limit] = [first(`resources.requests.${field}`, '0'), first(`resources.limits.${field}`, '1E')]
+  const request = first(`resources.requests.${field}`, '0')
+  const limit = first(`resources.limits.${field}`, '1E')
   return `${request}.compareTo(${limit}) <= 0`
 }
 
@@ -147,7 +148,11 @@ const degreesInOrder = (...layers: readonly string[]): string => {
       (below, layer) => `${layer}.?gossipsub.?${name}.orValue(${below})`,
       String(builtInSettings.gossipsub[name]),
     )
-  const [d, low, high, out, score] = [degree('d'), degree('dLow'), degree('dHigh'), degree('dOut'), degree('dScore')]
+  const d = degree('d')
+  const low = degree('dLow')
+  const high = degree('dHigh')
+  const out = degree('dOut')
+  const score = degree('dScore')
   return [
     `${low} <= ${d} && ${d} <= ${high}`,
     `(${out} == 0 || (${out} < ${low} && ${out} * 2 <= ${d}))`,

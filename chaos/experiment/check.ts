@@ -106,7 +106,8 @@ function checkRun(
   const compiled = all.filter(({ fault }) => isFirst(fault))
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
-    const [{ elsewhere }, linkTo] = [compiled[index]!.fault, testnetLinkOf(compiled[index])?.to]
+    const { elsewhere } = compiled[index]!.fault
+    const linkTo = testnetLinkOf(compiled[index])?.to
     if (elsewhere && !others.includes(elsewhere))
       violations.push({
         path: [...path, 'select', 'testnet'],

@@ -517,7 +517,8 @@ function chanceWarnings(experiment: Experiment, faults: readonly PlannedFault[],
 
 /** Returns for how long at least one of the faults is in force; Infinity when that is not known in advance. */
 function coveredMs(faults: readonly PlannedFault[]): number {
-  let [ms, end] = [0, 0]
+  let ms = 0
+  let end = 0
   for (const { fromMs, toMs } of faults.toSorted((a, b) => (a.fromMs ?? 0) - (b.fromMs ?? 0))) {
     if (fromMs === null || toMs === null) return Infinity
     ms += Math.max(0, toMs - Math.max(fromMs, end))

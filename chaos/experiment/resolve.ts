@@ -130,7 +130,8 @@ function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFau
   const { percent: share, process: _, testnet: __, ...criteria } = spec.select ?? {}
   if (criteria.names) criteria.names = criteria.names.map(nodeIn)
   const duration = durationOf(spec)
-  const [atMs, action] = [milliseconds(spec.at ?? '0s'), resolveAction(spec)]
+  const atMs = milliseconds(spec.at ?? '0s')
+  const action = resolveAction(spec)
   const written = spec.when && resolveTrigger(spec.when, all)
   const own = faultTypeOf(action).trigger?.adds
   const when = own ? { delayMs: atMs, ...written, ...own } : written

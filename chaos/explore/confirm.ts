@@ -111,7 +111,8 @@ async function doubtFromControl(
   checked: CheckedCandidate,
   finding: string,
 ): Promise<Confirmation | undefined> {
-  let [why, failures] = ['', 0]
+  let why = ''
+  let failures = 0
   for (let count = 1; count <= MAX_CONTROL_RUNS && failures < CONTROL_FAILURES; count++) {
     const { verdict } = await executor.run(controlOf(checked))
     const same = failedFindings(verdict).find(({ id }) => id === finding)

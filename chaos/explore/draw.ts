@@ -210,7 +210,8 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
       chance.is(paceOf(space).flapShare)
     const placed = place(`${nameOfKind(kind)}-${faults.length + 1}`, traits, { ...draft, flaps }, start, space, chance)
     faults.push(placed)
-    const [own, other] = [placed.span, latest?.span]
+    const own = placed.span
+    const other = latest?.span
     const endsSooner = own && other && own.from.after === other.from.after && endOfSpan(own) < endOfSpan(other)
     if (!endsSooner) latest = placed
   }

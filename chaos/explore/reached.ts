@@ -100,7 +100,8 @@ const states: Readonly<Record<string, NotableState>> = {
 
 /** Adds what a drawn run has tried to the state. Returns the number of its faults that took effect. */
 export function noteTried(state: SearchState, record: RunRecord, verdict: Verdict): number {
-  const [history, { tried }] = [historyOf(record), state]
+  const history = historyOf(record)
+  const { tried } = state
   state.reached = Object.keys(states).filter(name => state.reached.includes(name) || states[name]!.isIn(history))
   const effective = effectsOf(history).flatMap(({ holds, window }) => (holds ? window.compiled : []))
   const kinds = effective.map(searchKindOf)

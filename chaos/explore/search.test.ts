@@ -214,7 +214,8 @@ test.each<[string, Bug]>([
 })
 
 test('a smaller form that fails once by chance does not replace a find', async () => {
-  let [isFound, hasFailedAlone] = [false, false]
+  let isFound = false
+  let hasFailedAlone = false
   const { finds } = await explore(
     checked => {
       const hasBoth = ['pause', 'partition'].every(kind => kindsOf(checked).includes(kind))

@@ -166,7 +166,8 @@ function shorterAndRounder(text: string | undefined, leastMs: number): number[] 
   if (text === undefined) return []
   const ms = milliseconds(text)
   const round = ROUND_SECONDS.map(seconds => seconds * 1_000).filter(each => each >= leastMs)
-  const [half, next] = [round.findLast(each => each <= ms / 2), round.find(each => each >= ms)]
+  const half = round.findLast(each => each <= ms / 2)
+  const next = round.find(each => each >= ms)
   const whole = ms > 1_000 ? Math.round(ms / 1_000) * 1_000 : undefined
   const previous = round.includes(ms) ? round.findLast(each => each < ms) : undefined
   return [half, next, whole, previous].flatMap(each => (each === undefined || each === ms ? [] : each))

@@ -141,7 +141,8 @@ export function crashPointsOf(state: SearchState) {
 
 /** Returns why the crash points of these groups are not all survived; undefined when they are. `survived`: the sentence that counts them. */
 function whyNotAllPoints(state: SearchState, groups: readonly string[], survived: string): string | undefined {
-  const [{ crashPoints = [] }, points] = [state, crashPointsOf(state)]
+  const { crashPoints = [] } = state
+  const points = crashPointsOf(state)
   const unknown = groupsWithoutPoints(groups, reachable(state))
   if (crashPoints.length >= MAX_CRASH_POINTS)
     return `${survived}, but a search keeps only ${MAX_CRASH_POINTS}; use a testnet with fewer groups`
@@ -165,7 +166,8 @@ function conclude(
     tested = {},
     known = [],
   } = state
-  const [finds, points] = [distinctFinds(state), crashPointsOf(state)]
+  const finds = distinctFinds(state)
+  const points = crashPointsOf(state)
   const untried = kinds.filter(kind => !state.injected.includes(kind) && !(kind in state.notDrawn))
   const missing = themes.filter(theme => !tried.themes[theme]).map(theme => `"${theme}"`)
   const lack =

@@ -99,7 +99,10 @@ export function drawTestnet(
   const apply = (name: string, share: number, draw: () => Change): void => {
     const change = chance.is(share) ? draw() : undefined
     const changed = change && (values.lateNode ? withJoinAfterSnapshot(change.spec) : change.spec)
-    if (changed && isValid({ ...written, spec: changed })) [spec, values[name]] = [changed, change.value]
+    if (changed && isValid({ ...written, spec: changed })) {
+      spec = changed
+      values[name] = change.value
+    }
   }
   const applyBuiltIn = (name: BuiltInVariation): void =>
     apply(name, variations[name] ? shares[name] : 0, () => builtIns[name](spec, chance))

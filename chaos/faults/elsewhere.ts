@@ -17,7 +17,10 @@ export const isElsewhere = (action: ActionValues): action is ElsewhereAction => 
 
 /** Returns the module that stands for a fault of this type. The runner copies the times from the other record. */
 export const elsewhereFault = (type: FaultType): FaultType<z.ZodType, ElsewhereAction> => ({
-  ...{ meaning: type.meaning, page: type.page, schema: z.never(), resolve: fields => fields as never },
+  meaning: type.meaning,
+  page: type.page,
+  schema: z.never(),
+  resolve: fields => fields as never,
   traits({ does, awaits }) {
     const { ends, extraMs: own = 0 } = type.traits(does)
     const extraMs: FaultTraits['extraMs'] = (pace, faultsMs) =>

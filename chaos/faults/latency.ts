@@ -93,7 +93,8 @@ function latencyEffect(history: RunHistory, window: Window<LatencyAction>): Faul
   // The fastest blocks show the delay best, because others have further delays.
   const before = delays(history, window, history.began, history.injecting)
   const during = delays(history, window, window.from, window.to)
-  const [calm, slow] = [quantile(before, 0.1), quantile(during, 0.1)]
+  const calm = quantile(before, 0.1)
+  const slow = quantile(during, 0.1)
   if (calm === undefined || slow === undefined) return { holds: true, text: bytes.line, lines: [bytes.line], figures }
   const line = `the fastest blocks over these links took ${span(slow)}, ${span(calm)} before`
   const all = { ...figures, delayBeforeMs: calm, delayDuringMs: slow }

@@ -14,7 +14,12 @@ const processes = Object.entries({ app: [7], signer: [8], log: [], main: [7, 8] 
   ports,
 }))
 const nodes = ['v-0', 'v-1', 'own-0'].map(name => ({
-  ...{ name, group: name.split('-')[0]!, role: 'miner', region: 'eu', host: '', peerId: '' },
+  name,
+  group: name.split('-')[0]!,
+  role: 'miner',
+  region: 'eu',
+  host: '',
+  peerId: '',
   ...(name !== 'own-0' && { processes }),
 }))
 

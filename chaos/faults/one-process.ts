@@ -30,7 +30,8 @@ const sidesIn = ({ partition }: ProcessNaming) => (partition as PartitionAction 
 
 /** Returns the process at which a written fault is aimed; undefined when it is aimed at whole nodes. */
 export function processAimOf(fault: ProcessNaming, does: ProcessFault['does']): ProcessAim | undefined {
-  const [sides, { process, names = [] } = {}] = [sidesIn(fault), fault.select]
+  const sides = sidesIn(fault)
+  const { process, names = [] } = fault.select ?? {}
   const [name, other] = new Set([process, ...[...names, ...sides.flat()].map(processIn)].filter(Boolean))
   if (name === undefined) return undefined
   return { does, name, ...(other && { other }), ...(sides[0] && { nodes: sides[0].map(nodeIn) }) }
@@ -43,7 +44,8 @@ export function processRules(
   does: ProcessFault['does'] | undefined,
 ): FaultRule[] {
   if (!processAimOf(fault, 'cut')) return []
-  const [sides, { process, names } = {}] = [sidesIn(fault), fault.select]
+  const sides = sidesIn(fault)
+  const { process, names } = fault.select ?? {}
   const isMixed = (list: readonly string[]): boolean => new Set(list.map(name => processIn(name) ?? process)).size > 1
   const [first, second] = sides.map(side => side.map(nodeIn).sort().join())
   const { stagger: _, shape, groups: _groups, ...more } = Object(fault[kind]) as Record<string, unknown>

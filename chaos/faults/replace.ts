@@ -90,7 +90,8 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
     })
   },
   effect: (history, window) => {
-    const [effect, story] = [processEffect(history, window), haltStory(history, window)]
+    const effect = processEffect(history, window)
+    const story = haltStory(history, window)
     return effect.holds && story ? { ...effect, text: `${effect.text}: ${story}` } : effect
   },
   search: { extras: ['stagger'] },

@@ -28,7 +28,9 @@ const repeated =
     run.windows = changes.map((change, index) => ({ ...runWith(change).windows[0]!, fault: faults[index]!.name }))
     run.experiment = { ...run.experiment, faults }
   }
-const [good, quiet, leaky] = [counters({}), counters({ heldBytes: 0 }), counters({ leakedBytes: 1 })]
+const good = counters({})
+const quiet = counters({ heldBytes: 0 })
+const leaky = counters({ leakedBytes: 1 })
 const uncounted = lastWindow({ counters: [] })
 
 /** Kills `b` as the proposer of the block at that height. Each block announces the producer of its child, or else its own. */
@@ -75,7 +77,8 @@ const waitedFor =
     run.experiment = { ...run.experiment, faults: [...run.experiment.faults, late, next] }
     run.starts = [{ fault: 'late', failure: 'it never came' }]
   }
-const [inVain, broken] = [waitedFor({ event: 'signed' }), silent(times.gone, Infinity, ['d'])]
+const inVain = waitedFor({ event: 'signed' })
+const broken = silent(times.gone, Infinity, ['d'])
 
 testResult([
   ['a fault waits in vain', 'inconclusive', 'not injected: late: it never came; nor next', inVain],

@@ -7,7 +7,7 @@ import { contradictionOf, longestMeasuredMs, measureInterval } from './block-int
 /** The rounds of 48 s on one node, which is asked as often as a sidecar does. `step` is the distance between its heights. */
 function roundsOf(nextWaitMs: () => number, chance: Chance, step = 1): SampleRound[] {
   const rounds: SampleRound[] = []
-  for (let [at, dueAt, count] = [0, nextWaitMs(), 2]; at < 48_000; at += chance.between(700, 1_000)) {
+  for (let at = 0, dueAt = nextWaitMs(), count = 2; at < 48_000; at += chance.between(700, 1_000)) {
     for (; dueAt <= at; dueAt += nextWaitMs()) count++
     const blocks = [count, count - 1].map(number => ({ hash: `${number}`, height: number * step }))
     const views = [{ ...chainOf('a', blocks), seenAt: at }]
@@ -65,7 +65,8 @@ test.each(['lottery', 'unknown'] as const)(
   'chance contradicts nothing, and adds no debt, with `blocks: %s`',
   blocks => {
     const runs = Array.from({ length: 300 }, (_, seed) => {
-      const [chance, meanMs] = [new Chance(`${seed}`), [300, 1_000, 3_000][seed % 3]!]
+      const chance = new Chance(`${seed}`)
+      const meanMs = [300, 1_000, 3_000][seed % 3]!
       const rounds = roundsOf(lottery(meanMs, chance), chance)
       const { meanMs: blockIntervalMs, error: blockIntervalError } = measureInterval(rounds, { blocks })!
       const longestMs = longestMeasuredMs({ blockIntervalMs, blockIntervalError })

@@ -85,7 +85,8 @@ export class BlockLog {
       }
     for (const { hash, seenAt } of known.values()) if (seenAt >= earliest) changed.add(hash)
     for (const hash of changed) {
-      const [all, listing] = [this.#reports.get(hash), this.#listings.get(hash)]
+      const all = this.#reports.get(hash)
+      const listing = this.#listings.get(hash)
       const reported = all?.at(-1)?.event
       const parent = listing?.parent ?? reported?.parent
       if (parent !== undefined) parents.set(hash, parent)
@@ -210,7 +211,8 @@ export function blockGaps(history: SeenChain, time: TimeSpan, whole?: 'whole'): 
   return keptBlocks(history).flatMap(({ parent, madeAt, notBefore }) => {
     // An old block without a time is dated by when a node synced it, which may be late in the run.
     if (!Number.isFinite(notBefore)) return []
-    const [below, since] = [history.blocks.known.get(parent), latest]
+    const below = history.blocks.known.get(parent)
+    const since = latest
     latest = Math.max(latest, madeAt)
     // Only its header dates a block from before the first samples.
     if (!below || !Number.isFinite(below.notBefore)) return []

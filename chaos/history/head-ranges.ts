@@ -91,7 +91,8 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
   /** Returns the range between two answers. An end of the process after the answer `soon` cannot explain anything. */
   function rangeOf(first: number, soon: number, last: number): HeadRange {
     const seen = answers.slice(first, last + 1)
-    const [before, after] = [seen[0]!, seen.at(-1)!]
+    const before = seen[0]!
+    const after = seen.at(-1)!
     const time = { from: before.at - CLOCK_MS, to: after.at + CLOCK_MS }
     const overlaps = ({ from, to }: TimeSpan): boolean => from <= (answers[soon]?.at ?? Infinity) && to >= time.from
     const had = [...seen.map(it => it.status.head), ...events.slice(eventsUpTo(hadBy[first]!), eventsUpTo(time.to))]

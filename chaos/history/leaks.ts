@@ -16,9 +16,22 @@ const RISING_SHARE = 0.75
 const MAX_LEAKS = 5
 /** The words in the names of gauges that follow the chain, the clock or the memory of a young process. */
 const GROWS_BY_NATURE = [
-  ...['height', 'head', 'slot', 'epoch', 'index', 'revision', 'term', 'finalized', 'total'],
-  ...['time', 'timestamp', 'uptime', 'seconds'],
-  ...['memory', 'memstats', 'heap'],
+  'height',
+  'head',
+  'slot',
+  'epoch',
+  'index',
+  'revision',
+  'term',
+  'finalized',
+  'total',
+  'time',
+  'timestamp',
+  'uptime',
+  'seconds',
+  'memory',
+  'memstats',
+  'heap',
 ]
 
 type UsagePoint = Pick<UsageSample, 'at' | 'node'> & { readonly value: number }
@@ -31,7 +44,8 @@ export const metricPoints = (usage: readonly UsageSample[], name: string): Usage
 /** Returns the counted figures and all recorded metrics, with their values at nodes and services. */
 export function usageSeries(record: RunRecord): { title: string; isMetric: boolean; points: UsagePoint[] }[] {
   const usage = [...record.usage, ...(record.services?.usage ?? [])]
-  const [reached, scraped] = [usage.filter(it => !it.isOutOfReach), usage.filter(it => it.metrics)]
+  const reached = usage.filter(it => !it.isOutOfReach)
+  const scraped = usage.filter(it => it.metrics)
   const names = new Set(scraped.flatMap(({ metrics }) => Object.keys(metrics!)))
   return [
     ...countedFigures.map(field => ({
@@ -80,7 +94,8 @@ function steadyGrowth(points: readonly UsagePoint[], periods: readonly TimeSpan[
   const values = periods.flatMap(period => points.findLast(({ at }) => isWithin([period], at))?.value ?? [])
   const rises = values.slice(1).map((value, before) => value > Math.max(...values.slice(0, before + 1)))
   const needed = RISING_SHARE * Math.max(rises.length, MIN_LEAK_REPETITIONS)
-  const [first = 0, last = 0] = [values[0], values.at(-1)]
+  const first = values[0] ?? 0
+  const last = values.at(-1) ?? 0
   if (rises.filter(Boolean).length < needed || last <= values.at(-3)!) return undefined
   return { first, last, factor: last / Math.max(1, first) }
 }

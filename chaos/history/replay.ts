@@ -78,7 +78,8 @@ export class StateReplay {
       const before = this.#stretches.get(block.parent)
       this.#stretches.set(block, (block.results && before) ?? new Map())
       for (const result of block.results?.transactions ?? []) {
-        const [shown, declared] = [result.changes, declaredEffects(history, block, result)?.changes]
+        const shown = result.changes
+        const declared = declaredEffects(history, block, result)?.changes
         if (!shown && !declared) this.#stretches.set(block, new Map())
         for (const change of shown ?? []) this.#apply(block, change, result.id)
         // A wallet shows only the keys that it knows, and a team's program may have others.
@@ -91,7 +92,8 @@ export class StateReplay {
 
   /** Returns the state of a key after a block. */
   stateAt(key: string, block: TreeBlock): KeyState {
-    const [versions, stretch] = [this.#versions.get(key)!, this.#stretches.get(block)!]
+    const versions = this.#versions.get(key)!
+    const stretch = this.#stretches.get(block)!
     let index = indexAtHeight(versions, block.height)
     while (index >= 0 && !buildsOn(block, versions[index]!.block)) index--
     if (index >= 0 && versions[index]!.stretch === stretch) return versions[index]!

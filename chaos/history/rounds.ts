@@ -37,7 +37,8 @@ export class RoundLog {
 
   #build(round: number, own: readonly Sample[]): RunRound {
     const { nodes } = this.#testnet
-    const [digests, answeredAt] = [new Map<string, StatusDigest>(), new Map<string, number>()]
+    const digests = new Map<string, StatusDigest>()
+    const answeredAt = new Map<string, number>()
     const views = own.flatMap(({ node, at, status }) => {
       if (!status) return []
       // The sample that listed the blocks of this head may be missing.

@@ -11,8 +11,13 @@ import type { TestnetFacts } from '../model/testnet-facts.ts'
 export const withServicesAsNodes = (testnet: TestnetFacts): TestnetFacts => ({
   ...testnet,
   nodes: servicesOf(testnet.nodes).map(({ name, peerId, host }) => ({
-    ...{ name, peerId, host },
-    ...{ group: name, role: SERVICE_ROLE, region: '', weight: 0 },
+    name,
+    peerId,
+    host,
+    group: name,
+    role: SERVICE_ROLE,
+    region: '',
+    weight: 0,
   })),
 })
 

@@ -18,7 +18,8 @@ export interface EmptySlot {
 /** Returns how far a block is below another. Where epochs follow the clock, that is in slots, because heights fall behind. */
 export function distance({ record, blocks, blocksBetween }: RunHistory, upper: BlockRef, lower: BlockRef): number {
   const heights = blocksBetween(lower.height, upper.height)
-  const [newer, older] = [blocks.known.get(upper.hash), blocks.known.get(lower.hash)]
+  const newer = blocks.known.get(upper.hash)
+  const older = blocks.known.get(lower.hash)
   if (record.testnet.blocks !== 'duties' || !newer || !older) return heights
   return Math.max(heights, Math.round(slotsApartMs(older, newer) / record.testnet.blockIntervalMs))
 }

@@ -14,7 +14,8 @@ test.each([
   ['0-9 3-4', '0-9', '2-8 3-4', ''],
   ['0-2 8-9', '0-2 8-9', '', '2-8'],
 ])('"%s" covers "%s", has "%s" inside 2-8, and leaves "%s" of it', (given, ...expected) => {
-  const [all, time] = [spans(given), spans('2-8')[0]!]
+  const all = spans(given)
+  const time = spans('2-8')[0]!
   expect([unionOf(all), partsInside(all, time), partsOutside(all, time)]).toEqual(expected.map(spans))
 })
 

@@ -38,7 +38,8 @@ export function partsOutside(spans: readonly TimeSpan[], time: TimeSpan): TimeSp
 
 /** Returns the index of the last entry whose time is not after `time`, or -1. The entries are in the order of their times. */
 export function lastIndexUpTo<T>(entries: readonly T[], timeOf: (entry: T) => number, time: number): number {
-  let [low, high] = [-1, entries.length - 1]
+  let low = -1
+  let high = entries.length - 1
   while (low < high) {
     const middle = Math.floor((low + high + 1) / 2)
     if (timeOf(entries[middle]!) <= time) low = middle

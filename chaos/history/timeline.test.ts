@@ -56,7 +56,8 @@ const givesUp = (from: number) =>
     away(36_000, 38_000),
   )
 const wipe = killed({ kind: 'kill', wipe: true }, 29_000, { pid: null })
-const [crashed, cameBack] = [/^b crashed/, 'b came back from a restart']
+const crashed = /^b crashed/
+const cameBack = 'b came back from a restart'
 
 testResult([
   ['a node ends on a full disk and comes back', 'passed', '', full, exits(26_000, 30_000), away(26_000, 40_100)],

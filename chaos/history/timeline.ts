@@ -168,7 +168,8 @@ function processesOf(
     ...Map.groupBy(same, ({ status }) => status.pid).values(),
   ])
   return groups.map((own, index) => {
-    const [first, previous] = [own[0]!, groups[index - 1]?.at(-1)]
+    const first = own[0]!
+    const previous = groups[index - 1]?.at(-1)
     const { pid, startedAt, startedWith } = first.status
     if (!previous) return { pid, startedAt, cause: 'first', mayHaveLostData: false, mayLackBlocks: 0, answers: own }
     // An end after its first answer is its own. One with its id started it only where all processes have the same id, as in pods.
@@ -194,7 +195,8 @@ function processesOf(
 /** A time without news is a silence only if the node was asked in it. A sidecar repeats its last answer for a while, with its age. */
 function silencesOf({ rounds, lastRoundAt }: RunHistory, answers: readonly NodeAnswer[], away: readonly TimeSpan[]) {
   return answers.flatMap(({ at: from, round, status }, index): Silence[] => {
-    const [previous, next] = [answers[index - 1], answers[index + 1]]
+    const previous = answers[index - 1]
+    const next = answers[index + 1]
     const until = next?.at ?? lastRoundAt
     const wasAsked = (next?.round ?? rounds.length) > round + 1 || (previous && from - previous.at < CLOCK_MS)
     if (until - from <= SPELL_MS || !wasAsked) return []

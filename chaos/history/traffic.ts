@@ -77,7 +77,8 @@ function conflictLosers({ log, includedIn }: WorkloadHistory): Set<TransactionFa
  * sent less than the longest measured time before `endsAt` can raise a percentile, but do not leave it open.
  */
 function waitsOf(transits: readonly Transit[], stage: WaitStage, endsAt: number): Waits | undefined {
-  const [times, waiting]: [number[], Transit[]] = [[], []]
+  const times: number[] = []
+  const waiting: Transit[] = []
   for (const transit of transits)
     if (transit[stage] < endsAt) times.push(transit[stage] - transit.sentAt)
     else if (transit.watchedUntil !== undefined) waiting.push(transit)
@@ -95,7 +96,8 @@ function waitsOf(transits: readonly Transit[], stage: WaitStage, endsAt: number)
     const ms = Math.max(0, all[rankIn(all)]!, due[rankIn(due)] ?? 0)
     return { ms: Math.round(ms), isOpen: (arrived[rankIn(due)] ?? Infinity) > ms }
   }
-  const [median, p99] = [percentile(0.5), percentile(0.99)]
+  const median = percentile(0.5)
+  const p99 = percentile(0.99)
   return {
     medianMs: median.ms,
     p99Ms: p99.ms,

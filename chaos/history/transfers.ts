@@ -70,7 +70,9 @@ export const isInFlight = (transfer: Transfer): boolean =>
 export function countTransfers({ bridge, from, to, readings }: RouteRecord): RouteProgress {
   const all = transfersOf({ readings })
   return {
-    ...{ bridge, from, to },
+    bridge,
+    from,
+    to,
     sent: all.filter(({ sent }) => sent !== undefined).length,
     arrived: all.filter(({ arrived }) => arrived.length > 0).length,
     refunded: all.filter(({ refunded }) => refunded.length > 0).length,

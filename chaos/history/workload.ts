@@ -83,7 +83,8 @@ function linkChain({ finalChain, blocks }: RunHistory, log: WorkloadLog): Map<st
 }
 
 function datedChain(history: RunHistory, log: WorkloadLog): FinalChainBlock[] {
-  const [seen, final] = [new Map<string, number>(), new Map<string, number>()]
+  const seen = new Map<string, number>()
+  const final = new Map<string, number>()
   const note = (times: Map<string, number>, hash: string, at: number) =>
     times.set(hash, Math.min(at, times.get(hash) ?? at))
   for (const { hash, seenAt } of history.blocks.known.values()) note(seen, hash, seenAt)
@@ -95,7 +96,8 @@ function datedChain(history: RunHistory, log: WorkloadLog): FinalChainBlock[] {
     }
   for (const times of [seen, final]) for (const [hash, at] of [...times]) note(times, hashKey(hash), at)
   const isInstant = history.record.testnet.finality === 'instant'
-  let [seenAt, finalAt] = [Infinity, Infinity]
+  let seenAt = Infinity
+  let finalAt = Infinity
   const newestFirst = [...linkChain(history, log)].map(([hash, height]) => {
     const results = log.blocks.get(hash)
     finalAt = Math.min(finalAt, final.get(hash) ?? Infinity)

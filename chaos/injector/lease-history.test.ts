@@ -11,7 +11,8 @@ interface Story {
 }
 
 async function failureOf({ puts, liftedAt, answers = true }: Story): Promise<string | undefined> {
-  let [now, pod] = [0, '']
+  let now = 0
+  let pod = ''
   const end = async () => (answers ? undefined : Promise.reject(new Error('no answer')))
   const store = reportingLapses(
     { put: async () => {}, end, inForce: async () => [] },
@@ -19,7 +20,8 @@ async function failureOf({ puts, liftedAt, answers = true }: Story): Promise<str
     () => now,
   )
   for (const [at, place] of puts) {
-    ;[now, pod] = [at * 1_000, place]
+    now = at * 1_000
+    pod = place
     await store.put('a', { id: 'cut', endsAt: now + 10_000, classes: [] }, options)
   }
   return (await store.end('a', 'cut', { ...options, liftedAt: liftedAt * 1_000 }))?.failure

@@ -19,7 +19,8 @@ export function upgradeChecks(plain: unknown): unknown {
     checks.some(({ name }) => name === probe.name) ? { ...probe, name: `${probe.name}.probe` } : probe
   const ended = data.commands.filter(({ kind, endedAt }) => kind === 'check' && endedAt !== null)
   const runs = ended.map(({ name, node, startedAt, endedAt, ...end }) => {
-    const [from, to] = [Number(startedAt ?? endedAt), Number(endedAt)]
+    const from = Number(startedAt ?? endedAt)
+    const to = Number(endedAt)
     const tried = { [end.exitCode === 0 ? 'passes' : 'misses']: [{ from, to, ...end }] }
     return { name, node, tries: 1, slowestMs: Math.max(0, to - from), passes: [], misses: [], ...tried }
   })

@@ -127,7 +127,10 @@ function parseEntry(value: unknown, expected: number): JournalEntry {
 export function cutOff(record: RunRecord): RunRecord {
   const { phases, samples, windows, aborted } = record
   const ofFaults = windows.flatMap(({ plannedStart, injectedAt, liftedAt, endedAt, hits = [] }) => [
-    ...[plannedStart, injectedAt, liftedAt, endedAt],
+    plannedStart,
+    injectedAt,
+    liftedAt,
+    endedAt,
     ...hits.map(({ at, until }) => until ?? at),
   ])
   const times = [...ofFaults, ...[...phases, ...samples].map(({ at }) => at)]

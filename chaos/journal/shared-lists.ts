@@ -36,7 +36,8 @@ export function withSharedLists(record: RunRecord): object {
 
 function listTable() {
   const lists: unknown[] = []
-  const [byText, byIdentity] = [new Map<string, number>(), new Map<unknown, number>()]
+  const byText = new Map<string, number>()
+  const byIdentity = new Map<unknown, number>()
   const indexOf = (list: readonly unknown[]): number =>
     byIdentity.getOrInsertComputed(list, () =>
       byText.getOrInsertComputed(JSON.stringify(list), () => lists.push(list) - 1),

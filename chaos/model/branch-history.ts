@@ -40,7 +40,8 @@ export function branchHistory(samples: readonly BranchSample[], end = 0): Branch
   for (const [index, { at, nodes }] of samples.entries()) {
     const to = samples[index + 1]?.at ?? Math.max(at, end)
     for (const [node, name] of nodes) {
-      const [list, branch] = [runs.get(node) ?? [], fates.get(name ?? '') ?? null]
+      const list = runs.get(node) ?? []
+      const branch = fates.get(name ?? '') ?? null
       runs.set(node, list)
       if (list.at(-1)?.branch === branch) list.at(-1)!.to = to
       else list.push({ from: at, to, branch })

@@ -176,7 +176,8 @@ function relations(roots: readonly Root[]): Map<Root, Relation> {
 
 /** Returns whether two lineages are known to have different blocks. */
 function conflict(a: readonly Root[], b: readonly Root[]): boolean {
-  const [oldestA, oldestB] = [a.at(-1), b.at(-1)]
+  const oldestA = a.at(-1)
+  const oldestB = b.at(-1)
   if (!oldestA || !oldestB) return false
   if (oldestA === oldestB) return !b.includes(a[0]!) && !a.includes(b[0]!)
   // Chains without a known common block differ wherever both are known.

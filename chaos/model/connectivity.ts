@@ -106,7 +106,8 @@ export class Reachability {
   }
 
   #sends(from: NodeClass, to: NodeClass): boolean {
-    const [sender, receiver] = [from.members[0]!, to.members[0]!]
+    const sender = from.members[0]!
+    const receiver = to.members[0]!
     // It is enough that one of the two knows the other: full nodes do not know their light nodes.
     const arePeers = !from.peers || !to.peers || from.peers.has(receiver) || to.peers.has(sender)
     return from.sends && to.receives && arePeers && !cutUnder(this.#cuts, sender, receiver)
@@ -187,7 +188,8 @@ export class Connectivity {
 
   /** Nodes whose messages, sent at `since` or later, can have reached the node by `until`. */
   reaching(name: string, since: number, until: number): ReadonlySet<string> {
-    const [first, last] = [this.#stretchAt(since), this.#stretchAt(until)]
+    const first = this.#stretchAt(since)
+    const last = this.#stretchAt(until)
     if (first > last) return new Set([name])
     const atLast = this.#network(last).heardBy(name)
     return this.#reaching
@@ -205,7 +207,8 @@ export class Connectivity {
   }
 
   #stretchAt(time: number): number {
-    let [low, high] = [0, this.#starts.length - 1]
+    let low = 0
+    let high = this.#starts.length - 1
     while (low < high) {
       const middle = Math.ceil((low + high) / 2)
       if (this.#starts[middle]! <= time) low = middle

@@ -37,7 +37,8 @@ export function blocksAbove({ height: top, heights }: NodeChain, height: number)
   if (!heights || heights.length < 2 || height >= top) return top - height
   const lowest = heights.at(-1)!
   if (height < lowest) return Math.ceil(((top - height) * (heights.length - 1)) / (top - lowest))
-  let [above, atOrBelow] = [0, heights.length - 1]
+  let above = 0
+  let atOrBelow = heights.length - 1
   while (atOrBelow - above > 1) {
     const middle = Math.floor((above + atOrBelow) / 2)
     if (heights[middle]! > height) above = middle

@@ -59,7 +59,8 @@ export class ForkTree {
     const first = known?.root ?? (before && heightAtDepth(chain, deepest) > before.top ? before : undefined)
     let below: Block | undefined
     for (let depth = deepest; depth >= 0; depth--) {
-      const [hash, at] = [recent[depth]!, heightAtDepth(chain, depth)]
+      const hash = recent[depth]!
+      const at = heightAtDepth(chain, depth)
       // Where blocks were dropped, a fork would go unnoticed.
       const parent =
         below?.height === heightAtDepth(chain, depth + 1) &&

@@ -45,7 +45,8 @@ export function planLoad(testnet: LoadedTestnet, lengthMs: number, usualRate = I
   if (!load || load.whyNoSending !== undefined) return []
   const namesOf = (fits: (role: string) => boolean) =>
     new Set(testnet.nodes.flatMap(({ name, role }) => (fits(role) ? name : [])))
-  const [nodes, loaded] = [namesOf(role => role !== 'light'), namesOf(role => role === 'load')]
+  const nodes = namesOf(role => role !== 'light')
+  const loaded = namesOf(role => role === 'load')
   const seconds = lengthMs / 1_000
   // A chain without empty blocks must grow as others do, also on each side of a cut.
   const needed = emptyBlocks ? 0 : 4_000 / blockIntervalMs

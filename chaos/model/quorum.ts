@@ -24,7 +24,8 @@ const exceedsQuorum = ({ quorum, finality }: Pick<TestnetFacts, 'quorum' | 'fina
 /** Whether validators of this weight can finalize blocks. */
 export function hasQuorum(weight: number, total: number, testnet: Pick<TestnetFacts, 'quorum' | 'finality'>): boolean {
   const { numerator, denominator } = testnet.quorum
-  const [has, needed] = [weight * denominator, total * numerator]
+  const has = weight * denominator
+  const needed = total * numerator
   return total > 0 && (exceedsQuorum(testnet) ? has > needed : has >= needed)
 }
 

@@ -31,7 +31,8 @@ const testnetOf = (protocol: keyof typeof promisesOfProtocol): TestnetFacts => (
   checkpointInterval: 4,
   quorum: { numerator: 2, denominator: 3 },
   nodes: [1, 1, 3, 1, 1, 0].map((weight, index) => {
-    const [name, group] = [`n-${index}`, weight > 0 ? 'miner' : 'full']
+    const name = `n-${index}`
+    const group = weight > 0 ? 'miner' : 'full'
     return { name, group, role: group, region: '', weight, peerId: name, host: '', ...(weight && { validator: name }) }
   }),
 })

@@ -30,7 +30,8 @@ export function distributionLines(runs: readonly ComparedRun[]): string[] {
 
 /** One line for each range of values, named by its upper end. */
 export function histogram(values: readonly number[], text: (value: number) => string): string[] {
-  const [least, most] = [Math.min(...values), Math.max(...values)]
+  const least = Math.min(...values)
+  const most = Math.max(...values)
   const step = roundStep(Math.max(1, (most - least) / (MAX_BARS - 1)))
   const barOf = (value: number): number => Math.ceil(value / step)
   const bars = Array.from({ length: barOf(most) - barOf(least) + 1 }, (_, index) => barOf(least) + index)

@@ -43,7 +43,8 @@ export function logEntriesOf(lines: readonly LogLine[]): LogEntry[] {
   for (const { at, node, source, text: raw } of lines) {
     const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw
     const [name = ''] = PROCESS_NAME.exec(text) ?? []
-    const [writer, line] = [`${source} ${node} ${name}`, text.slice(name.length)]
+    const writer = `${source} ${node} ${name}`
+    const line = text.slice(name.length)
     const message = read(line)
     const index = lastOf.get(writer)
     const joined = index === undefined || message.hasLevel ? undefined : continued(entries[index]!, at, line)

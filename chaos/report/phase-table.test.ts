@@ -3,16 +3,19 @@ import type { PhaseFigures } from '../../api/verdict.ts'
 import { phaseTable } from './phase-table.ts'
 
 const phase = (a: number | null, b: number | null): PhaseFigures => ({
-  ...{
-    name: 'during',
-    ms: 1_000,
-    finalized: null,
-    lag: null,
-    blockRate: null,
-    longestPauseMs: null,
-    finalityLag: null,
-  },
-  ...{ missedSlots: null, transactionsPerSecond: null, errorRate: null, inclusion: null, finality: null, usage: [] },
+  name: 'during',
+  ms: 1_000,
+  finalized: null,
+  lag: null,
+  blockRate: null,
+  longestPauseMs: null,
+  finalityLag: null,
+  missedSlots: null,
+  transactionsPerSecond: null,
+  errorRate: null,
+  inclusion: null,
+  finality: null,
+  usage: [],
   producers: [
     { node: 'a', blocks: 3, transactions: a },
     { node: 'b', blocks: 3, transactions: b },

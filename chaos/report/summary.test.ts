@@ -65,7 +65,12 @@ test.each([
     gaps: verdict.findings.map(({ id }) => ({ id, reason: long, fix: long, status: 'accepted' })),
     findings: verdict.findings.map(finding => ({
       ...finding,
-      ...{ title: long, value: `${finding.id} ${long}`, limit: long, output: long.repeat(9), evidence: nodes, nodes },
+      title: long,
+      value: `${finding.id} ${long}`,
+      limit: long,
+      output: long.repeat(9),
+      evidence: nodes,
+      nodes,
       passed: result === 'passed' || (result === 'failed' ? false : null),
     })),
   }

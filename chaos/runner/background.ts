@@ -66,7 +66,8 @@ export async function sampleUsage(
       if (!pending.has(client.name)) pending.set(client.name, sample(client, { selectors, withGauges }))
     await pause(everyMs, signal)
     const own = readOwnSchedule()
-    const [ranNs, waitedNs] = [own.ranNs - before.ranNs, own.waitedNs - before.waitedNs]
+    const ranNs = own.ranNs - before.ranNs
+    const waitedNs = own.waitedNs - before.waitedNs
     if (waitedNs > 0 && recorder === session.recorder && (recorder.record.contention?.length ?? 0) < MAX_USAGE_SAMPLES)
       recorder.append({ kind: 'contention', at: now(), share: Number((waitedNs / (ranNs + waitedNs)).toFixed(2)) })
     before = own
@@ -84,7 +85,8 @@ function gaugeOccasion({ experiment: { faults }, record, now }: Session, everyMs
   if (repeated.length === 0 || !latest) return undefined
   if (latest.phase !== 'inject') return `${latest.phase} ${Math.floor(Math.log2(1 + (now() - latest.at) / everyMs))}`
   const ending = repeated.filter(({ name, atMs, repetition }, index) => {
-    const [window, next] = [record.windows.find(({ fault }) => fault === name), repeated[index + 1]]
+    const window = record.windows.find(({ fault }) => fault === name)
+    const next = repeated[index + 1]
     if (!window || next?.repetition?.of !== repetition!.of) return false
     return now() + everyMs >= window.plannedStart + next.atMs - atMs
   })

@@ -33,7 +33,8 @@ const statusNow = (): NodeStatus => ({
 })
 
 async function startNode(readers = new CompactReaders(), known = peers) {
-  const [links, events] = [new LinkRows({ ownHost: '127.0.0.1' }), new Events()]
+  const links = new LinkRows({ ownHost: '127.0.0.1' })
+  const events = new Events()
   const state = { status: statusNow(), bytes: 0, streams: 0 }
   const common = { host: '127.0.0.1', port: 0, onDefect: (error: unknown) => expect.fail(String(error)) }
   const peerIds = () => new Map(known.map(({ name, peerId }) => [name, peerId]))
@@ -62,7 +63,8 @@ async function startNode(readers = new CompactReaders(), known = peers) {
 
 test('reads the same status in few bytes, and a long list from one node only', async () => {
   const readers = new CompactReaders()
-  const [a, b] = [await startNode(readers), await startNode(readers)]
+  const a = await startNode(readers)
+  const b = await startNode(readers)
   const reads = async ({ client, state }: typeof a) => {
     const { ageMs: _, ...status } = await client.status(options)
     expect(status).toEqual(state.status)
@@ -102,7 +104,8 @@ test('reads a node that knows only the plain status', async () => {
 
 test('collects the same events from a packed stream', async () => {
   const { client, events, state } = await startNode()
-  const [got, stop] = [[] as NodeEvent[], new AbortController()]
+  const got = [] as NodeEvent[]
+  const stop = new AbortController()
   const sink = { event: (_: string, event: NodeEvent) => void got.push(event), gap: () => expect.fail('a gap') }
   const collecting = collectEvents(client, sink, { signal: stop.signal, history: false, now: Date.now })
   await expect.poll(() => state.streams).toBe(1)

@@ -52,7 +52,8 @@ export class CompactReaders {
   }
 
   async #completed(value: Unchecked, base: string, options: NodeCallOptions): Promise<NodeStatus> {
-    const [members, missing] = [value?.validators?.members, value?.consensus?.missing]
+    const members = value?.validators?.members
+    const missing = value?.consensus?.missing
     const status = checkedNodeStatus({
       ...value,
       ...(typeof members === 'string' && { validators: { ...value?.validators, members: [] } }),

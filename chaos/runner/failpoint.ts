@@ -25,7 +25,9 @@ export class Failpoint {
 
   /** Arms it until this time. Resolves with the reason if a node refuses it. */
   async arm(until: number): Promise<string | undefined> {
-    const [session, { fault }, { id }] = [this.#session, this.#compiled, this]
+    const session = this.#session
+    const { fault } = this.#compiled
+    const { id } = this
     const terms: FailpointTerms = Object.fromEntries(
       Object.entries(fault.when!).filter(([field]) => Object.hasOwn(failpointFields, field)),
     )

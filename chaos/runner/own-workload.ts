@@ -31,7 +31,8 @@ export class OwnWorkload {
 
   /** Returns the workload of the experiment or of the library; undefined without one. */
   static of(session: Session): OwnWorkload | undefined {
-    const [{ workload: command }, { commands, ownWorkload }] = [session.experiment, session.target]
+    const { workload: command } = session.experiment
+    const { commands, ownWorkload } = session.target
     if (!command) return ownWorkload && new OwnWorkload(session, ownWorkload)
     return new OwnWorkload(session, { ...command, run: request => commands!.run(command, request) })
   }
@@ -78,7 +79,8 @@ export class OwnWorkload {
 
   /** Waits for an operation after this time. `since` completes the words "within 60 s". */
   async #expectOperation(after: number, since: string): Promise<void> {
-    const [session, { timeoutMs }] = [this.#session, this.#program]
+    const session = this.#session
+    const { timeoutMs } = this.#program
     const deadline = Date.now() + timeoutMs
     const fix = 'print JSON lines with a `kind`, flush each, and give requests a timeout'
     const wait = async (): Promise<void> => {

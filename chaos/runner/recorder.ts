@@ -331,7 +331,8 @@ function digestOf(status: NodeStatus): StatusDigest | null {
   try {
     const { pid, startedAt, now, lagMs, head, finalized, peers, mesh, pool, reorgs, state, validators } = status
     const chain = chainInStatus(status)
-    const [recent, heights] = [chain.recent.slice(0, MAX_RECENT), chain.heights?.slice(0, MAX_RECENT)]
+    const recent = chain.recent.slice(0, MAX_RECENT)
+    const heights = chain.heights?.slice(0, MAX_RECENT)
     const digest = compiledDigest().parse({
       pid,
       startedAt,

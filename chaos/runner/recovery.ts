@@ -96,7 +96,8 @@ async function watchUntilWell(session: Session, next: readonly CompiledFault[], 
   const { sampler, recorder, signal, now } = session
   while (!signal.aborted) {
     session.noteExits()
-    const [lookedAt, history] = [now(), session.history()]
+    const lookedAt = now()
+    const history = session.history()
     const step = stepAfterStage(history)
     const result =
       step === 'next' ? judgeStage(history) : { hasFailed: step === 'end', open: ['the network has split again'] }

@@ -50,7 +50,8 @@ test.each<[object | string, RegExp]>([
 })
 
 test('lets a read count only when a send has said what changes its key', () => {
-  const [read, line] = [reader(), { kind: 'read', key: 'k', value: 5 }]
+  const read = reader()
+  const line = { kind: 'read', key: 'k', value: 5 }
   expect(read(line)?.outcome).toBe('unknown')
   read({ ...send, changes: [{ key: 'k', add: -1 }] })
   expect(read(line)).toMatchObject({ outcome: 'ok', key: 'own/k', value: '5' })

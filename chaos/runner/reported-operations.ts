@@ -28,8 +28,15 @@ const time = z.union(
 const [send, lookup, , events] = operationSchema.options
 const lineSchema = z
   .strictObject({
-    ...{ ...send.shape, ...lookup.shape, ...events.shape },
-    ...{ id: text, key: text, value: text.nullable(), spends: text, start: time, end: time },
+    ...send.shape,
+    ...lookup.shape,
+    ...events.shape,
+    id: text,
+    key: text,
+    value: text.nullable(),
+    spends: text,
+    start: time,
+    end: time,
     kind: z.enum(['send', 'lookup', 'read', 'events']),
     changes: z.array(z.strictObject({ key: text, add: text.optional(), set: text.nullish() })),
     events: z.array(z.unknown()),

@@ -7,7 +7,8 @@ import { Sampler } from './sampler.ts'
 
 test('polls many nodes in batches, and a node that does not answer keeps no batch from its turn', async () => {
   const hanging = Promise.withResolvers<void>()
-  let [open, most] = [0, 0]
+  let open = 0
+  let most = 0
   const clients = Array.from({ length: 250 }, (_, at) => ({
     name: `n${at}`,
     status: async () => {

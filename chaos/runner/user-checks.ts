@@ -69,7 +69,8 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
   const report = (news: Partial<CheckRun>): void => session.recorder.append({ kind: 'check', check: { ...news, name } })
   report({ node })
   const run: Readonly<CheckRun> = record.checks!.find(each => each.name === name)!
-  let [edges, kept] = [0, 0]
+  let edges = 0
+  let kept = 0
   /** The last kept miss, unless a try has succeeded since. */
   let missed: CheckTry | undefined
   try {
@@ -81,7 +82,11 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
         // A pod reports its tries late, so those from before a fault may arrive after its start.
         const moments = record.windows.flatMap(({ injectedAt, liftedAt }) => [injectedAt, liftedAt])
         const seen = moments.filter(at => at && at <= to).length
-        if (seen !== edges || missed) [edges, kept, missed] = [seen, 0, undefined]
+        if (seen !== edges || missed) {
+          edges = seen
+          kept = 0
+          missed = undefined
+        }
         const isKept = kept++ < KEPT_PASSES && run.passes.length < MAX_CHECK_PASSES
         const pass = { from, to, ...(!everyMs && { output: recordedText(commands, output, MAX_OUTPUT_CHARS) }) }
         report({ ...counted, slowestMs: Math.max(run.slowestMs, to - from), ...(isKept && { passes: [pass] }) })

@@ -19,7 +19,8 @@ const options = { signal: new AbortController().signal }
 const usual = new SimulatedChain(1).status('v-0', 'net', {})
 
 async function startNode(startedAt = 1) {
-  const [events, status] = [new Events(), vi.fn(() => ({ ...usual, startedAt }))]
+  const events = new Events()
+  const status = vi.fn(() => ({ ...usual, startedAt }))
   const server = await startPublicServer({
     host: '127.0.0.1',
     port: 0,
@@ -36,8 +37,11 @@ async function startNode(startedAt = 1) {
 }
 
 async function follow(statusUrl: string) {
-  const [endpoint, stop] = [{ name: 'v-0', statusUrl, adminUrl: '' }, new AbortController()]
-  const [client, onEvent, onGap] = [new NodeClient(endpoint), vi.fn(), vi.fn()]
+  const endpoint = { name: 'v-0', statusUrl, adminUrl: '' }
+  const stop = new AbortController()
+  const client = new NodeClient(endpoint)
+  const onEvent = vi.fn()
+  const onGap = vi.fn()
   onTestFinished(() => stop.abort())
   void client.follow({ signal: stop.signal, history: true, onEvent, onGap })
   await expect.poll(() => onEvent).toHaveBeenCalledOnce()
@@ -62,7 +66,8 @@ test('statuses and refusals need no further request, and are checked', async () 
 
 test('the listeners and the rounds of a watcher share one connection, which ends with the last listener', async () => {
   const { url, server, events, status, requests } = await startNode()
-  const [watcher, listeners] = [new NodeWatcher(), [vi.fn(), vi.fn()]]
+  const watcher = new NodeWatcher()
+  const listeners = [vi.fn(), vi.fn()]
   const stops = listeners.map(listener => watcher.listen('a', ['v-0'], () => url, listener)!)
   const asking = { testnet: 'net', maxRecent: 1, withinMs: 5_000 }
   const ask = async (port = server.port) =>
@@ -106,7 +111,8 @@ test('a status that is too long for the stream is read without it from then on',
 })
 
 test('a node at a new address answers immediately, and its restart is a gap', async () => {
-  const [before, after] = [await startNode(1), await startNode(2)]
+  const before = await startNode(1)
+  const after = await startNode(2)
   const { endpoint, client, onEvent, onGap } = await follow(before.url)
   endpoint.statusUrl = after.url
   expect(await client.status(options)).toMatchObject({ startedAt: 2 })

@@ -109,7 +109,8 @@ const clientOf = (name: string, urlOf: (node: string) => string): NodeClient =>
   })
 
 function follow(client: NodeClient) {
-  const [listeners, stop] = [new Set<Listener>(), new AbortController()]
+  const listeners = new Set<Listener>()
+  const stop = new AbortController()
   const onEvent = (event: NodeEvent): void => {
     for (const listener of listeners) listener(client.name, event)
   }

@@ -68,7 +68,9 @@ const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: R
       return { node, from, to: Infinity, harm: 'disturbance', doubt: 'interrupted', text: interruptionText(each) }
     const harm = change === 'reconfigured' ? 'unknown' : data === 'lost' ? 'lost-data' : 'disturbance'
     return {
-      ...{ node, from, to: to ?? Infinity },
+      node,
+      from,
+      to: to ?? Infinity,
       // Unlike a wipe, a fault that deletes a pod without a volume also takes the files of `keep`.
       harm: isDisturbance(each) || data === 'lost' ? harm : 'wait',
       isAfterRecord,
@@ -86,7 +88,8 @@ const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: R
   ...(record.commands ?? []).flatMap(({ name, node: failedIn, exitCode }) => {
     const window = record.windows.find(({ fault }) => fault === name)
     if (!window || exitCode === 0 || compiled.get(name)?.traits.commands !== 'in-nodes') return []
-    const [from, text] = [window.plannedStart, `${name} had failed in ${failedIn}`]
+    const from = window.plannedStart
+    const text = `${name} had failed in ${failedIn}`
     const excuse = { from, to: Infinity, harm: 'unknown', doubt: 'failed-command', text } as const
     return window.targets.map(node => ({ ...excuse, node }))
   }),

@@ -177,11 +177,13 @@ const leadFinder = oncePerHistory(({ rounds, connectivity }): ((answer: NodeAnsw
 
 /** Returns when the node first followed the chain with a new block after that time; Infinity when it never did. */
 export function followsAgainAt(history: RunHistory, name: string, to: number): number {
-  const [answers, leadOf] = [timelinesOf(history).get(name)?.answers ?? [], leadFinder(history)]
+  const answers = timelinesOf(history).get(name)?.answers ?? []
+  const leadOf = leadFinder(history)
   const later = answers.slice(lastIndexUpTo(answers, ({ at }) => at, to) + 1)
   const oldHeight = later[0] ? leadOf(later[0]).height : -1
   const follows = later.find(answer => {
-    const [{ chain }, lead] = [answer, leadOf(answer)]
+    const { chain } = answer
+    const lead = leadOf(answer)
     return chain.height > oldHeight && blocksAbove(lead, chain.height) <= MAX_LAG_BLOCKS && sameChain(chain, lead)
   })
   return follows?.at ?? Infinity
@@ -192,7 +194,8 @@ export function followsAgainAt(history: RunHistory, name: string, to: number): n
  * on, it must do so within `heal.within`.
  */
 function recoveredAt(history: RunHistory, name: string, to: number): number {
-  const [followsAt, dueAt] = [followsAgainAt(history, name, to), to + history.record.experiment.heal.withinMs]
+  const followsAt = followsAgainAt(history, name, to)
+  const dueAt = to + history.record.experiment.heal.withinMs
   if (followsAt <= dueAt || dueAt >= (history.faults?.to ?? 0)) return followsAt
   return Math.min(followsAt, dueAt + lateMs(history, { from: to, to: followsAt }, name))
 }

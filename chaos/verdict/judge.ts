@@ -177,7 +177,8 @@ export function openFindings(history: RunHistory): Finding['id'][] {
 /** Returns the verdict on a run. `own`: findings of the user's checks, which count like the others. */
 export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict {
   if (!record.others) return judgeChain(historyOf(record), own)
-  const [{ name }, chains] = [record.testnet, chainHistories(record)]
+  const { name } = record.testnet
+  const chains = chainHistories(record)
   const verdicts = [...chains].map(([testnet, history]) => judgeChain(history, testnet === name ? own : []))
   const bridges = checkBridges(record.routes ?? [], chains).flatMap(result => findingOf(result) ?? [])
   return combineVerdicts(name, verdicts, bridges)

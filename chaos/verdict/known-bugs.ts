@@ -10,7 +10,8 @@ import type { Answer, NamedResult } from './answer.ts'
 const releasesOf = oncePerHistory(({ record }) => {
   const releases = new Map<string, { at: number; version: string }[]>()
   for (const { node, at, status } of record.samples) {
-    const [own, version] = [releases.getOrInsert(node, []), status?.version]
+    const own = releases.getOrInsert(node, [])
+    const version = status?.version
     if (version !== undefined && version !== own.at(-1)?.version) own.push({ at, version })
   }
   return releases

@@ -85,7 +85,8 @@ function* setbacksIn(
         // What it finalizes from here on is judged by itself.
         best = undefined
       }
-      ;[isRestart, previous] = [false, undefined]
+      isRestart = false
+      previous = undefined
       if (finalized.height === 0) continue
       const same = finalized.hash === best?.block.hash ? best : undefined
       const isOn = same?.isOn ?? containing(history, finalized)

@@ -89,7 +89,8 @@ export class SendingAccount {
     this.#sent.splice(0, this.#sent.length - Math.max(this.pending, this.#remembered))
     return sent.map((answer, position) => {
       const { id, outcome, next } = answer
-      const [cursor, follows] = [this.cursor, this.#follows]
+      const cursor = this.cursor
+      const follows = this.#follows
       if (position < taken) {
         this.#sent.push({ id, outcome, cursor, ...place })
         this.pending++

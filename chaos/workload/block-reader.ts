@@ -122,7 +122,7 @@ export class BlockReader {
     const noteAt = (depth: number) =>
       this.note({ hash: chain.recent[depth]!, height: heightAtDepth(chain, depth) }, chain.name)
     const head = noteAt(0)
-    for (let [block, depth] = [head, 1]; block && depth < chain.recent.length; block = block.parent, depth++) {
+    for (let block = head, depth = 1; block && depth < chain.recent.length; block = block.parent, depth++) {
       if (block.parent?.executions) break
       block.parent ??= noteAt(depth)
     }

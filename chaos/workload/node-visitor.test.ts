@@ -12,7 +12,8 @@ const HEIGHT = 60
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1)
 
 function setUp() {
-  const [asked, clock] = [[] as WalletQuery[], { now: 100_000 }]
+  const asked = [] as WalletQuery[]
+  const clock = { now: 100_000 }
   const parts = { log: new OperationLog(() => {}), now: () => clock.now }
   const blocks = new BlockReader([{ name: 'a', height: 0, recent: ['m0'] }], { ...parts, heightOf: () => undefined })
   const reader = new NodeVisitor({ ...parts, blocks, rng: fastRng('test'), nodes: 1, lookupsPerSecond: 1_000 })

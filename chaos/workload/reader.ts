@@ -113,7 +113,8 @@ export class WorkloadReader {
         await reader.ask(node, lookups)
         await reader.retryMisses(node, true)
         while (await reader.checkBlocks(node));
-        const [isNew, isDrained] = [closedStart !== node.startedAt, missing.length === 0]
+        const isNew = closedStart !== node.startedAt
+        const isDrained = missing.length === 0
         if (!isChosen || !(isNew || (isDrained && !visited.wasDrained))) return
         Object.assign(visited, { closedStart: node.startedAt, wasDrained: isDrained })
         const keys = new Set([...node.terms.keys, ...[...this.#written].slice(-most)])

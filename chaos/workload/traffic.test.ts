@@ -37,7 +37,8 @@ function startChain(names: readonly string[] = [...'abcd'], limit?: LoadFacts['l
         const answers = orders.map(({ account, cursor, serial }, position) => {
           if (10 * (position + 1) > Number(budget)) return { kind: 'unsent', reason: 'too costly' } as const
           const nonce = Number(cursor ?? next.get(account))
-          const [id, spends] = [`t${serial}`, `${account}/${nonce}`]
+          const id = `t${serial}`
+          const spends = `${account}/${nonce}`
           next.set(account, nonce + 1)
           const full = node.state === 'full' && { isPoolFull: true as const }
           if (!full) pool.set(spends, id)
@@ -70,7 +71,8 @@ function startChain(names: readonly string[] = [...'abcd'], limit?: LoadFacts['l
   }
   /** Returns what was sent in that time. */
   const run = async (seconds: number, cuts: FaultWindow[] = []) => {
-    const [before, byName] = [sent.length, new Map(nodes.map(node => [node.name, node]))]
+    const before = sent.length
+    const byName = new Map(nodes.map(node => [node.name, node]))
     for (const end = now + 1_000 * seconds; now < end; await setImmediate()) {
       if (now % 1_000 === 0) mine()
       now += 250

@@ -91,7 +91,8 @@ export class WorkloadTraffic {
 
   #owesAcceptance(node: string): boolean {
     const { since, nodes } = this.last!
-    const [triedAt, acceptedAt] = [this.#triedAt.get(node) ?? 0, this.#acceptedAt.get(node) ?? 0]
+    const triedAt = this.#triedAt.get(node) ?? 0
+    const acceptedAt = this.#acceptedAt.get(node) ?? 0
     return triedAt > acceptedAt || (acceptedAt < since && nodes.includes(node))
   }
 

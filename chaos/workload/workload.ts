@@ -183,7 +183,8 @@ export class Workload {
     const isGrowing = !emptyBlocks || now() - this.#top.at < Math.max(REFRESH_MS, STILL_BLOCKS * blockIntervalMs)
     const cuts = record.windows.filter(it => it.sides.length > 1 && it.injectedAt !== null && it.liftedAt === null)
     const sending = new Map(nodes.filter(node => !this.#stopped && canSend(node)).map(node => [node.name, node]))
-    const [stepMs, isWorking] = [this.#stepMs, isGrowing && cuts.length === 0]
+    const stepMs = this.#stepMs
+    const isWorking = isGrowing && cuts.length === 0
     this.#traffic?.step({ nodes: sending, stepMs, blockIntervalMs, isWorking }, cuts)
     this.#reading.blocks.step(nodes.filter(({ name }) => !this.#light.has(name)))
     const leastMs = Math.max(VISIT_MS.least, VISIT_MS.perNode * nodes.length)
@@ -194,7 +195,8 @@ export class Workload {
 
   #createReaders({ views }: RunRound) {
     const { record, now, heightOf } = this.#parts
-    const [log, nodes] = [this.#log, this.#wallets.size]
+    const log = this.#log
+    const nodes = this.#wallets.size
     const blocks = new BlockReader(views, { log, now, heightOf })
     const lookupsPerSecond = record.testnet.indexDepth === 0 ? 0 : LOOKUPS_PER_SECOND / nodes
     const rng = fastRng(`${record.experiment.seed}/workload`)
@@ -235,7 +237,8 @@ export class Workload {
    * Waits for a node that takes transactions, prepares the chain, reads the cursors and the keys, and begins to send.
    */
   async #open(signal: AbortSignal): Promise<void> {
-    let [failures, tries] = [0, 0]
+    let failures = 0
+    let tries = 0
     while (this.#streams.length > 0 && !signal.aborted) {
       const nodes = this.#findNodes().filter(node => canSend(node) && node.isCurrent)
       await pause(nodes.length === 0 ? this.#stepMs : Math.min(REFRESH_MS, OPENING_MS * (1 + failures)), signal)

@@ -68,7 +68,8 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
   const testnet = options.allNodes ? written : smallestForm(written)
   const driver = localDriver(terminal.env)
   const progress = stderrProgress(terminal.live)
-  const [started, all] = [placements(testnet).length, placements(written).length]
+  const started = placements(testnet).length
+  const all = placements(written).length
   if (started < all) progress.line(`the check starts ${started} of ${all} nodes; ${ALL_NODES_HINT}`)
   const { stop, force, release } = listenForInterrupts()
   const onProgress = (now: RunProgress): void => progress.update(checkProgressLine(now))

@@ -32,7 +32,8 @@ test.each(['trellis', ...presetNames, 'exec'])(
   'writes files for %s that plan and their schemas accept',
   async client => {
     const folder = join(home, 'new')
-    const [testnet, experiment] = [join(folder, 'testnet.yaml'), join(folder, 'experiment.yaml')]
+    const testnet = join(folder, 'testnet.yaml')
+    const experiment = join(folder, 'experiment.yaml')
     const written = await trellis('init', folder, ...(client === 'trellis' ? [] : ['--client', client]))
     expect(written).toMatchObject({ code: 0, text: expect.stringContaining(`trellis chaos run ${experiment}`) })
 

@@ -94,7 +94,8 @@ async function initFromCompose(
     envFiles: options.envFile?.map(place),
     connectOutside: options.connectOutside,
   })
-  const [progress, { stop, release }] = [stderrProgress(terminal.live), listenForInterrupts()]
+  const progress = stderrProgress(terminal.live)
+  const { stop, release } = listenForInterrupts()
   progress.line(`starting a copy of ${from.join(', ')}, to see what its services answer`)
   const services = await probeProject(
     composeWith(path => resolve(path)),
@@ -145,7 +146,8 @@ function writeNewFiles(folder: string, files: Readonly<Record<string, string>>):
 }
 
 function describeNextSteps(folder: string, client: StarterClient, program: string): string {
-  const [testnet, experiment] = [join(folder, starterFiles.testnet), join(folder, starterFiles.experiment)]
+  const testnet = join(folder, starterFiles.testnet)
+  const experiment = join(folder, starterFiles.experiment)
   const isFetched = client in clients
   const commands = [
     ...(isFetched ? [['fetch', client]] : []),

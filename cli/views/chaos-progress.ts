@@ -25,7 +25,8 @@ export function progressBlock(progress: RunProgress, now: number, paint: Paint):
 const waitText = ({ message }: RunProgress): string => message && `: waiting for ${message}`
 
 function stateLines(progress: RunProgress, paint: Paint): string[] {
-  const [cut, { silent }] = [cutOf(progress), progress]
+  const cut = cutOf(progress)
+  const { silent } = progress
   const lines = cut ? sideLines(cut, progress, paint) : headLines(progress, paint)
   if (silent.length > 0) lines.push(`  ${paint('warn', `${glyphs.warn} no answer`)} from ${listed(silent)}`)
   return lines
@@ -43,7 +44,8 @@ export function progressLine(progress: RunProgress, now: number): string {
 }
 
 function stateTexts(progress: RunProgress): string[] {
-  const [cut, { heads, silent }] = [cutOf(progress), progress]
+  const cut = cutOf(progress)
+  const { heads, silent } = progress
   const chains = cut
     ? sides(cut, progress).map(({ number, head, members }) => `side ${number}: ${head} (${listed(members)})`)
     : heads.map(head => `${nodes(head.members)} on ${headText(head, heads)}`)

@@ -89,7 +89,8 @@ describe('whole numbers above 2^53', () => {
   test('differ between a service and its node, and as the ids of transactions', async () => {
     const url = await serverWith('{"id": 9007199254740993}', '{"id": 9007199254740992}')
     const ask = () => requestValue({ url }, 'compare', { get: '/' })
-    const [service, node] = [await ask(), await ask()]
+    const service = await ask()
+    const node = await ask()
     expect(compareAnswers(service, node).differences).toEqual([
       'in `id`, the service has 9007199254740993, and the node 9007199254740992',
     ])

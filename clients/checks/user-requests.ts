@@ -23,7 +23,8 @@ export function requestsTo({ url, client = {} }: CheckedServer, { headers }: Val
 
 /** Sends the request at `field`, and returns its `value`. @throws as `ApiRequests.send` does */
 export async function requestValue(to: CheckedServer, field: string, request: ValueRequest, options: SendOptions = {}) {
-  const [requests, { variables = {} }] = [requestsTo(to, request), options]
+  const requests = requestsTo(to, request)
+  const { variables = {} } = options
   const { value: input } = await requests.send(field, request, options)
   const text = request.value?.replaceAll('{height}', String(variables.height))
   return text ? await requests.evaluate({ field: `${field}.value`, text, input, variables }, options) : input

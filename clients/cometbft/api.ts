@@ -131,7 +131,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { latest_block_hash, latest_block_height, earliest_block_height } = sync_info
       oldest = Math.max(1, earliest_block_height)
       isSyncing = sync_info.catching_up === true
-      const [hash, height] = [latest_block_hash, latest_block_height]
+      const hash = latest_block_hash
+      const height = latest_block_height
       const about = { version: node_info.version, parameters: { chainId: node_info.network } }
       if (!hash) return { height, ...about }
       if (state?.height !== height) {

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { roundOf } from './round.ts'
 
-const [none, vote] = ['nil-Vote', 'Vote{0:5C4A1F 7/01/SIGNED_MSG_TYPE_PREVOTE(Prevote) 000000000000}']
+const none = 'nil-Vote'
+const vote = 'Vote{0:5C4A1F 7/01/SIGNED_MSG_TYPE_PREVOTE(Prevote) 000000000000}'
 const height_vote_set = [
   { round: 0, prevotes: [vote, vote, vote], precommits: [vote, vote, vote] },
   { round: 1, prevotes: [vote, vote, none], precommits: [vote, none, none] },

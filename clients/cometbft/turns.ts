@@ -11,7 +11,8 @@ export interface RankedValidator {
 export function nextTurn(set: readonly RankedValidator[]): { proposer: string; set: RankedValidator[] } {
   const total = sum(set.map(({ power }) => power))
   const ranked = set.map(({ priority }) => priority).sort((a, b) => Number(a - b))
-  const [spread, most] = [ranked.at(-1)! - ranked[0]!, 2n * total]
+  const spread = ranked.at(-1)! - ranked[0]!
+  const most = 2n * total
   const scale = spread > most ? (spread + most - 1n) / most : 1n
   const scaled = sum(ranked.map(priority => priority / scale))
   const count = BigInt(set.length)

@@ -87,7 +87,8 @@ class CosmosWallet implements Wallet {
   /** Signs the orders from the first on, as far as the budget goes. */
   async #sign({ run, orders, payloadBytes, budget }: SendRequest) {
     const { chainId } = this.#parts.facts
-    const [fee, count] = [this.#fee, this.#addresses.length]
+    const fee = this.#fee
+    const count = this.#addresses.length
     const cursors = new Map<number, string>()
     const signed = []
     let spent = 0n

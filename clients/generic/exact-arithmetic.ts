@@ -26,7 +26,8 @@ function divide(a: bigint, b: bigint): bigint | number | undefined {
   const whole = abs(a / b)
   if (a % b === 0n || whole >= NO_FRACTION) return a / b
   if (![a, b].every(each => Number.isFinite(Number(each)))) return undefined
-  const [quotient, below] = [Number(a) / Number(b), Number(whole)]
+  const quotient = Number(a) / Number(b)
+  const below = Number(whole)
   return Math.sign(quotient) * Math.min(Math.max(Math.abs(quotient), below / ALMOST_ONE), (below + 1) * ALMOST_ONE)
 }
 
@@ -74,7 +75,8 @@ const formatBase = ofTwoWhole((a, base) => (base >= 2 && base <= 36 ? a.toString
 const round = ofTwoWhole((a, digits) => {
   if (digits < -MAX_EXPONENT) return undefined
   const step = digits < 0 ? 10n ** -digits : 1n
-  const [steps, twiceRest] = [abs(a) / step, 2n * (abs(a) % step)]
+  const steps = abs(a) / step
+  const twiceRest = 2n * (abs(a) % step)
   const isUp = twiceRest > step || (twiceRest === step && steps % 2n === 1n)
   return (a < 0 ? -step : step) * (isUp ? steps + 1n : steps)
 })

@@ -99,7 +99,8 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
       ...idleWallet,
       async results(block) {
         if (mapping && !mapping.transactions) return null
-        const [found, doubt] = [await results.of(block), whyNoTransactions()]
+        const found = await results.of(block)
+        const doubt = whyNoTransactions()
         if (doubt) throw new Error(doubt)
         return found
       },

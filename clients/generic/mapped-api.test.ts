@@ -56,8 +56,13 @@ test.each<[string, ApiSettings]>([
     'a range in any order, without parents',
     {
       blocks: {
-        ...{ rpc: 'range', params: { to: '$to' }, each: 'list', height: 'slot', ...fields },
-        ...{ parent: "$previous.id ?? 'B0'", time: '$string(stamp) & "000000000"' },
+        rpc: 'range',
+        params: { to: '$to' },
+        each: 'list',
+        height: 'slot',
+        ...fields,
+        parent: "$previous.id ?? 'B0'",
+        time: '$string(stamp) & "000000000"',
       },
     },
   ],

@@ -57,7 +57,8 @@ function millisecondsOf(value: unknown): number | undefined {
 
 function refOf(value: unknown): Ref | undefined {
   const given = objectOf(value)
-  const [height, hash] = [wholeNumberOf(given ? given.height : value), textOf(given?.hash)]
+  const height = wholeNumberOf(given ? given.height : value)
+  const hash = textOf(given?.hash)
   return height === undefined ? undefined : { height, ...(hash && { hash }) }
 }
 
@@ -98,10 +99,19 @@ const forms: Readonly<Record<FieldName, Form>> = {
   validators: { expected: 'an object with weights', read: weightsOf },
   consensus: { expected: 'an object with `round`', read: consensusOf },
   transactions: { expected: 'a list of ids, or of objects with `id`', read: transactionsOf, isList: true },
-  ...{ time, now: time },
-  ...{ peers: list, signers: list, doubleSigners: list },
-  ...{ hash: text, parent: text, producer: text, nextProposer: text },
-  ...{ version: text, chainId: text, stateRoot: text, problem: text },
+  time,
+  now: time,
+  peers: list,
+  signers: list,
+  doubleSigners: list,
+  hash: text,
+  parent: text,
+  producer: text,
+  nextProposer: text,
+  version: text,
+  chainId: text,
+  stateRoot: text,
+  problem: text,
 }
 
 /** Returns the value of an expression in the form of its field; undefined where an optional one is null. */
@@ -179,7 +189,8 @@ export function mappedSource(client: ApiClient): AnswerSource {
     const blocks: Required<Ref>[] = []
     for (const [index, { input, height }] of items.entries()) {
       if (height < from || height > to) continue
-      const [block, previous]: [Record<string, unknown>, unknown] = [{ height }, items[index - 1]?.input]
+      const block: Record<string, unknown> = { height }
+      const previous: unknown = items[index - 1]?.input
       for (const name of blockFieldNames) block[name] ??= await blockField(name, input, { ...variables, previous })
       blocks.push(block as unknown as Required<Ref>)
     }

@@ -128,7 +128,8 @@ test.each([
 })
 
 test('reads the head while transactions hang on all connections of the wallet', async () => {
-  const [arrived, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const arrived = Promise.withResolvers<void>()
+  const released = Promise.withResolvers<void>()
   const { api, send } = await serve({ submit: post }, async (request, response) => {
     arrived.resolve()
     await released.promise

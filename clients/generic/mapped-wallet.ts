@@ -59,7 +59,8 @@ export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet
     send: ({ run, orders, payloadBytes }) =>
       Promise.all(
         orders.map(async ({ serial }) => {
-          const [key, value] = [keyOf(serial), `trellis-${run}-${serial}`]
+          const key = keyOf(serial)
+          const value = `trellis-${run}-${serial}`
           const sent = await send({ transaction: value.padEnd(payloadBytes, '.'), ...(read && { key, value }) })
           return sent.kind === 'send' ? { ...sent, changes: read ? [{ key, set: value }] : [] } : sent
         }),

@@ -27,7 +27,8 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
     const mapping: ApiRequest & Record<string, unknown> = { head, block }[kind]
     const names = (kind === 'head' ? headFieldNames : blockFieldNames).filter(name => name in mapping)
     if (names.length === 0) return {}
-    const [variables, values] = [{ height, hash }, {} as Record<string, unknown>]
+    const variables = { height, hash }
+    const values = {} as Record<string, unknown>
     const request = hasRequest(mapping) ? mapping : describeApi(standard).blockRequest!
     const { value: input } = await requests.send(`api.${kind}`, request, { variables })
     if (input === null) throw new Error(`it no longer serves its block ${height}`)

@@ -73,7 +73,8 @@ function byRequest({ config }: ChainApiParts, request: SubmitRequest): Send {
     failure = '',
   ): Promise<SentTransaction | undefined> {
     const holds = async (name: 'refused' | 'full', otherwise: boolean): Promise<boolean> => {
-      const [field, text] = [`submit.${name}`, request[name]]
+      const field = `submit.${name}`
+      const text = request[name]
       return text ? (await requests.evaluate({ field, text, input, variables: { status, error } })) === true : otherwise
     }
     const isPoolFull = await holds('full', POOL_FULL.test(failure))

@@ -123,11 +123,13 @@ function mistakeOf(issue: z.core.$ZodIssue, json: unknown, source: string): Cont
   const path = issue.path.map(part => (typeof part === 'number' ? part : String(part)))
   if (issue.code === 'unrecognized_keys') {
     const name = truncated(issue.keys[0]!, MAX_QUOTED_CHARS)
-    const [field, known] = [[...path, name].join('.'), fieldsAt(answerSchema, path)]
+    const field = [...path, name].join('.')
+    const known = fieldsAt(answerSchema, path)
     const fix = didYouMean(name, known) ?? `remove it, or write one of ${known.join(', ')}`
     return new ContractError(`${source} gave the unknown field \`${field}\`: ${fix}`, field)
   }
-  const [field, value] = [path.join('.'), valueAt(json, path)]
+  const field = path.join('.')
+  const value = valueAt(json, path)
   if (value === undefined || value === null || value === '') {
     const fix = 'give a value, or fail while the client is not ready'
     return new ContractError(`${source} gave no ${field ? `\`${field}\`` : 'answer'}: ${fix}`, field, { mayPass: true })

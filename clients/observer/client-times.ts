@@ -23,7 +23,8 @@ export function clockShown(
   // No time is read before it was written. One more millisecond allows for rounding.
   const ageWith = (offset: number): number =>
     time - offset > to + 1 ? Number.POSITIVE_INFINITY : Math.max(0, from - (time - offset + stepMs))
-  const [skewed, unskewed] = [ageWith(offsetMs), ageWith(0)]
+  const skewed = ageWith(offsetMs)
+  const unskewed = ageWith(0)
   if (skewed === unskewed || Math.min(skewed, unskewed) > MAX_AGE_MS) return undefined
   return skewed < unskewed ? 'skewed' : 'unskewed'
 }

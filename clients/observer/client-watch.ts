@@ -234,7 +234,8 @@ export class ClientWatch {
       this.#isDue = false
       const polled = this.#nextPoll
       this.#nextPoll = Promise.withResolvers()
-      const [before, from] = [this.head, this.#parts.now()]
+      const before = this.head
+      const from = this.#parts.now()
       try {
         await this.#poll()
         this.#answeredAt = this.#parts.now()
@@ -346,7 +347,7 @@ export class ClientWatch {
   /** Blocks of the main chain, lowest first, in batches that are not empty. They begin above those that the client has pruned. */
   async *#read(from: number, to: number): AsyncGenerator<readonly ClientBlock[]> {
     let hasSearched = false
-    for (let [next, due] = [from, from]; next <= to && !this.#ended.signal.aborted; ) {
+    for (let next = from, due = from; next <= to && !this.#ended.signal.aborted; ) {
       const blocks = await this.#batch(next, to)
       if (blocks.length === 0) {
         // A client that prunes its oldest block during each search would escape them all, so the second miss skips half.
@@ -412,7 +413,8 @@ export class ClientWatch {
     const from = kept ? kept.height + 1 : reverted.at(-1)!.height
     const batches = await Array.fromAsync(this.#read(from, Math.min(height, this.head!.height + KEPT_BLOCKS)))
     const branch = batches.flat()
-    const [first, newest] = [branch[0], branch.at(-1)]
+    const first = branch[0]
+    const newest = branch.at(-1)
     if (first === undefined || newest === undefined) return
     if (branch.some((block, index) => index > 0 && block.parent !== branch[index - 1]!.hash))
       throw new Error('a reorg changed the chain while it was read')

@@ -5,7 +5,8 @@ const round = { height: 7, round: 2 }
 
 /** Returns a function that polls at a time, with a head that came at time 0, and gives the number of queries so far. */
 function watched(answer: () => Promise<typeof round>, blockIntervalMs = 1_000) {
-  let [now, queries] = [0, 0]
+  let now = 0
+  let queries = 0
   const consensus = () => {
     queries++
     return answer()

@@ -16,13 +16,15 @@ import { postJson } from './json-request.ts'
 const folder = mkdtempSync(join(tmpdir(), 'trellis-tls-'))
 
 function certify(name: string) {
-  const [cert, key] = [join(folder, `${name}.pem`), join(folder, `${name}.key`)]
+  const cert = join(folder, `${name}.pem`)
+  const key = join(folder, `${name}.key`)
   const request = `req -x509 -newkey ed25519 -nodes -subj /CN=${name} -addext subjectAltName=DNS:${name}`
   execFileSync('openssl', [...request.split(' '), '-out', cert, '-keyout', key], { stdio: 'ignore' })
   return { cert, key }
 }
 
-const [node, caller] = [certify('node'), certify('caller')]
+const node = certify('node')
+const caller = certify('caller')
 const server = createServer(
   { cert: readFileSync(node.cert), key: readFileSync(node.key), ca: readFileSync(caller.cert), requestCert: true },
   ({ url, headers }, response) =>

@@ -13,7 +13,8 @@ const IDLE_MS = 4_000
 /** For the observer, and as many for the wallet. Further requests wait: Bitcoin Core refuses more than 16 open ones. */
 const MAX_CONNECTIONS = 8
 const pooling = { keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS }
-const [observerAgents, walletAgents] = [agentsByProtocol(pooling), agentsByProtocol(pooling)]
+const observerAgents = agentsByProtocol(pooling)
+const walletAgents = agentsByProtocol(pooling)
 const chosenAgents = new AsyncLocalStorage<typeof walletAgents>()
 const agentFor = (url: string) => (chosenAgents.getStore() ?? observerAgents)(url)
 const MAX_SHOWN_CHARS = 300
@@ -94,7 +95,8 @@ async function send(target: ApiTarget, method: string, body: string | undefined,
 
 /** Returns the time in the Date header of the client's HTTP server. @throws Error when it does not answer */
 export async function askDateHeader(client: ApiClient): Promise<ClientTime | undefined> {
-  const [from, target] = [Date.now(), apiTargetOf(client)]
+  const from = Date.now()
+  const target = apiTargetOf(client)
   // Some servers send a body with the answer to HEAD, which would spoil the next answer on that connection.
   const root = { ...target, url: new URL(target.url).origin, headers: { connection: 'close' } }
   const { headers } = await send(root, 'HEAD', undefined, { withinMs: 3_000, maxBytes: 0 })

@@ -38,7 +38,8 @@ const node = (
 
 describe.each(clientNames)('%s', name => {
   const client = clients[name]
-  const [validator, full] = [client.launch(node('a', true)), client.launch(node('b', false))]
+  const validator = client.launch(node('a', true))
+  const full = client.launch(node('b', false))
 
   test('all nodes of a testnet have the same genesis', () => {
     const identity = ({ files, genesis }: typeof full) => files[genesis] ?? genesis

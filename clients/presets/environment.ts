@@ -2,8 +2,12 @@ import type { ClientConfig } from '../../api/sidecar-config.ts'
 
 /** Settings for the sidecar (local/program.ts), and folders of the user in which a wipe would not find what the client stores. */
 const NOT_INHERITED = [
-  ...['MALLOC_ARENA_MAX', 'MALLOC_MMAP_THRESHOLD_'],
-  ...['XDG_CACHE_HOME', 'XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_STATE_HOME'],
+  'MALLOC_ARENA_MAX',
+  'MALLOC_MMAP_THRESHOLD_',
+  'XDG_CACHE_HOME',
+  'XDG_CONFIG_HOME',
+  'XDG_DATA_HOME',
+  'XDG_STATE_HOME',
 ]
 
 /** Returns the changes of the environment for a client and for the commands that query it, which may look for its files in `HOME`. */

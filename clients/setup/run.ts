@@ -72,7 +72,8 @@ async function runStep(
   const fix = 'raise `client.exec.startTimeout` if it needs more'
   if (!end) throw new SetupError(`${name} did not end within ${withinMs / 1_000} s`, fix)
   if (end.error) throw new SetupError(`${name} cannot be started: ${end.error.message}`)
-  const [stdout, stderr] = [command.stdout.text, command.stderr.text]
+  const stdout = command.stdout.text
+  const stderr = command.stderr.text
   if (end.code !== 0) throw new SetupError(`${name} ${endText(end.code, end.signal, stderr.trim() || stdout)}`)
   return { stdout, stderr }
 }

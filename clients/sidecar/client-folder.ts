@@ -79,7 +79,8 @@ export class ClientFolder {
     for (const [path, text] of await this.#changedTexts(changes)) {
       this.#write(path, text)
       if (!Object.hasOwn(this.#config.client.files, path)) continue
-      const [before = {}, change] = [lasting[path], changes[path]!]
+      const before = lasting[path] ?? {}
+      const change = changes[path]!
       lasting[path] = typeof before === 'string' || typeof change === 'string' ? text : mergeLayers(before, change)
       this.#write(CHANGES_FILE, JSON.stringify(lasting))
     }

@@ -341,7 +341,8 @@ export class ClientLife {
 
   #processStatus(): ReturnType<ObservedProcess['status']> {
     const dialFailure = this.#observer.watch.peers?.length === 0 ? this.connections.dialFailure : undefined
-    const [closedPorts, timestamps] = [this.#ports.closed, this.#clock.counts]
+    const closedPorts = this.#ports.closed
+    const timestamps = this.#clock.counts
     return {
       pid: this.#parts.node.pid,
       lagMs: Math.round(lateness!.worstSince(this.#createdAt)),

@@ -21,7 +21,8 @@ async function processNamed(name: string): Promise<number> {
 }
 
 test.runIf(process.platform === 'linux')('measures a daemon of the node, and notices one that is not', async () => {
-  const [server, wrapper] = [spawn(process.execPath, ['-e', LEAKING_SERVER]), spawn('cat')]
+  const server = spawn(process.execPath, ['-e', LEAKING_SERVER])
+  const wrapper = spawn('cat')
   for (const child of [server, wrapper]) onTestFinished(() => void child.kill())
   const api = Number(await once(server.stdout, 'data'))
   const client = { host: '127.0.0.1', api, ports: { api }, metricsUrl: `http://127.0.0.1:${api}` }
@@ -37,7 +38,8 @@ test.runIf(process.platform === 'linux')('measures a daemon of the node, and not
   expect(await meterOf()(query)).toMatchObject({ isOutOfReach: true, threads: 1 })
 
   const meter = meterOf(server.pid!)
-  const [first, second] = [(await meter(query))!, (await meter(query))!]
+  const first = (await meter(query))!
+  const second = (await meter(query))!
   expect(first.isOutOfReach).toBeUndefined()
   expect(first.threads).toBeGreaterThan(2)
   // The standard streams of both processes, the listener and one connection.

@@ -79,7 +79,8 @@ export class DirectConnections implements ClientConnections {
   }
 
   #sockets(protocol: 'tcp' | 'udp'): readonly SocketEntry[] {
-    const [at, last] = [performance.now(), this.#read.get(protocol)]
+    const at = performance.now()
+    const last = this.#read.get(protocol)
     if (last && at - last.at < READ_EVERY_MS) return last.sockets
     const sockets = readSockets(this.#node, protocol)
     this.#read.set(protocol, { at, sockets })

@@ -8,7 +8,8 @@ import { isLoader } from '../../foundation/program-files.ts'
 
 /** `files`: beside this bundle. Replaces what an earlier run left. @throws the system's error when the folder cannot be written */
 export function installBundle(folder: string, files: readonly string[]): void {
-  const [lib, loader] = [join(folder, 'lib'), join(folder, 'loader')]
+  const lib = join(folder, 'lib')
+  const loader = join(folder, 'loader')
   rmSync(loader, { force: true })
   mkdirSync(lib, { recursive: true })
   const { sharedObjects } = process.report.getReport() as unknown as { readonly sharedObjects: readonly string[] }

@@ -7,7 +7,8 @@ import { forwardLoopback } from './loopback.ts'
 import { isListening } from './ports.ts'
 
 test("in a pod, an endpoint on loopback is open at the pod's address until the client ends", async () => {
-  const [host, ended] = ['127.0.0.9', new AbortController()]
+  const host = '127.0.0.9'
+  const ended = new AbortController()
   const server = await listen(({ socket }, response) => response.end(socket.remoteAddress), {
     host: '127.0.0.1',
     port: 0,

@@ -7,7 +7,8 @@ async function hold(
   doneAtStep: number,
   { hasTraffic = true, isSettingUp = false, startTimeoutMs = 60_000, pausedMs = 0 } = {},
 ) {
-  let [steps, isOpen] = [0, false]
+  let steps = 0
+  let isOpen = false
   const open = (): void => {
     isOpen = true
   }

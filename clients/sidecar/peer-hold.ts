@@ -29,11 +29,13 @@ export async function holdPeers(
   signal: AbortSignal,
 ): Promise<Pick<ClientStart, 'heldMs' | 'ranOut'>> {
   const isUnprotected = connections.cannotHold === true && !isDone()
-  let [elapsedMs, heldMs] = [0, 0]
+  let elapsedMs = 0
+  let heldMs = 0
   const hasTime = (): boolean => elapsedMs < startTimeoutMs && (heldMs < MAX_HELD_MS || isSettingUp())
   while (!isDone() && hasTime() && !signal.aborted) {
     await untilRunning?.()
-    const [isWaiting, from] = [connections.hasTraffic, performance.now()]
+    const isWaiting = connections.hasTraffic
+    const from = performance.now()
     if (isWaiting) askClient?.()
     await pause(STEP_MS, signal)
     const ms = Math.min(MAX_STEP_MS, performance.now() - from)

@@ -57,7 +57,8 @@ export async function withPodAddresses<Config extends PodConfig>(
   const text = JSON.stringify(client)
   const hosts = new Map(nodes.map(node => [node.name, node.host]))
   const found = new Map<string, string>()
-  const [from, waited] = [Date.now(), addressWaitFile(config.dataDir)]
+  const from = Date.now()
+  const waited = addressWaitFile(config.dataDir)
   let awaited: string | undefined
   /** Looks up the nodes until all are known, or until `isEnough` is true of the missing ones. */
   const find = async (wanted: readonly string[], isEnough: (missing: string[]) => boolean): Promise<void> => {

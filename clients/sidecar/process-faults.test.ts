@@ -17,7 +17,8 @@ async function started({ onTestFinished, expect }: TestContext, appCommand = idl
   const processes = ['app', 'signer'].map(name => ({ name, command: name === 'app' ? appCommand : idle }))
   const empty = { env: {}, files: {}, initial: {}, keep: [], prepare: [], ports: {}, udp: [] }
   const config = { ...empty, processes, command: idle, stopTimeoutMs: 20_000 } as unknown as ClientConfig
-  const [changes, ends] = [[] as string[], [] as ClientEnd[]]
+  const changes = [] as string[]
+  const ends = [] as ClientEnd[]
   const client = new ClientProcess({
     node: thisProcess,
     config: { dataDir, client: config },

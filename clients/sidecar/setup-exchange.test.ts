@@ -17,7 +17,8 @@ const first = [{ path: 'genesis', content: btoa('the first'), isProgram: false }
 function start(stored?: Buffer) {
   const dataDir = mkdtempSync(join(tmpdir(), 'trellis-setup-'))
   onTestFinished(() => rmSync(dataDir, { recursive: true }))
-  const [mounted, ran] = [join(dataDir, 'mounted'), join(dataDir, 'ran')]
+  const mounted = join(dataDir, 'mounted')
+  const ran = join(dataDir, 'ran')
   if (stored) writeFileSync(mounted, stored)
   const steps = { commands: [['sh', '-c', `echo another >genesis; touch ${ran}`]], inputs: {} }
   const client = { env: {}, setup: { node: 'a', steps, changes: {} } } as unknown as SidecarConfig['client']

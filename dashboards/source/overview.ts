@@ -40,8 +40,21 @@ const agreementText =
 
 /** One for each first digit of a branch's name. A branch is neither good nor bad, so none is green or red. */
 const branchColors = [
-  ...(['#ff9830', '#b877d9', '#fade2a', '#6ed0e0', '#f9a3d0', '#a0622d', '#705da0', '#fce2a8'] as const),
-  ...(['#1f8fa8', '#d633b5', '#b39b00', '#cdbfff', '#c7e9ff', '#7d2f6b', '#e8e8e8'] as const),
+  '#ff9830',
+  '#b877d9',
+  '#fade2a',
+  '#6ed0e0',
+  '#f9a3d0',
+  '#a0622d',
+  '#705da0',
+  '#fce2a8',
+  '#1f8fa8',
+  '#d633b5',
+  '#b39b00',
+  '#cdbfff',
+  '#c7e9ff',
+  '#7d2f6b',
+  '#e8e8e8',
 ] satisfies Color[]
 const BRANCHES_PER_DIGIT = 0x1000
 

@@ -73,7 +73,8 @@ export class AttachedNode {
   async #observe(): Promise<void> {
     // The supervisors of other testnets need none of these modules.
     const { serveAttached } = await import('../../clients/observer/listed/serve.ts')
-    const [{ name, address }, { signal }] = [this.record, this.#stopped]
+    const { name, address } = this.record
+    const { signal } = this.#stopped
     const config = readJson(nodeConfigFile(this.#options.folder, name)) as ObservedNode
     const { attached, close } = await serveAttached(config, address)
     this.attached = attached
@@ -81,7 +82,8 @@ export class AttachedNode {
     try {
       this.onObserving()
       for (; !signal.aborted; await pause(STATE_EVERY_MS, signal)) {
-        const [problem, known] = [view.problem(), this.knownState()]
+        const problem = view.problem()
+        const known = this.knownState()
         if (known) this.#setState(...known)
         else if (view.ready()) this.#setState('ready')
         else if (problem !== undefined) this.#setState('unable', problem)

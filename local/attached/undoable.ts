@@ -57,7 +57,8 @@ export function runUndoable(first: NamedCommand, second: NamedCommand, cwd: stri
   const lines = createInterface(guard.stdout!)[Symbol.asyncIterator]()
 
   async function ended({ name }: NamedCommand, onTimeout: () => void): Promise<void> {
-    const [line, over] = [lines.next(), new AbortController()]
+    const line = lines.next()
+    const over = new AbortController()
     const next = await Promise.race([line, pause(COMMAND_WITHIN_MS, over.signal)]).finally(() => over.abort())
     const command = `the command \`${name}\``
     if (!next) {

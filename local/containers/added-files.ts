@@ -26,7 +26,8 @@ export async function withAddedFiles(
 ): Promise<string> {
   const before = await unlessMissing(docker.getContainer(nameOrId).inspect())
   if (!before || before.State.Status === 'removing') return await replace()
-  const [old, mounts] = [docker.getContainer(before.Id), before.Mounts.map(({ Destination }) => Destination)]
+  const old = docker.getContainer(before.Id)
+  const mounts = before.Mounts.map(({ Destination }) => Destination)
   const paths = addedPaths((await old.changes()) ?? [], mounts)
   const stage = mkdtempSync(join(folder, 'added-'))
   try {

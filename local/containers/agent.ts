@@ -158,7 +158,9 @@ export class EngineAgent {
     begin: async request => {
       await Promise.all(this.#tracked.entries().map(([node, { id }]) => this.track(node, id)))
       const support = await this.#agent.rpc.call.begin(request)
-      const [sentAt, now, answeredAt] = [Date.now(), await this.#agent.rpc.call.now(), Date.now()]
+      const sentAt = Date.now()
+      const now = await this.#agent.rpc.call.now()
+      const answeredAt = Date.now()
       this.#aheadMs = now - Math.min(Math.max(now, sentAt), answeredAt)
       return support
     },
@@ -221,7 +223,9 @@ export class EngineAgent {
   }
 
   async #close(keepVolumes: boolean): Promise<void> {
-    const [engine, { owner }, { rpc, session, container, volume }] = [this.#engine, this.#options, this.#agent]
+    const engine = this.#engine
+    const { owner } = this.#options
+    const { rpc, session, container, volume } = this.#agent
     this.#ending.abort()
     try {
       await Promise.all(this.#tracked.values().map(({ entered }) => entered))
@@ -282,7 +286,8 @@ export class EngineAgent {
     gatePorts: Tracked['gatePorts'],
     before?: string,
   ): Promise<string | undefined> {
-    const [{ docker }, { rpc, image, labels, container }] = [this.#engine, this.#agent]
+    const { docker } = this.#engine
+    const { rpc, image, labels, container } = this.#agent
     const inspect = () => unlessMissing(docker.getContainer(id).inspect())
     const info = await inspect()
     const life = lifeOf(info)
@@ -303,10 +308,8 @@ export class EngineAgent {
       const bindings = Object.entries(info.NetworkSettings.Ports ?? {}).flatMap(
         ([port, all]) => (port.endsWith('tcp') && all) || [],
       )
-      const [published, startedAt] = [
-        bindings.map(({ HostPort }) => Number(HostPort)),
-        this.#options.nodesAwaitRules ? Number.MAX_SAFE_INTEGER : Date.parse(info.State.StartedAt),
-      ]
+      const published = bindings.map(({ HostPort }) => Number(HostPort))
+      const startedAt = this.#options.nodesAwaitRules ? Number.MAX_SAFE_INTEGER : Date.parse(info.State.StartedAt)
       await rpc.call.enter(node, {
         token,
         startedAt,

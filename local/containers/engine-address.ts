@@ -29,7 +29,8 @@ export function readEngineSettings<T>(path: string): Partial<T> {
 }
 
 function addressOfContext(folder: string, name: string): EngineAddress {
-  const [id, source] = [hash('sha256', name), `the Docker context "${name}"`]
+  const id = hash('sha256', name)
+  const source = `the Docker context "${name}"`
   const file = join(folder, 'contexts/meta', id, 'meta.json')
   const host = readEngineSettings<{ Endpoints: { docker?: { Host?: string } } }>(file).Endpoints?.docker?.Host
   if (!host) throw new LocalError('no-engine', `${source} does not exist`, 'choose one from `docker context ls`')

@@ -10,7 +10,8 @@ import { LocalError } from '../errors.ts'
 import { DOCKER_SOCKET, type EngineAddress, engineAddresses } from './engine-address.ts'
 
 /** The minor versions of the API that this code is written for: those of Docker 20.10 and 27. */
-const [OLDEST_API, NEWEST_API] = [41, 47]
+const OLDEST_API = 41
+const NEWEST_API = 47
 const MAX_ANSWER_MS = 30_000
 
 export interface Engine {

@@ -24,7 +24,8 @@ async function* blocksOf(file: ContainerFile): AsyncGenerator<Uint8Array> {
   const stats = from === undefined ? undefined : statSync(from)
   const isFolder = stats?.isDirectory() ?? content === undefined
   if (stats && !isFolder && !stats.isFile()) return
-  const [path, size] = [file.path.replace(/^\/+/, ''), isFolder ? 0 : (stats?.size ?? Buffer.byteLength(content!))]
+  const path = file.path.replace(/^\/+/, '')
+  const size = isFolder ? 0 : (stats?.size ?? Buffer.byteLength(content!))
   const mode = (file.mode ?? stats?.mode ?? (isFolder ? 0o755 : 0o644)) & 0o7777
   const fields: HeaderData = { path, size, mode, uid, gid, mtime: new Date(), type: isFolder ? 'Directory' : 'File' }
   const header = new Header(fields)

@@ -4,7 +4,8 @@ import type Dockerode from 'dockerode'
 
 export const OWNER_LABEL = 'trellis.dev/owner'
 export const TESTNET_OF_OWNER_LABEL = 'trellis.dev/testnet'
-const [MAX_REMOVAL_ROUNDS, REMOVAL_PAUSE_MS] = [40, 250]
+const MAX_REMOVAL_ROUNDS = 40
+const REMOVAL_PAUSE_MS = 250
 
 /** `owner` differs between all testnets that may share an engine. The name of the testnet is for people. */
 export const ownedLabels = (owner: string, testnet: string): Record<string, string> => ({

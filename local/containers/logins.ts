@@ -5,7 +5,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { dockerFolder, readEngineSettings } from './engine-address.ts'
 
-const [HUB, HUB_SERVER] = ['docker.io', 'https://index.docker.io/v1/']
+const HUB = 'docker.io'
+const HUB_SERVER = 'https://index.docker.io/v1/'
 /** A helper may ask for the password of a keychain. */
 const MAX_HELPER_MS = 60_000
 

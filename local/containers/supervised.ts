@@ -89,7 +89,8 @@ export class SupervisedContainer implements SupervisedHandle {
     this.#logStart = sizeOf(this.#log)
     await container.start().catch(error => error.statusCode === 304 || Promise.reject(error))
     const copied = copyContainerLog(engine, id, this.#log, { isSupervised: true, signal })
-    let [isTracked, rpc] = [false, this.#rpc]
+    let isTracked = false
+    let rpc = this.#rpc
     for (const began = Date.now(); !rpc; ) {
       try {
         if (!isTracked) await this.#session.track(this.#node.name, id)
@@ -229,7 +230,9 @@ export class SupervisedContainer implements SupervisedHandle {
     if (!build && !other) return { pid: null }
     // A script names its faults only while it runs. All other images were pulled before the run.
     if (build?.image) await ensureImage(this.#session.engine, build.image)
-    const [rpc, whole, began] = [this.#rpc, build && { ...kept, ...build }, Date.now()]
+    const rpc = this.#rpc
+    const whole = build && { ...kept, ...build }
+    const began = Date.now()
     // The supervisor shuts the node down, so that its end is recorded as in any restart.
     const halted = await rpc?.call.act('halt', { until: began + stopGraceMs([this.#node]) + CONTAINER_START_MS })
     this.#cancelRestore()
@@ -257,8 +260,16 @@ export class SupervisedContainer implements SupervisedHandle {
 
   #interrupt(reason: string, message: string, terms: Partial<Interruption> = { takes: 'process' }): Interruption {
     this.#settle()
-    const [from, by] = [Date.now(), this.#session.engine.isPodman ? 'Podman' : 'Docker'] as const
-    const begun = { node: this.#node.name, from, to: null, by, ...terms, reasons: [{ at: from, reason, message }] }
+    const from = Date.now()
+    const by = this.#session.engine.isPodman ? 'Podman' : 'Docker'
+    const begun: Interruption = {
+      node: this.#node.name,
+      from,
+      to: null,
+      by,
+      ...terms,
+      reasons: [{ at: from, reason, message }],
+    }
     this.#interruptions = [...this.#interruptions, begun].slice(-MAX_RECORDED_EXITS)
     this.#reports.container({ interruptions: this.#interruptions })
     return begun

@@ -109,7 +109,8 @@ function fromRelease([node, agent]: readonly string[]): string {
 
 /** Returns the last layer, below the folder `root`. The bundles always come from this installation. */
 function bundleFiles(): ContainerFile[] {
-  const [dist, tools] = [join(packageFolder(), 'dist'), `root${TOOLS_FOLDER}`]
+  const dist = join(packageFolder(), 'dist')
+  const tools = `root${TOOLS_FOLDER}`
   if (!existsSync(dist)) throw new LocalError('no-image', `${dist} is missing`, 'run `npm run build`')
   return [
     ...['root', 'root/run', 'root/opt', tools].map(path => ({ path })),

@@ -157,7 +157,14 @@ export class Namespaces {
       `--pid=${holder}/ns/pid_for_children`,
       `--mount=${holder}/ns/mnt`,
       `--net=${holder}/${net}`,
-      ...[...user, '--no-fork', ...withParent, 'sh', '-c', STAND_IN, 'trellis-stand-in', cwd],
+      ...user,
+      '--no-fork',
+      ...withParent,
+      'sh',
+      '-c',
+      STAND_IN,
+      'trellis-stand-in',
+      cwd,
     ]
   }
 

@@ -27,7 +27,12 @@ export const inNewNamespaces = (): string[] => [
   ...withParent,
   'unshare',
   ...(needsUserNamespace() ? ['--map-root-user'] : []),
-  ...['--net', '--pid', '--kill-child', '--mount-proc', '--propagation', 'slave'],
+  '--net',
+  '--pid',
+  '--kill-child',
+  '--mount-proc',
+  '--propagation',
+  'slave',
 ]
 
 /**

@@ -49,7 +49,8 @@ export async function saveTestnets(
   const claim = claimTestnet(folder, 'save')
   if (!('release' in claim))
     throw new LocalError('experiment-running', `${claim.heldBy.experiment} runs on testnet ${name}`, 'wait for its end')
-  const [staging, draft] = [join(folder, 'saving'), `${path}.${process.pid}`]
+  const staging = join(folder, 'saving')
+  const draft = `${path}.${process.pid}`
   try {
     await rm(staging, removalOptions)
     progress('waiting for one head on all nodes')
@@ -74,7 +75,11 @@ export async function saveTestnets(
     )()
     progress(`writing ${path}`)
     const [first, ...others] = await Array.fromAsync(parts, async ({ record, names, staged, height, block }) => ({
-      ...{ version: 1 as const, testnet: testnetsIn(record.testnet as Testnet)[0]!, file: record.file, height, block },
+      version: 1 as const,
+      testnet: testnetsIn(record.testnet as Testnet)[0]!,
+      file: record.file,
+      height,
+      block,
       nodes: await Array.fromAsync(names, async node => ({ name: node, ...(await measureFolder(staged(node))) })),
     }))
     const manifest: SaveManifest = { ...first!, ...(others.length > 0 && { others }) }

@@ -48,7 +48,8 @@ function hangUp(connection: Connection): void {
 }
 
 export function libp2pConnection(connection: Connection, end: ConnectionEnd): BrowserConnection {
-  const [names, limits] = [protocolNames(end.genesisHash), methodLimits(end.maxBlockBytes)]
+  const names = protocolNames(end.genesisHash)
+  const limits = methodLimits(end.maxBlockBytes)
   const close = (): void => hangUp(connection)
   return {
     id: connection.remotePeer.toString(),

@@ -55,7 +55,8 @@ test('an old state is not changed by later ones, and undoing a change restores i
   fc.assert(
     fc.property(changes, address, account, (list, where, what) => {
       const state = apply(emptyState, list)
-      const [root, before] = [rootOf(state), getAccount(state, where)]
+      const root = rootOf(state)
+      const before = getAccount(state, where)
       const changed = setAccount(state, where, what)
       rootOf(changed)
       expect(rootOf(state)).toBe(root)

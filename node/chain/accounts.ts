@@ -113,7 +113,8 @@ function put(node: Node, leaf: AccountNode, depth: number): Node {
 }
 
 function split(a: AccountNode, b: AccountNode, depth: number): Node {
-  const [bitA, bitB] = [bitAt(a.path, depth), bitAt(b.path, depth)]
+  const bitA = bitAt(a.path, depth)
+  const bitB = bitAt(b.path, depth)
   if (bitA === bitB) {
     const below = split(a, b, depth + 1)
     return bitA ? new BranchNode(emptyState, below) : new BranchNode(below, emptyState)

@@ -35,7 +35,8 @@ function grow(list: readonly Choice[]): { blocks: CheckedBlock[]; chain: Chain }
   for (const { parent: pick, producer, payer, near } of list) {
     // Near the end more often than not, so that branches get long enough to carry checkpoints.
     const parent = near ? hashes[Math.max(0, hashes.length - 1 - (pick % 2))]! : hashes[pick % hashes.length]!
-    const [from, to] = [accounts[payer]!, accounts[(payer + 1) % accounts.length]!]
+    const from = accounts[payer]!
+    const to = accounts[(payer + 1) % accounts.length]!
     const { nonce } = getAccount(chain.stateAt(parent)!, from.publicKey)
     const transfer = signTransaction(from, chain.domain, { recipient: to.publicKey, amount: 5, fee: 1, nonce })
     const block = makeBlock(chain, validators[producer]!, { parent, candidates: [transfer], lateMs: pick % 7 })
@@ -146,7 +147,8 @@ test('a reorg and its reversal restore the head, the state and the transactions 
           return result.record.hash
         }
         const moves: { reverted: readonly Hash[]; applied: readonly Hash[] }[] = []
-        let [a, b] = [chain.genesisHash, chain.genesisHash]
+        let a = chain.genesisHash
+        let b = chain.genesisHash
         for (let i = 0; i < left; i++) a = extend(a, 0)
         const before = { ...summary(chain), state: chain.stateAt(a)! }
         const mark = moves.length

@@ -59,7 +59,8 @@ function verified({ publicKey, message, signature }: SignatureJob): boolean {
 test('a chain of real signatures grows, pays and finalizes', async () => {
   const network = await ed25519Network(4, 3)
   const chain = new Chain(network.genesis)
-  const [from, to] = [network.accounts[0]!, network.accounts[1]!]
+  const from = network.accounts[0]!
+  const to = network.accounts[1]!
   const last = new Map<string, Vote>()
   for (let height = 1; height <= 12; height++) {
     const transfer = signTransaction(from, chain.domain, {
@@ -163,7 +164,8 @@ describe('bodies', () => {
   const pay = (change: object) =>
     signTransaction(accounts[0]!, chain.domain, { recipient: accounts[1]!.publicKey, ...change })
   const good = makeBlock(chain, validators[0]!, { candidates: [pay({}), pay({ nonce: 1 })] })
-  const [first, second] = [good.transactions[0]!, good.transactions[1]!]
+  const first = good.transactions[0]!
+  const second = good.transactions[1]!
   test.each([
     ['left out', []],
     ['in another order', [second, first]],

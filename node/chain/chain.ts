@@ -178,7 +178,8 @@ export class Chain {
   }
   /** The highest block both descend from; undefined when one of the three is not in memory. */
   commonAncestor(a: Hash, b: Hash): BlockRecord | undefined {
-    const [left, right] = [this.#tree.get(a), this.#tree.get(b)]
+    const left = this.#tree.get(a)
+    const right = this.#tree.get(b)
     return left && right && this.#tree.commonAncestor(left, right)
   }
 

@@ -21,7 +21,8 @@ test('any arrival order of a DAG ends in the same head, the same execution and t
     fc.property(acts, orders, (list, order) => {
       const { items } = growDag(list)
       const blocks = byHash(items)
-      const [made, other] = [new Chain(genesis), new Chain(genesis)]
+      const made = new Chain(genesis)
+      const other = new Chain(genesis)
       takeAll(made, items)
       takeAll(other, shuffled(items, order))
       expect(outcome(other)).toEqual(outcome(made))

@@ -37,7 +37,8 @@ test('the next block merges the tips beside its parent, and executes their commo
   const chain = new Chain(genesis)
   const pay = (amount: number, nonce = 0) =>
     signTransaction(payer!, chain.domain, { recipient: payee!.publicKey, amount, fee: 3, nonce })
-  const [same, rival] = [pay(10), pay(20)]
+  const same = pay(10)
+  const rival = pay(20)
   const options = (candidates: BlockOptions['candidates']) => ({ parent: chain.genesisHash, candidates: candidates! })
   add(chain, 0, options([same]))
   add(chain, 1, options([same, pay(1, 1)]))
@@ -125,7 +126,8 @@ describe('refuses a block that merges', () => {
 })
 
 test('a block waits for each parent that is unknown', () => {
-  const [maker, chain] = [new Chain(genesis), new Chain(genesis)]
+  const maker = new Chain(genesis)
+  const chain = new Chain(genesis)
   const parents = [0, 1, 2].map(producer => makeBlock(maker, validators[producer]!, { parent: maker.genesisHash }))
   for (const block of parents) maker.insert(block)
   const block = makeBlock(maker, validators[3]!)

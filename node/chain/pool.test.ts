@@ -87,10 +87,8 @@ describe('selection', () => {
       message.nonce,
       message.fee,
     ])
-  const [a, b] = [
-    [pay(0, 0, 1), pay(0, 1, 9)],
-    [pay(1, 0, 5), pay(1, 1, 2)],
-  ]
+  const a = [pay(0, 0, 1), pay(0, 1, 9)]
+  const b = [pay(1, 0, 5), pay(1, 1, 2)]
   test('nonce order per sender, highest fee first across senders', () => {
     expect(select([...a, ...b], rich)).toEqual([
       [1, 0, 5],

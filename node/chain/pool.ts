@@ -148,7 +148,8 @@ export class Pool {
 
   /** Own senders get half of the pool, so that they cannot keep out the transactions of the network. */
   #canKeep(entry: Entry, queue: Queue | undefined): boolean {
-    const [rival, joining] = [queue?.entries.get(entry.nonce), queue?.isKept ? undefined : queue]
+    const rival = queue?.entries.get(entry.nonce)
+    const joining = queue?.isKept ? undefined : queue
     if (rival && !joining && entry.bytes <= rival.bytes) return true
     const count = this.#kept.count + (joining?.entries.size ?? 0) + (rival ? 0 : 1)
     const bytes = this.#kept.bytes + (joining?.bytes ?? 0) + entry.bytes - (rival?.bytes ?? 0)

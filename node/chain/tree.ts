@@ -141,7 +141,8 @@ export class BlockTree {
   /** The highest block both descend from; undefined when it was pruned. */
   commonAncestor(a: BlockRecord, b: BlockRecord): BlockRecord | undefined {
     const height = Math.min(a.height, b.height)
-    let [left, right] = [this.ancestorAt(a, height), this.ancestorAt(b, height)]
+    let left = this.ancestorAt(a, height)
+    let right = this.ancestorAt(b, height)
     while (left && right && left.hash !== right.hash) {
       left = this.get(left.parent)
       right = this.get(right.parent)

@@ -103,7 +103,8 @@ export class BuiltInWallet implements Wallet {
     const ids = queries.flatMap(query => (query.kind === 'lookup' ? query.id : []))
     const addresses = queries.flatMap(query => (query.kind === 'read' ? this.#addressOfKey.get(query.key)! : []))
     const answers = await Promise.all([this.#node.transactions(ids), this.#node.accounts(addresses)])
-    const [transactions, accounts] = [answers[0].values(), answers[1].values()]
+    const transactions = answers[0].values()
+    const accounts = answers[1].values()
     return queries.map(query => {
       if (query.kind === 'lookup') return lookupResult(query.id, transactions.next().value!)
       if (query.kind === 'read') return readResult(query.key, accounts.next().value!)

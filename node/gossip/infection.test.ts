@@ -212,7 +212,8 @@ describe('with random events', () => {
   })
 
   test('an item reaches nearly all nodes, at a cost per node that does not grow with the network', () => {
-    const [small, large] = [spread(40, 10), spread(160, 10)]
+    const small = spread(40, 10)
+    const large = spread(160, 10)
     for (const { reached } of [small, large]) expect(reached).toBeGreaterThan(0.99)
     expect(large.offers / small.offers).toBeLessThan(1.1)
   })
@@ -220,7 +221,8 @@ describe('with random events', () => {
 
 /** Share of the nodes an item reaches, and offers a node makes for it, when all are connected with all. */
 function spread(nodes: number, rounds: number): { reached: number; offers: number } {
-  let [reached, offers] = [0, 0]
+  let reached = 0
+  let offers = 0
   for (let round = 0; round < rounds; round++) {
     const tables = new Map(
       names(nodes).map((id, i) => [id, new InfectionTable(options, seeded(round * 1_000 + i + 1))]),

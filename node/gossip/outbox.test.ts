@@ -21,8 +21,18 @@ test('votes, then blocks; answers and transactions take turns behind them', () =
     for (const number of [1, 2, 3]) outbox.offer(lane, `${lane} ${number}`, 1)
   }
   expect(drain(outbox)).toEqual([
-    ...['consensus 1', 'consensus 2', 'consensus 3', 'block 1', 'block 2', 'block 3'],
-    ...['answer 1', 'transaction 1', 'answer 2', 'transaction 2', 'answer 3', 'transaction 3'],
+    'consensus 1',
+    'consensus 2',
+    'consensus 3',
+    'block 1',
+    'block 2',
+    'block 3',
+    'answer 1',
+    'transaction 1',
+    'answer 2',
+    'transaction 2',
+    'answer 3',
+    'transaction 3',
   ])
 })
 

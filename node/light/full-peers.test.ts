@@ -46,7 +46,10 @@ beforeAll(async () => {
     await store.putBlock({ hash, height, header: encodeHeader(header), body: encodeBody(transactions) })
     const ids = transactions.map(transaction => transactionId(transaction, chain.domain))
     await store.setMain(height, [{ hash, transactions: ids }], height - 1)
-    if (nonce === 2) [id, block] = [ids[1]!, hash]
+    if (nonce === 2) {
+      id = ids[1]!
+      block = hash
+    }
   }
 })
 afterAll(async () => {

@@ -30,7 +30,8 @@ test('the parts of a store are those of the catalogue and make up its directory'
     return (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0)
   }
   // Tables are written and joined in the background, and files that were joined vanish a little later.
-  let [parts, ratio] = [await read(), 0]
+  let parts = await read()
+  let ratio = 0
   for (let tries = 0; tries < 200 && !((parts.bodies ?? 0) > 1_000_000 && ratio > 0.9 && ratio < 1.1); tries++) {
     await delay(25)
     parts = await read()

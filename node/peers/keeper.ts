@@ -201,7 +201,10 @@ export class PeerKeeper {
   #record(result: PeerPlan, now: number): PeerPlan {
     for (const { peer, reason } of result.connect) {
       this.#dialling.add(peer.id)
-      if (reason === 'seek lost') [this.#lastSeekAt, this.#seekJitter] = [now, this.#rng()]
+      if (reason === 'seek lost') {
+        this.#lastSeekAt = now
+        this.#seekJitter = this.#rng()
+      }
       if (reason === 'feeler') this.#lastFeelerAt = now
     }
     for (const { peer, reason } of result.disconnect) {

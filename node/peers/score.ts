@@ -126,7 +126,10 @@ export class PeerScores {
     let bestScore = Number.NEGATIVE_INFINITY
     for (const [peer, entry] of this.#entries) {
       const score = decayed(entry, now)
-      if (score > bestScore) [best, bestScore] = [peer, score]
+      if (score > bestScore) {
+        best = peer
+        bestScore = score
+      }
     }
     if (best !== null) this.#entries.delete(best)
   }

@@ -15,7 +15,8 @@ test('each producer takes senders in its own order, higher fees earlier, nonces 
     const lots = lotsOf(new Uint8Array(32).fill(producer), 'ab'.repeat(32))
     return [...pool.select(view, 1_000_000, lots)].map(({ message }) => message)
   }
-  const [one, other] = [select(1), select(2)]
+  const one = select(1)
+  const other = select(2)
   expect(one).toHaveLength(80)
   expect(select(1)).toEqual(one)
   expect(one).not.toEqual(other)

@@ -51,7 +51,8 @@ test.each(['gossipsub', 'websocket'] as const)('%s: each node of a line receives
 })
 
 test('gossipsub: a client that does not subscribe to compact blocks receives whole ones', async () => {
-  const [node, client] = [await nodeWith('gossipsub', all), await ForeignClient.create()]
+  const node = await nodeWith('gossipsub', all)
+  const client = await ForeignClient.create()
   onTestFinished(() => client.stop())
   const topic = protocolNames(GENESIS_HASH).topic('block')
   await client.send(await client.dial(node.address), { subscriptions: [{ subscribe: true, topic }] })

@@ -42,7 +42,8 @@ function testStack(kind: StackName): void {
       deadlineMs,
     )
   async function pair(): Promise<[TestNode, TestNode]> {
-    const [a, b] = [await start(), await start()]
+    const a = await start()
+    const b = await start()
     await a.stack.connect(b.address, dial)
     await linked(a, b)
     return [a, b]
@@ -105,7 +106,8 @@ function testStack(kind: StackName): void {
 
     test('a client that ends the iteration early, or aborts, stops the server', async () => {
       const [a, b] = await pair()
-      let [begun, ended] = [0, 0]
+      let begun = 0
+      let ended = 0
       b.onRequest = async function* () {
         begun++
         try {
@@ -206,7 +208,9 @@ function testStack(kind: StackName): void {
     })
 
     test('a dial of another identity than expected, without an address, or of the node itself fails', async () => {
-      const [a, b, c] = [await start(), await start(), await start()]
+      const a = await start()
+      const b = await start()
+      const c = await start()
       for (const peer of [
         { id: c.stack.id, addresses: b.stack.addresses() },
         { id: c.stack.id, addresses: [] },

@@ -15,7 +15,8 @@ import type { Store } from './store.ts'
 /** Computes the states that lead to a block from stored bodies. Returns the first block that is missing or breaks a rule. */
 export async function replayTo(chain: Chain, store: Store, hash: Hash): Promise<Hash | undefined> {
   for (const missing of chain.missingStates(hash)) {
-    const [header, body] = [await store.header(missing), await store.body(missing)]
+    const header = await store.header(missing)
+    const body = await store.body(missing)
     if (header === undefined || body === undefined) return missing
     const checked = chain.checkBody({ header: decodeHeader(header), transactions: decodeBody(body) })
     if (checked.kind === 'invalid') return missing

@@ -78,7 +78,8 @@ async function readChain(genesis: Genesis, store: Store): Promise<Chain> {
     const result = header && chain.insertStored(header)
     if (result?.kind === 'invalid' && result.code !== 'below-finalized') await store.removeBlock(hash, height)
   }
-  const [state, block] = [await store.slot('state'), await store.slot('state-block')]
+  const state = await store.slot('state')
+  const block = await store.slot('state-block')
   if (state !== undefined && block !== undefined) chain.attachState(toHex(block), state)
   for (const certificate of decodeCertificates(await store.slot('certificates'))) chain.addCertificate(certificate)
   return chain

@@ -58,7 +58,8 @@ describe('rate limits', () => {
       fc.property(asks, list => {
         const table = new RequestLimits(quotas)
         const taken: [number, number][] = []
-        let [now, got] = [1_000, 0]
+        let now = 1_000
+        let got = 0
         for (const { waitMs, cost } of list) {
           now += waitMs
           const verdict = table.charge('a', 'headers', cost, now)

@@ -58,7 +58,8 @@ function candidates(state: SyncState, now: Millis): SyncPeer[] {
 
 /** The greater claim first. A claim without work (a block seen by gossip) ranks by height, after all claims with work. */
 function compareClaims(a: SyncPeer, b: SyncPeer): number {
-  const [x, y] = [a.head!, b.head!]
+  const x = a.head!
+  const y = b.head!
   if (x.work === null || y.work === null) return x.work === y.work ? y.height - x.height : x.work === null ? 1 : -1
   return x.work === y.work ? 0 : x.work > y.work ? -1 : 1
 }

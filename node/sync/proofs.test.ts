@@ -84,7 +84,8 @@ test('proves a transaction in its block; a changed bit, another id or another bl
 })
 
 test('requests survive encoding; other bytes are refused', () => {
-  const [a, b] = ['0a'.repeat(32), 'b0'.repeat(32)]
+  const a = '0a'.repeat(32)
+  const b = 'b0'.repeat(32)
   const requests: ProofRequest[] = [
     { kind: 'account', address: a, block: b },
     { kind: 'transaction', id: a },

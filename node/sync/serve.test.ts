@@ -39,7 +39,8 @@ const status: Status = {
 }
 
 function server(quotas = defaultQuotas, reputation?: ReputationBudget) {
-  const [punished, heard]: [string[], Status[]] = [[], []]
+  const punished: string[] = []
+  const heard: Status[] = []
   const context: ServeContext = {
     readers: {
       status: () => status,

@@ -164,7 +164,8 @@ async function* certificateFrames(readers: ServeReaders, fromHeight: number): As
 }
 
 function* transactionFrames(found: Iterable<SignedTransaction | undefined>): Generator<Uint8Array> {
-  let [count, sent] = [0, 0]
+  let count = 0
+  let sent = 0
   for (const transaction of found) {
     if (!transaction) continue
     if (count++ >= MAX_POOL_REQUEST || sent >= MAX_POOL_ANSWER_BYTES) return

@@ -13,7 +13,8 @@ export async function checkHeaders(
 ): Promise<Extract<SyncEvent, { kind: 'checked' }>> {
   const tail = after ?? undefined
   let verdict = chain.checkHeaders(headers, now(), tail)
-  let [valid, problem]: [number, 'early' | null] = [headers.length, null]
+  let valid: number = headers.length
+  let problem: 'early' | null = null
   if (verdict.kind === 'early') {
     // A producer's clock may run ahead of ours: the headers before that one may still be valid.
     valid = verdict.index

@@ -60,7 +60,9 @@ async function start(
   const chain = new Chain(genesis)
   const store = await Store.open(dir, chain.genesisHash)
   const verifier = new Verifier()
-  const [offences, wrong, imports]: string[][] = [[], [], []]
+  const offences: string[] = []
+  const wrong: string[] = []
+  const imports: string[] = []
   // One name on the wire for all chains here: the handshake, not the protocol's name, must keep them apart.
   const stack = await createStack({ config: testConfig({ index: index++ }), genesisHash: '5a'.repeat(32) })
   const importer = new Importer({
@@ -191,7 +193,8 @@ test('a late node fetches the chain from several peers, in either dial direction
 
 test('a neighbour on the old branch is notified of the tip of the new one, and not of its middle', async () => {
   network = await ed25519Network(3, 2)
-  const [long, short] = [mine(new Chain(network.genesis), 60), mine(new Chain(network.genesis), 5, 1)]
+  const long = mine(new Chain(network.genesis), 60)
+  const short = mine(new Chain(network.genesis), 5, 1)
   const reported = new Set<string>()
   const noteStatuses =
     (answer: StackEvents['onRequest']): StackEvents['onRequest'] =>
@@ -199,7 +202,8 @@ test('a neighbour on the old branch is notified of the tip of the new one, and n
       if (method === 'status') reported.add(decodeStatus(bytes).head.hash)
       return answer(method, bytes, from)
     }
-  const [winner, bridge] = [await start(network.genesis), await start(network.genesis)]
+  const winner = await start(network.genesis)
+  const bridge = await start(network.genesis)
   const neighbour = await start(network.genesis, noteStatuses)
   await Promise.all([give(winner, long), give(bridge, short), give(neighbour, short)])
   await connect(neighbour, bridge)
@@ -316,7 +320,8 @@ test('a peer that does not read its answers does not block others', async () => 
 test('a peer that fetches the chain once on each of three connections is served more slowly, but not blamed', async () => {
   network = await ed25519Network(3, 2)
   const reputation = new ReputationBudget({ scoreOf: () => 0, height: () => server.chain.head.height })
-  const [server, client] = [await start(network.genesis, undefined, reputation), await start(network.genesis)]
+  const server = await start(network.genesis, undefined, reputation)
+  const client = await start(network.genesis)
   const blocks = mine(new Chain(network.genesis), 4)
   await Promise.all([give(server, blocks), give(client, blocks)])
   const request = encodeBodiesRequest(blocks.map(({ header }) => blockHash(header.message)))

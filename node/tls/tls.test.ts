@@ -117,7 +117,8 @@ test.runIf(process.platform === 'linux')('a host with many silent connections do
   const { host, wire: listening } = wire()
   const from: RawConnection[] = []
   const address = `/ip4/${host}/tcp/${await listening.listen(raw => from.push(raw))}`
-  const [silent, other] = [wire(), wire()]
+  const silent = wire()
+  const other = wire()
   // A refused connection may fail during the dial already.
   const dialFrom = ({ wire: made }: typeof silent) =>
     made.dial(address, AbortSignal.timeout(30_000)).then(

@@ -210,7 +210,8 @@ test('takes few bytes from empty accounts, and the paying transactions beside th
 test('refuses a client while too many transactions wait for their verification, and takes it afterwards', async () => {
   const { mempool, pay } = setUp()
   onTestFinished(() => mempool.stop())
-  const [first, second] = [pay(0), pay(1)]
+  const first = pay(0)
+  const second = pay(1)
   const waiting = Array.from({ length: MAX_UNVERIFIED }, () => mempool.submit(first, 'http'))
   expect(await mempool.submit(second, 'http')).toMatchObject({ kind: 'refused', code: 'overloaded' })
   await Promise.all(waiting)

@@ -21,7 +21,8 @@ function packJobs(jobs: readonly SignatureJob[]): PackedJobs {
 }
 
 export function unpackJobs({ bytes, lengths }: PackedJobs): SignatureJob[] {
-  let [index, end] = [0, 0]
+  let index = 0
+  let end = 0
   const next = (): Uint8Array => {
     const start = end
     end += lengths[index++]!

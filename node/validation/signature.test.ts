@@ -21,8 +21,10 @@ function signed(secret: bigint, publicKey: Uint8Array, nonce: bigint, r: Uint8Ar
   return { publicKey, message, signature: concatBytes(r, s) }
 }
 
-const [secret, nonce] = [1234567n, 7654321n]
-const [keyPoint, noncePoint] = [BASE.multiply(secret), BASE.multiply(nonce)]
+const secret = 1234567n
+const nonce = 7654321n
+const keyPoint = BASE.multiply(secret)
+const noncePoint = BASE.multiply(nonce)
 const withKey = (scalar: bigint, key: Uint8Array) => signed(scalar, key, nonce, noncePoint.toBytes())
 const withR = (scalar: bigint, r: Uint8Array) => signed(secret, keyPoint.toBytes(), scalar, r)
 const ordinary = withKey(secret, keyPoint.toBytes())
@@ -51,7 +53,8 @@ const refused: [string, SignatureJob[]][] = [
 
 const keys = ['01', '02', '03'].map(byte => signingKey(byte.repeat(32)))
 const good = Array.from({ length: 130 }, (_, index): SignatureJob => {
-  const [key, own] = [keys[index % keys.length]!, new Uint8Array(index).fill(index)]
+  const key = keys[index % keys.length]!
+  const own = new Uint8Array(index).fill(index)
   return { publicKey: key.publicKey, message: own, signature: key.sign(own) }
 })
 

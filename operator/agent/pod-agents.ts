@@ -183,7 +183,8 @@ export class PodAgents {
 
   async #placeOf(caller: AgentCaller, reference: PodReference): Promise<PodPlace> {
     const { pod, testnet, group: selected } = await this.#parts.admission.targetOf(caller, reference)
-    const [{ metadata, status }, { namespace }] = [pod, caller]
+    const { metadata, status } = pod
+    const { namespace } = caller
     const [group = '', node] = selected
       ? [selected.name, metadata.name]
       : [metadata.labels?.[GROUP_LABEL], nodeOfPod(testnet.name, metadata)]

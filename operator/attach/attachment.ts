@@ -46,7 +46,8 @@ export class Attachment {
     signal: AbortSignal,
   ): Promise<boolean> {
     const { groups } = testnet.spec
-    const [namespace, before] = [testnet.metadata.namespace!, testnet.status?.members ?? []]
+    const namespace = testnet.metadata.namespace!
+    const before = testnet.status?.members ?? []
     this.#problem = await this.#checkOptIn(namespace, signal)
     if (this.#problem) this.stop()
     const informer = this.#problem ? undefined : this.#informerOf(namespace, sharedSelector(groups))
@@ -91,7 +92,8 @@ export class Attachment {
       const node = nodeServedBy(testnet, observer)
       const member = this.members.find(({ name }) => name === node)
       if (!member) continue
-      const [pod, access] = [this.#addressOf(member), { host: observer.status!.podIP!, adminToken }]
+      const pod = this.#addressOf(member)
+      const access = { host: observer.status!.podIP!, adminToken }
       const revision = revisionOf(testnet, node)
       const call = { sent: digest([pod, revision, access.host]), at: performance.now(), isOpen: true }
       const last = this.#calls.get(node)

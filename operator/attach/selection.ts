@@ -57,7 +57,8 @@ export function nextMembers(
 
 /** Adds the name of the new node to `taken`. */
 function newMember(group: string, pod: Pod, taken: Set<string>): PodMember {
-  const [{ name, uid }, owner] = [pod.metadata, renamingOwner(pod)]
+  const { name, uid } = pod.metadata
+  const owner = renamingOwner(pod)
   const node = nodeNameFor(name, taken)
   taken.add(node)
   return { name: node, group, pod: name, uid: uid!, ...(owner && { owner }) }

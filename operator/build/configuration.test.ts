@@ -86,7 +86,8 @@ test('a pod leaves out a peer that its testnet no longer has', () => {
   const groups = (count: number) =>
     `chain: { protocol: cometbft }, groups: [{ name: v, role: validator, count: ${count} }, { name: f, role: full }]`
   const node = { name: 'f-0', group: 'f' }
-  const [[, ...own], [shared]] = [filesIn(written(groups(3)))(node), filesIn(written(groups(2)))(node)]
+  const [, ...own] = filesIn(written(groups(3)))(node)
+  const [shared] = filesIn(written(groups(2)))(node)
   const { dials } = sidecarConfigSchema.parse(derived([shared!, ...own])).client
   expect(dials.map(({ peer }) => peer)).toEqual(['v-0', 'v-1'])
 })

@@ -75,7 +75,8 @@ export function checkConnections(input: Input & Pick<BuildInput, 'direct'>): Rul
     const fix = 'serve it without TLS, or open all methods with `client.exec.closedMethods: []`'
     return [{ path, message: 'cannot filter an API that uses TLS', fix }]
   }
-  const [relays, need] = [relayReasonOf(input), whyDirect({ spec })]
+  const relays = relayReasonOf(input)
+  const need = whyDirect({ spec })
   const again = 'delete the Testnet and create it again'
   if (direct) {
     if (!relays) return []

@@ -20,7 +20,11 @@ export const onArchitecture = (options: PodOptions, architecture: string | undef
 export function runnerPodOptions(spec: Testnet['spec'] | undefined, ofChart: PodOptions | undefined): PodOptions {
   const { labels, annotations, nodeSelector, tolerations, priorityClassName, affinity } = spec?.defaults.pod ?? {}
   const inherited = {
-    ...{ labels, annotations, nodeSelector, tolerations, priorityClassName },
+    labels,
+    annotations,
+    nodeSelector,
+    tolerations,
+    priorityClassName,
     ...(affinity?.nodeAffinity ? { affinity: { nodeAffinity: affinity.nodeAffinity } } : {}),
   }
   return mergePodOptions(inherited, ofChart, spec?.chaos?.runnerPod)

@@ -88,7 +88,8 @@ describe.each([
   const service =
     "{ name: indexer, image: my/indexer, command: [index, '{host}:{port.api}'], ports: { api: 8000 }, uses: m-1 }"
   const objectsWith = (more: string) => testnetObjects(inputOf(small(miners, chain + more))).map(({ object }) => object)
-  const [without, objects] = [objectsWith(''), objectsWith(`services: [${service}]`)]
+  const without = objectsWith('')
+  const objects = objectsWith(`services: [${service}]`)
   const find = <T>(kind: string, name: string) =>
     objects.find(each => each.kind === kind && each.metadata.name.split('.')[0] === name) as T
 
@@ -108,10 +109,8 @@ describe.each([
   })
 
   test('reads its configuration from the files of its pod, and may reach its node', () => {
-    const [config, secret] = [
-      (name: string) => find<ConfigMap>('ConfigMap', name).data!,
-      find<Secret>('Secret', 'small-indexer'),
-    ]
+    const config = (name: string) => find<ConfigMap>('ConfigMap', name).data!
+    const secret = find<Secret>('Secret', 'small-indexer')
     const files = [
       config('small--testnet')['testnet.json']!,
       config('small-indexer')['group.json']!,

@@ -75,7 +75,8 @@ function whyNotOn(
       reason: 'Unsupported',
       message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
-  const [own, document] = [documentOf(experiment), testnetDocument(testnet)]
+  const own = documentOf(experiment)
+  const document = testnetDocument(testnet)
   const faults = [...checkAgainst(own, testnet.metadata.name, nodes, others), ...checkLossLimit(own, expand(document))]
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
   const unfit = experiment.spec.portable && whyUnfit(experimentOn(documentOf(experiment), document), document)
@@ -112,7 +113,8 @@ export function planOf(
   others: readonly ValidTestnet[] = [],
 ): RunPlan {
   const all = [testnet, ...others]
-  const [document, joined] = [documentOf(experiment), joinTestnets(all.map(testnetDocument))]
+  const document = documentOf(experiment)
+  const joined = joinTestnets(all.map(testnetDocument))
   const parts = experimentParts(document, joined).map(part => experimentOn(part.experiment, part.testnet))
   const wait = joined.others && { othersMs: waitForOthersMs(parts, bridgesIn(document, joined)) }
   const plans = parts.map((values, index) => planOn(experiment, { ...values, ...wait }, all[index]!, now))
@@ -149,7 +151,8 @@ function planOn(experiment: ValidExperiment, values: Experiment, testnet: ValidT
     endsBy: new Date(now + length).toISOString(),
     ...(healMs > healWithinMs(experiment.spec) && { healWithin: secondsText(healMs) }),
     faults: [...Map.groupBy(compiled, ({ fault }) => writtenName(fault))].map(([name, repetitions]) => {
-      const [first, last] = [repetitions[0]!, repetitions.at(-1)!]
+      const first = repetitions[0]!
+      const last = repetitions.at(-1)!
       return {
         name,
         action: first.fault.action.kind,

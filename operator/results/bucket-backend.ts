@@ -43,7 +43,8 @@ export function bucketBackend({ url, prefix, ...credentials }: BucketAccess): Re
     })
     if (answer.ok) return answer
     const text = await boundedText(answer, MAX_PAGE_BYTES)
-    const [[code = ''], [message = '']] = [elements(text, 'Code'), elements(text, 'Message')]
+    const [code = ''] = elements(text, 'Code')
+    const [message = ''] = elements(text, 'Message')
     if (code === 'NoSuchKey') return undefined
     throw new Error(`the bucket ${bucket} answers ${method} with ${answer.status} ${code}: ${message.slice(0, 200)}`)
   }

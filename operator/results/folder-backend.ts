@@ -9,7 +9,8 @@ import type { ResultBackend } from './backend.ts'
 
 /** Deletes what an earlier process was still writing. @throws the system's error */
 export async function folderBackend(root: string): Promise<ResultBackend> {
-  const [blobs, drafts] = [join(root, 'results'), join(root, 'drafts')]
+  const blobs = join(root, 'results')
+  const drafts = join(root, 'drafts')
   await rm(drafts, { recursive: true, force: true })
   for (const folder of [blobs, drafts]) await mkdir(folder, { recursive: true })
   return {
@@ -22,7 +23,8 @@ export async function folderBackend(root: string): Promise<ResultBackend> {
       }
     },
     async put(key, body) {
-      const [draft, file] = [join(drafts, randomUUID()), join(blobs, key)]
+      const draft = join(drafts, randomUUID())
+      const file = join(blobs, key)
       try {
         await pipeline(body, createWriteStream(draft, { flush: true }))
         await mkdir(dirname(file), { recursive: true })

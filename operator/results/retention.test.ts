@@ -4,7 +4,12 @@ import { type RetainedResult, resultsToDelete } from './retention.ts'
 const HOUR = 3_600_000
 const limits = { maxAgeMs: 100 * HOUR, maxBytes: 1_000, maxResults: 10 }
 const result = (id: string, hoursAgo: number, more: Partial<RetainedResult> = {}) => ({
-  ...{ id, namespace: 'a', phase: 'Passed' as const, bytes: 100, writtenAt: -hoursAgo * HOUR, isBusy: false },
+  id,
+  namespace: 'a',
+  phase: 'Passed' as const,
+  bytes: 100,
+  writtenAt: -hoursAgo * HOUR,
+  isBusy: false,
   ...more,
 })
 

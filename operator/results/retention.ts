@@ -31,7 +31,8 @@ export function resultsToDelete<T extends RetainedResult>(all: readonly T[], lim
   const isOld = ({ writtenAt, isBusy }: T): boolean => !isBusy && now - writtenAt > limits.maxAgeMs
   const deleted = all.filter(isOld)
   const young = all.filter(result => !isOld(result))
-  let [bytes, count] = [bytesOf(young), young.length]
+  let bytes = bytesOf(young)
+  let count = young.length
   if (bytes <= limits.maxBytes && count <= limits.maxResults) return deleted
   const rank = ({ phase, writtenAt }: T): number =>
     now - writtenAt < FRESH_MS ? 3 : phase === 'Passed' ? 0 : phase === 'Failed' ? 2 : 1

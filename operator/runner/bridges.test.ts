@@ -11,7 +11,9 @@ import { secretsInPods, variablesInPods } from './bridges.ts'
 
 const outputs = { address: '0x1', adminPassword: 'tr0ub4dor' }
 const testnet = testnetSchema.parse({
-  ...{ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'hub' } },
+  apiVersion: API_VERSION,
+  kind: 'Testnet',
+  metadata: { name: 'hub' },
   spec: {
     groups: [{ name: 'm', role: 'miner', expose: {} }],
     services: [{ name: 'portal', image: 'any', command: ['serve'], uses: 'm-0' }],

@@ -25,7 +25,12 @@ while :; do
 done`
 
 export const checkLoop = ({ command, timeoutMs }: UserCommand, everyMs: number): string[] => [
-  ...['sh', '-c', LOOP, 'check', String(everyMs / 1_000), String(timeoutMs / 1_000)],
+  'sh',
+  '-c',
+  LOOP,
+  'check',
+  String(everyMs / 1_000),
+  String(timeoutMs / 1_000),
   ...command,
 ]
 

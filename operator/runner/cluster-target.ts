@@ -186,7 +186,8 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     (selected && !noAgents ? nodes : []).map(({ name }) => findAgent(name, [], { pods, clientOf, signal })),
   )
   function whyNotOnSelected(compiled: CompiledFault, node: string): string | undefined {
-    const [{ traits }, pod] = [compiled, selected!.podOf(node)]
+    const { traits } = compiled
+    const pod = selected!.podOf(node)
     if (deletesPods(traits) && commandsOf(experiment).length > 0)
       return 'commands have the addresses of pods, which it would change: remove `how: pod`, or write checks as `request`'
     const needsAgent = actsOnLinks(compiled) || (traits.process && !deletesPods(traits))

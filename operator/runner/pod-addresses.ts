@@ -47,7 +47,8 @@ export class PodAddresses {
     testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>,
     onLeaving?: OnPodLeaving,
   ) {
-    const [name, nodes] = [testnet.name, processesIn(testnet)]
+    const name = testnet.name
+    const nodes = processesIn(testnet)
     this.#events = new Informer<Event>(api, resources.events, {
       selection: { namespace, fieldSelector: 'reason=Killing' },
       onChange: ({ kind, object: { regarding, note = '' } }) => {

@@ -128,10 +128,8 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
       if (state.is !== 'waiting' && !hasStarted) request.onStart()
       hasStarted ||= state.is !== 'waiting'
       if (hasStarted && request.onOutput) {
-        const [path, query] = [
-          objectPath(resources.pods, nameOf(id), 'log'),
-          { container: COMMAND_CONTAINER, ...cursor.query },
-        ]
+        const path = objectPath(resources.pods, nameOf(id), 'log')
+        const query = { container: COMMAND_CONTAINER, ...cursor.query }
         request.onOutput(cursor.take(await retried(() => api.text({ method: 'GET', path, query, signal }))))
       }
       if (state.is === 'over') return state
@@ -143,7 +141,8 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
   async function* repeat(command: UserCommand, request: RepeatRequest): AsyncGenerator<CheckTry> {
     const { id, node, everyMs, ending } = request
     const loop = { ...command, command: checkLoop(command, everyMs), timeoutMs: options.endsBy - Date.now() }
-    const [done, started] = [new AbortController(), Promise.withResolvers<void>()]
+    const done = new AbortController()
+    const started = Promise.withResolvers<void>()
     let lost: Error | undefined
     const ended = commands
       .run(loop, { id, node, onStart: started.resolve, signal: AbortSignal.any([request.signal, done.signal]) })

@@ -61,7 +61,8 @@ const stopped = {
   reason: 'Completed',
   message: JSON.stringify({ time: time(1), level: 'info', msg: SUPERVISOR_STOPPING }),
 }
-const [next, other] = [{ uid: 'p2' }, { image: 'other' }]
+const next = { uid: 'p2' }
+const other = { image: 'other' }
 
 test.each<[string, Step[], string[]]>([
   [
@@ -147,7 +148,8 @@ test.each([
   [{ emptyDir: {} }, 'lost'],
   [{ persistentVolumeClaim: { claimName: 'data-t-m-0' } }, 'kept'],
 ])('when a pod with %j goes, its data is %s', (volume, data) => {
-  const [history, first] = [new PodHistory(), pod(running('a'))]
+  const history = new PodHistory()
+  const first = pod(running('a'))
   history.see('m-0', { ...first, spec: { ...first.spec!, volumes: [{ name: 'data', ...volume }] } }, 0)
   history.see('m-0', undefined, 1)
   expect(history.interruptions).toMatchObject([{ takes: 'pod', data }])

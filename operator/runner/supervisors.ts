@@ -53,7 +53,8 @@ export class Supervisors {
   /** Returns the state of the node, and collects the ends of its processes. Undefined when no supervisor runs. @throws as `act` */
   async read(node: string, signal?: AbortSignal): Promise<SupervisorReport | undefined> {
     const { history, podOf } = this.#options
-    const [pod, at] = [podOf(node), Date.now()]
+    const pod = podOf(node)
+    const at = Date.now()
     if (!pod) return undefined
     const since = (): number => this.#seen.get(node) ?? 0
     try {
@@ -96,7 +97,10 @@ export class Supervisors {
       void Promise.allSettled([result]).then(() => socket.destroy())
     }
     const { status, text } = await requestText(`${pod.url}${POD_CALLS.path}`, {
-      ...{ withinMs, signal, agent: false, maxBytes: POD_CALLS.maxChars },
+      withinMs,
+      signal,
+      agent: false,
+      maxBytes: POD_CALLS.maxChars,
       headers: {
         authorization: `Bearer ${this.#options.adminToken}`,
         connection: 'upgrade',

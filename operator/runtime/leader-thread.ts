@@ -90,7 +90,8 @@ export class LeaderThread implements Leadership {
   }
 
   #endWrites(message: string): NotLeaderError {
-    const [writes, error] = [this.#writes, new NotLeaderError(message)]
+    const writes = this.#writes
+    const error = new NotLeaderError(message)
     this.#writes = new AbortController()
     writes.abort(error)
     return error

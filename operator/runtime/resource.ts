@@ -130,7 +130,8 @@ export const microTime = (at: Date | number): string => new Date(at).toISOString
 
 /** Orders objects by the time of their creation, and within a second by name. */
 export function byAge({ metadata: a }: KubeObject, { metadata: b }: KubeObject): number {
-  const [born, other] = [a.creationTimestamp ?? '', b.creationTimestamp ?? '']
+  const born = a.creationTimestamp ?? ''
+  const other = b.creationTimestamp ?? ''
   if (born !== other) return born < other ? -1 : 1
   return a.name < b.name ? -1 : 1
 }

@@ -29,7 +29,8 @@ export function answersOf(names: readonly string[], rounds: Rounds, blockInterva
       const { status, at } = round.get(name) ?? {}
       return status && at !== undefined ? [{ status, at }] : []
     })
-  const [latest, earlier] = [read(rounds.latest), read(rounds.earlier)]
+  const latest = read(rounds.latest)
+  const earlier = read(rounds.earlier)
   const newest = (name: string) => rounds.latest.get(name)?.status ?? rounds.earlier.get(name)?.status
   return {
     asked: rounds.latest.size > 0,

@@ -101,7 +101,8 @@ async function readOther(other: ValidTestnet, names: readonly string[], stores: 
     it => it.type === 'Provisioned' && it.observedGeneration === generation,
   )
   if (provisioned?.status !== 'True') return provisioned?.message ?? 'it has no status yet'
-  const [document, version] = [testnetDocument(other), versionOf(other, stores)]
+  const document = testnetDocument(other)
+  const version = versionOf(other, stores)
   const processes = processesIn(expand(document))
   // A service reports no parameters of the chain.
   const first = usableNodeNames(other.spec)[0]

@@ -95,10 +95,8 @@ describe('a status is written', () => {
     { change: 'a second head', after: twoHeads(5, 5), at1s: 'now', at30s: 'now' },
     { change: 'sides of a split', before: twoHeads(5, 5), after: twoHeads(6, 4), at1s: 'now', at30s: 'now' },
   ])('for $change: after a second $at1s, after half a minute $at30s', ({ before = {}, after, at1s, at30s }) => {
-    const [was, is] = [
-      { ...base, ...before },
-      { ...base, ...before, ...after },
-    ]
+    const was = { ...base, ...before }
+    const is = { ...base, ...before, ...after }
     expect([worthWriting(was, is, 1_000), worthWriting(was, is, 30_000)]).toEqual([at1s, at30s])
   })
 

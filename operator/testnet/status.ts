@@ -80,7 +80,8 @@ export function worthWriting(
 ): WriteTiming {
   if (before && digest(before) === digest(after)) return 'never'
   if (!before || digest(matters(before)) !== digest(matters(after))) return 'now'
-  const [was, is] = [before.nodes?.ready ?? 0, after.nodes?.ready ?? 0]
+  const was = before.nodes?.ready ?? 0
+  const is = after.nodes?.ready ?? 0
   if (was !== is) {
     const desired = after.nodes?.desired ?? 0
     const edge = is === 0 || was === 0 || is === desired || was === desired

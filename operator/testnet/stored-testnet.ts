@@ -33,7 +33,8 @@ export function resolveMembers(testnet: ValidTestnet, members: readonly PodMembe
   const found = [...Map.groupBy(members, ({ group }) => group)].map(
     ([group, own]) => [group, own.map(({ name, identity }) => ({ ...identity, name, source: name }))] as const,
   )
-  const [key, known] = [digest(found), resolutions.get(testnet.spec)]
+  const key = digest(found)
+  const known = resolutions.get(testnet.spec)
   const resolved = known?.key === key ? known.resolved : withSelected(testnetDocument(testnet), new Map(found))
   resolutions.set(testnet.spec, { key, resolved })
   return resolved

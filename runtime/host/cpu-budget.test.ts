@@ -3,7 +3,11 @@ import { MAX_STOP_MS, nextBudgetMs, nextPollMs } from './cpu-budget.ts'
 
 /** Runs processes that want `wantedCores` for a minute. Their use is reported in ticks of 10 ms, as by Linux. */
 function limited(milliCores: number, wantedCores: number) {
-  let [budgetMs, usedMs, stoppedMs, stopMs, longestStopMs] = [0, 0, 0, 0, 0]
+  let budgetMs = 0
+  let usedMs = 0
+  let stoppedMs = 0
+  let stopMs = 0
+  let longestStopMs = 0
   for (let now = 0; now < 60_000; ) {
     const ms = nextPollMs(budgetMs, milliCores, 8)
     const before = Math.floor(usedMs / 10)

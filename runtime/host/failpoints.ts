@@ -80,7 +80,8 @@ export class Failpoints {
   }
 
   #request(slot: number, { endsAt, call, hold, occurrence = 1, during, file = '*' }: FailpointFault): Promise<void> {
-    const [callNumber, phase] = [call ? diskCalls.indexOf(call) : -1, during ? lifePhases.indexOf(during) : -1]
+    const callNumber = call ? diskCalls.indexOf(call) : -1
+    const phase = during ? lifePhases.indexOf(during) : -1
     const isAfter = Number(hold === 'after')
     return this.#tracer.request('failpoint', slot, endsAt, MAX_HOLD_MS, callNumber, isAfter, occurrence, phase, file)
   }

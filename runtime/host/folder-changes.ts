@@ -40,7 +40,9 @@ export function readFolderChanges(dataDir: string, model: FolderModel) {
   const file = join(watchFolderOf(dataDir), 'folders')
   const table = existsSync(file) ? readFileSync(file) : undefined
   if (!table?.length) return { changes: [], keptInodes: new Map<string, bigint>(), hasOverflowed: false }
-  const [committed, forgotten, length] = [wordOf(table, 1), wordOf(table, 2), Number(wordOf(table, 3))]
+  const committed = wordOf(table, 1)
+  const forgotten = wordOf(table, 2)
+  const length = Number(wordOf(table, 3))
   const slots = Array.from({ length }, (_, slot) => table.subarray(4 * WORD_BYTES + slot * CHANGE_BYTES))
     .filter(slot => wordOf(slot, 0) > 0)
     .sort((one, other) => Number(wordOf(one, 0) - wordOf(other, 0)))

@@ -29,8 +29,13 @@ test('a wipe restores the first files, and spares what is kept or belongs to oth
   expect(whyWipeMisses(place, [])).toBeUndefined()
   restoreInitialData(place, ['signed'])
   expect(sh('ls; grep -r . all data | sort').trim().split('\n')).toEqual([
-    ...['all', 'data', 'home'],
-    ...['all/other/c:1', 'data/db/signed:1', 'data/genesis:0', 'data/key:0'],
+    'all',
+    'data',
+    'home',
+    'all/other/c:1',
+    'data/db/signed:1',
+    'data/genesis:0',
+    'data/key:0',
   ])
 })
 

@@ -20,7 +20,8 @@ import { chooseTornSize, tearPage } from './crash-model.ts'
 
 const PAGE_BYTES = 4_096
 const HEADER_BYTES = 4 * 8
-const [UNSAVED, SAVED] = [0, 1]
+const UNSAVED = 0
+const SAVED = 1
 /** A mapped file may have a terabyte of holes. Beyond this many pages, what was written is dropped without being counted. */
 const COUNTED_PAGES = 16_384
 /** This note exists from a power loss until the watch continues. */
@@ -96,7 +97,9 @@ export function shadowOf(dataDir: string, stats: BigIntStats): Shadow | undefine
   const path = join(watchFolderOf(dataDir), `${dev}-${ino}`)
   const index = existsSync(path) ? readFileSync(path) : undefined
   if (!index || index.length < HEADER_BYTES) return undefined
-  const [openedAt, size, isMapped] = [index.readDoubleLE(0), index.readDoubleLE(8), index.readDoubleLE(16) === 1]
+  const openedAt = index.readDoubleLE(0)
+  const size = index.readDoubleLE(8)
+  const isMapped = index.readDoubleLE(16) === 1
   // A younger file has only got the inode of the one with the shadow.
   if (size < 0 || birthtimeMs > openedAt) return undefined
   const marks = index.subarray(HEADER_BYTES, HEADER_BYTES + Math.ceil(size / PAGE_BYTES))
@@ -142,7 +145,8 @@ export function writeBack(file: number, stats: BigIntStats, shadow: Shadow, rng?
 
 /** Pages of zeros do not count, because a client may have allocated them without writing. */
 function countAppended(file: number, from: number, to: number): number {
-  const [buffer, zeros] = [Buffer.alloc(PAGE_BYTES), Buffer.alloc(PAGE_BYTES)]
+  const buffer = Buffer.alloc(PAGE_BYTES)
+  const zeros = Buffer.alloc(PAGE_BYTES)
   let count = 0
   for (let position = from; position < to; position += PAGE_BYTES) {
     const length = readSync(file, buffer, { position })

@@ -48,7 +48,8 @@ function measure(now: number): number {
 function poll(): void {
   clearTimeout(timer)
   const now = performance.now()
-  const [elapsedMs, usedMs] = [now - last.at, measure(now)]
+  const elapsedMs = now - last.at
+  const usedMs = measure(now)
   if (last.isFault) {
     counters.cpuMs += usedMs
     // A longer wait was a pause.

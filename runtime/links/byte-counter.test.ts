@@ -5,7 +5,8 @@ import { actionOf, ByteCounter, type Influence, noBytes } from './byte-counter.t
 const influence = (does: Influence['does']): Influence => ({ does, counts: noBytes() })
 
 test('a delay does not count bytes that a drop on the same link holds, nor the reverse', () => {
-  const [slow, cut] = [influence('delayedBytes'), influence('heldBytes')]
+  const slow = influence('delayedBytes')
+  const cut = influence('heldBytes')
   const account = new ByteCounter(noBytes())
   account.count([slow], 10, 10)
   // The drop begins while those are on their way, and more come.
@@ -19,7 +20,8 @@ test('a delay does not count bytes that a drop on the same link holds, nor the r
 })
 
 test('a drop that begins during another one counts the waiting bytes, although no more arrive', () => {
-  const [first, second] = [influence('heldBytes'), influence('heldBytes')]
+  const first = influence('heldBytes')
+  const second = influence('heldBytes')
   const totals = noBytes()
   const account = new ByteCounter(totals)
   account.count([first], 8, 8)

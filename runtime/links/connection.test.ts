@@ -61,8 +61,10 @@ test('each end receives what the other wrote, however links change and readers p
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 30 }), async steps => {
       const { links, shaped, other, set } = start()
-      const [here, there] = [received(shaped), received(other)]
-      const [toHere, toThere]: [number[], number[]] = [[], []]
+      const here = received(shaped)
+      const there = received(other)
+      const toHere: number[] = []
+      const toThere: number[] = []
       let counter = 0
       const write = (to: MultiaddrConnection, expected: number[], size: number): void => {
         const bytes = Uint8Array.from({ length: size }, () => counter++ % 251)

@@ -187,7 +187,8 @@ describe.each(['tcp', 'ws'] as const)('link faults over %s', kind => {
     const a = await startNode('a', hostOf(1), kind)
     const b = await startNode('b', hostOf(2), kind)
     await connect(a, b)
-    const [toB, toA] = [await lines(a, b), await lines(b, a)]
+    const toB = await lines(a, b)
+    const toA = await lines(b, a)
     write(toB, 'x')
     write(toA, 'x')
     await until(

@@ -28,7 +28,8 @@ export class LineDelays implements AgentDelays {
   async apply(rows: readonly ActiveRow[], clock: () => number): Promise<void> {
     const ended = new Set(this.#rows.keys())
     for (const row of rows) {
-      const [key, slow] = [this.keyOf(row), slowLinks(row)]
+      const key = this.keyOf(row)
+      const slow = slowLinks(row)
       if (slow.length === 0) continue
       ended.delete(key)
       const known = this.#rows.get(key)

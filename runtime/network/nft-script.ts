@@ -165,10 +165,8 @@ function rules(plan: KernelPlan, direction: 'in' | 'out'): string[] {
   const lossOf = (part: NumberedPart): string[] => counting(part, 'lost', chance(part), lose[direction])
   const dropOf = (part: NumberedPart): string[] =>
     tally(part, 'met').map(({ family, name }) => `${device(family)}${address(family)} @${name} ${since(part)}drop`)
-  const [blocking, passing] = [
-    own.filter(({ link }) => dropsEverything(link)),
-    own.filter(({ link }) => !dropsEverything(link)),
-  ]
+  const blocking = own.filter(({ link }) => dropsEverything(link))
+  const passing = own.filter(({ link }) => !dropsEverything(link))
   return [
     NEIGHBOUR_DISCOVERY,
     ...blocking.flatMap(count),

@@ -80,7 +80,8 @@ function agentApp(options: ServerOptions): Express {
     response.set('content-type', type).end(body)
   })
   const admit: RequestHandler = async ({ method, headers, params }, response, next) => {
-    const [name, uid] = [String(params.name), String(params.uid)]
+    const name = String(params.name)
+    const uid = String(params.uid)
     const [, token] = /^Bearer (\S+)$/i.exec(headers.authorization ?? '') ?? []
     if (token === undefined) throw new HttpError('unauthorized', 'needs a token as `authorization: Bearer`')
     if (!POD_NAME.test(name) || !POD_UID.test(uid))

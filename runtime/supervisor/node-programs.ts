@@ -124,7 +124,8 @@ export class NodePrograms {
       return
     }
     this.#state = 'down'
-    const [at, askedBy] = [Date.now(), 'trellis' as const]
+    const at = Date.now()
+    const askedBy = 'trellis' as const
     const others = [...this.#programs.values()]
       .flatMap(
         ({ life }) => life?.describe({ at, code: null, signal: 'SIGKILL' }, { at, askedBy, sent: ['SIGKILL'] }) ?? [],
@@ -145,7 +146,8 @@ export class NodePrograms {
   async #disturb(name: string, program: Program): Promise<void> {
     const restarts = this.#on(name, 'restart').filter(({ id }) => !this.#restarted.has(id))
     for (const { id } of restarts) this.#restarted.add(id)
-    const [kills, pauses] = [this.#on(name, 'kill').length > 0, this.#on(name, 'pause').length > 0]
+    const kills = this.#on(name, 'kill').length > 0
+    const pauses = this.#on(name, 'pause').length > 0
     const { life } = program
     if (!life || !(kills || pauses || restarts.length > 0)) return
     this.#backAt.set(name, Infinity)

@@ -244,7 +244,8 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
 
   /** Stops all threads. It does so again for a paused program, which the end of its node's pause has continued. */
   async #pause(until: number | undefined): Promise<SupervisorAct> {
-    const [life, pid] = [this.#life, this.#state === 'paused' ? null : this.pid]
+    const life = this.#life
+    const pid = this.#state === 'paused' ? null : this.pid
     if (pid !== null) this.#set('paused')
     if (this.#state === 'paused') this.#undoAt(until, () => this.#resume())
     if (this.pid === null) return { pid }
@@ -327,7 +328,8 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     const end = await life.ended
     this.#running = undefined
     // A request that comes while the last output is read has not ended the process.
-    const [request, hasCrashed] = [this.#request, this.#isWanted && !this.#site.isEnding?.()]
+    const request = this.#request
+    const hasCrashed = this.#isWanted && !this.#site.isEnding?.()
     this.#site.cleanUp?.()
     this.reportEnd = () => {
       if (this.#life !== life) return

@@ -16,7 +16,8 @@ export function compareSchemas(
   ours: unknown,
   theirs: unknown,
 ): { readonly lacking: readonly string[]; readonly foreign: readonly string[] } {
-  const [mine, stored] = [new Set(fieldsOf(ours)), new Set(fieldsOf(theirs))]
+  const mine = new Set(fieldsOf(ours))
+  const stored = new Set(fieldsOf(theirs))
   const own = (field: string): boolean => !field.startsWith('metadata.')
   return {
     lacking: [...mine].filter(field => own(field) && !stored.has(field)),

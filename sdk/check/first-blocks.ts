@@ -94,7 +94,8 @@ export async function watchFirstBlocks(
     if (wrong) return wrong
     const own = statuses.find(({ name }) => name === sender.name)
     if (own && (own.head.height > 0 || !facts.emptyBlocks)) await probe?.step(own.recent)
-    const [elapsedMs, transaction] = [Date.now() - began, probe?.state]
+    const elapsedMs = Date.now() - began
+    const transaction = probe?.state
     const mistake = earlyMistake({ statuses, transaction, elapsedMs, withinMs }, facts)
     if (mistake || elapsedMs >= withinMs) return mistake
     const lonely = statuses.find(({ peers }) => targets.length > 1 && peers?.inbound === 0 && peers.outbound === 0)

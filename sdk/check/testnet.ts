@@ -113,7 +113,8 @@ async function checkStarted(
   const mistake = await watchFirstBlocks(parts, progress, signal)
   if (mistake) return stoppedAt(mistake)
   if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
-  const [faultsBegin, mistaken] = [new AbortController(), new AbortController()]
+  const faultsBegin = new AbortController()
+  const mistaken = new AbortController()
   const watching = questions.untilMistake(faultsBegin.signal).then(found => {
     if (found) mistaken.abort(new Error('the check has found a mistake'))
     return found

@@ -26,7 +26,9 @@ export class WalletTrial {
   /** Undefined before the first attempt, and once there is nothing to wait for. */
   get state(): FirstTransaction | undefined {
     if (this.isDone || this.#since === 0) return undefined
-    const [refusal, wrongAnswer, blocks] = [this.#refusal, this.#wrongAnswer, this.#block ? 0 : this.#blocks]
+    const refusal = this.#refusal
+    const wrongAnswer = this.#wrongAnswer
+    const blocks = this.#block ? 0 : this.#blocks
     return { id: this.#sent?.id, refusal, wrongAnswer, blocks, forMs: Date.now() - this.#since }
   }
 
@@ -34,7 +36,10 @@ export class WalletTrial {
   async step(recent: readonly BlockRef[]): Promise<void> {
     if (this.isDone) return
     const isReverted = recent.some(({ height, hash }) => height === this.#block?.height && hash !== this.#block.hash)
-    if (isReverted) [this.#block, this.#wrongAnswer] = [undefined, undefined]
+    if (isReverted) {
+      this.#block = undefined
+      this.#wrongAnswer = undefined
+    }
     const fresh = recent.filter(({ hash }) => !this.#seen.has(hash))
     const sent = this.#sent
     await (sent ? (this.#block ? this.#ask(sent, this.#block) : this.#find(sent, fresh)) : this.#send(fresh)).catch(
@@ -47,8 +52,10 @@ export class WalletTrial {
     this.#since ||= Date.now()
     const [sent] = await this.#wallet.send({ run: `check${Date.now()}`, orders: [{ serial: 0 }], payloadBytes: 0 })
     if (sent?.kind !== 'send') return
-    if (sent.outcome === 'ok') [this.#sent, this.#since] = [sent, Date.now()]
-    else {
+    if (sent.outcome === 'ok') {
+      this.#sent = sent
+      this.#since = Date.now()
+    } else {
       if (!this.#refusal) this.#onRefusal(sent.reason!)
       this.#refusal = { text: sent.reason!, isMistake: sent.isMistake === true }
     }
@@ -62,8 +69,10 @@ export class WalletTrial {
       if (!results) continue
       this.#seen.add(block.hash)
       this.#blocks++
-      if (results.transactions.some(({ id }) => hashKey(id) === hashKey(sent.id!)))
-        [this.#block, this.#since] = [block, Date.now()]
+      if (results.transactions.some(({ id }) => hashKey(id) === hashKey(sent.id!))) {
+        this.#block = block
+        this.#since = Date.now()
+      }
     }
     this.#blocks = Math.max(this.#blocks, unread)
   }

@@ -60,11 +60,9 @@ describe('a cluster', () => {
   })
 
   test('comes from the files in KUBECONFIG, the first one first; --kubeconfig overrides them', () => {
-    const [one, two, three] = [
-      kubeconfig('one', { current: 'a', contexts: { a: undefined } }),
-      kubeconfig('two', { current: 'b', contexts: { b: 'second' } }),
-      kubeconfig('three', { current: 'c', contexts: { c: undefined } }),
-    ]
+    const one = kubeconfig('one', { current: 'a', contexts: { a: undefined } })
+    const two = kubeconfig('two', { current: 'b', contexts: { b: 'second' } })
+    const three = kubeconfig('three', { current: 'c', contexts: { c: undefined } })
     const env = { KUBECONFIG: [join(home, 'missing'), one, two].join(delimiter) }
     expect(open({}, env)).toMatchObject({ context: 'a' })
     expect(open({ context: 'b' }, env)).toMatchObject({ context: 'b', namespace: 'second' })

@@ -60,7 +60,8 @@ export async function podLogs(
   const pods = await chosenPods(cluster, testnet, request.node, signal)
   if (request.follow && pods.length > MAX_FOLLOWED_PODS)
     throw new UsageError(`${pods.length} nodes are more than the ${MAX_FOLLOWED_PODS} that can be followed`, 'name one')
-  const [parse, now] = [parserOf(testnet), Date.now()]
+  const parse = parserOf(testnet)
+  const now = Date.now()
   const logs = await pLimit(MAX_AT_ONCE).map(pods, async each => {
     let log = await fetchLog(cluster, each, (request.tail ?? 0) + SPARE_LINES, signal)
     if (!hasAllChosen(parse(each.node, log.stamped), request, now))
@@ -148,7 +149,8 @@ async function testnetLogsOfRun(
 ): Promise<LogLine[]> {
   const testnet = await chooseClusterTestnet(cluster, name, signal)
   const pods = await listNodePods(cluster, testnet, signal)
-  const [parse, limit] = [parserOf(testnet), linesPerPod(pods)]
+  const parse = parserOf(testnet)
+  const limit = linesPerPod(pods)
   const endAt = Date.parse(over.status?.endedAt ?? '') || Date.now()
   const startAt = record?.phases[0]?.at ?? endAt
   const earlier = (await listExperiments(cluster, cluster.namespace, signal).catch(() => []))

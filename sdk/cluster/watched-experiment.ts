@@ -86,7 +86,8 @@ function timeline(created: unknown, status: ExperimentStatus): TimelineEntry[] {
   add(time(status.waitingSince), 'waits for its testnet')
   add(startedAt, 'the faults begin')
   for (const { name, at, until } of startedAt === null ? [] : (status.plan?.faults ?? [])) {
-    const [from, to] = [startedAt! + milliseconds(at), startedAt! + milliseconds(until)]
+    const from = startedAt! + milliseconds(at)
+    const to = startedAt! + milliseconds(until)
     // After an abort the remaining faults did not happen.
     if (endedAt === null || from <= endedAt) add(from, `${name} begins`)
     if (endedAt === null || to <= endedAt) add(to, `${name} ends`)

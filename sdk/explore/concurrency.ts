@@ -73,8 +73,10 @@ export class Concurrency {
       this.#runs--
       this.#count(endMs, -size)
       // Runs that were overloaded together count once.
-      if (wasOverloaded && atMs >= this.#loweredAtMs)
-        [this.#tooMany, this.#loweredAtMs] = [Math.max(2, this.#jobs), endMs]
+      if (wasOverloaded && atMs >= this.#loweredAtMs) {
+        this.#tooMany = Math.max(2, this.#jobs)
+        this.#loweredAtMs = endMs
+      }
       this.#calmRuns = wasOverloaded ? 0 : this.#calmRuns + 1
       if (this.#calmRuns > 0 && this.#calmRuns % CALM_RUNS === 0) this.#tooMany++
       this.#jobs = Math.min(this.#jobs, this.#tooMany - 1)
@@ -85,7 +87,11 @@ export class Concurrency {
   adjust(reading: MachineReading): void {
     this.#firstAtMs ??= reading.atMs
     if (reading.atMs - this.#firstAtMs < FIRST_START_MS) return
-    if (!this.#reading) [this.#reading, this.#runMs, this.#countedAtMs] = [reading, 0, reading.atMs]
+    if (!this.#reading) {
+      this.#reading = reading
+      this.#runMs = 0
+      this.#countedAtMs = reading.atMs
+    }
     const before = this.#reading
     if (reading.atMs - before.atMs < ADJUST_MS) return
     this.#reading = reading

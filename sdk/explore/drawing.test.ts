@@ -153,7 +153,8 @@ describe('once a run has shown crash points', () => {
   test('a series of kills waits for a client that is slow to start', () => {
     const { plan, state } = searchOf(cometbft(4), { faults: ['kill'], asWritten: true }, 600_000)
     state.crashPoints = [{ ...point, file: 'wal', startMs: 60_000 }]
-    const [, { theme, faults }] = [plan.draw(3), plan.draw(4)!]
+    plan.draw(3)
+    const { theme, faults } = plan.draw(4)!
     expect(theme).toBe('one kind')
     for (const { fault } of faults) expect(fault.when!.withinMs).toBeGreaterThan(60_000)
   })

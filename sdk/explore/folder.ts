@@ -145,7 +145,8 @@ export class SearchFolder {
   })
 
   #commandIn(folder: string): string {
-    const [testnet, experiment] = [join(folder, runFiles.testnet), join(folder, runFiles.experiment)]
+    const testnet = join(folder, runFiles.testnet)
+    const experiment = join(folder, runFiles.experiment)
     const { cluster, simulated, from } = this.#settings
     const start = simulated ? ['--simulated'] : from ? ['--from', resolve(from)] : []
     if (!cluster) return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...start)

@@ -15,7 +15,8 @@ export function progressText(
 ): string {
   const { runs, furtherRuns, tried, finds, toConfirm } = state
   const open = finds.filter(({ isRepeatable }) => isRepeatable !== false)
-  const [large, unrated] = [open.find(({ isShrunk }) => !isShrunk), open.find(({ of }) => of < REPETITIONS)]
+  const large = open.find(({ isShrunk }) => !isShrunk)
+  const unrated = open.find(({ of }) => of < REPETITIONS)
   const doing =
     (toConfirm.length > 0 && 'confirming a failure') ||
     (large && `shrinking ${large.name}: ${plural(large.candidate.experiment.spec.faults.length, 'fault')}`) ||

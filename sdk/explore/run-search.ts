@@ -100,7 +100,8 @@ async function searchInFolder(
   const prepared = (): number =>
     Number(mayPrepare && drawn.values().some(({ isHealed }) => isHealed) && state.crashPoints !== undefined)
   const jobs = (): number => (fixedJobs || concurrency.jobs) + prepared()
-  const [began, secondsBefore] = [performance.now(), state.seconds]
+  const began = performance.now()
+  const secondsBefore = state.seconds
   const leftMs = (): number => limitMs - (performance.now() - began)
   const plan = request.planOf(state, () => leftMs() * (settings.cluster ? CLUSTER_SHARE : 1))
   const save = (): void => {
@@ -111,7 +112,8 @@ async function searchInFolder(
   const signal = AbortSignal.any([stop, ended.signal])
   const limit = pLimit(jobs())
   const running = new Set<Promise<unknown>>()
-  let [lastFailureMs, unsteady] = [0, 0]
+  let lastFailureMs = 0
+  let unsteady = 0
   let cutShort: string | undefined
   const noteRun = ({ record, verdict, tookMs }: TrialRun): void => {
     if (verdict.result === 'failed') lastFailureMs = tookMs
@@ -128,10 +130,8 @@ async function searchInFolder(
       signal.throwIfAborted()
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
-      const [startedAt, end] = [
-        performance.now(),
-        concurrency.begin(performance.now(), runningNodes(planned.documents.testnet)),
-      ]
+      const startedAt = performance.now()
+      const end = concurrency.begin(performance.now(), runningNodes(planned.documents.testnet))
       const terms = { endsBy: Date.now() + leftMs(), onState: (now: TrialState) => void drawn.set(planned, now) }
       const untimed = await trials.run(planned, signal, isDrawn ? terms : {}).finally(() => drawn.delete(planned))
       const result = { ...untimed, tookMs: Math.round(performance.now() - startedAt) }

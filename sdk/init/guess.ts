@@ -63,7 +63,8 @@ const likelyProbe = ({ node, port, needsCredentials }: Candidate) =>
 
 /** Returns the lines that say how a node is read. */
 function clientLines(candidate: Candidate): string[] {
-  const [{ node, scheme, needsCredentials }, probe] = [candidate, likelyProbe(candidate)]
+  const { node, scheme, needsCredentials } = candidate
+  const probe = likelyProbe(candidate)
   const url = `${scheme}://${needsCredentials ? 'USER:PASSWORD@' : ''}{host}:{port}`
   const needsUrl = needsCredentials || scheme === 'https'
   if (!probe)

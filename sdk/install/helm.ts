@@ -17,7 +17,8 @@ export const helmLine = ({ context, namespace, kubeconfig }: HelmPlace, words: r
   shellLine(
     'helm',
     ...words,
-    ...['--namespace', namespace ?? INSTALL_NAMESPACE],
+    '--namespace',
+    namespace ?? INSTALL_NAMESPACE,
     ...(typeof context === 'string' ? ['--kube-context', context] : []),
     ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]),
   )

@@ -15,7 +15,8 @@ export async function withWorkload<T>(
   run: (workload: number | undefined) => Promise<T>,
 ): Promise<T> {
   if (!body) return await run(undefined)
-  const [workload, over] = [workloads++, new AbortController()]
+  const workload = workloads++
+  const over = new AbortController()
   const { signal } = over
   const lines: string[] = []
   let problem: string | undefined

@@ -123,7 +123,8 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
 
 /** Returns what `up` would create, with the addresses that the nodes would have on this machine. */
 export async function previewHere(testnet: Testnet, env: NodeJS.ProcessEnv): Promise<TestnetPreview> {
-  const [root, expanded] = [rootOfStateFolders(env), expand(testnet)]
+  const root = rootOfStateFolders(env)
+  const expanded = expand(testnet)
   const { name } = testnet.metadata
   const names = processesIn(expanded).map(node => node.name)
   const preview = previewTestnet(expanded, await planAddresses(names, testnetFolder(root, name), usedHosts(root, name)))

@@ -67,7 +67,8 @@ function browserAccess(root: string): BrowserAccess {
     listen: async (testnet, node, transport, signal) => {
       const address = nodesOf(testnet).find(({ name }) => name === node)?.address
       if (!address) throw new Error(`there is no node ${node}`)
-      const [base, path] = [`http://${address.host}:${address.admin}`, `/v1/browser-listeners/${transport}`]
+      const base = `http://${address.host}:${address.admin}`
+      const path = `/v1/browser-listeners/${transport}`
       return JSON.parse(await callNode({ base, method: 'PUT', path }, { signal, timeoutMs: readLimits.withinMs }))
         .address
     },

@@ -36,9 +36,11 @@ export async function readResolved(on: string, env: NodeJS.ProcessEnv): Promise<
 /** Also puts the nodes into the testnet as it is written, from which a search derives its own. */
 export async function resolveWritten<Given extends TestnetFile>(given: Given, file: string): Promise<Given> {
   const testnet = await resolveSelections(given.testnet, file, process.env)
-  const [before, after] = [testnetsIn(given.testnet), testnetsIn(testnet)]
+  const before = testnetsIn(given.testnet)
+  const after = testnetsIn(testnet)
   const [first, ...others] = testnetsIn(given.written as Testnet).map((own, at) => {
-    const [{ spec }, written] = [after[at]!, own.spec]
+    const { spec } = after[at]!
+    const written = own.spec
     if (spec === before[at]!.spec) return own
     if (namesImages(before[at]!.spec)) return { ...own, spec: withoutImages(written) }
     const groups = spec.groups.map(({ nodes, count }, index) => ({ ...written.groups[index], nodes, count }))

@@ -36,7 +36,8 @@ export function mergeLogs(logs: readonly NodeLog[], run?: RunMoments, maxLines =
   const kept = logs
     .toSorted((a, b) => a.size - b.size)
     .map((log, index) => {
-      const [all, share] = [log.read(), left / (logs.length - index)]
+      const all = log.read()
+      const share = left / (logs.length - index)
       const lines = weightOf(all) <= share ? all : cutTo(share, all, run)
       left -= Math.min(share, weightOf(lines))
       return lines

@@ -108,7 +108,8 @@ export function readShortJournal(folder: string): string | undefined {
 
 /** Returns what the folder has. @throws UsageError when its record is damaged */
 export function readRunFolder(folder: string): Partial<RunEvidence> {
-  const [record, verdict] = [recordFiles.map(file => join(folder, file)).find(existsSync), readRunVerdict(folder)]
+  const record = recordFiles.map(file => join(folder, file)).find(existsSync)
+  const verdict = readRunVerdict(folder)
   return {
     ...(verdict && { verdict }),
     record: record ? readRun(record) : undefined,

@@ -39,7 +39,8 @@ export function packPart(folder: string, part: string, file: string): void {
 export async function unpackPart(folder: string, part: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
   rmSync(join(folder, part), { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
-  let [bytes, files] = [0, 0]
+  let bytes = 0
+  let files = 0
   const fits = (): boolean => bytes <= MAX_UNPACKED_BYTES && files <= MAX_UNPACKED_FILES
   const filter = (path: string, entry: unknown): boolean => {
     const { type, size } = entry as ReadEntry

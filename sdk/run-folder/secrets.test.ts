@@ -71,7 +71,8 @@ test('a key in PEM is replaced although the lines of another node lie between it
 })
 
 test('a record loses the secrets of its samples, and its other samples are not copied', () => {
-  const [secret, run] = ['a-token-of-the-testnet', healthyRun()]
+  const secret = 'a-token-of-the-testnet'
+  const run = healthyRun()
   const [clean, other] = run.samples.filter(({ status }) => status)
   const leaking = { ...other!, status: { ...other!.status!, problem: secret } }
   const { samples } = new RunSecrets({} as Candidate, [secret]).recorded({ ...run, samples: [clean!, leaking] })

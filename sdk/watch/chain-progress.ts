@@ -116,7 +116,8 @@ export class ChainFollower {
   }
 
   #measuredIntervalMs(): number | undefined {
-    const [first, last] = [this.#first, this.#last]
+    const first = this.#first
+    const last = this.#last
     if (!first || !last || last.height - first.height < LEAST_WAITS) return undefined
     return (last.at - first.at) / (last.height - first.height)
   }

@@ -43,7 +43,8 @@ export interface FeedSource {
 
 /** Returns a feed that follows the testnet and the node that have the focus. */
 export function createFeed(source: FeedSource, emit: OnFeed): Feed {
-  let [ofTestnet, ofNode] = [new AbortController(), new AbortController()]
+  let ofTestnet = new AbortController()
+  let ofNode = new AbortController()
   let focus: Focus | undefined
   const scopeUntil = ({ signal }: AbortController): FeedScope => ({
     testnet: focus?.testnet,

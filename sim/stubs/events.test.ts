@@ -4,7 +4,9 @@ import { TypedEventEmitter } from './events.ts'
 function callsOn(target: EventTarget, event: (type: string) => unknown): string[] {
   const calls: string[] = []
   const note = (name: string) => () => void calls.push(name)
-  const [twice, removed, stop] = [note('added twice'), note('removed during the dispatch'), new AbortController()]
+  const twice = note('added twice')
+  const removed = note('removed during the dispatch')
+  const stop = new AbortController()
   target.addEventListener('a', () => target.removeEventListener('a', removed))
   for (const listener of [twice, removed, twice]) target.addEventListener('a', listener)
   target.addEventListener('a', note('once'), { once: true })

@@ -21,7 +21,9 @@ interface Scene {
 /** Returns undefined when the record cannot be damaged in this way. */
 type Damage = (scene: Scene) => readonly Result[] | undefined
 
-const [P, F, I] = ['passed', 'failed', 'inconclusive'] as const
+const P = 'passed'
+const F = 'failed'
+const I = 'inconclusive'
 /** Block intervals without a block that cannot be chance. */
 const LONG_BLOCKS = 20
 
@@ -145,7 +147,8 @@ const damages = {
   'is slow when the cut begins': scene => {
     const injectedAt = scene.record.windows.find(({ sides }) => sides.length > 1)?.injectedAt
     if (!injectedAt) return undefined
-    const [from, to] = [injectedAt - 900, injectedAt + 300]
+    const from = injectedAt - 900
+    const to = injectedAt + 300
     const isHeld = ({ node, event }: RecordedEvent): boolean =>
       scene.names.has(node) && isOfChain(event) && event.at >= from && event.at < to
     const held = scene.record.events.filter(isHeld)

@@ -25,7 +25,8 @@ const validator = ({ network, chance }: Simulation): SimulatedNode =>
 
 /** Killed nodes keep more or less than their chain promises, or exactly that. */
 function crash(chance: Chance, isOfAll: boolean): Story {
-  const [survivesCrash, keeps] = [chance.pick(survivals), chance.pick(survivals)]
+  const survivesCrash = chance.pick(survivals)
+  const keeps = chance.pick(survivals)
   const heal = (simulation: Simulation): void => {
     for (const node of simulation.network.nodes.filter(({ process }) => process === 'down')) {
       const { head, finalized } = node.ledger
@@ -163,7 +164,8 @@ export const defects = {
   },
   // In the twin, the chain says that it prunes.
   'loses-history': chance => {
-    const [history, prunes] = [chance.pick(['oldest', 'oldest', 'hole'] as const), chance.is(0.5)]
+    const history = chance.pick(['oldest', 'oldest', 'hole'] as const)
+    const prunes = chance.is(0.5)
     return { ...servingOldBlocks(chance, history, 4, history === 'hole' || !prunes), promises: { prunes } }
   },
   // Its twin is every other story, in which nodes report the state of their head or of its parent.

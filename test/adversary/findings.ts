@@ -109,7 +109,8 @@ function* halts(simulation: Simulation): Generator<TrueFinding> {
   const { network, record, story, healedAt, enteredAt } = simulation
   const { waitsForProposer } = network.schedule
   if (!waitsForProposer && !(story.cutsSecretly && record.testnet.finality === 'instant')) return
-  const [from, to] = [enteredAt('inject'), waitsForProposer ? healedAt : enteredAt('done')]
+  const from = enteredAt('inject')
+  const to = waitsForProposer ? healedAt : enteredAt('done')
   const times = [from, ...network.blocks.flatMap(({ madeAt }) => (madeAt > from && madeAt < to ? madeAt : [])), to]
   for (const [index, end] of times.slice(1).entries()) {
     const miss = { from: times[index]!, to: end, missedMs: end - times[index]! - BLOCK_WITHIN_MS }

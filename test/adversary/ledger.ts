@@ -52,8 +52,12 @@ export const isSimulatedAncestor = (old: SimulatedBlock, block: SimulatedBlock):
   old.height <= block.height && ancestorAt(block, old.height) === old
 
 export function commonAncestor(a: SimulatedBlock, b: SimulatedBlock): SimulatedBlock {
-  let [x, y] = [ancestorAt(a, b.height), ancestorAt(b, a.height)]
-  while (x !== y) [x, y] = [x.parent!, y.parent!]
+  let x = ancestorAt(a, b.height)
+  let y = ancestorAt(b, a.height)
+  while (x !== y) {
+    x = x.parent!
+    y = y.parent!
+  }
   return x
 }
 

@@ -101,7 +101,8 @@ function reorgDepth(simulation: Simulation): void {
 
 function lostTransactions(simulation: Simulation): void {
   const { record, chance } = simulation
-  const [lost, allowed] = [chance.whole(0, 2), chance.whole(0, 1)]
+  const lost = chance.whole(0, 2)
+  const allowed = chance.whole(0, 1)
   const end = simulation.enteredAt('done')
   for (const send of simulatedSends(simulation).slice(0, lost)) {
     const id = `lost-${send.id}`

@@ -20,7 +20,8 @@ async function main(): Promise<number> {
       record: { type: 'string' },
     },
   })
-  const [count, from] = [Number(values.seeds), Number(values.from)]
+  const count = Number(values.seeds)
+  const from = Number(values.from)
   const only = trialKinds.find(kind => kind === values.only)
   const chain = chainKinds.find(kind => kind === values.chain)
   const isUnknown = (values.only && !only) || (values.chain && !chain)

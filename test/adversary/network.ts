@@ -190,7 +190,8 @@ export class SimulatedNetwork {
           if (link.version === version) act()
         })
       const [a, b] = link.ends
-      const [out, back] = [this.reach.isOpen(a, b), this.reach.isOpen(b, a)]
+      const out = this.reach.isOpen(a, b)
+      const back = this.reach.isOpen(b, a)
       const isOpen = (out && back) || (this.#parts.keepsOneWay && (out || back))
       if (!link.connected) {
         if (out && back) later(REDIAL_MS, () => this.#connect(link))

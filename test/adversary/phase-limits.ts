@@ -160,10 +160,8 @@ export const phaseLimitDraws: Record<Exclude<Figure, 'blockShare' | 'reorgDepth'
       const broken = most < network.nodes.filter(({ weight }) => weight > 0).length ? 'true' : 'plain'
       return chance.is(0.5) ? { limit: { atLeast: least } } : { limit: { atLeast: most + 1 }, broken }
     }
-    const [top, all] = [
-      around(phase, time => Math.max(...countsIn(time)), CLOSE_MS),
-      around(phase, time => madeIn(simulation, time).length, CLOSE_MS),
-    ]
+    const top = around(phase, time => Math.max(...countsIn(time)), CLOSE_MS)
+    const all = around(phase, time => madeIn(simulation, time).length, CLOSE_MS)
     const { limit, broken } = byChance(atMost(simulation, [top[0] / all[1], top[1] / all[0]], 0.05))
     return { limit: { ...limit, figure: 'blockShare' }, broken }
   },

@@ -39,7 +39,9 @@ describe.skipIf(skipped)('the net agent', () => {
   async function experiment(round: number, rng: () => number): Promise<number> {
     const { a, b, agentA, agentB, asker } = stage
     // Each kind of victim in its turn, so that a few rounds have them all.
-    const [victim, action, atMs] = [victims[round % victims.length]!, oneOf(actions, rng), rng() * (FAULT_MS + 200)]
+    const victim = victims[round % victims.length]!
+    const action = oneOf(actions, rng)
+    const atMs = rng() * (FAULT_MS + 200)
     const where = `round ${round} of seed ${seed}: ${victim} killed ${atMs.toFixed(0)} ms into ${JSON.stringify(action)}`
     const runner = await RunningRunner.start(asker.host, {
       run: `${stage.experiment()}-${round}`,
@@ -87,7 +89,8 @@ describe.skipIf(skipped)('the net agent', () => {
       const times: number[] = []
       for (let round = 0; round < rounds; round++) times.push(await experiment(round, rng))
       times.sort((x, y) => x - y)
-      const [median, slowest] = [times[Math.floor(times.length / 2)]!, times.at(-1)!]
+      const median = times[Math.floor(times.length / 2)]!
+      const slowest = times.at(-1)!
       console.log(
         `${rounds} experiments, seed ${seed}: whole ${median.toFixed(0)} ms after the kill, ${slowest.toFixed(0)} ms at most`,
       )

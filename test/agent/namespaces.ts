@@ -42,7 +42,8 @@ export async function makeWire(count: number): Promise<Wire> {
 }
 
 async function attach(bridge: string, namespace: string, index: number): Promise<Host> {
-  const [v4, v6] = [`10.66.0.${index}`, `fd66::${index}`]
+  const v4 = `10.66.0.${index}`
+  const v6 = `fd66::${index}`
   await command('ip', 'netns', 'add', namespace)
   const inside = (...args: string[]) => command('ip', '-n', namespace, ...args)
   await inside('link', 'add', 'eth0', 'type', 'veth', 'peer', 'name', `port${index}`, 'netns', bridge)

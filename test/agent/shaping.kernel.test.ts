@@ -30,7 +30,8 @@ describe.skipIf(skipped)('the net agent', () => {
       return arrived
     }
     await Promise.all([a.received(b.host.v4), b.received(a.host.v4)])
-    const [inLost, outLost] = [count - (await batches(b, a)), count - (await batches(a, b))]
+    const inLost = count - (await batches(b, a))
+    const outLost = count - (await batches(a, b))
     // Four standard deviations.
     expect(Math.abs(inLost / count - 0.3)).toBeLessThan(0.042)
     expect(Math.abs(outLost / count - 0.1)).toBeLessThan(0.028)
@@ -63,7 +64,8 @@ describe.skipIf(skipped)('the net agent', () => {
 
   test('experiments that overlap compose, and end apart', async () => {
     const { a, b, agentA } = stage
-    const [first, second] = [stage.experiment(), stage.experiment()]
+    const first = stage.experiment()
+    const second = stage.experiment()
     await agentA.put(
       first,
       [rowTo('cut', b.host, { in: drop }), rowTo('slow', b.host, { out: { rate: 400_000 } })],
@@ -95,7 +97,8 @@ describe.skipIf(skipped)('the net agent', () => {
 
   test('a row does not count what another one held', async () => {
     const { a, b, agentA } = stage
-    const [slow, lost] = [stage.experiment(), stage.experiment()]
+    const slow = stage.experiment()
+    const lost = stage.experiment()
     const met = async (name: string): Promise<number> => (await agentA.report(name)).body.rows[0].parts[0].met.packets
     await agentA.put(slow, [rowTo('slow', b.host, { out: { rate: 400_000 } })], 20_000)
     await agentA.put(lost, [rowTo('lost', b.host, { out: { loss: 1 } })], 20_000)

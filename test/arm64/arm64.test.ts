@@ -27,7 +27,12 @@ async function addTracerTests(): Promise<void> {
   const fixtures = ['test/fixtures/disk-user', 'test/fixtures/clock-readings', 'runtime/host/lose-data']
   await build({
     entryPoints: ['test/arm64/guest-tests', ...fixtures].map(path => ({ in: `${path}.ts`, out: path })),
-    ...{ outdir: root, outExtension: { '.js': '.mjs' }, bundle: true, platform: 'node', format: 'esm', minify: true },
+    outdir: root,
+    outExtension: { '.js': '.mjs' },
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    minify: true,
     banner: { js: "const require = process.getBuiltinModule('module').createRequire('/node_modules/trellis/');" },
   })
   for (const path of fixtures) symlinkSync(`/${path}.mjs`, join(root, `${path}.ts`))

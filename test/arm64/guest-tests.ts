@@ -7,14 +7,15 @@ const files: Readonly<Record<string, () => Promise<unknown>>> = {
   disk: () => import('../process/native-disk.test.ts'),
 }
 const config = {
-  ...{
-    root: '/',
-    setupFiles: [],
-    name: '',
-    sequence: { hooks: 'stack', setupFiles: 'list', seed: 0 },
-    maxConcurrency: 1,
-  },
-  ...{ testTimeout: 360_000, hookTimeout: 360_000, tags: [{ name: 'full' }], tagsFilter: ['!full'] },
+  root: '/',
+  setupFiles: [],
+  name: '',
+  sequence: { hooks: 'stack', setupFiles: 'list', seed: 0 },
+  maxConcurrency: 1,
+  testTimeout: 360_000,
+  hookTimeout: 360_000,
+  tags: [{ name: 'full' }],
+  tagsFilter: ['!full'],
 }
 // `expect.poll` reads its settings and the running test there.
 const worker = { config, current: undefined as unknown }

@@ -24,7 +24,8 @@ reboot -f
 async function debianForArm(): Promise<string> {
   const folder = join(cacheFolder(), `arm64-${packages.join('-')}`)
   if (existsSync(folder)) return folder
-  const [draft, aptOptions] = [`${folder}.${process.pid}`, await aptOptionsFor('arm64')]
+  const draft = `${folder}.${process.pid}`
+  const aptOptions = await aptOptionsFor('arm64')
   mkdirSync(draft)
   const kernel = /Depends: (\S+)/.exec(await run`apt-cache ${aptOptions} depends linux-image-cloud-arm64`.text())![1]!
   await unpack([kernel], join(draft, 'kernel'), { aptOptions })

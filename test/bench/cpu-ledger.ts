@@ -49,9 +49,12 @@ export class CpuLedger implements Disposable {
 
   /** Reads the times of all processes, and returns the started ones that still run. */
   update(): LedgerEntry[] {
-    const [last, now, busySeconds] = [this.#last, readProcesses(), readBusySeconds()]
+    const last = this.#last
+    const now = readProcesses()
+    const busySeconds = readBusySeconds()
     const running: LedgerEntry[] = []
-    let [used, reaped] = [0, 0]
+    let used = 0
+    let reaped = 0
     for (const each of now.values()) {
       const { key, pid, seconds } = each
       const isStarted = this.#isStarted(each, now)

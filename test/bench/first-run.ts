@@ -21,7 +21,8 @@ interface FirstRun {
 
 async function runInClone(commit: string, script: string): Promise<FirstRun> {
   const root = await mkdtemp(join(tmpdir(), 'trellis-first-'))
-  const [cwd, npmCache] = [join(root, 'clone'), join(root, 'npm')]
+  const cwd = join(root, 'clone')
+  const npmCache = join(root, 'npm')
   try {
     await $({ quiet: true })`git clone --no-checkout ${packageFolder()} ${cwd} && git -C ${cwd} checkout ${commit}`
     const env = {
@@ -64,7 +65,8 @@ const compare =
       if (run.exitCode !== 0) for (const { text } of run.lines.slice(-15)) say(`  ${text}`)
       return run
     }
-    const [older, now] = [await measure(OLDER_COMMIT), await measure('HEAD')]
+    const older = await measure(OLDER_COMMIT)
+    const now = await measure('HEAD')
     const row = (name: string, unit: string, read: (run: FirstRun) => number): Row => ({
       name,
       unit,

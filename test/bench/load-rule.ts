@@ -48,7 +48,9 @@ export async function highestSustained(
     say(`${rate} tx/s ${isSustained ? 'sustained' : 'failed'}: ${text}`)
     return isSustained ? carried : undefined
   }
-  let [sustained, failed, best] = [0, Number.POSITIVE_INFINITY, 0]
+  let sustained = 0
+  let failed = Number.POSITIVE_INFINITY
+  let best = 0
   for (let rate = RATES.first; failed > CLOSE_ENOUGH * sustained && rate <= RATES.most; ) {
     if (rate < RATES.least) throw new Error(`the chain does not even sustain ${failed} transactions a second`)
     // A bisection never returns to a failed rate, and one failure may be bad luck.

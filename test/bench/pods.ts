@@ -42,7 +42,8 @@ const withClient =
   (client: 'cometbft' | 'btcd', protocol: string): Subject['spec'] =>
   async (_, say) => {
     const { program, module } = clients[client]
-    const [found, image] = [await goProgram(program, module, say), `trellis.test/${client}:built`]
+    const found = await goProgram(program, module, say)
+    const image = `trellis.test/${client}:built`
     if ('missing' in found) throw new Error(found.missing)
     await (await import('../cluster/client-image.ts')).loadClient(found, program, image)
     return { image, chain: { protocol, blockInterval: '1s' }, groups: validators }
@@ -160,7 +161,8 @@ async function compareAll(chosen: readonly Subject[], options: BenchOptions): Pr
   ]
 }
 
-const [UNFIT, NO_VERDICT] = ['does not fit', 'no verdict']
+const UNFIT = 'does not fit'
+const NO_VERDICT = 'no verdict'
 
 interface Pair {
   readonly name: string

@@ -35,14 +35,17 @@ export const reportPageBench: Bench = async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'trellis-report-'))
   const file = join(folder.path, 'report.html')
   const run = healthyRun()
-  const [verdict, logs] = [judge(run), logsUntil(run.phases.at(-1)!.at)]
+  const verdict = judge(run)
+  const logs = logsUntil(run.phases.at(-1)!.at)
   const began = performance.now()
   writeFileSync(file, verdictHtml(run, verdict, logs))
   const writingMs = performance.now() - began
 
   await using cleanup = new AsyncDisposableStack()
   const chromium = cleanup.adopt(await startChromium(requireChromium()), ({ close }) => close())
-  const [opening, reading, filtering]: [number[], number[], number[]] = [[], [], []]
+  const opening: number[] = []
+  const reading: number[] = []
+  const filtering: number[] = []
   for (let trial = 0; trial < TRIALS; trial++) {
     const page = await chromium.open(pathToFileURL(file).href)
     reading.push(await page.evaluate(painted))

@@ -52,7 +52,8 @@ export const simulation: Bench = async ({ long, say }) => {
     return figures
   }
   try {
-    const [small, large] = [await partition(8), await partition(100)]
+    const small = await partition(8)
+    const large = await partition(100)
     const real = await usageOf(cli, `chaos run ${filesOf(8)}`)
     const rows: Row[] = [
       {

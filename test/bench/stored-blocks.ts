@@ -28,7 +28,8 @@ export interface Cost {
 }
 
 export async function timed(work: () => Promise<unknown>): Promise<Cost> {
-  const [start, before] = [performance.now(), process.cpuUsage()]
+  const start = performance.now()
+  const before = process.cpuUsage()
   await work()
   const { user, system } = process.cpuUsage(before)
   return { seconds: (performance.now() - start) / 1_000, cpuSeconds: (user + system) / 1e6 }

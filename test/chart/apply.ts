@@ -15,7 +15,8 @@ export async function applyObject({ writer }: SimulatedCluster, object: ChartObj
 
 /** Gives the user these permissions in the namespace. */
 export async function grant(cluster: SimulatedCluster, namespace: string, name: string, rules: readonly object[]) {
-  const [apiVersion, metadata] = ['rbac.authorization.k8s.io/v1', { name, namespace }]
+  const apiVersion = 'rbac.authorization.k8s.io/v1'
+  const metadata = { name, namespace }
   await applyObject(cluster, { apiVersion, kind: 'Role', metadata, rules })
   const binding = { roleRef: { kind: 'Role', name }, subjects: [{ kind: 'User', name }] }
   await applyObject(cluster, { apiVersion, kind: 'RoleBinding', metadata, ...binding })

@@ -37,8 +37,14 @@ describe.skipIf(helm === '')('dashboards of the chart', () => {
 
   test('are in the namespace of the sidecar, with its annotations', async () => {
     const [one] = await configMaps(
-      ...['--set', 'dashboards.enabled=true', '--set', 'dashboards.namespace=monitoring'],
-      ...['--set', 'dashboards.annotations.grafana_folder=Trellis', '--set', 'dashboards.labels.team=nets'],
+      '--set',
+      'dashboards.enabled=true',
+      '--set',
+      'dashboards.namespace=monitoring',
+      '--set',
+      'dashboards.annotations.grafana_folder=Trellis',
+      '--set',
+      'dashboards.labels.team=nets',
     )
     expect(one?.metadata).toMatchObject({
       namespace: 'monitoring',

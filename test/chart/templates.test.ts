@@ -123,7 +123,8 @@ function testChart(helm: string, line: (typeof helmLines)[number]): void {
     const objects = Object.groupBy(await ofAgents('--set', 'agent.enabled=true'), ({ kind }) => kind)
     expect(objects.ClusterRole![0]!.rules).toMatchObject([{ resources: ['tokenreviews'] }])
     expect(objects.Role!.map(({ metadata }) => metadata.namespace)).toEqual(['team-a', 'team-b'])
-    const [{ metadata, spec }, monitor] = [objects.DaemonSet![0]!, objects.PodMonitor![0]!]
+    const { metadata, spec } = objects.DaemonSet![0]!
+    const monitor = objects.PodMonitor![0]!
     expect(monitor.spec).toMatchObject({
       namespaceSelector: { matchNames: [metadata.namespace] },
       selector: spec.selector,

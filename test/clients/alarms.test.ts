@@ -24,7 +24,9 @@ function folder(): string {
 
 /** Runs the command as a client until it ends, and returns what its sidecar reports. */
 async function run(command: readonly string[], settings = {}) {
-  const [dataDir, events, ended] = [folder(), new Events(), Promise.withResolvers<unknown>()]
+  const dataDir = folder()
+  const events = new Events()
+  const ended = Promise.withResolvers<unknown>()
   const empty = { processes: [], env: {}, files: {}, initial: {}, keep: [], prepare: [], ports: {}, udp: [] }
   await new ClientProcess({
     node: { ...thisProcess, writeOutput() {} },

@@ -17,7 +17,8 @@ import { hasClient } from './testnet.ts'
 
 const canRun = await hasClient('cometbft')
 const host = `127.250.${(process.pid >> 8) % 256}.${1 + (process.pid % 250)}`
-const [PASSWORD, PATH_KEY] = ['s3cret-of-the-proxy', '9aa3d95b3bc440fa88ea12eaa4456161']
+const PASSWORD = 's3cret-of-the-proxy'
+const PATH_KEY = '9aa3d95b3bc440fa88ea12eaa4456161'
 const soon = { timeout: 60_000, interval: 250 }
 
 describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {

@@ -84,7 +84,8 @@ test('no node is blamed when the weights do not add up to the validators', async
 
 test('a restarted sidecar does not count the blocks again, also after a crash cut its file off', async () => {
   const parts = await replay()
-  const [before, after] = [beaconApi(parts), beaconApi(parts)]
+  const before = beaconApi(parts)
+  const after = beaconApi(parts)
   const head = await before.head()
   appendFileSync(`${parts.config.dataDir}/counted-blocks.txt`, `\n112 132 1 ${head.hash} 12`)
   expect(await after.head(() => expect.unreachable('it counts again'))).toEqual(head)

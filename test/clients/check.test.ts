@@ -16,7 +16,12 @@ const script = (name: string): string[] => [
 ]
 const chain = (host = '{host}', port = '{port.api}'): string[] => [
   ...script('chain.mjs'),
-  ...['{name}', '{genesis}', host, '{port.p2p}', port, '{peers}'],
+  '{name}',
+  '{genesis}',
+  host,
+  '{port.p2p}',
+  port,
+  '{peers}',
 ]
 const API = 'http://{host}:{port.api}'
 const watch = [...script('watch.mjs'), API]

@@ -116,7 +116,8 @@ async function overSocket(url: string, body: string): Promise<string> {
 test.skipIf(!(await hasClient('geth')))('geth answers under any host name, except to closed methods', async () => {
   const modules = 'eth,testing,admin,debug,miner'
   const filter = await start('geth', ['--http.api', modules, '--ws.api', modules])
-  const [rpc, socket] = [`http://${await filter(listen.api)}`, `ws://${await filter(listen.websocket)}`]
+  const rpc = `http://${await filter(listen.api)}`
+  const socket = `ws://${await filter(listen.websocket)}`
   expect(await post(rpc, call('eth_chainId'), '-H', 'host: net-rpc.lab.svc:8545')).toContain('"result":"0x1e61"')
   expect(await overSocket(socket, call('eth_chainId'))).toContain('"result":"0x1e61"')
   expect(await post(`http://${host}:${listen.api}`, call('admin_peers'))).toContain('"result"')

@@ -96,7 +96,8 @@ describe.skipIf(!(await hasClient('geth')))('two validators with geth and a load
       },
       { steadyState: { within: '2m' }, heal: { within: '2m' } },
     )
-    const [side, other] = [sides[0]!, sides[1]!]
+    const side = sides[0]!
+    const other = sides[1]!
     const finalReceipts = (client: typeof side) =>
       vi.waitFor(async () => {
         const { number } = await client.getBlock({ blockTag: 'finalized' })

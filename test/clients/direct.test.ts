@@ -16,7 +16,8 @@ import { clientYaml, copyProgram, hasClient, hasNamespaces, NEWEST_COMETBFT, ski
 const canRun = await hasNamespaces()
 const newest =
   builtProgram('cometbft', NEWEST_COMETBFT) ?? skipped(`libp2p needs \`trellis fetch cometbft ${NEWEST_COMETBFT}\``)
-const [hasCometbft, hasGeth] = [await hasClient('cometbft'), await hasClient('geth')]
+const hasCometbft = await hasClient('cometbft')
+const hasGeth = await hasClient('geth')
 
 function forThisTest(cli: CommandLine): CommandLine {
   onTestFinished(() => cli.remove())

@@ -183,7 +183,8 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
   })
 
   test('reports the errors that geth answers with, and goes on', async () => {
-    const [own, other] = [await build(), await build('2')]
+    const own = await build()
+    const other = await build('2')
     const onUnknownParent = { parent: other, producer: '1'.repeat(64), timestamp: 0, maxBytes: 1_000_000 }
     expect(await engine.build(onUnknownParent)).toBeUndefined()
     expect(engine.failure).toContain('answers testing_buildBlockV1 with an error: ')
@@ -245,7 +246,8 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     await until('it has answered', wait, () => observer.view.ready())
     expect(engine.failure).toBeUndefined()
     expect(observer.view.status().state?.height).toBe(Number(decodePayload(head as Payload)!.blockNumber))
-    const [own, other] = [head, await build()]
+    const own = head
+    const other = await build()
     const stranger = newEngine()
     await stranger.execute(other, own)
     await choose(other, stranger)

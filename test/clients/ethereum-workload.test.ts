@@ -90,7 +90,8 @@ const rollup: Rewrites = {
   async eth_getTransactionReceipt(real) {
     const receipt = await real()
     if (!receipt) return null
-    const [gasUsed, price] = [BigInt(receipt.gasUsed), BigInt(receipt.effectiveGasPrice)]
+    const gasUsed = BigInt(receipt.gasUsed)
+    const price = BigInt(receipt.effectiveGasPrice)
     // Together these are what geth has taken.
     const operator = { operatorFeeScalar: toHex(1_000_000), operatorFeeConstant: toHex(7) }
     const fees = { gasUsed: toHex(100), l1Fee: toHex((gasUsed - 100n) * price - 107n), ...operator }
@@ -139,7 +140,8 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
 
   async function fundedAccount() {
     const privateKey = generatePrivateKey()
-    const [address, [from]] = [privateKeyToAddress(privateKey), await call('eth_accounts')]
+    const address = privateKeyToAddress(privateKey)
+    const [from] = await call('eth_accounts')
     await call('eth_sendTransaction', { from, to: address, value: toHex(10n * FEES) })
     await expect.poll(() => call('eth_getBalance', address, 'latest'), patiently).not.toBe('0x0')
     return { address, privateKey }

@@ -152,7 +152,8 @@ describe.skipIf(!hasGeth).concurrent('beside a healthy validator, the geth of a 
 
   test('joins by its snap sync, and goes on from the downloaded state after a crash', async context => {
     const cli = await upWith(context, 'joins: { height: 80 }, sync: snapshot')
-    const [validator, full] = [configOf(cli, 'validator-0'), configOf(cli, 'full-0')]
+    const validator = configOf(cli, 'validator-0')
+    const full = configOf(cli, 'full-0')
     const early = await sendEthereumTransaction(validator, 0, 0)
     const hasJoined = async () => (await gethOf(validator).ask(ethereumNumber, 'net_peerCount')) === 1
     await until('it has joined', { withinMs: 180_000, everyMs: 1_000 }, hasJoined)

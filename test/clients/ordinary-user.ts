@@ -17,7 +17,8 @@ export function ordinaryUser(): UserCommandLine {
   const uid = process.getuid!()
   if (uid !== 0) return { ...commandLine(realNodes), uid, checkout: repositoryRoot }
   const { root, remove } = temporaryRoot()
-  const [checkout, launcher] = [join(root, 'checkout'), join(root, 'trellis')]
+  const checkout = join(root, 'checkout')
+  const launcher = join(root, 'trellis')
   mkdirSync(checkout)
   chmodSync(root, 0o755)
   // Only root may be allowed to enter the folders above the repository.

@@ -170,7 +170,8 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
       await cli.up(hasKernel ? yaml : yaml.replace(/chaos: .*/, 'chaos: { kernel: false }'))
       const folder = join(cli.home, 'net')
       const record = await askRecord(folder)
-      const [node, sidecars] = [record.nodes[0]!, sidecarsOf(record)]
+      const node = record.nodes[0]!
+      const sidecars = sidecarsOf(record)
       expect([node.inside !== undefined, sidecars.length]).toEqual([hasKernel, 1])
       const { pid, startedAt } = await statusOf(node)
       expect(pid).toBe(node.process!.pid)

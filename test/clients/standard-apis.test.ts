@@ -40,7 +40,8 @@ function walletOf(cli: CommandLine) {
 }
 
 async function expectInclusion(cli: CommandLine): Promise<void> {
-  const [url, wallet] = [sidecarUrl(cli, 'node-0'), walletOf(cli)]
+  const url = sidecarUrl(cli, 'node-0')
+  const wallet = walletOf(cli)
   await expect.poll(async () => (await getJson(`${url}/status`)).head.height, patiently).toBeGreaterThan(0)
   await expect.poll(() => wallet.prepare!({}), patiently).toEqual({ state: 'ready' })
   const [sent] = await wallet.send({ run: 'a', payloadBytes: 0, orders: [{ serial: 1, account: 0 }] })
@@ -107,15 +108,16 @@ test.skipIf(!(await hasClient('bitcoind')))(
   async ({ cli }) => {
     const { command: program = 'bitcoind', env, args = [] } = JSON.parse(settingsOf('bitcoind'))
     const command = [
-      ...[
-        program,
-        '-regtest',
-        '-datadir={home}',
-        '-bind={host}:{port.p2p}',
-        '-addnode={peer}',
-        '-whitelist=127.0.0.0/8',
-      ],
-      ...['-rpcbind={host}', '-rpcport={port.api}', '-rpcallowip=0.0.0.0/0', ...args],
+      program,
+      '-regtest',
+      '-datadir={home}',
+      '-bind={host}:{port.p2p}',
+      '-addnode={peer}',
+      '-whitelist=127.0.0.0/8',
+      '-rpcbind={host}',
+      '-rpcport={port.api}',
+      '-rpcallowip=0.0.0.0/0',
+      ...args,
     ]
     const api = { standard: 'bitcoin', cookieFile: 'regtest/.cookie' }
     const produce = { rpc: 'generatetodescriptor', params: [1, 'raw(6a28{mark})'] }
@@ -142,8 +144,13 @@ test.skipIf(!(await hasClient('cometbft')))(
     const program = copyProgram(cli, 'cometbft')
     const certify = 'openssl req -x509 -newkey ed25519 -nodes -subj /CN=node -keyout key.pem -out cert.pem'
     const command = [
-      ...[program, 'start', '--home=node{index}', '--proxy_app=kvstore', '--p2p.persistent_peers={peers}'],
-      ...['--rpc.laddr=tcp://127.0.0.1:{port.api}', '--p2p.laddr=tcp://{host}:{port.p2p}'],
+      program,
+      'start',
+      '--home=node{index}',
+      '--proxy_app=kvstore',
+      '--p2p.persistent_peers={peers}',
+      '--rpc.laddr=tcp://127.0.0.1:{port.api}',
+      '--p2p.laddr=tcp://{host}:{port.p2p}',
     ]
     const env = { CMT_RPC_TLS_CERT_FILE: '{home}/cert.pem', CMT_RPC_TLS_KEY_FILE: '{home}/key.pem' }
     const api = { standard: 'cometbft', url: 'https://localhost:{port.api}', tls: { ca: 'cert.pem' } }

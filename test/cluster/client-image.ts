@@ -14,7 +14,8 @@ export async function loadFiles(
 ): Promise<void> {
   const work = await mkdtemp(join(tmpdir(), 'trellis-client-'))
   try {
-    const [folder, archive] = [join(work, 'root'), join(work, 'image.tar')]
+    const folder = join(work, 'root')
+    const archive = join(work, 'image.tar')
     await fill(folder)
     await writeImage({ reference, folder, entrypoint: [entrypoint], env: [] }, archive)
     const machines = given.machines!

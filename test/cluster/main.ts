@@ -18,7 +18,8 @@ const log = (line: string) => console.error(line)
 function vitest(given: Partial<Given>): Promise<number> {
   const config = ['--config', 'test/cluster/vitest.config.ts']
   const env = { ...process.env, ...asEnvironment(given) }
-  const [nothing, less] = [notInstallableWith(env), notOurMachinesWith(env)]
+  const nothing = notInstallableWith(env)
+  const less = notOurMachinesWith(env)
   if (nothing) log(`cases that install the chart are skipped: ${nothing}`)
   else if (less) log(`cases that load images or enter the pods' network are skipped: ${less}`)
   return new Promise((resolve, reject) => {

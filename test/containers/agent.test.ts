@@ -215,7 +215,8 @@ describe.skipIf('missing' in programs).each([chosenEngine])('%s', { timeout }, k
   })
 
   test('nothing stays when the agent is killed', async () => {
-    const [before, lost] = [await inventory(), Promise.withResolvers<string>()]
+    const before = await inventory()
+    const lost = Promise.withResolvers<string>()
     const doomed = await startAgent('doomed', own.engine, lost.resolve)
     await Promise.all([doomed.track('a', a.id), doomed.track('b', b.id)])
     await doomed.links.begin({ nodes: ['a'] })

@@ -19,7 +19,9 @@ const image = 'localhost/cometbft-alpine:1'
 const common = { image, volumes: ['data:/cometbft'] }
 const secrets = { variable: 'tr0ub4dor-in-env', command: 'tr0ub4dor-in-command' }
 const node = (index: number) => ({
-  ...{ ...common, restart: 'always', labels: { role: index < 2 ? 'validator' : 'full' } },
+  ...common,
+  restart: 'always',
+  labels: { role: index < 2 ? 'validator' : 'full' },
   // The client logs both as its moniker.
   environment: { CMTHOME: `/cometbft/node${index}`, RPC_PASSWORD: secrets.variable },
   entrypoint: ['env', `ADMIN_PASSWORD=${secrets.command}`, 'cometbft'],
@@ -28,7 +30,9 @@ const node = (index: number) => ({
 })
 const services = {
   setup: { ...common, command: 'testnet --v 2 --n 1 --o /cometbft' },
-  ...{ node0: node(0), node1: node(1), node2: node(2) },
+  node0: node(0),
+  node1: node(1),
+  node2: node(2),
 }
 const submit = {
   rpc: 'broadcast_tx_sync',

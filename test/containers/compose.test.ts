@@ -19,7 +19,8 @@ if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
 describe.skipIf('missing' in programs)('a Compose project', () => {
   let own: TestEngine
   let cli: CommandLine
-  let [project, before] = ['', {}]
+  let project = ''
+  let before = {}
   const nodeOf = (name: string) => readRecord(join(cli.home, 'net'))!.nodes.find(node => node.name === name)!
   const up = (...flags: string[]) => cli.run('up', '-d', join(project, 'testnet.yaml'), ...flags)
 

@@ -60,7 +60,8 @@ describe.skipIf('missing' in programs).each([chosenEngine])('%s', { timeout }, k
 
   test('copies files into and out of a volume, and removes only what has the label', async () => {
     const { docker } = engine
-    const [Image, Labels] = [await testImage(engine, 'busybox'), ownedLabels('ours', 'test')]
+    const Image = await testImage(engine, 'busybox')
+    const Labels = ownedLabels('ours', 'test')
     await docker.createVolume({ Name: 'theirs', Labels: ownedLabels('theirs', 'test') })
     await docker.createVolume({ Name: 'ours', Labels })
     await docker.createNetwork({ Name: 'ours', Labels })

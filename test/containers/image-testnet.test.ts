@@ -29,7 +29,8 @@ function testnetOf(first: string, second: string): string {
 describe.skipIf('missing' in programs)('a testnet of images', () => {
   let own: TestEngine
   let cli: CommandLine
-  let [alpine, empty] = ['', '']
+  let alpine = ''
+  let empty = ''
   const record = () => readRecord(join(cli.home, 'net'))!
   const containerOf = (index: number) => own.engine.docker.getContainer(record().nodes[index]!.container!.id)
   const runOf = (...faults: string[]) => [

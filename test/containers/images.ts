@@ -82,15 +82,14 @@ const recipes = {
     programs: await cometbft(),
     folders: { cometbft: 1000 },
     changes: [
-      ...[
-        'USER chain',
-        'ENV CMTHOME=/cometbft',
-        'WORKDIR /cometbft',
-        'VOLUME /cometbft',
-        'EXPOSE 26656',
-        'EXPOSE 26657',
-      ],
-      ...['ENTRYPOINT ["cometbft"]', 'CMD ["node","--proxy_app=kvstore"]'],
+      'USER chain',
+      'ENV CMTHOME=/cometbft',
+      'WORKDIR /cometbft',
+      'VOLUME /cometbft',
+      'EXPOSE 26656',
+      'EXPOSE 26657',
+      'ENTRYPOINT ["cometbft"]',
+      'CMD ["node","--proxy_app=kvstore"]',
     ],
   }),
   'cometbft-empty': async () => ({

@@ -48,7 +48,8 @@ test.each(globSync('{mutants,clients}/records/**/*.json.gz', { cwd: folder, excl
     const proofs = failedFindings(verdict).flatMap(({ id, cause }) => (cause === 'proof' ? id : []))
     expect(failedFindings(judge(cutOff(record))).map(({ id }) => id)).toEqual(expect.arrayContaining(proofs))
 
-    const [extended, built] = [historyOf(record, undefined, known), historyOf(record)]
+    const extended = historyOf(record, undefined, known)
+    const built = historyOf(record)
     for (const part of ['rounds', 'blocks', 'eras', 'newcomers', 'finalChain'] as const)
       deepStrictEqual(extended[part], built[part])
   },

@@ -131,7 +131,8 @@ test.each(Object.entries(bugs))(
     const names = record.testnet.nodes.map(node => node.name)
     const expectDespite = (...change: Parameters<typeof changeAt>) =>
       expectFailure({ ...record, interruptions: [changeAt(...change)] }, id, change.join(' '))
-    const [beginning, end] = [record.windows[0]!.plannedStart - 1_000, record.phases.at(-1)!.at]
+    const beginning = record.windows[0]!.plannedStart - 1_000
+    const end = record.phases.at(-1)!.at
     for (const change of ['joined', 'removed', 'restarted', 'suspended', 'reconfigured'] as const) {
       const other = change === 'joined' ? 'miner-9' : names.find(node => !nodes.includes(node))
       // A check of the user runs after the end, so a change that lasts can explain it.

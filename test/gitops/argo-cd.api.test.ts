@@ -26,7 +26,8 @@ interface Application extends KubeObject {
 }
 const applications = resource<Application>(ARGO_VERSION, 'Application', 'applications')
 
-const [helm, argo] = [await testTool('Helm 4'), await argoCdPrograms()]
+const helm = await testTool('Helm 4')
+const argo = await argoCdPrograms()
 const page = await readFile(new URL('../../docs/guides/kubernetes/gitops.md', import.meta.url), 'utf8')
 const documented = parse(/```yaml\n(apiVersion: argoproj.*?)```/s.exec(page)![1]!)
 

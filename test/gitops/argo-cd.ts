@@ -28,7 +28,8 @@ const definition = (kind: string) => {
 
 /** Starts Argo CD with the chart's health checks, until the test ends. `programs`: the folder with `argocd` and `redis-server`. */
 export async function startArgoCd(cluster: SimulatedCluster, programs: string, helm: string) {
-  const [namespace, folder] = [await cluster.namespace(), await ownedFolder('trellis-argo-')]
+  const namespace = await cluster.namespace()
+  const folder = await ownedFolder('trellis-argo-')
   onTestFinished(() => rm(folder, { recursive: true, force: true }))
   const metadata = (name: string) => ({ name, namespace, labels: { 'app.kubernetes.io/part-of': 'argocd' } })
   const { data } = parse(readText('files/argocd-health.yaml'))
@@ -69,12 +70,30 @@ export async function startArgoCd(cluster: SimulatedCluster, programs: string, h
   const components = [
     start('redis', 'redis-server', ['--bind', '127.0.0.1', '--port', redis!, '--save', '']),
     start('argocd-repo-server', 'argocd', [
-      ...['--address', '127.0.0.1', '--port', repositories!, '--disable-tls', ...cache],
-      ...['--metrics-address', '127.0.0.1', '--metrics-port', metrics[0]!],
+      '--address',
+      '127.0.0.1',
+      '--port',
+      repositories!,
+      '--disable-tls',
+      ...cache,
+      '--metrics-address',
+      '127.0.0.1',
+      '--metrics-port',
+      metrics[0]!,
     ]),
     start('argocd-application-controller', 'argocd', [
-      ...['--namespace', namespace, '--repo-server', `127.0.0.1:${repositories}`, '--repo-server-plaintext', ...cache],
-      ...['--metrics-port', metrics[1]!, '--app-resync', '5', '--app-resync-jitter', '0'],
+      '--namespace',
+      namespace,
+      '--repo-server',
+      `127.0.0.1:${repositories}`,
+      '--repo-server-plaintext',
+      ...cache,
+      '--metrics-port',
+      metrics[1]!,
+      '--app-resync',
+      '5',
+      '--app-resync-jitter',
+      '0',
     ]),
   ]
   return { namespace, folder, logs: () => components.map(each => `${each.name}:\n${each.log()}`).join('\n') }

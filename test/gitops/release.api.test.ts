@@ -24,7 +24,9 @@ const programOf = async (name: TestToolName) => {
   const found = await testTool(name)
   return 'program' in found ? found.program : ''
 }
-const [helm3, helm4, judge] = [await programOf('Helm 3'), await programOf('Helm 4'), await programOf('health')]
+const helm3 = await programOf('Helm 3')
+const helm4 = await programOf('Helm 4')
+const judge = await programOf('health')
 const isMissing = tier.missing !== undefined || !helm3 || !helm4 || !judge
 
 let cluster: SimulatedCluster
@@ -107,7 +109,8 @@ describe.skipIf(isMissing)('a release with Helm 4', { timeout: 300_000 }, () => 
 
   test('fails on a missing image before its timeout, and the next one can fix that', { tags: 'full' }, async () => {
     const { release, experiment, net } = await serve()
-    const [first, second] = [experiment('net-gate-1'), experiment('net-gate-2')]
+    const first = experiment('net-gate-1')
+    const second = experiment('net-gate-2')
     const { exitCode, output } = await release({ image: 'pull-me/not:9' })
     expect(output).toMatch(/Testnet\/\S+ not ready. status: Failed, message: .*image pull-me\/not:9 cannot be pulled/)
     expect(output).toContain(
@@ -122,7 +125,8 @@ describe.skipIf(isMissing)('a release with Helm 4', { timeout: 300_000 }, () => 
 
   test('does not take over the pass of an earlier release of its name', { tags: 'full' }, async () => {
     const { release, experiment, helm } = await serve()
-    const [old, fresh] = [experiment('net-gate-1'), experiment('net-gate-2')]
+    const old = experiment('net-gate-1')
+    const fresh = experiment('net-gate-2')
     const installed = release()
     await end(old, passed)
     expect(await installed).toMatchObject({ exitCode: 0 })
@@ -181,7 +185,8 @@ describe.skipIf(isMissing)('helm test', { tags: 'full', timeout: 600_000 }, () =
 describe.skipIf(isMissing)('deployment tools', { tags: 'full', timeout: 120_000 }, () => {
   test('wait for objects that no operator has seen', async () => {
     const namespace = await cluster.namespace()
-    const [net, run] = [new TestnetHandle(cluster, namespace), new ExperimentHandle(cluster, namespace, 'cut')]
+    const net = new TestnetHandle(cluster, namespace)
+    const run = new ExperimentHandle(cluster, namespace, 'cut')
     await net.apply()
     await run.apply()
     expect([await health(net), await health(run)]).toMatchObject([{ status: 'InProgress' }, { status: 'InProgress' }])
@@ -189,7 +194,8 @@ describe.skipIf(isMissing)('deployment tools', { tags: 'full', timeout: 120_000 
 
   test('do not wait for the runs of a schedule', async () => {
     const { experiment, namespace, net } = await serve()
-    const [nightly, first] = [experiment('nightly'), experiment('nightly-1')]
+    const nightly = experiment('nightly')
+    const first = experiment('nightly-1')
     await net.apply()
     const { spec } = exampleOf('docs/guides/kubernetes/schedules.md').yaml()
     await nightly.apply({ ...spec, testnet: 'net', schedule: { ...spec.schedule, cron: '30 3 29 2 *' } })

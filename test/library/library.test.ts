@@ -126,7 +126,8 @@ describe('on one testnet', () => {
     ['throws', (error: Error) => Promise.reject(error)],
     ['is aborted', (error: Error, abort: AbortController) => new Promise(() => abort.abort(error))],
   ] as const)('a script that %s ends with that error, and without its faults', { tags: 'full' }, async ([, end]) => {
-    const [error, abort] = [new Error('mine'), new AbortController()]
+    const error = new Error('mine')
+    const abort = new AbortController()
     const running = net.experiment(
       async chaos => {
         await chaos.inject({ pause: {}, select: { names: ['miner-0'] } })

@@ -62,7 +62,8 @@ test("fails on the one transaction of a script's function that the node drops", 
   const ids: string[] = []
   const workload: WorkloadFunction = async ({ report, signal }) => {
     for (const node = net.node('miner-0').endpoints.rpc; !signal.aborted; await delay(50)) {
-      const [start, body] = [Date.now(), ids.length === 3 ? 'doomed' : randomUUID()]
+      const start = Date.now()
+      const body = ids.length === 3 ? 'doomed' : randomUUID()
       ids.push(await (await fetch(node, { method: 'POST', body })).text())
       report({ kind: 'send', node, start, id: ids.at(-1) })
     }

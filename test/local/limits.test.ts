@@ -32,7 +32,8 @@ test('a node that is asked without a pause gets only the CPU time of its limit',
   await cli.up(yamlWith('{ cpu: 100m, memory: 512Mi }'))
   const { address, process } = record().nodes[0]!
   const cpuMs = (): number => readCpuTime(process!.pid)!.ownMs
-  const [before, began] = [cpuMs(), performance.now()]
+  const before = cpuMs()
+  const began = performance.now()
   const ask = async (): Promise<void> => {
     while (cpuMs() < before + 800) await (await fetch(`http://${address.host}:${address.http}/metrics`)).text()
   }

@@ -275,7 +275,8 @@ export const bugs: Readonly<Record<string, Bug>> = {
     what: 'the slot clock does not count the time of a pause',
     caught: ['pause-half', 'validators'],
     plant: ({ patch, fire }) => {
-      let [last, lostMs] = [Number.POSITIVE_INFINITY, 0]
+      let last = Number.POSITIVE_INFINITY
+      let lostMs = 0
       patch('slotAt', (slotAt, time) => {
         if (time - last > 3_000) lostMs += fire(time - last)
         last = time

@@ -131,7 +131,8 @@ export const laterRaces: Readonly<Record<string, Planted>> = {
     what: 'a wiped node fetches a snapshot during four blocks; if it is cut off then, it takes the other chunks from a newer one',
     plant: ({ node, patch }) => {
       // Each chunk is one account.
-      let [pivot, chunks] = [0, [] as string[]]
+      let pivot = 0
+      let chunks = [] as string[]
       patch('adopt', (adopt, chain) => {
         const account = chunks.pop()
         if (node.isRestart && node.head.height === 0 && chain.length > BEHIND_BLOCKS)

@@ -62,7 +62,8 @@ export type Bug = Planted & {
 }
 
 export function plant(name: string, bug: Planted, node: Replica): void {
-  let [hasFired, hasCaughtUp] = [false, false]
+  let hasFired = false
+  let hasCaughtUp = false
   let reverted: readonly Block[] | undefined
   let reorged = (_before: readonly Block[]): void => {}
   const site: Site<Replica> = {

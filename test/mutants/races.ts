@@ -162,7 +162,8 @@ export const races: Readonly<Record<string, Planted>> = {
     style: 'turns',
     what: 'a node that hears no peer for 3 s after a restart counts as synced, and consensus cannot close a gap of five blocks',
     plant: ({ node, patch }) => {
-      let [hasHeard, hasLeftSync] = [false, false]
+      let hasHeard = false
+      let hasLeftSync = false
       patch('start', start => {
         start()
         if (node.isRestart) setTimeout(() => (hasLeftSync = !hasHeard), 3_000)

@@ -44,7 +44,8 @@ export const tuningBugs: Readonly<Record<string, Planted>> = {
     style: 'rounds',
     what: 'the timers stop for good after eight late ticks',
     plant({ patch }) {
-      let [last, late] = [performance.now(), 0]
+      let last = performance.now()
+      let late = 0
       patch('tick', tick => {
         late += Number(performance.now() - last > 1_500)
         last = performance.now()

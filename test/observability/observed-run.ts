@@ -89,7 +89,8 @@ export async function observeRun(program: string): Promise<ObservedRun> {
     await until('one chain again', seen, async () => (await chains()) === 1)
 
     const cutAt = Date.now()
-    const [left, right] = [nodes.slice(0, nodes.length / 2), nodes.slice(nodes.length / 2)]
+    const left = nodes.slice(0, nodes.length / 2)
+    const right = nodes.slice(nodes.length / 2)
     await Promise.all([...left.map(node => cut(node, right)), ...right.map(node => cut(node, left))])
     await until('the alert of the partition', seen, async () =>
       (await firing(prometheus)).includes('TestnetPartitioned'),
@@ -143,7 +144,8 @@ async function announcedCut(testnet: RealTestnet, prometheus: Prometheus): Promi
     },
   )
   await run
-  const [first, last] = [moments[0], moments.at(-1)]
+  const first = moments[0]
+  const last = moments.at(-1)
   if (first === undefined || last === undefined)
     throw new Error(`Prometheus saw no partition during the experiment:\n${said}\n${await describeState(prometheus)}`)
   return [first, last]

@@ -12,14 +12,14 @@ const partitioned = {
 }
 const headAge = ofNode('trellis_node_head_age_seconds')
 const interval = ofNode('trellis_node_block_interval_seconds')
-const [height, finalized] = [ofNode('trellis_node_head_height'), ofNode('trellis_node_finalized_height')]
+const height = ofNode('trellis_node_head_height')
+const finalized = ofNode('trellis_node_finalized_height')
 const checkpoints = ofNode('trellis_node_checkpoint_interval')
-const [reorgs, shallow] = [
-  ofNode('trellis_node_reorg_depth_count'),
-  ofNode('trellis_node_reorg_depth_bucket', 'miner-3', ',le="5"'),
-]
+const reorgs = ofNode('trellis_node_reorg_depth_count')
+const shallow = ofNode('trellis_node_reorg_depth_bucket', 'miner-3', ',le="5"')
 const mesh = ofNode('trellis_node_mesh_peers', 'miner-3', ',topic="block"')
-const [low, peers] = [ofNode('trellis_node_mesh_low'), ofNode('trellis_node_peers', 'miner-3', ',direction="in"')]
+const low = ofNode('trellis_node_mesh_low')
+const peers = ofNode('trellis_node_peers', 'miner-3', ',direction="in"')
 const offset = ofNode('trellis_node_clock_offset_seconds')
 const ofMiner = { ...testnet, group: 'miner', node: 'miner-3', instance: 'miner-3:80', job: 'nodes' }
 

@@ -51,7 +51,8 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
 
     await edit(resources.statefulSets, 'net-miners', { spec: { replicas: 0 } })
     await net.until('it has its nodes', async () => (await net.statefulSet('miners'))?.spec?.replicas === 2)
-    const [[ofMiners], [ofBoot]] = [await net.revisions('miners'), await net.revisions('boot')]
+    const [ofMiners] = await net.revisions('miners')
+    const [ofBoot] = await net.revisions('boot')
     for (const kind of [resources.configMaps, resources.statefulSets]) {
       const name = kind === resources.configMaps ? ofMiners! : 'net-miners'
       await edit(kind, name, { metadata: { labels: { 'trellis.dev/testnet': null } } })
@@ -85,7 +86,8 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
   })
 
   test('runs while the operator has no access to another namespace, which follows once it has', async () => {
-    const [good, shut] = [await cluster.namespace(), await cluster.namespace()]
+    const good = await cluster.namespace()
+    const shut = await cluster.namespace()
     const rule = (fault: Fault) => ({
       fault,
       match: ({ path }: { path: string }) => path.includes(`/namespaces/${shut}/`),

@@ -39,7 +39,9 @@ afterAll(() => cluster?.down())
 async function serve() {
   const served = await serveNamespace(cluster, { runner: testRunner })
   const { namespace } = served
-  const [folder, ended, began] = [mkdtempSync(join(tmpdir(), 'trellis-pods-')), new AbortController(), Date.now()]
+  const folder = mkdtempSync(join(tmpdir(), 'trellis-pods-'))
+  const ended = new AbortController()
+  const began = Date.now()
   onTestFinished(() => {
     ended.abort()
     rmSync(folder, { recursive: true })
@@ -138,7 +140,8 @@ describe.skipIf(tier.missing !== undefined)('a Testnet that selects pods', { tim
   test('holds a gate until their controller has updated the pods, and gets the runs of a schedule', async () => {
     const { net, namespace, operator, optIn } = await serve()
     const handle = (name: string) => new ExperimentHandle(cluster, namespace, name, operator.tail)
-    const [gate, schedule] = [handle('gate'), handle('leap')]
+    const gate = handle('gate')
+    const schedule = handle('leap')
     const template = (image: string) => ({ metadata: { labels }, spec: { containers: [{ name: 'client', image }] } })
     const metadata = { namespace, name: 'theirs' }
     const fixed = { serviceName: 'theirs', selector: { matchLabels: labels }, updateStrategy: { type: 'OnDelete' } }

@@ -295,7 +295,8 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     const spec = `variations: { faults.cut.duration: [10s, 20s] }
   faults: [{ name: cut, duration: 10s, partition: { shape: halves } }]`
     const run = start('run', fileOf('sizes', spec), '--record', 'sizes.json', '--junit', 'sizes.xml')
-    const [first, second] = [handle('sizes-1'), handle('sizes-2')]
+    const first = handle('sizes-1')
+    const second = handle('sizes-2')
     await first.runner()
     const startedAt = '2026-01-02T00:00:00.000Z'
     for (const [text, afterMs] of Object.entries({
@@ -328,7 +329,10 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
   test('gives a reader of one namespace the last run of a schedule that was changed', { tags: 'full' }, async () => {
     const kubectl = (...args: string[]) =>
       promisify(execFile)(join(cluster.tier.binaries, 'kubectl'), [
-        ...['--kubeconfig', cluster.tier.kubeconfig, '-n', namespace],
+        '--kubeconfig',
+        cluster.tier.kubeconfig,
+        '-n',
+        namespace,
         ...args,
       ])
     const allow = async (kind: string) => {
@@ -346,7 +350,8 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
   faults: [{ name: cut, duration: ${seconds}s, partition: { shape: halves } }]`
       return kubectl('apply', '-f', join(cli.folder, fileOf('leap', spec)))
     }
-    const [schedule, first] = [handle('leap'), handle('leap-1')]
+    const schedule = handle('leap')
+    const first = handle('leap-1')
     await apply(10, false)
     const status = await schedule.becomes('Pending', 'Scheduled')
     expect(await asReader('report', 'leap')).toMatchObject(refusal(/cannot get resource "chaosexperiments"/))

@@ -25,7 +25,8 @@ const OPERATOR = 'system:serviceaccount:trellis-system:trellis-operator'
 const namespace = 'lab'
 const runnerOf = (experiment: string): string => `system:serviceaccount:${namespace}:${experiment}--runner`
 const rule = (group: string, kind: string, ...verbs: string[]) => ({ apiGroups: [group], resources: [kind], verbs })
-const [pods, secrets] = [rule('', 'pods', 'create'), rule('', 'secrets', 'get')]
+const pods = rule('', 'pods', 'create')
+const secrets = rule('', 'secrets', 'get')
 /** All of them may do anything with experiments. */
 const users = { nobody: [], author: [pods, secrets] }
 

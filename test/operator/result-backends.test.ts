@@ -22,7 +22,11 @@ const MEGABYTE = 1_000_000
 const retention = { maxAgeMs: 3_600_000, maxBytes: 10 * MEGABYTE, maxResults: 100 }
 const idOf = (number: number): string => `20260131-12000${number}-cut-abcdef`
 const summary: ResultSummary = {
-  ...{ kind: 'run', name: 'cut', uid: 'u', testnet: 'net', createdAt: '2026-01-31T12:00:00Z' },
+  kind: 'run',
+  name: 'cut',
+  uid: 'u',
+  testnet: 'net',
+  createdAt: '2026-01-31T12:00:00Z',
   status: { phase: 'Passed' },
 }
 const keysIn = async (backend: ResultBackend) => (await Array.fromAsync(backend.list())).map(({ key }) => key).sort()

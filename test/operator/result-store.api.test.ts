@@ -35,7 +35,8 @@ function emptyFolder(): string {
 }
 
 async function fetched(place: ResultPlace): Promise<string> {
-  const [writer, folder] = [new ResultWriter(place), emptyFolder()]
+  const writer = new ResultWriter(place)
+  const folder = emptyFolder()
   await writer.restore((await writer.find(never))!, folder, never)
   return folder
 }
@@ -80,7 +81,8 @@ describe.skipIf(tier.missing !== undefined)('the store of results', () => {
 
   test('follows the changes of a folder, and hands out no link', async () => {
     const place = await store.placeOf(ours.namespace, idOf('search'))
-    const [writer, folder] = [new ResultWriter(place), emptyFolder()]
+    const writer = new ResultWriter(place)
+    const folder = emptyFolder()
     const mirror = async () => await writer.mirror(await writer.putSummary(summary, never), folder, never)
     for (const find of ['1-halt', '2-halt']) {
       mkdirSync(join(folder, find))

@@ -40,7 +40,8 @@ const RUNNER = `system:serviceaccount:${namespace}:plain--runner`
 const RELEASES = 'registry.example.com/node:*'
 const rule = (group: string, kinds: string[], ...verbs: string[]) => ({ apiGroups: [group], resources: kinds, verbs })
 const ofExperiments = rule('trellis.dev', ['chaosexperiments', 'chaosexperiments/status'], '*')
-const [pods, secrets] = [rule('', ['pods'], 'create'), rule('', ['secrets'], 'get')]
+const pods = rule('', ['pods'], 'create')
+const secrets = rule('', ['secrets'], 'get')
 const users = {
   experimenter: [ofExperiments],
   'with-pods': [ofExperiments, pods],
@@ -56,7 +57,7 @@ const replacing = (image: string, more = {}) => fault({ duration: '5s', replace:
 const upgrading = (more: object) => fault({ upgrade: { height: 9, ...more } })
 const allowedImage = 'registry.example.com/node:2'
 /** The definition refuses `args` in a cluster before any policy sees them, so only a matrix or a script can have them. */
-const examples: Readonly<Record<string, { faults: object[] }>> = {
+const examples: Readonly<Record<string, { faults: object[]; workload?: object; checks?: object[] }>> = {
   'faults[].run': fault({ run: command }),
   'faults[].restart.run': fault({ duration: '1s', restart: { run: [['true']] } }),
   'faults[].restart.files': fault({ duration: '1s', restart: { files: { 'a.toml': { b: 1 } } } }),
@@ -66,8 +67,8 @@ const examples: Readonly<Record<string, { faults: object[] }>> = {
   'faults[].upgrade.command': upgrading({ image: allowedImage, command: 'true' }),
   'faults[].upgrade.args': upgrading({ image: allowedImage, args: ['-v'] }),
   'faults[].upgrade.image': upgrading({ image: 'other:1' }),
-  workload: { faults: [cut], ...{ workload: command } },
-  'checks[]': { faults: [cut], ...{ checks: [{ name: 'it', node: 'miners-0', request: { rpc: 'a' } }] } },
+  workload: { faults: [cut], workload: command },
+  'checks[]': { faults: [cut], checks: [{ name: 'it', node: 'miners-0', request: { rpc: 'a' } }] },
 }
 const guarded = [...privilegedFields, ...imageFields]
 const written = guarded.filter(field => !field.endsWith('.args'))

@@ -40,7 +40,8 @@ describe('the same seed gives the same run, whatever its process has run before'
     const faults = `{ name: cut, duration: 3s, partition: { shape: halves } }
     - { name: down, at: 1s, duration: 2s, select: { names: [miner-1] }, kill: { wipe: true } }`
     const run = [experimentYaml('small', faults), draw(stack, 0)[1], 'same'] as const
-    const [first, second] = [await simulate(...run), await simulate(...run, other)]
+    const first = await simulate(...run)
+    const second = await simulate(...run, other)
     expect(second.log).toBe(first.log)
     expect(second.verdict).toEqual(first.verdict)
   })

@@ -187,7 +187,8 @@ describe.skipIf('problem' in tracer)('a client with threads', () => {
     await second.apply('cpu')
     await second.end('SIGKILL')
 
-    const [killedAt, size] = [Date.now(), second.logSize()]
+    const killedAt = Date.now()
+    const size = second.logSize()
     const third = await ownNode(first.folder)
     await expectInForce(third)
     await third.end('SIGKILL')

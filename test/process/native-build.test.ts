@@ -45,7 +45,8 @@ describe.skipIf('problem' in tracer)('the native tracer', () => {
   test('starts a program for its supervisor, ignores malformed requests, and ends with its supervisor', async () => {
     const parent = spawn(program, ['parent'], { stdio: Array(5).fill('pipe') })
     onTestFinished(() => void parent.kill('SIGKILL'))
-    const [channel, errors] = [parent.stdio[3] as Duplex, text(parent.stderr!)]
+    const channel = parent.stdio[3] as Duplex
+    const errors = text(parent.stderr!)
     for (const words of ['', '1\0x', '1\0', '1|0||', '1|0||1|A=1|', '1|0||-1|true|']) {
       const request = Buffer.from(`||||${words}`.replaceAll('|', '\0'))
       request.writeUInt32LE(request.length - 4)

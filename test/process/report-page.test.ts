@@ -68,7 +68,8 @@ function crowdedRun(): RunRecord {
 /** A run with short faults from its beginning to its end, which leave no room beside them. */
 function flickeringRun(): RunRecord {
   const run = healthyRun()
-  const [from, to] = [run.samples[0]!.at + 1_000, run.samples.at(-1)!.at - 1_000]
+  const from = run.samples[0]!.at + 1_000
+  const to = run.samples.at(-1)!.at - 1_000
   run.windows = [from, (from + to) / 2, to].map(at => ({ ...run.windows[0]!, injectedAt: at, liftedAt: at + 200 }))
   return run
 }

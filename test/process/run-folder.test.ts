@@ -11,11 +11,9 @@ import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, experimentYaml, realNodes, testnetYaml } from '../local/command-line.ts'
 
 const client = join(import.meta.dirname, '../../examples/tutorial/client.mjs')
-const [WRITTEN, INHERITED, SEED] = [
-  'written-in-the-file-7f3a',
-  'inherited-from-the-shell-91c2',
-  'a-seed-nobody-can-guess',
-]
+const WRITTEN = 'written-in-the-file-7f3a'
+const INHERITED = 'inherited-from-the-shell-91c2'
+const SEED = 'a-seed-nobody-can-guess'
 
 let cli: CommandLine
 beforeEach(() => {
@@ -38,7 +36,9 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
     chain: { protocol: 'exec', blockInterval: '1s', promises: { blocks: 'slots', finality: 'none' } },
     groups: [
       {
-        ...{ name: 'node', role: 'validator', count: 2 },
+        name: 'node',
+        role: 'validator',
+        count: 2,
         client: {
           env: { API_TOKEN: WRITTEN },
           exec: { setup: [['sh', '-c', generate]], command: ['sh', '-c', script], status: ['cat', 'status.json'] },

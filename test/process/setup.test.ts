@@ -25,7 +25,8 @@ const manifest = {
 }
 
 function pack(folder: string, name: string): Buffer {
-  const [cwd, file] = [join(folder, name), join(folder, `${name}.tgz`)]
+  const cwd = join(folder, name)
+  const file = join(folder, `${name}.tgz`)
   mkdirSync(join(cwd, 'package/bin'), { recursive: true })
   writeFileSync(join(cwd, 'package/package.json'), JSON.stringify({ name, version }))
   writeFileSync(join(cwd, 'package/bin/node'), `#!/bin/sh\necho ${name}\n`)
@@ -35,7 +36,8 @@ function pack(folder: string, name: string): Buffer {
 
 test('installs what the demo needs, and then the rest once, also from archives at unusual addresses', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'trellis-setup-'))
-  const [cwd, modules] = [join(folder.path, 'clone'), join(folder.path, 'clone/node_modules')]
+  const cwd = join(folder.path, 'clone')
+  const modules = join(folder.path, 'clone/node_modules')
   const names = Object.values(manifest).flatMap(group => Object.keys(group))
   const archives = new Map(names.map(name => [name, pack(folder.path, name)]))
   const integrityOf = (name: string) => `sha512-${hash('sha512', archives.get(name)!, 'base64')}`

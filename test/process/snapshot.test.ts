@@ -7,7 +7,11 @@ import { Store } from '../../node/store/store.ts'
 import { Network, until } from '../support/network.ts'
 import { type PreparedChain, prepareChain } from '../support/prepared-chain.ts'
 
-const [joiner, liar, honest, second, thorough] = ['full-0', 'full-1', 'full-2', 'full-3', 'full-4']
+const joiner = 'full-0'
+const liar = 'full-1'
+const honest = 'full-2'
+const second = 'full-3'
+const thorough = 'full-4'
 /** Its headers take two parts. */
 const BASE = 520
 const { signal } = new AbortController()
@@ -73,7 +77,8 @@ test('starts again after a kill in the middle, and executes only the blocks abov
 test('its wallet cannot tell what is below the snapshot, and agrees with the others above it', async () => {
   const resultsAt = async (name: string, height: number) =>
     network.wallet(name).results((await network.node(honest).client.blocks(height, 1, { signal }))[0]!)
-  const [below, above] = [(await resultsAt(honest, BASE))!, (await resultsAt(honest, BASE + 1))!]
+  const below = (await resultsAt(honest, BASE))!
+  const above = (await resultsAt(honest, BASE + 1))!
   expect([await resultsAt(joiner, BASE), await resultsAt(joiner, BASE + 1)]).toEqual([null, above])
   const ids = [below.transactions[0]!.id, above.transactions[0]!.id, 'ab'.repeat(32)]
   const lookUp = (name: string) => network.wallet(name).query(ids.map(id => ({ kind: 'lookup', id })))

@@ -11,7 +11,8 @@ import { buildCommandImage } from '../../tools/images.ts'
 import { enginePrograms, startEngine, type TestEngine } from '../containers/engines.ts'
 import { cachedPackages } from '../support/cached-packages.ts'
 
-const [programs, etcd] = [await enginePrograms(), await cachedPackages(['etcd-server'], console.error)]
+const programs = await enginePrograms()
+const etcd = await cachedPackages(['etcd-server'], console.error)
 const missing = [programs, etcd].find(found => 'missing' in found)
 if (missing) console.warn(`skipped: ${JSON.stringify(missing)}`)
 
@@ -25,7 +26,8 @@ describe.skipIf(missing)('the image of the command', () => {
   }
   beforeAll(async () => {
     const { archive, reference } = await buildCommandImage()
-    ;[own, image] = [await startEngine(), reference]
+    own = await startEngine()
+    image = reference
     await docker('load', '-i', archive)
     cpSync(join((etcd as { folder: string }).folder, 'usr/bin/etcd'), join(own.shared, 'etcd'))
   })

@@ -41,7 +41,8 @@ const SCRIPT = 'node tools/publish/main.ts '
 const steps = readWorkflowSteps('.github/workflows/release.yaml').filter(({ run }) => run?.startsWith(SCRIPT))
 const stepNames = steps.map(({ run }) => run!.slice(SCRIPT.length))
 
-const [programs, helm] = [await registryPrograms(console.error), await testTool('Helm 4')]
+const programs = await registryPrograms(console.error)
+const helm = await testTool('Helm 4')
 const missing = [programs, helm, inject('apiTier')].find(found => 'missing' in found && found.missing)
 if (missing) console.error(`the test of publishing is skipped: ${JSON.stringify(missing)}`)
 

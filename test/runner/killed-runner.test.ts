@@ -75,7 +75,8 @@ test(
   `a fault whose runner or node dies ends with its lease and releases all held bytes (${rounds} experiments, seed ${seed})`,
   async () => {
     const rng = seededRng(seed)
-    const [a, b] = [new Obedient('127.1.9.1'), new Obedient('127.1.9.2')]
+    const a = new Obedient('127.1.9.1')
+    const b = new Obedient('127.1.9.2')
     for (const node of [a, b]) {
       await node.listen()
       ends.push(
@@ -86,7 +87,8 @@ test(
     const [inner, other] = multiaddrConnectionPair({ delay: 0 })
     const remote = { host: b.host, peerId: 'id-b' }
     const shaped = new ShapedConnection(inner, { links: a.links, remote, rng, onLinger: () => {}, onGone: () => {} })
-    let [sent, received] = [0, 0]
+    let sent = 0
+    let received = 0
     other.addEventListener('message', event => {
       received += event.data.byteLength
     })
@@ -101,7 +103,8 @@ test(
     let held = 0
     for (let round = 0; round < rounds; round++) {
       const action = actions[Math.floor(rng() * actions.length)]!
-      const [victim, atMs] = [round % 2 === 0 ? 'runner' : 'port of b', rng() * (FAULT_MS + 200)]
+      const victim = round % 2 === 0 ? 'runner' : 'port of b'
+      const atMs = rng() * (FAULT_MS + 200)
       const where = `round ${round} of seed ${seed}: ${victim} gone ${atMs.toFixed(0)} ms into ${JSON.stringify(action)}`
       const runner = await RunningRunner.start(undefined, {
         run: `${round}`,

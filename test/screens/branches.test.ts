@@ -108,7 +108,8 @@ describe.each([
   })
 
   test('the metric, scraped rarely', () => {
-    const [rounds, names] = [sampled(run, 23), new BranchNames()]
+    const rounds = sampled(run, 23)
+    const names = new BranchNames()
     const scrapes = rounds.map(round => testnetSamples(seenTestnet(storedTestnet(run), answersOf(round), names)))
     const inPanel = (samples: (typeof scrapes)[number], node: string) => {
       const { value } = samples.find(
@@ -120,7 +121,8 @@ describe.each([
   })
 
   test('the progress lines', () => {
-    const [rounds, names] = [sampled(run, 1), new BranchNames()]
+    const rounds = sampled(run, 1)
+    const names = new BranchNames()
     const { sides, targets, fault: name } = run.record.windows[0]!
     const lines = rounds.map(({ at, views, silent }) => {
       const faults = [{ name, state: at < run.faults!.to ? 'active' : 'over', until: null, targets, sides } as const]

@@ -45,9 +45,11 @@ export function answersOf({ at, views, silent, digests }: RunRound, window = 64)
 
 /** Returns the pictures that the feed of one dashboard or page makes of these rounds. */
 export function picturesOf(run: RunHistory, rounds: readonly RunRound[], window?: number): TestnetPicture[] {
-  const [record, names] = [storedTestnet(run), new BranchNames()]
+  const record = storedTestnet(run)
+  const names = new BranchNames()
   return rounds.map(round => {
-    const [answers, { at, digests }] = [answersOf(round, window), round]
+    const answers = answersOf(round, window)
+    const { at, digests } = round
     const summary = summarize({ name: record.name, folder: '', record, standing: 'running' }, answers, at, names)
     const nodes = run.record.testnet.nodes.map(({ name, region, role }) => {
       const { head, finalized } = digests.get(name) ?? {}

@@ -17,7 +17,8 @@ export const floods = {
   garbage: peer => sendGossip(peer, 'vote', () => randomBytes(16)),
   'forged votes': (peer, network) => sendGossip(peer, 'vote', () => forgeVote(network)),
   'unfunded transactions': (peer, { expanded }) => {
-    const [pauper, domain] = [hashKey('pauper'), genesisBlock(expanded.genesis).root]
+    const pauper = hashKey('pauper')
+    const domain = genesisBlock(expanded.genesis).root
     return sendGossip(peer, 'transaction', () =>
       encodeBody([signTransaction(pauper, domain, { payload: randomBytes(8) })]),
     )

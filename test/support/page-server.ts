@@ -6,7 +6,8 @@ import { webSocketChannel } from '../../foundation/rpc/web-channels.ts'
 import type { CommandCalls, PageGreeting, PageListener, PageRequest } from '../../sdk/watch/page-messages.ts'
 
 function connectAsPage(address: URL) {
-  const [greeted, pictured] = [Promise.withResolvers<PageGreeting>(), Promise.withResolvers<void>()]
+  const greeted = Promise.withResolvers<PageGreeting>()
+  const pictured = Promise.withResolvers<void>()
   const page: PageListener = { greet: greeted.resolve, show: ({ kind }) => kind === 'testnet' && pictured.resolve() }
   const socket = new WebSocket(address.origin, address.hash.slice(1), { origin: address.origin })
   const rpc = connectRpc<CommandCalls>(webSocketChannel(socket), page)

@@ -26,16 +26,25 @@ async function freePorts(count: number): Promise<number[]> {
 
 export async function startSeaweed(program: string): Promise<{ bucket: BucketAccess; close(): Promise<void> }> {
   const folder = mkdtempSync(join(tmpdir(), 'trellis-seaweed-'))
-  const [accessKeyId, secretAccessKey] = ['tester', 'a-secret-of-the-test']
+  const accessKeyId = 'tester'
+  const secretAccessKey = 'a-secret-of-the-test'
   const credentials = [{ accessKey: accessKeyId, secretKey: secretAccessKey }]
   const identities = [{ name: 'tester', credentials, actions: ['Admin', 'Read', 'Write', 'List'] }]
   writeFileSync(join(folder, 's3.json'), JSON.stringify({ identities }))
   const listeners = ['s3', 'master', 'volume', 'filer'].flatMap(part => [`${part}.port`, `${part}.port.grpc`])
   const ports = await freePorts(listeners.length)
   const options = [
-    ...['-ip=127.0.0.1', '-ip.bind=127.0.0.1', `-dir=${folder}`, '-master.volumeSizeLimitMB=64', '-volume.max=16'],
-    ...['-master.raftHashicorp', '-master.electionTimeout=500ms', '-volume.minFreeSpace=1MiB'],
-    ...['-s3', `-s3.config=${join(folder, 's3.json')}`, '-s3.port.iceberg=0'],
+    '-ip=127.0.0.1',
+    '-ip.bind=127.0.0.1',
+    `-dir=${folder}`,
+    '-master.volumeSizeLimitMB=64',
+    '-volume.max=16',
+    '-master.raftHashicorp',
+    '-master.electionTimeout=500ms',
+    '-volume.minFreeSpace=1MiB',
+    '-s3',
+    `-s3.config=${join(folder, 's3.json')}`,
+    '-s3.port.iceberg=0',
     ...listeners.map((listener, index) => `-${listener}=${ports[index]}`),
   ]
   const child = spawn(program, ['server', ...options], { cwd: folder, stdio: ['ignore', 'ignore', 'pipe'] })

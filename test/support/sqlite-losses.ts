@@ -41,7 +41,9 @@ async function runUntilKilled(tracer: string, cwd: string, { journal, synchronou
 export async function cutPowerOfSqlite(tracer: string, settings: SqliteSettings, count: number) {
   const { root, remove } = temporaryRoot()
   mkdirSync(join(root, HOST_FOLDER))
-  let [committed, losses, withEffect] = [0, 0, 0]
+  let committed = 0
+  let losses = 0
+  let withEffect = 0
   try {
     for (let life = 1; ; life++) {
       const lines = await runUntilKilled(tracer, root, settings)

@@ -35,8 +35,14 @@ export async function startTestStore(kubeconfig: string, more: Partial<ResultSto
   const cluster = connect({ kubeconfig }, 'trellis', {})
   const { api } = cluster
   const config = resultStoreConfigSchema.parse({
-    ...{ url: 'http://results:8083', service: 'system/results', host: '127.0.0.1', port: 0 },
-    ...{ keptIn: 'volume', folder, retentionDays: 1, size: '64Mi' },
+    url: 'http://results:8083',
+    service: 'system/results',
+    host: '127.0.0.1',
+    port: 0,
+    keptIn: 'volume',
+    folder,
+    retentionDays: 1,
+    size: '64Mi',
     search: { image: 'operator:1', imagePullPolicy: 'Never', imagePullSecrets: [], resources: {}, pod: {} },
     ...more,
   })

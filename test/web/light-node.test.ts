@@ -70,7 +70,8 @@ describe.each([
         name: 'browser',
         capabilities: [LIGHT],
       })
-      const [methods, heights] = [new Set<string>(), new Set<number>()]
+      const methods = new Set<string>()
+      const heights = new Set<number>()
       const connection = await dialFromBrowser(
         await place.browsers!.listen('followed', node.name, 'websocket', deadline()),
         {

@@ -6,7 +6,8 @@ const unit: TestFile = { path: 'unit', project: 'unit', tags: [] }
 const live: TestFile = { path: 'live', project: 'process', tags: [] }
 const nightly: TestFile = { path: 'nightly', project: 'process', tags: ['full'] }
 const files = [unit, live, nightly]
-const [second, day] = [1, 86_400]
+const second = 1
+const day = 86_400
 const quick = { cpu: second, wall: second }
 
 test.each([

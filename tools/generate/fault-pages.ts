@@ -45,7 +45,8 @@ function supportOf(fault: Fault, fields: unknown): Support {
   if (fault.page.onlyOn === 'several testnets') return betweenTestnets
   const action = fault.resolve(fault.schema.parse(fields))
   const { link, commands, needs } = fault.traits(action)
-  const [maintenance, step] = [commands === 'in-nodes', commands === 'beside-nodes']
+  const maintenance = commands === 'in-nodes'
+  const step = commands === 'beside-nodes'
   const isRefused = (isSimulated: boolean) => fault.localRules?.(action, isSimulated).some(([isBroken]) => isBroken)
   const needsKernel = link !== undefined && whyKernelOnly(link) !== undefined
   const onOwnNode = !isRefused(false) && !needsKernel && !maintenance && fault.page.onlyOn !== 'clients'

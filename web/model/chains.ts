@@ -43,7 +43,8 @@ export function withSample(history: readonly ChainSample[], picture: TestnetPict
 export function periodsOf<T>(history: readonly ChainSample[], read: (sample: ChainSample) => T) {
   const periods: { value: T; from: number; to: number; samples: ChainSample[] }[] = []
   for (const sample of history) {
-    const [last, value] = [periods.at(-1), read(sample)]
+    const last = periods.at(-1)
+    const value = read(sample)
     if (last) last.to = sample.at
     if (last && last.value === value) last.samples.push(sample)
     else periods.push({ value, from: sample.at, to: sample.at, samples: [sample] })

@@ -12,7 +12,9 @@ const EYE = 0.4
 const byId = (id: string): HTMLElement => document.getElementById(id)!
 const near = await unpack('near-rows')
 const { from, to, zero, opening } = near
-const [list, chart, filters] = [byId('entries'), byId('heads'), byId('filters') as HTMLFormElement]
+const list = byId('entries')
+const chart = byId('heads')
+const filters = byId('filters') as HTMLFormElement
 
 /** Until all are read, it has holes around the rows near the opening. */
 let rows: readonly TimelineRow[] = new Array(near.first).concat(near.rows)
@@ -35,7 +37,9 @@ function unpack(id: string): Promise<TimelineData> {
 function readFilters(): (row: TimelineRow) => boolean {
   const form = new FormData(filters)
   const groups = new Set(form.getAll('group'))
-  const [wanted, lines, words] = [form.get('node'), form.get('lines'), String(form.get('text')).toLowerCase()]
+  const wanted = form.get('node')
+  const lines = form.get('lines')
+  const words = String(form.get('text')).toLowerCase()
   return ([, node, kind, level, isNew, text]) =>
     groups.has(groupOfKind(kind)) &&
     (kind === 'fault' ||

@@ -90,7 +90,8 @@ interface HeightLine {
 function heightMarks(history: readonly ChainSample[], lines: readonly HeightLine[], axis: TimeAxis): string {
   const values = lines.flatMap(({ read }) => history.flatMap(sample => read(sample) ?? []))
   if (values.length === 0) return ''
-  const [low, high] = [Math.min(...values), Math.max(...values) + 1]
+  const low = Math.min(...values)
+  const high = Math.max(...values) + 1
   const y = scale(low, high, HEIGHTS_BOTTOM, TOP)
   const marks = lines.flatMap(({ name, style, read }, shape) =>
     periodsOf(history, sample => read(sample) !== null)

@@ -45,7 +45,9 @@ export class BlockFlights {
   }
 
   #frame(): void {
-    const [pen, colour, now] = [clearedPen(this.#canvas), coloursOf(this.#canvas), performance.now()]
+    const pen = clearedPen(this.#canvas)
+    const colour = coloursOf(this.#canvas)
+    const now = performance.now()
     this.#flights = this.#flights.filter(({ since }) => now - since < FLIGHT_MS)
     pen.lineWidth = 2
     for (const { from, to, branch, nodeRadius, since } of this.#flights) {

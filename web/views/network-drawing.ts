@@ -48,7 +48,8 @@ export function circle(pen: Pen, { x, y }: Spot, radius: number): void {
 }
 
 export function drawNetwork(canvas: HTMLCanvasElement, scene: NetworkScene): void {
-  const [pen, colour] = [clearedPen(canvas), coloursOf(canvas)]
+  const pen = clearedPen(canvas)
+  const colour = coloursOf(canvas)
   Object.assign(pen, { textAlign: 'center', textBaseline: 'middle', lineJoin: 'round' })
   for (const draw of [drawRegions, drawCut, drawLinks, drawNodes, drawNames]) {
     pen.save()

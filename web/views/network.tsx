@@ -103,7 +103,8 @@ function NetworkCanvas({
     drawNetwork(still.current!, { layout, branchOf, links: shown, selected, cut })
     flights.current ??= new BlockFlights(moving.current!)
     store.onBlock = (sender, node) => {
-      const [to, branch] = [layout.nodes.get(node), branchOf.get(node)]
+      const to = layout.nodes.get(node)
+      const branch = branchOf.get(node)
       const from = sender === 'self' ? to : layout.nodes.get(names.get(sender) ?? sender)
       if (from && to && branch) flights.current?.add({ from, to, branch: branch.colour, nodeRadius: layout.nodeRadius })
     }

@@ -47,7 +47,8 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
 
 /** Blocks made while the partition was in force that reached a node without a path from their makers. */
 function crossings(history: RunHistory, window: Window): { node: string; block: BlockFacts }[] {
-  const [{ blocks, rounds, full, record }, { from, to }] = [history, window]
+  const { blocks, rounds, full, record } = history
+  const { from, to } = window
   // A block that crosses the cut of another fault says nothing about this one.
   const networks = [history.connectivity, history.connectivity.only(window.compiled)]
   const last = rounds.findLast(({ at }) => at > from && at < to - CLOCK_MS)

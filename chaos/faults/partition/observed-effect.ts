@@ -15,7 +15,8 @@ export function observedPartitionEffect(history: RunHistory, window: Window): Fa
   const { finality, emptyBlocks, blockIntervalMs } = history.record.testnet
   const { sides = [] } = window.compiled
   // A block that was under way at the cut may still be completed.
-  const [from, to] = [window.from + SPELL_MS, window.to]
+  const from = window.from + SPELL_MS
+  const to = window.to
   const result = (holds: boolean | null, text: string): FaultEffect => ({ holds, text, lines: [], figures: {} })
   const fresh = [...history.blocks.known.values()]
     .filter(({ seenAt, notBefore }) => Number.isFinite(notBefore) && seenAt > from && seenAt < to)

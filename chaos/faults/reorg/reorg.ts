@@ -86,7 +86,8 @@ export const reorgFault: FaultType<typeof schema, ReorgAction> = {
         kind: 'reorg',
         draw: choose => {
           const { testnet } = choose.space
-          const [node, depth] = [choose.validator(), choose.chance.whole(2, 6)]
+          const node = choose.validator()
+          const depth = choose.chance.whole(2, 6)
           // It ends as soon as the branches are built, and a lottery may need several times the mean for that.
           const meanMs = (depth * testnet.blockIntervalMs) / votingPower(new Set([node]), testnet).weight
           return { action: { reorg: { depth } }, nodes: [node], durationMs: 3 * meanMs }

@@ -25,7 +25,8 @@ export async function withTwins(
   { net, window, report, signal }: FaultRun,
   partition: () => Promise<void>,
 ): Promise<void> {
-  const [before, ended] = [lastEnds.get(net), Promise.withResolvers<void>()]
+  const before = lastEnds.get(net)
+  const ended = Promise.withResolvers<void>()
   lastEnds.set(net, ended.promise)
   await before
   const onEach = (what: string, act: (node: string) => Promise<void>) =>
@@ -62,7 +63,8 @@ async function startTwin(
   const { sampler, now } = net
   const client = net.clientOf(node)
   const options = { signal, timeoutMs: ANSWER_WITHIN_MS }
-  let [state, caughtUpAt] = ['', Number.POSITIVE_INFINITY]
+  let state = ''
+  let caughtUpAt = Number.POSITIVE_INFINITY
   for (const deadline = now() + catchUpWithinMs; !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
     if (now() >= deadline)
       throw new Error(`${state} after ${span(catchUpWithinMs)}; see its log, or raise \`twins.catchUpWithin\``)

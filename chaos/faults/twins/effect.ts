@@ -19,7 +19,8 @@ export function proofsAgainst({ events, nodeOf, rounds }: RunHistory, name: stri
 /** Counts the blocks that a side made while it was cut off, and those of them that the validator's key proposed or signed. */
 function workOn(history: RunHistory, { from, to }: Window, side: readonly string[], name: string) {
   const { events, blocks, nodeOf } = history
-  const [made, signed] = [new Set<string>(), new Set<string>()]
+  const made = new Set<string>()
+  const signed = new Set<string>()
   for (const { node, event } of events('block')) {
     const block = blocks.known.get(event.hash)!
     const begunAt = proposedAfter(history, block)
@@ -35,7 +36,8 @@ export function twinsEffect(history: RunHistory, window: Window): FaultEffect {
   const { twinNodes, sides: [near = [], far = []] = [] } = window.compiled
   if (cut.holds !== true) return cut
   const pairs = [...twinNodes!].map(([twin, name]) => {
-    const [own, other] = [workOn(history, window, near, name), workOn(history, window, far, name)]
+    const own = workOn(history, window, near, name)
+    const other = workOn(history, window, far, name)
     const hasRun = history.rounds.some(({ at, digests }) => at > window.from && at < window.to && digests.has(name))
     const text = (node: string, { made, signed }: typeof own): string =>
       made === 0

@@ -19,7 +19,9 @@ import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { UpgradeAction } from './action.ts'
 
-const [HEIGHT, HALTED_AT, SWAPPED_AT] = [21, 21_000, 23_000]
+const HEIGHT = 21
+const HALTED_AT = 21_000
+const SWAPPED_AT = 23_000
 const NEEDED = `UPGRADE "v2" NEEDED at height: ${HEIGHT}`
 const three = ['a', 'b', 'c']
 

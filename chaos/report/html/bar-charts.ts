@@ -74,10 +74,12 @@ export function reorgChart(reorgs: readonly NodeReorgs[], limit: number | undefi
 export function delayChart(spreads: readonly DelaySpread[]): string | undefined {
   const values = spreads.flatMap(({ quantiles }) => (quantiles ? Object.values(quantiles) : [])).map(atLeastOne)
   if (values.length === 0) return undefined
-  const [low, high] = [Math.log10(Math.min(...values)), Math.log10(Math.max(...values))]
+  const low = Math.log10(Math.min(...values))
+  const high = Math.log10(Math.max(...values))
   // At least a decade, so that the axis contains a round value.
   const room = Math.max(0.05, (1 - (high - low)) / 2)
-  const [from, to] = [Math.max(0, low - room), high + room]
+  const from = Math.max(0, low - room)
+  const to = high + room
   const right = WIDTH - RIGHT - WORDS
   const log = scale(from, to, LEFT, right)
   const x = (ms: number): number => log(Math.log10(atLeastOne(ms)))

@@ -42,7 +42,8 @@ export function headsChart(
   const around = (at: number, room: number): Stretch => [axis.x(at) - room, axis.x(at) + room]
   const rows = names.map((name, index) => {
     const y = top + index * ROW
-    const [runs, ownStalls] = [branches.runs.get(name) ?? [], stalls.get(name) ?? []]
+    const runs = branches.runs.get(name) ?? []
+    const ownStalls = stalls.get(name) ?? []
     const taken = (crashes.get(name) ?? []).map(({ at }) => around(at, CLEARANCE.crash))
     if (badAt !== undefined) taken.push(around(badAt, CLEARANCE.line))
     return [

@@ -124,7 +124,8 @@ export function lineMarks(
   const kept = steps ? points : points.filter((_, index) => index % every === 0 || index === points.length - 1)
   const path = kept
     .map(({ at, value }, index) => {
-      const [px, py] = [rounded(x(at)), rounded(y(value))]
+      const px = rounded(x(at))
+      const py = rounded(y(value))
       if (index === 0) return `M${px} ${py}`
       return steps ? `H${px}V${py}` : `L${px} ${py}`
     })

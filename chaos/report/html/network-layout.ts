@@ -61,7 +61,8 @@ export function networkLayout(
 function largestDiscs(count: number, width: number, height: number): { centres: Spot[]; radius: number } {
   const first = count === 2 && width < height ? 0 : -Math.PI / count
   const angles = Array.from({ length: count }, (_, index) => first + (2 * Math.PI * index) / count)
-  const [across, down] = [spread(angles.map(Math.sin)), spread(angles.map(angle => -Math.cos(angle)))]
+  const across = spread(angles.map(Math.sin))
+  const down = spread(angles.map(angle => -Math.cos(angle)))
   for (let radius = Math.max(1, Math.min(width, height - TITLE_HEIGHT) / 2 - MARGIN); ; radius *= 0.97) {
     const free = { x: width - 2 * (radius + MARGIN), y: height - TITLE_HEIGHT - 2 * (radius + MARGIN) }
     const centres = across.map((x, index) => ({
@@ -76,7 +77,8 @@ function largestDiscs(count: number, width: number, height: number): { centres: 
 
 /** The values stretched to -0.5 .. 0.5; 0 when they are equal. */
 function spread(values: readonly number[]): number[] {
-  const [low, high] = [Math.min(...values), Math.max(...values)]
+  const low = Math.min(...values)
+  const high = Math.max(...values)
   return values.map(value => (high - low < 1e-9 ? 0 : (value - low) / (high - low) - 0.5))
 }
 

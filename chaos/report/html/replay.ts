@@ -34,7 +34,8 @@ export function replayFigure(history: RunHistory, branches: BranchHistory, axis:
   const shown = new Set(rowNames(history))
   const nodes = record.testnet.nodes.filter(({ name }) => shown.has(name))
   const cuts = history.windows.filter(window => window.record.sides.length > 1).sort((a, b) => a.from - b.from)
-  const [from, to] = [rounds[0]!.at, rounds.at(-1)!.at]
+  const from = rounds[0]!.at
+  const to = rounds.at(-1)!.at
   const moments = Array.from({ length: MOMENTS }, (_, index) =>
     momentAt(from + ((to - from) * index) / (MOMENTS - 1), history, branches, axis),
   )

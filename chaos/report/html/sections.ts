@@ -76,7 +76,8 @@ const MAX_USAGE_LINES = 6
 
 /** Returns a chart for each counted figure, and for each metric that has a limit or seems to leak. */
 export function usageSections(history: RunHistory, axis: TimeAxis): string[] {
-  const [leaks, named] = [findLeaks(history), namedMetrics(history.record.experiment)]
+  const leaks = findLeaks(history)
+  const named = namedMetrics(history.record.experiment)
   return usageSeries(history.record).flatMap(({ title, isMetric, points: all }) => {
     const leak = leaks.find(each => each.title === title)
     const shown = all.filter(({ at }) => at >= axis.from && at <= axis.to)

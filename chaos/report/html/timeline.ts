@@ -121,7 +121,8 @@ const link = (row: number, text: string): string => textElement('a', { href: '#t
 
 /** Returns the index of the first entry that is not before that time. */
 function indexAt(entries: readonly RunEntry[], at: number): number {
-  let [low, high] = [0, entries.length]
+  let low = 0
+  let high = entries.length
   while (low < high) {
     const middle = (low + high) >> 1
     if (entries[middle]!.at < at) low = middle + 1
@@ -135,7 +136,8 @@ function nearest(entries: readonly RunEntry[], at: number, room: number, sizeOf 
   let from = indexAt(entries, at)
   let to = from
   while (from > 0 || to < entries.length) {
-    const [before, after] = [entries[from - 1], entries[to]]
+    const before = entries[from - 1]
+    const after = entries[to]
     const isBefore = !after || (before !== undefined && at - before.at < after.at - at)
     room -= sizeOf(isBefore ? before! : after)
     if (room < 0) break

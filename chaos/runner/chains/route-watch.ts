@@ -76,7 +76,8 @@ export class RouteWatch {
     if (!this.isSending || readings.every(({ failure }) => failure)) return
     const { record, recorder, now } = this.#first
     const isUrgent = record.phases.at(-1)?.phase === 'inject' && sends.length % URGENT_EVERY === 0
-    const [at, amount] = [now(), FIRST_AMOUNT + sends.length]
+    const at = now()
+    const amount = FIRST_AMOUNT + sends.length
     const ends = this.#endsAt(this.#chooseNodes(), signal)
     const outcome = await this.#route.send({ amount, isUrgent }, ends).then(() => ({}), failureOf)
     if (!signal.aborted) recorder.append({ kind: 'route-send', route: this.#number, send: { at, amount, ...outcome } })
@@ -84,7 +85,8 @@ export class RouteWatch {
 
   async #read(signal: AbortSignal): Promise<void> {
     const { recorder, now } = this.#first
-    const [at, nodes] = [now(), this.#chooseNodes()]
+    const at = now()
+    const nodes = this.#chooseNodes()
     const state = await this.#route
       .read(this.#endsAt(nodes, signal))
       .then(bridgeStateSchema.parse)

@@ -99,7 +99,10 @@ class SeveralRuns {
     }
     const runs: Promise<RunRecord>[] = chains.map(({ experiment, target }, index) =>
       recordExperiment({
-        ...{ target, signal, endsBy, join },
+        target,
+        signal,
+        endsBy,
+        join,
         experiment: { ...experiment, othersMs: this.#othersMs },
         journal: this.#journalOf(index),
         onProgress: progress => this.#show(index, progress),

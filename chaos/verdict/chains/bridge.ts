@@ -134,7 +134,8 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     const doubt = answers.find(({ holds }) => holds === null)
     return doubt ? { ...doubt, isOpen: true } : answers[0]!
   }
-  const [transfers, source] = [transfersOf(route), ends.find(({ record }) => record.testnet.name === from)!]
+  const transfers = transfersOf(route)
+  const source = ends.find(({ record }) => record.testnet.name === from)!
   // Other programs may go on sending.
   const lastOwnAt =
     Math.max(since, sends.at(-1)?.at ?? 0) + Math.max(...ends.map(({ record }) => followsWithinMs(record.testnet)))

@@ -14,7 +14,9 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
   const all = chains.map(verdict => withTestnetNamed(verdict, verdict.testnet !== first))
   const gather = <Item>(of: (verdict: Verdict) => readonly Item[] | undefined): Item[] =>
     all.flatMap(it => of(it) ?? [])
-  const [gaps, known, processes] = [gather(it => it.gaps), gather(it => it.known), gather(it => it.processes)]
+  const gaps = gather(it => it.gaps)
+  const known = gather(it => it.known)
+  const processes = gather(it => it.processes)
   const images = mergeRanImages(gather(it => it.images).map(it => ({ ...it, users: [...it.users] })))
   const assertions = gather(it => it.assertions)
   const outcomes = [...all, ...bridges.map(outcomeOf)]

@@ -22,12 +22,14 @@ export function droppedWith(history: RunHistory, route: RouteRecord, shown: Time
     failure ? [] : { node, from: at, to: route.readings[index + 1]?.at ?? Infinity },
   )
   const around = (at: number) => [readings.findLast(({ from }) => from < at), readings.find(({ from }) => from >= at)]
-  const [[before, first], [last, after]] = [around(shown.from), around(shown.to)]
+  const [before, first] = around(shown.from)
+  const [last, after] = around(shown.to)
   if (!first || !last || !after) return 'none'
   const answersOf = (node: string) => timelinesOf(history).get(node)?.answers ?? []
   const answerAfter = ({ node, to }: typeof first) =>
     answersOf(node).find(({ at }) => at >= to) ?? answersOf(node).at(-1)
-  const [whenShown, whenGone] = [answerAfter(first), answerAfter(after)]
+  const whenShown = answerAfter(first)
+  const whenGone = answerAfter(after)
   if (!whenShown || !whenGone) return 'none'
 
   // The API that was read may follow the head with a delay.

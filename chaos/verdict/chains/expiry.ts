@@ -53,7 +53,8 @@ export function explainExpiry(
     )
   const faults = all.flatMap(({ windows, record: { testnet } }) =>
     windows.flatMap(({ from, gone: to, record, compiled }) => {
-      const [link, { traits, outage }] = [testnetLinkOf(compiled), compiled]
+      const link = testnetLinkOf(compiled)
+      const { traits, outage } = compiled
       const isOnRoute = link
         ? relaysTo(testnet.name, link.to) || relaysTo(link.to, testnet.name)
         : record.targets.some(name => connectors.has(`${testnet.name}/${name}`))

@@ -149,7 +149,8 @@ describe('a restart counts only if a loss would have shown', () => {
 describe('without finality, a node keeps its chain over a clean shutdown', () => {
   const unfinal = all(testnet({ finality: 'none' }), finalizedAt(0, Infinity, names, 'm0', 0), restarted(['b'], 55_000))
   const backAt = (height: number) => all(unfinal, headAt(55_000, 55_600, ['b'], `m${height}`, height))
-  const [shutDown, killed] = [stoppedBy({ kind: 'restart' }, ['b'], 54_800), stoppedBy({ kind: 'kill' }, ['b'], 54_800)]
+  const shutDown = stoppedBy({ kind: 'restart' }, ['b'], 54_800)
+  const killed = stoppedBy({ kind: 'kill' }, ['b'], 54_800)
   testFinding('durability', [
     ['it has none of it', 'proof', 'b came back from a shutdown with the height 0', backAt(0), shutDown],
     ['it lacks the newest blocks', 'passed', '', backAt(42), shutDown],
@@ -216,7 +217,8 @@ describe('the chain keeps its blocks', () => {
   const unfinal = all(neverFinal, testnet({ finality: 'none' }))
   const killedAt = (at: number) => stoppedBy({ kind: 'kill' }, names, at)
   const onlyFinal = testnet({ survivesCrash: 'finalized' })
-  const [gone, none] = ['every node lost 9 blocks, from height 31 to 39', /^no promised block was lost[^\n]*$/]
+  const gone = 'every node lost 9 blocks, from height 31 to 39'
+  const none = /^no promised block was lost[^\n]*$/
   testFinding('durability', [
     ['a reorg of five blocks from before the faults', 'proof', 'height 15 to 19', replacedFrom(15)],
     ['it is no crash that a chain may excuse', 'proof', '15 to 19', replacedFrom(15), forgetful],

@@ -37,7 +37,8 @@ function abandoned(history: RunHistory): LostStretch[] {
   const agreed = rounds.findLast(({ at, views, silent }) => at <= until && views.length > 0 && silent.length === 0)
   // An attacker is not sampled, so it may have had a branch of its own by then.
   if (!agreed || record.testnet.attackers?.length) return []
-  const [first, last] = [agreed.views[0]!, rounds.findLast(({ views }) => views.length > 0)!]
+  const first = agreed.views[0]!
+  const last = rounds.findLast(({ views }) => views.length > 0)!
   const isRecorded = recordedHeights(finalChain)
   const isLeft = (height: number): boolean => {
     const hash = hashAt(first, height)
@@ -105,7 +106,8 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
       ends.every(({ startedAt }) => startedAt > at) &&
       (replacement?.seenAt ?? Infinity) > at &&
       !isFromOutside
-    const [since, nodes] = [Math.min(...ends.map(end => end.at)), ends.map(({ node }) => node)]
+    const since = Math.min(...ends.map(end => end.at))
+    const nodes = ends.map(({ node }) => node)
     const stretch = { fromHeight: root.height, toHeight: heights[0]!, heights, at, since, nodes }
     return (isForgotten || isRegrown) && ends.every(({ how }) => how !== 'kept') ? [stretch] : []
   })
@@ -119,7 +121,8 @@ function endWith(history: RunHistory, node: string, block: BlockRef) {
   const answers = timelineOf(history, node).processes.flatMap(process => process.answers)
   const hasBlock = containing(history, block)
   const index = answers.findLastIndex(({ chain }) => hasBlock(chain))
-  const [last, next] = [answers[index], answers[index + 1]]
+  const last = answers[index]
+  const next = answers[index + 1]
   if (!last) return undefined
   const hasReorged = history
     .events('reorg')

@@ -49,7 +49,8 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   const wasAsked = (height: number): boolean =>
     height <= top && starts.some(start => height >= start && height < start + HISTORY_PAGE_BLOCKS)
   const served = new Set(blocks.map(({ height }) => height))
-  const [own, newest] = [Math.min(...served), Math.max(...served)]
+  const own = Math.min(...served)
+  const newest = Math.max(...served)
   const lacking = [historyBefore ?? [], all]
     .flat()
     .flatMap(reading => reading.blocks.map(({ height }) => ({ by: reading.node, height })))

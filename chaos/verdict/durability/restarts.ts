@@ -46,7 +46,8 @@ export function findRestarts(history: RunHistory): RestartOnData[] {
     const timeline = timelineOf(history, node)
     const { processes, damagedAt, stops: all } = timeline
     return processes.slice(1).flatMap(({ answers, startedAt, mayHaveLostData, mayLackBlocks }, before) => {
-      const [first, last] = [answers[0]!, processes[before]!.answers.at(-1)!]
+      const first = answers[0]!
+      const last = processes[before]!.answers.at(-1)!
       if (mayHaveLostData || first.at > damagedAt) return []
       const stops = all.filter(({ how, from, to }) => how !== 'pause' && from <= first.at && to >= last.at - POLL_MS)
       const after = nameEnd(stops, timeline, last)

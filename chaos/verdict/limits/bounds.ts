@@ -98,7 +98,8 @@ function judgeValue(
   node: string | undefined,
   text: string,
 ): Answer {
-  const [isLow, isHigh] = [value < atLeast, value > atMost]
+  const isLow = value < atLeast
+  const isHigh = value > atMost
   const unseen =
     (isLow || (!isHigh && atMost < Infinity) ? mayBeHigher : undefined) ??
     (isHigh || (!isLow && atLeast > 0) ? mayBeLower : undefined)

@@ -28,7 +28,8 @@ export function lagIn(history: RunHistory, spans: readonly TimeSpan[], nodes: re
 export function hiddenLagIn(history: RunHistory, spans: readonly TimeSpan[]): number {
   const { rounds, blocksBetween } = history
   return roundsIn(history, spans).reduce((most, [index, round]) => {
-    const [oldest, newest] = [Math.min(...round.answeredAt.values()), Math.max(...round.answeredAt.values())]
+    const oldest = Math.min(...round.answeredAt.values())
+    const newest = Math.max(...round.answeredAt.values())
     if (newest - oldest <= MOMENT_MS) return most
     const isFresh = ({ views }: RunRound) => views.length > 0 && views.every(({ seenAt }) => seenAt >= newest)
     const later = rounds.find((other, place) => place > index && isFresh(other)) ?? rounds.at(-1)

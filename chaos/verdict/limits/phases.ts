@@ -79,10 +79,12 @@ export function phaseOf(
 /** Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last known height. */
 function blockRateIn({ rounds, record, blocksBetween }: RunHistory, spans: readonly TimeSpan[]): number | null {
   const firstAnswerAt = rounds.find(({ views }) => views.length > 0)?.at ?? Number.POSITIVE_INFINITY
-  let [blocks, ms] = [0, 0]
+  let blocks = 0
+  let ms = 0
   for (const { from, to } of spans) {
     const inside = rounds.filter(({ at }) => at >= Math.max(from, firstAnswerAt) && at < to)
-    const [first, last] = [inside[0], inside.at(-1)]
+    const first = inside[0]
+    const last = inside.at(-1)
     if (!first || !last) continue
     // Nodes that were all down may come back with a shorter chain, which then grows from there.
     const back = first.views.length === 0 ? inside.find(({ silent }) => silent.length === 0) : undefined

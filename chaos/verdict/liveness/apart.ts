@@ -38,7 +38,8 @@ export const onEachSide =
       return { ...result, answers: result.answers.map(named) }
     })
     const count = results.filter(({ checked }) => checked?.count).length
-    const [answers, gaps] = [results.flatMap(({ answers }) => answers), results.flatMap(({ gaps = [] }) => gaps)]
+    const answers = results.flatMap(({ answers }) => answers)
+    const gaps = results.flatMap(({ gaps = [] }) => gaps)
     return { limit: results[0]?.limit ?? '', answers, gaps, checked: { count, unit: 'side' } }
   }
 

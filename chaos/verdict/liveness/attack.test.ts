@@ -81,10 +81,8 @@ const joinedEarly: Change = run => {
 }
 /** Twenty more nodes that see what a sees. */
 const crowd: Change = run => {
-  const [samples, events] = [
-    run.samples.filter(({ node }) => node === 'a'),
-    run.events.filter(({ node }) => node === 'a'),
-  ]
+  const samples = run.samples.filter(({ node }) => node === 'a')
+  const events = run.events.filter(({ node }) => node === 'a')
   for (let index = 0; index < 20; index++) {
     const node = `a${index}`
     run.testnet.nodes.push({ ...run.testnet.nodes[0]!, name: node, role: 'full', weight: 0, peerId: `id-${node}` })

@@ -80,7 +80,10 @@ function timeOffChain(rounds: readonly RunRound[], { name, stops }: NodeTimeline
     if (before && isOff !== undefined) time.seenMs += round.at - before.at
     if (before?.isOff && isOff) time.lastMs += round.at - before.at
     time.atMostMs = Math.max(time.atMostMs, totalMs(partsOutside(stops, { from: onChainAt, to: round.at })))
-    if (isOff === false) [time.lastMs, onChainAt] = [0, round.at]
+    if (isOff === false) {
+      time.lastMs = 0
+      onChainAt = round.at
+    }
     time.longestMs = Math.max(time.longestMs, time.lastMs)
     before = isOff === undefined ? undefined : { at: round.at, isOff }
   }
@@ -169,7 +172,8 @@ function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckRe
 /** Returns the bytes that the attackers sent and were served, as a part of the finding `attack` that decides nothing. */
 function attackCost(tallies: readonly AttackTally[]): CheckResult {
   if (tallies.length === 0) return { answers: [] }
-  const [sentBytes, servedBytes] = [tallied(tallies, 'sentBytes'), tallied(tallies, 'servedBytes')]
+  const sentBytes = tallied(tallies, 'sentBytes')
+  const servedBytes = tallied(tallies, 'servedBytes')
   const identities = `${tallies.length} ${tallies.length === 1 ? 'identity' : 'identities'}`
   const text = `${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`
   return { answers: [], figures: { sentBytes, servedBytes }, remarks: [text] }

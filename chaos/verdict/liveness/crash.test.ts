@@ -20,7 +20,10 @@ import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { MAX_ERRORS_OF_NODE, type NodeExit } from '../../journal/record.ts'
 
-const [HALT, HALTED_AT, SWAPPED_AT, BACK_AT] = [19, 19_600, 21_000, 22_000]
+const HALT = 19
+const HALTED_AT = 19_600
+const SWAPPED_AT = 21_000
+const BACK_AT = 22_000
 
 /**
  * Replaces the partition of the healthy run by an upgrade. The chain is that of node a, and is at height 19 from 19.5 s on.
@@ -29,7 +32,8 @@ const [HALT, HALTED_AT, SWAPPED_AT, BACK_AT] = [19, 19_600, 21_000, 22_000]
 const upgrade = ({ targets = names, height = HALT, pid = null as number | null, until = null as number | null } = {}) =>
   all(
     run => {
-      const [when, durationMs] = [{ height, delayMs: 0 }, until && until - SWAPPED_AT]
+      const when = { height, delayMs: 0 }
+      const durationMs = until && until - SWAPPED_AT
       const replace = { kind: 'replace', command: 'new' } as const
       const faults = [{ name: 'swap', atMs: 0, when, durationMs, select: { names: targets }, action: replace }]
       run.experiment = { ...run.experiment, faults }
@@ -141,10 +145,8 @@ describe('shutdowns', () => {
       })
       run.exits = [...(run.exits ?? []), { node, askedBy: 'experiment', ...end }]
     }
-  const [panics, hangs] = [
-    shutsDown('a', 2, ['SIGTERM'], 'panic: closed'),
-    shutsDown('b', null, ['SIGTERM', 'SIGKILL']),
-  ]
+  const panics = shutsDown('a', 2, ['SIGTERM'], 'panic: closed')
+  const hangs = shutsDown('b', null, ['SIGTERM', 'SIGKILL'])
   const hint = '==9==HINT: LeakSanitizer does not work under ptrace (strace, gdb, etc)'
   const traced = shutsDown('a', 1, ['SIGTERM'], hint)
   testFinding('crash', [

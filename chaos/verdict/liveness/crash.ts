@@ -70,7 +70,8 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
 function unexplainedRestarts(history: RunHistory, { name, processes, crashes }: NodeTimeline): Violation[] {
   const index = crashes.length > 0 ? -1 : processes.findIndex(({ cause }) => cause === 'none')
   if (index < 0) return []
-  const [{ pid }, { pid: next, startedAt: at }] = [processes[index - 1]!, processes[index]!]
+  const { pid } = processes[index - 1]!
+  const { pid: next, startedAt: at } = processes[index]!
   const text = `${name} crashed: process ${pid} was replaced by ${next} ${moment(history, at)}, without a fault`
   return [{ at, nodes: [name], text }]
 }

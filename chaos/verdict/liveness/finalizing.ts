@@ -22,7 +22,8 @@ export function checkFinalizing(history: RunHistory): CheckResult {
   // Clients that have reported a final block have shown that their chain finalizes, whatever the steady state waited for.
   const hasReported = testnet.finality === 'reported' && highestFinalized(rounds) > 0
   const isOwed = experiment.steadyState.finalizing || hasReported
-  const [heal, last] = [healOf(history), after.findLast(({ views }) => views.length > 0)]
+  const heal = healOf(history)
+  const last = after.findLast(({ views }) => views.length > 0)
   if (!isOwed || !heal || !last || findLimit(experiment, 'finality', 'recovery')?.is === 'stalls')
     return { answers: [] }
   const usual = blocksToFinalize(history.checkpointBlocks)

@@ -209,8 +209,13 @@ function neverResumed(history: RunHistory): Answer[] {
   const { after, faults, deadline, lastRoundAt: to, record, expected, rounds } = history
   const answered = after.filter(({ views }) => views.length > 0)
   if (answered.length === 0 || healOf(history)) return []
-  let [height, from] = [Math.max(heightAt(rounds, faults!.to), highestHead(answered[0])), faults!.to]
-  for (const round of answered) if (highestHead(round) > height) [height, from] = [highestHead(round), round.at]
+  let height = Math.max(heightAt(rounds, faults!.to), highestHead(answered[0]))
+  let from = faults!.to
+  for (const round of answered)
+    if (highestHead(round) > height) {
+      height = highestHead(round)
+      from = round.at
+    }
   const hasGrown = from > faults!.to
   const waitMs = hasGrown || record.testnet.finality !== 'instant' ? blockWithinMs(history, new Set(expected)) : 0
   const dueAt = Math.max(deadline, from + waitMs)

@@ -26,7 +26,8 @@ import { isLasting } from '../../model/link-rules.ts'
 export function stateOf(history: RunHistory, round: RunRound) {
   const { silent, digests } = round
   const groups = chainGroups(history, round)
-  const [behind, problems] = [nodesBehind(round), problemTexts(round)]
+  const behind = nodesBehind(round)
+  const problems = problemTexts(round)
   const lonely = [...digests].flatMap(([name, { peers = Infinity }]) => {
     const usual = usualPeers(history, name)
     return peers < usual / 2 ? { name, text: `${name} had ${peers} of ${plural(usual, 'peer')} left` } : []

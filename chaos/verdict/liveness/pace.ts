@@ -38,14 +38,16 @@ export function checkPace(history: RunHistory): CheckResult {
   const heal = healOf(history)
   // The user's own limit replaces the comparison.
   if (!heal || findLimit(record.experiment, 'blockRate', 'recovery')) return { answers: [] }
-  const [from, to] = [highestHead(heal.last), highestHead(history.after.findLast(({ views }) => views.length > 0))]
+  const from = highestHead(heal.last)
+  const to = highestHead(history.after.findLast(({ views }) => views.length > 0))
   const pace = {
     time: { from: heal.last.at, to: lastRoundAt },
     made: Math.max(0, history.blocksBetween(from, to)),
     before: blockGaps(history, { from: began, to: injecting }),
     after: blockGaps(history, { from: Math.max(faults!.to, heal.at - POLL_MS), to: Infinity }, 'whole'),
   }
-  const [watchedMs, { blockIntervalMs }] = [lastRoundAt - heal.last.at, record.testnet]
+  const watchedMs = lastRoundAt - heal.last.at
+  const { blockIntervalMs } = record.testnet
   const afterMs = Math.round(meanOf(pace.after) || watchedMs / Math.max(1, pace.made))
   const usual =
     pace.before.length > 0
@@ -120,10 +122,12 @@ function usualIntervalMs(history: RunHistory, { time, before }: Pace, intervalMs
 
 /** Returns the tests of whether the chain is slower. `part`: the share of the time that the nodes had for their work. */
 function testsOf(history: RunHistory, pace: Pace, part: number, scale: number) {
-  const [{ testnet }, { time, made, before, after }] = [history.record, pace]
+  const { testnet } = history.record
+  const { time, made, before, after } = pace
   const usualMs = usualIntervalMs(history, pace, testnet.blockIntervalMs, scale)
   const owedMs = usualIntervalMs(history, pace, longestMeasuredMs(testnet), scale)
-  const [afterMs, watchedMs] = [meanOf(after) * part * USUAL_PACE, (time.to - time.from) * part * USUAL_PACE]
+  const afterMs = meanOf(after) * part * USUAL_PACE
+  const watchedMs = (time.to - time.from) * part * USUAL_PACE
   // A short baseline may be too uncertain for the first test, and the second assumes the scatter of a lottery.
   const isRegular = hasRotation(testnet) || testnet.blocks === 'leader'
   // One slow proposer makes the blocks uneven, but not the rounds of turns. The baseline must have seen a whole round too.

@@ -136,7 +136,8 @@ describe('where answers may need a leader', () => {
     all(hung(20_000, to * 1_000, nodes), run => {
       run.statusErrors = nodes.map(node => ({ node, at: 23_000, message: 'no leader' }))
     })
-  const [leader, unknown] = [testnet({ blocks: 'leader' }), testnet({ blocks: 'unknown' })]
+  const leader = testnet({ blocks: 'leader' })
+  const unknown = testnet({ blocks: 'unknown' })
   testFindingAfter('responsive', grows(), [
     ['an election takes ten seconds', 'passed', '', leader, paused(['d']), others(30)],
     ['also on a chain that promises nothing', 'passed', '', unknown, paused(['d']), others(30)],
@@ -150,7 +151,8 @@ describe('where answers may need a leader', () => {
 
 describe('a node that answers but takes no block', () => {
   const stalls = keepHead(45_500, 55_000, ['b'])
-  const [turns, inFault] = [testnet({ blocks: 'turns' }), keepHead(22_000, 38_000, ['b'])]
+  const turns = testnet({ blocks: 'turns' })
+  const inFault = keepHead(22_000, 38_000, ['b'])
   const has = (fields: object) => samplesOf(45_500, 55_000, ['b'], status => Object.assign(status, fields))
   testFindingAfter('responsive', grows(), [
     ['for long', 'promise', 'b hung: it was behind and took no block for 8.5 s', stalls],

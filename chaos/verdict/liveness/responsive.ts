@@ -32,7 +32,8 @@ import { blockWithinMs } from './halt.ts'
 export function checkResponsive(history: RunHistory): CheckResult {
   const { record, faults } = history
   if (!faults) return { answers: [] }
-  const [answerMs, followMs] = [respondsWithinMs(record.testnet), followsWithinMs(record.testnet)]
+  const answerMs = respondsWithinMs(record.testnet)
+  const followMs = followsWithinMs(record.testnet)
   const answers = [...timelinesOf(history).values()].flatMap(own => [
     ...judgeSpells(history, own.name, hangsOf(history, own), answerMs, 'hung: it gave no answer'),
     ...judgeSpells(history, own.name, stallsOf(history, own), followMs, 'hung: it was behind and took no block'),
@@ -149,7 +150,8 @@ function othersGapMs(history: RunHistory, node: string, { from, to }: TimeSpan):
   const gaps: number[] = []
   for (const { name, answers } of timelinesOf(history).values()) {
     const index = lastIndexUpTo(answers, ({ at }) => at, (from + to) / 2)
-    const [before, after] = [answers[index], answers[index + 1]]
+    const before = answers[index]
+    const after = answers[index + 1]
     if (name !== node && before && after && isWithin(health.get(name)!, before.at)) gaps.push(after.at - before.at)
   }
   return median(gaps) ?? 0
@@ -172,7 +174,8 @@ function isWitnessed(history: RunHistory, time: TimeSpan): boolean {
 
 /** Returns a function that gives, once for each round, the views of its healthy nodes and the nodes that are behind. */
 const lagsOf = oncePerHistory(history => {
-  const [health, full] = [healthOf(history), new Set(history.full)]
+  const health = healthOf(history)
+  const full = new Set(history.full)
   const derive = (round: RunRound) => {
     const healthy = round.views.filter(({ name, seenAt }) => isWithin(health.get(name)!, seenAt - 1))
     return {
@@ -193,7 +196,8 @@ function stallsOf(history: RunHistory, { name, answers }: NodeTimeline): Spell[]
   const { record, rounds, finalChain, stopped } = history
   const heal = healOf(history)
   const wholeAt = heal && stopped.size === 0 ? heal.first.at : Infinity
-  const [blocks, usual] = [keptBlocks(history), Math.max(1, usualPeers(history, name))]
+  const blocks = keptBlocks(history)
+  const usual = Math.max(1, usualPeers(history, name))
   const { blocks: kind, finality } = record.testnet
   const { peers: neighbors, role } = history.nodeOf(name)!
   // Where validators or a leader send each block to their peers, healthy nodes owe that during the faults too.

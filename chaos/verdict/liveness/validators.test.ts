@@ -14,7 +14,9 @@ import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 
 const producing = (blocks: ChainPromises['blocks']) => testnet({ blocks })
-const [turns, slots, unknown] = [producing('turns'), producing('slots'), producing('unknown')]
+const turns = producing('turns')
+const slots = producing('slots')
+const unknown = producing('unknown')
 /** From this second on, a makes the blocks of d. */
 const stops = (second: number) => idle(second * 1_000, ['d'])
 const longRun = grows({ end: 110_000 })

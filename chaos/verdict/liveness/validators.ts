@@ -91,7 +91,8 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     if (at < injecting || fromHeight <= highestHead(before.at(-1))) return []
     return [...new Set([...earlier.keys(), ...weights.keys()])].flatMap(name => {
       if (hasForeignGenesis(history.record.testnet) && !history.names.includes(name)) return []
-      const [was, is] = [earlier.get(name) ?? 0, weights.get(name) ?? 0]
+      const was = earlier.get(name) ?? 0
+      const is = weights.get(name) ?? 0
       const kind = is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
       return kind
         ? { kind, name, at, text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(history, at)}` }
@@ -211,7 +212,8 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
   const answers = due.flatMap(({ name, validator = '' }): Answer[] => {
     const usualShare = calm.filter(keys => !keys.has(validator)).length / calm.length
     const last = later.findIndex(({ hash }) => !unsigned.get(hash)!.has(validator))
-    const [count, from] = [last < 0 ? later.length : last, later[last]?.madeAt ?? since]
+    const count = last < 0 ? later.length : last
+    const from = later[last]?.madeAt ?? since
     // One that is often late is missing in longer runs.
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
     if (usualShare <= 1 / 2 || (last >= 0 && count <= REPEATS)) return []

@@ -73,7 +73,8 @@ function divergence(
  * new set shortly before or after the block that begins it, but not on REPEATS heads in a row.
  */
 function findOtherValidatorSets(history: RunHistory): Violation[] {
-  const [sets, texts] = [new Map<string, string>(), new Map<unknown, string>()]
+  const sets = new Map<string, string>()
+  const texts = new Map<unknown, string>()
   const reports = history.record.samples.flatMap(({ round, at, node, status }) => {
     const { members } = status?.validators ?? {}
     const textOf = (): string => `${members!.map(({ key, weight }) => [key, weight]).sort()}`

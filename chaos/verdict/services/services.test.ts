@@ -61,7 +61,10 @@ const indexer =
       reorgs: { count: 0, deepest: 0 },
     }
     const readings = [times.inject - 100, ...every(500, times.gone)].map(at => ({
-      ...{ at, service: 'indexer', node: 'b', progress: { height: heightAt(at) } },
+      at,
+      service: 'indexer',
+      node: 'b',
+      progress: { height: heightAt(at) },
       ...compared(),
       ...read(at),
     }))

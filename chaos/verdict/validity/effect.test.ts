@@ -206,12 +206,15 @@ describe('faults on processes', () => {
       // In the healthy run, b makes and takes blocks.
       withoutEvents('block')(run)
     }
-  const [kill, pause, restart] = [onB({ kind: 'kill' }), onB({ kind: 'pause' }), onB({ kind: 'restart' })]
+  const kill = onB({ kind: 'kill' })
+  const pause = onB({ kind: 'pause' })
+  const restart = onB({ kind: 'restart' })
   const hit = (pid: number | null, until = times.lifted) =>
     lastWindow({ hits: [{ node: 'b', at: times.injected, until, pid }] })
   const starts = (at: number) => restarted(['b'], at)
   const down = (from = 20_200, to = times.lifted) => silent(from, to, ['b'])
-  const [killed, paused] = [all(kill, hit(101)), all(pause, hit(101))]
+  const killed = all(kill, hit(101))
+  const paused = all(pause, hit(101))
   const replaced = all(onB({ kind: 'replace', command: 'other' }), hit(101), down())
   const second = (kind: 'kill' | 'pause', at = 25_000, fields = {}) => stoppedBy({ kind }, ['b'], at, 5_000, fields)
   const pausedFrom = (at: number) => stoppedBy({ kind: 'pause' }, ['b'], at, 41_000 - at, { pid: 999 })
@@ -249,8 +252,14 @@ describe('faults on processes', () => {
   const block = (node: string, at: number, height: number, producer: string, parent = `x${height - 1}`) =>
     withEvent(node, {
       kind: 'block',
-      ...{ at, hash: `x${height}`, parent, height, producer },
-      ...{ delayMs: 9, transactions: 0, from: 'unknown' },
+      at,
+      hash: `x${height}`,
+      parent,
+      height,
+      producer,
+      delayMs: 9,
+      transactions: 0,
+      from: 'unknown',
     })
   const threeOfB = (everyMs: number) =>
     all(...[0, 1, 2].map(index => block('a', 25_000 + index * everyMs, 80 + index, 'b')))

@@ -54,7 +54,8 @@ function firstDifference(expected: Events, seen: Events): number {
 export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTally): void {
   const { node, start, end, fromHeight, toHeight, outcome, events } = query
   if (outcome !== 'ok' || !events || !history.full.includes(node)) return void tally.counts.cannotTell++
-  const [tree, expectedAt] = [blockTreeOf(history), expectedEventsOf(history)]
+  const tree = blockTreeOf(history)
+  const expectedAt = expectedEventsOf(history)
   const range = headRangesOf(history)(node, start - indexWithinMs(history.record.testnet), end)
   const reaching = range.isCertain && !range.wasSlowed ? range.low : 0
   const outside = events.find(({ height }) => height < fromHeight || height > toHeight)
@@ -65,7 +66,8 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
 
   const byHeight = Map.groupBy(events, ({ height }) => height)
   const heights = new Set([...tree.between(fromHeight - 1, toHeight).map(it => it.height), ...byHeight.keys()])
-  let [hasAgreed, isSuspect] = [false, false]
+  let hasAgreed = false
+  let isSuspect = false
   for (const height of heights) {
     const seen = byHeight.get(height) ?? []
     const blocks = tree.at(height, reaching)

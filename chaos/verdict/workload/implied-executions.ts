@@ -16,14 +16,17 @@ import { indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'
 import type { AnswerTally } from './tally.ts'
 
 export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally): void {
-  const [{ holes }, { log }, tree] = [unreadPart(history), workloadOf(history), blockTreeOf(history)]
+  const { holes } = unreadPart(history)
+  const { log } = workloadOf(history)
+  const tree = blockTreeOf(history)
   if (holes.length === 0) return
   const mayLoseIndex = history.record.testnet.knownBugs?.some(({ symptom }) => symptom === 'index-lost-at-crash')
   for (const [{ sends, absences }, later] of findSuccessors(history)) {
     const [send] = sends
     if (send?.spends === undefined || log.conflicts.has(send.spends)) continue
     const hole = holes[lastIndexUpTo(holes, ({ seenAt }) => seenAt, send.start - CLOCK_MS) + 1]
-    const [first, last] = [hole && tree.find(hole.hash), tree.find(later.hash)!]
+    const first = hole && tree.find(hole.hash)
+    const last = tree.find(later.hash)!
     if (!first || first.height > last.height) continue
     for (const [node, lookup] of absences ?? []) {
       if (!owesIndex(history, lookup, first) || !owesIndex(history, lookup, last)) continue

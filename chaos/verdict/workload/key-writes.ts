@@ -35,7 +35,8 @@ export class KeyWrites {
   }
 
   add(change: StateChange, height: number, send: Send | undefined): void {
-    const [sentAt, value] = [send?.start ?? -Infinity, 'set' in change ? change.set : undefined]
+    const sentAt = send?.start ?? -Infinity
+    const value = 'set' in change ? change.set : undefined
     if (send && send.id === undefined) this.untraced.set(value, Math.min(sentAt, this.untraced.get(value) ?? sentAt))
     // The loser of a conflict must not leave a balance in doubt for ever.
     if (value === undefined) return void this.additions.push({ sentAt, height: height === Infinity ? 0 : height })

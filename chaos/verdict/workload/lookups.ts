@@ -37,7 +37,9 @@ export function checkLookups(history: RunHistory): CheckResult {
   const isInBlock = ({ id, found }: Lookup) => found === 'block' || workloadOf(history).log.find(id)?.executions[0]
   if (batches.length === 0 && !single.some(isInBlock))
     return withoutQueries(history, 'lookup', hasIndex && workload?.queries.includes('lookup'))
-  const [{ log, onChain }, tree, tally] = [workloadOf(history), blockTreeOf(history), new AnswerTally(history)]
+  const { log, onChain } = workloadOf(history)
+  const tree = blockTreeOf(history)
+  const tally = new AnswerTally(history)
   const byBlock = new Map<ReadBlock, Map<string, BlockAnswers>>()
   const answersOf = (node: string, block: ReadBlock): BlockAnswers =>
     byBlock.getOrInsertComputed(block, () => new Map()).getOrInsert(node, { foundAt: -Infinity, misses: [] })
@@ -70,7 +72,8 @@ export function checkLookups(history: RunHistory): CheckResult {
       const block = tree.find(hash)!
       const overdue = misses.filter(miss => owesIndex(history, miss, block))
       for (const [found, alike] of Map.groupBy(overdue, ({ found }) => found)) {
-        const [last, count] = [alike.at(-1)!, new Set(alike.map(({ id }) => id)).size]
+        const last = alike.at(-1)!
+        const count = new Set(alike.map(({ id }) => id)).size
         const crashedAt = found === 'nowhere' && foundAt === -Infinity ? findCrashAt(history, node, block) : undefined
         const describe = () => notFound(history, last, block, count, crashedAt)
         tally.wrong(last, `${found} ${crashedAt} ${foundAt > last.end}`, describe, count)
@@ -175,7 +178,8 @@ function findCrashAt(history: RunHistory, node: string, { height, results }: Tre
   const madeAt = madeAfter(blocksByKey(history).get(results!.hash))
   const { processes, stops } = timelineOf(history, node)
   for (const [index, { answers, mayHaveLostData }] of processes.slice(1).entries()) {
-    const [before, after] = [processes[index]!.answers.at(-1)!, answers[0]!]
+    const before = processes[index]!.answers.at(-1)!
+    const after = answers[0]!
     if (mayHaveLostData || height < before.chain.height - MAX_LAG_BLOCKS || height > after.chain.height + 1) continue
     const isBetween = (at: number): boolean => at >= before.at - POLL_MS && at <= after.at
     const exits = history.record.exits?.filter(exit => exit.node === node && isBetween(exit.at)) ?? []

@@ -73,7 +73,8 @@ function findHoldings(history: RunHistory, node: string) {
     .map(({ start, height = Infinity }) => ({ start, height }))
     .sort((a, b) => a.start - b.start)
   for (let index = served.length - 2; index >= 0; index--) {
-    const [own, next] = [served[index]!, served[index + 1]!]
+    const own = served[index]!
+    const next = served[index + 1]!
     if (!wipes.some(at => at >= own.start && at < next.start)) own.height = Math.min(own.height, next.height)
   }
   return { excused, served, wipes }

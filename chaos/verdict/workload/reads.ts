@@ -123,7 +123,8 @@ class ReadJudge {
     const fitting: [BaseValue, Value][] = []
     let hasDiffered = false
     for (const { base, added } of this.#statesOf(read, range)) {
-      const [values, needed] = [this.#valuesOf(read.key, base), plus(seen, -added)]
+      const values = this.#valuesOf(read.key, base)
+      const needed = plus(seen, -added)
       if (values && !values.includes(needed)) hasDiffered = true
       else if (values?.length === 1) return 'right'
       else fitting.push([base, needed])
@@ -131,7 +132,8 @@ class ReadJudge {
     const [base] = fitting[0] ?? []
     const isConclusive = range.isCertain && fitting.every(([it]) => it === base) && !this.#mayBeUnrecorded(read, range)
     if (!isConclusive || !base) return hasDiffered ? (isConclusive ? 'wrong' : 'suspect') : 'cannotTell'
-    const [before, values] = [this.#learned.get(base), [...new Set(fitting.map(([, value]) => value))]]
+    const before = this.#learned.get(base)
+    const values = [...new Set(fitting.map(([, value]) => value))]
     if (before?.values.length !== values.length)
       this.#learned.set(base, { values, reads: [...(before?.reads ?? []), read] })
     if (before) return 'right'
@@ -189,7 +191,8 @@ class ReadJudge {
     const { log } = workloadOf(this.#history)
     const sends = states.slice(0, 2).flatMap(({ by }) => (by === undefined ? [] : log.find(by)!.sends.slice(0, 1)))
     const blocks = height === undefined ? `the blocks ${range.low} to ${range.high} give` : `block ${height} gives`
-    const [seen, right] = [valueText(this.#parse(key, value)), listed([...new Set(expected.map(valueText))], 3)]
+    const seen = valueText(this.#parse(key, value))
+    const right = listed([...new Set(expected.map(valueText))], 3)
     return fails('proof', {
       text: `${node} read ${seen} for ${key} ${moment(this.#history, end)}, but ${blocks} only ${right}`,
       at: end,

@@ -71,7 +71,9 @@ const knowing = (symptom: BugSymptom) =>
 const guessed = testnet({ guessesTransactions: true })
 const offeredOnce = all(unlimited, testnet({ offersTransactionsOnce: true }))
 const doubled = executing('tx0', 'm42')
-const [waiting, lost, missing] = [stranded('pool'), stranded('nowhere'), sending('x')]
+const waiting = stranded('pool')
+const lost = stranded('nowhere')
+const missing = sending('x')
 const lostAt = (start: number) => stranded('nowhere', { start })
 const waitingAt = (start: number) => stranded('pool', { start })
 const refuses = refusing(3)
@@ -107,7 +109,8 @@ const deniedAt = (at: number) =>
     restart,
   )
 const beaten = (fields: object) => all(sending('y', { spends: 'n', ...fields }), executing('y', 'm45'))
-const [waits, withNode] = ['still waits in a pool', '1 lost with a node that a fault stopped']
+const waits = 'still waits in a pool'
+const withNode = '1 lost with a node that a fault stopped'
 
 testFinding('transactions', [
   ['all are included', 'passed', '4 of 4 included'],

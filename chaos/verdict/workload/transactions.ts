@@ -231,7 +231,8 @@ function lateInclusions(history: RunHistory): Answer[] {
   if (includedWithinMs === undefined) return []
   const { log, includedIn } = workloadOf(history)
   const late = log.sent.flatMap(transaction => {
-    const [block, send] = [includedIn(transaction), transaction.sends.find(isAccepted)]
+    const block = includedIn(transaction)
+    const send = transaction.sends.find(isAccepted)
     if (!block || !send) return []
     const from = Math.max(send.end, history.faults!.to)
     const to = blocksByKey(history).get(block.hash)?.notBefore ?? -Infinity
@@ -257,7 +258,8 @@ function lateInclusions(history: RunHistory): Answer[] {
 function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: string[] } {
   const { record, expected, deadline, nodeOf } = history
   const observedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? healOf(history)?.last.at ?? Infinity
-  const [tookAt, refusals] = [new Map<string, number>(), new Map<string, Send[]>()]
+  const tookAt = new Map<string, number>()
+  const refusals = new Map<string, Send[]>()
   for (const { sends, executions } of workloadOf(history).log.sent) {
     const wasTaken = sends.some(isAccepted)
     for (const send of sends) {
@@ -272,7 +274,8 @@ function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: s
   const remarks: string[] = []
   const answers = [...refusals].flatMap(([node, own]) => {
     if (!expected.includes(node) || (tookAt.get(node) ?? -Infinity) >= observedAt) return []
-    const [{ start: from }, { start: to, reason = 'no reason', isPoolFull }] = [own[0]!, own.at(-1)!]
+    const { start: from } = own[0]!
+    const { start: to, reason = 'no reason', isPoolFull } = own.at(-1)!
     const all = `all ${plural(own.length, 'transaction')} since the heal`
     const text = `${node} refused ${all}, the last ${moment(history, to)}: ${reason}`
     if (isPoolFull && mayStayFull(history, node)) {

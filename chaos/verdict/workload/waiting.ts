@@ -43,7 +43,8 @@ const backlogBlocks = oncePerHistory((history): number[] => {
 
 /** Tells whether the chain was still working off a backlog at this time. */
 export function isDraining(history: RunHistory, at: number): boolean {
-  const [now, all] = [indexAt(workloadOf(history).chain, at), backlogBlocks(history)]
+  const now = indexAt(workloadOf(history).chain, at)
+  const all = backlogBlocks(history)
   return now - (all[lastIndexUpTo(all, index => index, now)] ?? -Infinity) < INCLUDING_BLOCKS
 }
 

@@ -19,7 +19,8 @@ const REDIAL = { stepMs: 5_000, longestMs: 300_000 }
 
 /** The longest wait for the next dial to end when it has failed for this time. */
 function backoff(ms: number): number {
-  let [wait, elapsed] = [0, 0]
+  let wait = 0
+  let elapsed = 0
   for (let tries = 1; elapsed < ms; tries++) {
     wait = STALL_MS + Math.min(tries * REDIAL.stepMs, REDIAL.longestMs)
     elapsed += wait
@@ -29,13 +30,38 @@ function backoff(ms: number): number {
 
 /** The methods that stop a node, change its peers, its clock or its choice of blocks, or use its files. */
 const closedMethods = [
-  ...['stop', 'debuglevel', 'logging', 'setmocktime', 'mockscheduler', 'echoipc'],
-  ...['node', 'addnode', 'disconnectnode', 'addconnection', 'addpeeraddress', 'sendmsgtopeer'],
-  ...['setban', 'clearbanned', 'setnetworkactive'],
-  ...['generate*', 'setgenerate', 'submitblock', 'submitheader', 'prioritisetransaction'],
-  ...['invalidateblock', 'reconsiderblock', 'preciousblock', 'pruneblockchain'],
-  ...['dumptxoutset', 'loadtxoutset', 'savemempool', 'importmempool'],
-  ...['dumpwallet', 'backupwallet', 'importwallet', 'restorewallet'],
+  'stop',
+  'debuglevel',
+  'logging',
+  'setmocktime',
+  'mockscheduler',
+  'echoipc',
+  'node',
+  'addnode',
+  'disconnectnode',
+  'addconnection',
+  'addpeeraddress',
+  'sendmsgtopeer',
+  'setban',
+  'clearbanned',
+  'setnetworkactive',
+  'generate*',
+  'setgenerate',
+  'submitblock',
+  'submitheader',
+  'prioritisetransaction',
+  'invalidateblock',
+  'reconsiderblock',
+  'preciousblock',
+  'pruneblockchain',
+  'dumptxoutset',
+  'loadtxoutset',
+  'savemempool',
+  'importmempool',
+  'dumpwallet',
+  'backupwallet',
+  'importwallet',
+  'restorewallet',
 ]
 const tls = { certificate: 'rpc.cert', key: 'rpc.key' }
 

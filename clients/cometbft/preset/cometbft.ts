@@ -27,7 +27,8 @@ const CRAWL_MS = 150_000
 
 /** The longest wait between two dials once it has dialled less and less often for this time: after 3, 9, 27 s and so on. */
 function backoff(ms: number): number {
-  let [wait, elapsed] = [3_000, 3_000]
+  let wait = 3_000
+  let elapsed = 3_000
   while (elapsed < ms) {
     wait *= 3
     elapsed += wait

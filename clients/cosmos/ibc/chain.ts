@@ -19,7 +19,8 @@ export function transferAccount(variables: ChainVariables): CosmosAccount {
   let last = 0
   while (variables[`TRELLIS_ACCOUNT_${last + 1}_PRIVATE_KEY`]) last++
   const field = (name: string) => variables[`TRELLIS_ACCOUNT_${last}_${name}`]
-  const [address, privateKey] = [field('COSMOS_ADDRESS') ?? field('ADDRESS'), field('PRIVATE_KEY')]
+  const address = field('COSMOS_ADDRESS') ?? field('ADDRESS')
+  const privateKey = field('PRIVATE_KEY')
   if (address && privateKey) return { address, privateKey }
   throw new Error(`\`ibc\` needs \`protocol: cosmos\` or \`client.exec.accounts\` in ${variables.TRELLIS_TESTNET}`)
 }
@@ -68,12 +69,10 @@ export class IbcChain {
       const denom = await this.denom(variables)
       const sign = (await transferSigner(account))!
       const transfer = MsgTransfer.fromPartial({
-        ...{
-          sourcePort: TRANSFER_PORT,
-          sourceChannel: order.channel,
-          sender: account.address,
-          receiver: order.receiver,
-        },
+        sourcePort: TRANSFER_PORT,
+        sourceChannel: order.channel,
+        sender: account.address,
+        receiver: order.receiver,
         token: { denom, amount: String(order.amount) },
         timeoutTimestamp: BigInt(Math.round(Date.now() + order.timeoutMs)) * 1_000_000n,
       })

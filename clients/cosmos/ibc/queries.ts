@@ -75,10 +75,8 @@ export class IbcState {
 
   /** Returns the light client behind the channel, if it has expired. */
   async expiredClients(channel: string): Promise<NonNullable<BridgeState['expired']>> {
-    const [{ clientId, trustingPeriod, latestHeight }, clients] = [
-      await this.#lightClient(channel),
-      new LightClients(this.#rpc),
-    ]
+    const { clientId, trustingPeriod, latestHeight } = await this.#lightClient(channel)
+    const clients = new LightClients(this.#rpc)
     if ((await clients.ClientStatus({ clientId })).status !== 'Expired') return []
     const { consensusState } = await clients.ConsensusState({ clientId, ...latestHeight, latestHeight: false })
     const from = toMs(ConsensusState.decode(consensusState!.value).timestamp)

@@ -25,7 +25,9 @@ export function ibcRouteOpener() {
         return from === bridge.from ? found : [found[1], found[0]]
       }
       return {
-        ...{ from, to, hasTotals: true },
+        from,
+        to,
+        hasTotals: true,
         async send({ amount, isUrgent }, ends) {
           const [channel] = await channelsOf(ends)
           const timeoutMs = isUrgent
@@ -39,7 +41,8 @@ export function ibcRouteOpener() {
           })
         },
         async read(ends) {
-          const [sender, receiver] = [transferAccount(ends.source).address, transferAccount(ends.destination).address]
+          const sender = transferAccount(ends.source).address
+          const receiver = transferAccount(ends.destination).address
           const [near, far] = await channelsOf(ends)
           const denom = await chainOf(from).denom(ends.source)
           // ICS-20 names a voucher by the hash of its path.

@@ -10,7 +10,8 @@ const address = (byte: number, kind = '') => bech32.encodeFromBytes(`my${kind}`,
 const hashed = (prefix: string, data: Uint8Array | string) =>
   bech32.encodeFromBytes(prefix, hash('sha256', data, 'buffer').subarray(0, 20))
 const stake = (amount: string) => [{ denom: 'stake', amount }]
-const [bondedPool, otherPool] = [hashed('my', 'bonded_tokens_pool'), hashed('my', 'not_bonded_tokens_pool')]
+const bondedPool = hashed('my', 'bonded_tokens_pool')
+const otherPool = hashed('my', 'not_bonded_tokens_pool')
 
 /** Validator N has the operator N, the key N and N0 tokens. */
 const exported = (numbers = [1, 2], accounts: object[] = []): CosmosGenesis => ({
@@ -40,7 +41,8 @@ const own = (operator: number, key: number) => ({
   operator: address(operator),
   publicKey: bytes(key, 32).toHex(),
 })
-const [bonded, unbonded] = [{ status: 'BOND_STATUS_BONDED' }, { status: 'BOND_STATUS_UNBONDED' }]
+const bonded = { status: 'BOND_STATUS_BONDED' }
+const unbonded = { status: 'BOND_STATUS_UNBONDED' }
 
 test('a validator of our operator gets our key and its record of signatures, and a stranger is jailed', () => {
   const { genesis, lacking } = withOwnValidators(exported(), [own(1, 7)])

@@ -9,7 +9,8 @@ import type { CosmosGenesis } from './genesis.ts'
 
 export const EXPORT_FIELD = 'spec.chain.cosmos.genesisFile'
 export const EXPORT_FIX = "name the output of your program's command `export`"
-const [BONDED, UNBONDED] = ['BOND_STATUS_BONDED', 'BOND_STATUS_UNBONDED']
+const BONDED = 'BOND_STATUS_BONDED'
+const UNBONDED = 'BOND_STATUS_UNBONDED'
 const ADDRESS_BYTES = 20
 
 const amount = z.string().regex(/^\d+$/)

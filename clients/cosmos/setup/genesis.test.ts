@@ -35,7 +35,8 @@ test.each<[string, ConfigLayer, ConfigLayer, string]>([
 })
 
 test('keeps the accounts and balances of the file', () => {
-  const [account, balance] = [{ address: 'mine' }, { address: 'b', coins: [{ denom: 'gold', amount: '1' }] }]
+  const account = { address: 'mine' }
+  const balance = { address: 'b', coins: [{ denom: 'gold', amount: '1' }] }
   const genesis = change(initial(), { app_state: { auth: { accounts: [account] }, bank: { balances: [balance] } } })
   const { auth, bank } = withAccounts(genesis, ['a', 'b'], ['stake', 'fee'], 7n).app_state
   expect(auth.accounts).toMatchObject([account, { address: 'a', account_number: '1' }, { account_number: '2' }])

@@ -24,7 +24,9 @@ import { EVM_COIN, evmDenomOf, evmSettings, withCoinMetadata } from './evm.ts'
 import { EXPORT_FIELD, EXPORT_FIX, withOwnValidators } from './export.ts'
 import { CHANGES_FIELD, type CosmosGenesis, changedGenesis, gasPriceOf, signerFlags, withAccounts } from './genesis.ts'
 
-const [GENESIS_FILE, APP_FILE, COMET_FILE] = ['config/genesis.json', 'config/app.toml', 'config/config.toml']
+const GENESIS_FILE = 'config/genesis.json'
+const APP_FILE = 'config/app.toml'
+const COMET_FILE = 'config/config.toml'
 /** Every node has its own. */
 const NODE_FILES = ['config/node_key.json', 'config/priv_validator_key.json', 'data']
 const MINIMUM_PRICES = /^minimum-gas-prices *= *"(.*)"/m
@@ -121,8 +123,10 @@ function readExport(file: string): ConfigLayer {
 }
 
 function configureEvm(folder: string): void {
-  const [appFile, cometFile] = [join(folder, APP_FILE), join(folder, COMET_FILE)]
-  const [appText, cometText] = [readFileSync(appFile, 'utf8'), readFileSync(cometFile, 'utf8')]
+  const appFile = join(folder, APP_FILE)
+  const cometFile = join(folder, COMET_FILE)
+  const appText = readFileSync(appFile, 'utf8')
+  const cometText = readFileSync(cometFile, 'utf8')
   const { app, comet } = evmSettings(appText, cometText)
   writeFileSync(appFile, patchFile(APP_FILE, appText, app))
   writeFileSync(cometFile, patchFile(COMET_FILE, cometText, comet))
@@ -174,10 +178,26 @@ async function signGentx(
   const file = join(folder, `${name}.gentx`)
   const key = { '@type': '/cosmos.crypto.ed25519.PubKey', key: Uint8Array.fromHex(publicKey).toBase64() }
   const words = [
-    ...['gentx', name, `${stake * BigInt(weight)}${app_state.staking.params.bond_denom}`],
-    ...['--chain-id', chain_id, '--moniker', name, '--pubkey', JSON.stringify(key), '--output-document', file],
+    'gentx',
+    name,
+    `${stake * BigInt(weight)}${app_state.staking.params.bond_denom}`,
+    '--chain-id',
+    chain_id,
+    '--moniker',
+    name,
+    '--pubkey',
+    JSON.stringify(key),
+    '--output-document',
+    file,
     // These two become the memo, which must be the same whenever the setup runs.
-    ...['--node-id', '0', '--ip', '0', ...(gasPrice ? ['--gas-prices', gasPrice] : []), ...KEYRING, '--home', folder],
+    '--node-id',
+    '0',
+    '--ip',
+    '0',
+    ...(gasPrice ? ['--gas-prices', gasPrice] : []),
+    ...KEYRING,
+    '--home',
+    folder,
     ...signerFlags(genesis, operator),
     ...(isExport ? ['--gas', String(GENTX_GAS)] : []),
   ]

@@ -15,8 +15,21 @@ const ADDRESS_BYTES = 20
 
 /** All forks of mainnet are active from the first block on. Later ones need other engine calls. */
 const blockForks = [
-  ...['homestead', 'eip150', 'eip155', 'eip158', 'eip170', 'byzantium', 'constantinople', 'petersburg', 'istanbul'],
-  ...['muirGlacier', 'berlin', 'london', 'arrowGlacier', 'grayGlacier', 'mergeNetsplit'],
+  'homestead',
+  'eip150',
+  'eip155',
+  'eip158',
+  'eip170',
+  'byzantium',
+  'constantinople',
+  'petersburg',
+  'istanbul',
+  'muirGlacier',
+  'berlin',
+  'london',
+  'arrowGlacier',
+  'grayGlacier',
+  'mergeNetsplit',
 ]
 const timeForks = ['shanghai', 'cancun', 'prague', 'osaka', 'bpo1', 'bpo2']
 const blobSchedule = {

@@ -55,7 +55,9 @@ export class EthereumFunding {
 
   /** Takes the next step. `gas`: the most that a transaction of the workload takes. */
   async step(offer: GasOffer, gas: bigint, budget: bigint | undefined): Promise<WalletPreparation> {
-    const [sender, awaited, { senders, treasury }] = [this.#sender, this.#awaited, this.#accounts]
+    const sender = this.#sender
+    const awaited = this.#awaited
+    const { senders, treasury } = this.#accounts
     if (awaited && (await this.#isUnderWay(awaited))) {
       if (Date.now() < awaited.sentAt + BLOCK_WITHIN_MS) return { state: 'waiting' }
       this.#awaited = undefined

@@ -25,7 +25,11 @@ const statusSchema = z.object({ pending: z.coerce.number() })
  * last said so. It never waits for the client.
  */
 export function watchOverflow(rpc: BatchingRpc, metricsUrl: string | undefined): (sent: SendResult) => boolean {
-  let [dropped, fullSamples, dueAt, hasOverflowed, showsPool] = [Infinity, 0, 0, false, false]
+  let dropped = Infinity
+  let fullSamples = 0
+  let dueAt = 0
+  let hasOverflowed = false
+  let showsPool = false
   let unsampled = 0
   const accepted: string[] = []
 

@@ -56,7 +56,8 @@ const transactionSchema = z.object({
 })
 const headerSchema = z.object({ hash: ethereumHash, parentHash: ethereumHash, baseFeePerGas: amount.nullish() })
 const blockSchema = headerSchema.extend({ transactions: z.array(transactionSchema) }).nullable()
-const [maybePlace, maybeReceipt] = [placeSchema.nullable(), receiptSchema.nullable()]
+const maybePlace = placeSchema.nullable()
+const maybeReceipt = receiptSchema.nullable()
 const maybeOffer = transactionSchema.pick({ gasPrice: true, maxFeePerGas: true }).nullable()
 type Transaction = z.infer<typeof transactionSchema>
 type Receipt = z.infer<typeof receiptSchema>
@@ -175,7 +176,9 @@ export class EthereumReader {
   /** Returns the effects of a transaction. Only its success and its fee are taken from the receipt. */
   #execution(transaction: Transaction, receipt: Receipt, baseFee: bigint, hasContract: boolean) {
     const { hash: id, from, to, nonce, value, input, data } = transaction
-    const [succeeded, isOurs, logs] = [receipt.status !== 0n, this.#senders.has(from), receipt.logs ?? []]
+    const succeeded = receipt.status !== 0n
+    const isOurs = this.#senders.has(from)
+    const logs = receipt.logs ?? []
     const fee = isOurs ? feeOf(transaction, receipt, baseFee) : 0n
     const hasEffect = succeeded && to && (hasContract || to !== this.#contract)
     const call = hasEffect ? { to, value: value ?? 0n, data: input ?? data ?? '' } : {}

@@ -70,7 +70,8 @@ export class EthereumWallet implements Wallet {
   }
 
   async terms() {
-    const [accounts, queries] = [this.#accounts.senders.length, ['lookup', 'read', 'events'] as const]
+    const accounts = this.#accounts.senders.length
+    const queries = ['lookup', 'read', 'events'] as const
     return { accounts, keys: this.#reader.keys, queries, batch: BATCH, maxPending: MAX_PENDING }
   }
 
@@ -144,7 +145,8 @@ export class EthereumWallet implements Wallet {
    * Returns the content of an order. Its amount makes it unique, and is in the data where the account cannot spare it.
    */
   #callOf({ run, orders, payloadBytes }: SendRequest, index: number, { transferGas, callGas }: Quote, spare: bigint) {
-    const [{ serial, account = 0 }, { senders, contract }] = [orders[index]!, this.#accounts]
+    const { serial, account = 0 } = orders[index]!
+    const { senders, contract } = this.#accounts
     const amount = BigInt(1 + (crc32(run) % 100_000) + serial)
     const padded = (data: string): string => `0x${data.padEnd(2 * payloadBytes, '01')}`
     if (callGas && serial % CALL_EVERY === 0)

@@ -52,7 +52,8 @@ export function refuseSameNode(found: ReadonlyMap<string, ReportedIdentity>): vo
 
 /** Returns a reader that asks only when it is called. */
 async function createReader(config: ObservedNode, signal: AbortSignal): Promise<ChainApi> {
-  const [createApi, log] = [await loadApi(config.client), new Log({ write: () => {} })]
+  const createApi = await loadApi(config.client)
+  const log = new Log({ write: () => {} })
   return new NodeObserver({ config, createApi, log, node: commandsUntil(signal) }).api
 }
 

@@ -14,7 +14,8 @@ export async function serveAttached(
   config: ObservedNode,
   { host, http, admin }: { readonly host: string; readonly http: number; readonly admin?: number },
 ): Promise<{ readonly attached: AttachedObserver; readonly routes: Router; close(): Promise<void> }> {
-  const [createApi, log] = [await loadApi(config.client), new Log({ write: () => {} })]
+  const createApi = await loadApi(config.client)
+  const log = new Log({ write: () => {} })
   const closed = new AbortController()
   const attached = new AttachedObserver({ config, log, createApi, node: commandsUntil(closed.signal) })
   const { view, metrics, events } = attached.observer

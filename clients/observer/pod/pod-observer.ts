@@ -71,7 +71,8 @@ export class PodObserver {
 
   /** Opens the administration port. */
   async start(): Promise<void> {
-    const [routes, inTurn] = [Router(), pLimit(1)]
+    const routes = Router()
+    const inTurn = pLimit(1)
     const put = (path: string, answer: (body: unknown) => unknown) =>
       routes.put(
         path,
@@ -119,7 +120,9 @@ export class PodObserver {
   /** Opens the way to the pod. Asks the node who it is, at first and after each silence. */
   async #read({ config, entry, port, attached }: Observed, key: string, host: string): Promise<void> {
     this.#reading = { key, end: new AbortController() }
-    const [reading, { signal }, { view }] = [this.#reading, this.#reading.end, attached.observer]
+    const reading = this.#reading
+    const { signal } = this.#reading.end
+    const { view } = attached.observer
     // The reader takes a closed port for the end of its node, but sees only a reset here.
     const onRefused = () => attached.observer.watch.startedWith && attached.beginAgain()
     const way = new LeasedPort(entry, { host, port }, onRefused, signal)

@@ -14,7 +14,8 @@ function folder(): string {
 }
 
 function sidecar(settings: AlarmSettings = {}, dataDir = folder()) {
-  const [events, killed] = [new Events(), new AbortController()]
+  const events = new Events()
+  const killed = new AbortController()
   const watch = new Alarms({ dataDir, settings, events, log: { warn() {} } }).watch(undefined, killed.signal)
   onTestFinished(() => watch.close())
   const read = watch.stream()

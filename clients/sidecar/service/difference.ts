@@ -49,11 +49,13 @@ function surplus(items: readonly string[], others: readonly string[]): string[] 
 
 /** What only the service has comes first, because its lag cannot explain that. */
 function differences(service: unknown, node: unknown, path: string): string[] {
-  const [own, theirs] = [canonical(service, path ? 'field' : 'answer'), canonical(node, path ? 'field' : 'answer')]
+  const own = canonical(service, path ? 'field' : 'answer')
+  const theirs = canonical(node, path ? 'field' : 'answer')
   if (own === theirs) return []
   const at = path && `in \`${truncated(path, MAX_PATH_CHARS)}\`, `
   if (Array.isArray(service) || Array.isArray(node)) {
-    const [ownItems, theirItems] = [itemsOf(service), itemsOf(node)]
+    const ownItems = itemsOf(service)
+    const theirItems = itemsOf(node)
     const extra = surplus(ownItems, theirItems).map(item => {
       const what = theirItems.includes(item) ? `the service repeats` : 'only the service has'
       return `${at}${what} ${shown(item)}`

@@ -88,7 +88,8 @@ export class ServiceReader {
       const ask = (side: Side, to: CheckedServer) =>
         from(side, `compare.${side}`, requestValue(to, `compare.${side}`, compare[side], { variables }))
       // The node is asked last, so that it has all that the service can know of.
-      const [own, theirs] = [await ask('service', this.#server), await ask('node', serverOf(node))]
+      const own = await ask('service', this.#server)
+      const theirs = await ask('node', serverOf(node))
       reading.comparison = { ...compareAnswers(own, theirs), isPinned: isPinned({ node: compare.node }) }
     } catch (error) {
       reading.compareFailure = failureOf(error)

@@ -28,7 +28,8 @@ export class ContainerHolds {
   /** Begins or renews a hold. @throws Error if somebody else has stopped or paused the container */
   hold(id: string, how: HoldKind, forMs: number, stopTimeoutMs?: number): Promise<void> {
     return this.#inOrder(id, async () => {
-      const [container, before] = [this.#docker.getContainer(id), this.#held.get(id)?.how]
+      const container = this.#docker.getContainer(id)
+      const before = this.#held.get(id)?.how
       if (before && (before !== 'pause' || how === 'pause')) return this.#lease(id, before, forMs)
       if (before) await undoHold(container, before)
       const { Name, State } = await container.inspect()

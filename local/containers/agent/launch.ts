@@ -19,8 +19,10 @@ import { OWNER_LABEL, ownedLabels } from '../labels.ts'
 import { toolkitImage } from '../toolkit.ts'
 import { type EngineAgentCalls, type EngineAgentSettings, MOUNTED_SOCKET, TUNNEL_LIMITS } from './protocol.ts'
 
-const [PROGRAM, NAME_PREFIX] = ['engine-agent.js', 'trellis-agent-']
-const [MAX_POLLS, POLL_MS] = [120, 250]
+const PROGRAM = 'engine-agent.js'
+const NAME_PREFIX = 'trellis-agent-'
+const MAX_POLLS = 120
+const POLL_MS = 250
 
 /** SELinux would deny the engine's socket and the namespaces of other containers. A log would store all that the tunnels carry. */
 export const HELPER_SETTINGS = {
@@ -76,7 +78,8 @@ async function runAgent(
       error ? reject(error) : resolve(stream as Duplex),
     ),
   )
-  const [readable, complaints] = [new PassThrough(), new OutputTail(2_048)]
+  const readable = new PassThrough()
+  const complaints = new OutputTail(2_048)
   docker.modem.demuxStream(
     wire,
     readable,

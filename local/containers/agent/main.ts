@@ -3,7 +3,8 @@
 import { pause } from '../../../foundation/pause.ts'
 import { connectEngine } from '../engine.ts'
 
-const [MAX_TRIES, RETRY_MS] = [20, 1_000]
+const MAX_TRIES = 20
+const RETRY_MS = 1_000
 
 if (process.argv[2] === '--remove') {
   const agent = (await connectEngine()).docker.getContainer(process.argv[3]!)

@@ -11,7 +11,8 @@ import { readDeviceAddresses } from '../../../runtime/network/kernel.ts'
 import { readSockets } from '../../../runtime/network/socket-table.ts'
 import type { NetworkEntry } from './protocol.ts'
 
-const [MAX_LOOKUPS, LOOKUP_PAUSE_MS] = [500, 20]
+const MAX_LOOKUPS = 500
+const LOOKUP_PAUSE_MS = 20
 
 /** Opens the network namespace of the process with the token, and ends that process. */
 async function takeNamespace(token: string): Promise<number> {

@@ -82,7 +82,8 @@ export class ContainerRules implements RowHolder {
   /** Prepares a run. `getsRows`: the container must accept rules, and loses those of an agent that was killed. */
   prepare(getsRows: boolean): Promise<void> {
     return this.#inOrder(async () => {
-      const [{ network }, refusal] = [this, this.#refusal()]
+      const { network } = this
+      const refusal = this.#refusal()
       if (refusal && getsRows) throw new Error(refusal)
       if (refusal || !network) return
       network.addresses = await readDeviceAddresses(network.file)

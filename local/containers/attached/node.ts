@@ -60,7 +60,8 @@ export class AttachedContainer extends AttachedNode {
    * environment, whose secrets its log may repeat. @throws LocalError
    */
   async open(): Promise<{ command: string[]; env: Record<string, string> }> {
-    const [{ engine, agent, events }, { name }] = [this.#session, this.record]
+    const { engine, agent, events } = this.#session
+    const { name } = this.record
     const source = this.#group.nodes!.find(node => node.name === name)!.source!
     const info = await unlessMissing(engine.docker.getContainer(source).inspect())
     if (info?.State.Status !== 'running' || !selectsContainer(this.#group, info.Name.slice(1), info.Config.Labels))
@@ -130,7 +131,8 @@ export class AttachedContainer extends AttachedNode {
   }
 
   async #release(): Promise<void> {
-    const [{ phase }, startedAt] = [this.#life, this.#startedAt]
+    const { phase } = this.#life
+    const startedAt = this.#startedAt
     await this.#exitNoted
     await this.#session.agent.release(this.#id)
     this.#hold = undefined
@@ -166,7 +168,9 @@ export class AttachedContainer extends AttachedNode {
   }
 
   #onEvent(action: string, details: EngineEventDetails): void {
-    const [before, at, observer] = [this.#life, Date.now(), this.attached?.observer]
+    const before = this.#life
+    const at = Date.now()
+    const observer = this.attached?.observer
     this.#life = afterEngineEvent(before, action, details, at)
     const { phase, interruptions } = this.#life
     if (interruptions !== before.interruptions) this.update({ interruptions })
@@ -189,7 +193,8 @@ export class AttachedContainer extends AttachedNode {
   }
 
   async #noteExit(code: number, at: number): Promise<void> {
-    const [{ endedBy: askedBy }, log] = [this.#life, this.#log]
+    const { endedBy: askedBy } = this.#life
+    const log = this.#log
     const hold = askedBy === 'experiment' ? this.#hold : undefined
     const [signal = null] = Object.entries(constants.signals).find(([, number]) => 128 + number === code) ?? []
     const isKilled = signal === 'SIGKILL'
@@ -207,7 +212,8 @@ export class AttachedContainer extends AttachedNode {
   }
 
   #copyLog(range: { tail: number } | { since: number }): void {
-    const [{ engine, signal }, { stream, close }] = [this.#session, this.#alarms!.watch(undefined)]
+    const { engine, signal } = this.#session
+    const { stream, close } = this.#alarms!.watch(undefined)
     const copied = copyContainerLog(engine, this.#id, this.#logFile, { ...range, signal, lineReader: stream })
     this.#log = { from: sizeOf(this.#logFile), copied: copied.then(close) }
   }

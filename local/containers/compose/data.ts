@@ -57,7 +57,8 @@ export async function createFreshData(
   const writer = await containerWith(keys.map(key => `${project}_${key}:${ROOT}/${key}`))
 
   async function put(archive: NodeJS.ReadableStream): Promise<void> {
-    const [body, over] = [new PassThrough(), new AbortController()]
+    const body = new PassThrough()
+    const over = new AbortController()
     const options = { path: ROOT, copyUIDGID: false, abortSignal: over.signal }
     await Promise.all([pipeline(archive, body), writer.putArchive(body, options)]).finally(() => over.abort())
   }

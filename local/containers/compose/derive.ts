@@ -5,9 +5,18 @@ import type { MountPlan, PlannedMount } from './mounts.ts'
 
 /** Names and ports would collide with another copy, and another driver could hide the log. */
 const DROPPED = [
-  ...['container_name', 'ports', 'external_links', 'logging'],
+  'container_name',
+  'ports',
+  'external_links',
+  'logging',
   // These have been applied already.
-  ...['profiles', 'scale', 'volumes_from', 'build', 'develop', 'extends', 'env_file'],
+  'profiles',
+  'scale',
+  'volumes_from',
+  'build',
+  'develop',
+  'extends',
+  'env_file',
 ]
 
 /** Setup services also join this network, through which they can download what they need. */
@@ -37,7 +46,8 @@ export function deriveProject(
 
   function mountOf({ place, ...mount }: PlannedMount): ComposeMount {
     if (place === undefined) return mount
-    const [{ target, read_only }, [key = '', ...below]] = [mount, place.split('/')]
+    const { target, read_only } = mount
+    const [key = '', ...below] = place.split('/')
     const nocopy = mount.type === 'bind' || mount.volume?.nocopy === true
     if (below.length === 0) return { type: 'volume', source: key, target, read_only, volume: { nocopy } }
     // Before Docker 26, this is the only way to mount a part of a volume.
@@ -51,7 +61,9 @@ export function deriveProject(
     const needed = members.filter(({ service }) => Object.hasOwn(depends_on, service))
     return {
       ...Object.fromEntries(Object.entries(written).filter(([field]) => !DROPPED.includes(field))),
-      ...{ image, pull_policy: 'never', labels: { ...written.labels, ...labels } },
+      image,
+      pull_policy: 'never',
+      labels: { ...written.labels, ...labels },
       ...(deploy && { deploy: { ...deploy, replicas: 1 } }),
       ...(networks && {
         networks: {

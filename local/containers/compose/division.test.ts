@@ -15,7 +15,8 @@ const bridges = [{ name: 'way', to: 'b', ibc: {} }]
 /** The testnets a, b and c have the nodes a1, b1 and c1. */
 const testnets = (specs: Specs): Testnet[] =>
   ['a', 'b', 'c'].map(name => {
-    const [containers, client] = [{ services: [`${name}1`], port: 80 }, { exec: { api: 'cometbft' } }]
+    const containers = { services: [`${name}1`], port: 80 }
+    const client = { exec: { api: 'cometbft' } }
     const groups = [{ name: 'v', role: 'validator', containers, client }]
     const spec = { compose: { files: ['c.yaml'] }, chain: { protocol: 'exec' }, groups, ...specs[name] }
     return testnetSchema.parse({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec })

@@ -57,7 +57,8 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
 
   const fullName = (member: ComposeMember): string => `${owners.get(member)}/${member.name}`
   for (const { metadata, spec } of testnets) {
-    const [{ name }, { dependsOn = [] }] = [metadata, spec]
+    const { name } = metadata
+    const { dependsOn = [] } = spec
     const foreign = running.filter(member => owners.get(member) !== name)
     const known = foreign.map(fullName)
     const unknown = dependsOn.find(each => !known.includes(each))
@@ -118,7 +119,8 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
 function namedOwners(testnets: readonly Testnet[], members: readonly ComposeMember[]): Map<ComposeMember, string> {
   const owners = new Map<ComposeMember, string>()
   for (const testnet of testnets) {
-    const [{ name }, { services = [], relayers = {} }] = [testnet.metadata, testnet.spec.compose!]
+    const { name } = testnet.metadata
+    const { services = [], relayers = {} } = testnet.spec.compose!
     const own = [...nodeServices(testnet), ...services, ...Object.keys(relayers)]
     for (const member of members.filter(({ service }) => own.includes(service)))
       if (owners.getOrInsert(member, name) !== name)

@@ -111,7 +111,8 @@ export function composeSite(options: SiteOptions): NodeSite {
   function derived(): ComposeModel {
     return deriveProject(model, project.plan, shared.place, (member, service) => {
       if (member.isSetup) return service
-      const [{ name }, { image, Config, start }] = [member, processOf(member)]
+      const { name } = member
+      const { image, Config, start } = processOf(member)
       // At first Compose decides when a service starts. Later its link rules must be in place before.
       const supervisor = {
         port: portsOf(member).supervisor,
@@ -127,7 +128,9 @@ export function composeSite(options: SiteOptions): NodeSite {
 
   /** Returns the configurations of these sidecars as files of the state, and keeps copies of its own in the testnet's folder. */
   function configFiles(names: readonly string[], owner = testnet) {
-    const [expanded, { scripts = [] }, { adminToken }] = [expansions.get(owner)!, owner.spec, shared]
+    const expanded = expansions.get(owner)!
+    const { scripts = [] } = owner.spec
+    const { adminToken } = shared
     const dataDirOf = (name: string): string => `${STATE_MOUNT}/${name}`
     const observers = observerConfigs(expanded, {
       dataDirOf,
@@ -141,11 +144,13 @@ export function composeSite(options: SiteOptions): NodeSite {
       const member = memberOf(name)
       const { supervisor: _, ...ports } = portsOf(member)
       const config = entrypointConfig(expanded, {
-        ...{ name, adminToken, hosts, dataDir: dataDirOf(name), listen: { host: '127.0.0.1', ...ports } },
-        ...{
-          ...processOf(member).start,
-          ...writablePaths(project.plan, member, nodeOf(name)?.client?.settings.dataPaths),
-        },
+        name,
+        adminToken,
+        hosts,
+        dataDir: dataDirOf(name),
+        listen: { host: '127.0.0.1', ...ports },
+        ...processOf(member).start,
+        ...writablePaths(project.plan, member, nodeOf(name)?.client?.settings.dataPaths),
         observed: observers.find(each => each.name === name)?.client,
         restarts: restartPolicyOf(member.written) !== 'no',
         tmpfs: tmpfsPaths(member.written),

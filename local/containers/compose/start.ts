@@ -111,8 +111,10 @@ export function openProject(
 export async function tryProject(files: ComposeFiles, terms: StartTerms & { readonly env?: NodeJS.ProcessEnv }) {
   const { env = process.env, progress } = terms
   const project = await readComposeProject(files, env)
-  const [members, engine] = [composeMembers(project.model), await connectEngine(env)]
-  const [owner, testnet] = [randomBytes(6).toString('hex'), project.model.name]
+  const members = composeMembers(project.model)
+  const engine = await connectEngine(env)
+  const owner = randomBytes(6).toString('hex')
+  const testnet = project.model.name
   const agent = await EngineAgent.start(engine, { owner, testnet, progress, onLost: progress })
   try {
     const prepared = await prepareProject(engine, project, members, {
@@ -125,7 +127,11 @@ export async function tryProject(files: ComposeFiles, terms: StartTerms & { read
     const containers = members
       .filter(({ isSetup }) => !isSetup)
       .map(({ name, service, key, image, namespace, written: { ports = [] } }) => ({
-        ...{ name, service, image, id: ids.get(key)!, hasOwnNetwork: namespace === key },
+        name,
+        service,
+        image,
+        id: ids.get(key)!,
+        hasOwnNetwork: namespace === key,
         ports: ports.map(({ target }) => target),
       }))
     await Promise.all(containers.map(({ name, id }) => agent.track(name, id)))

@@ -37,21 +37,25 @@ export function withSupervisor(
   const { entrypoint, env, capAdd } = containerStart({
     args: [...flagsOf(SERVICE_PROGRAM), `${TOOLS_FOLDER}/sidecar.js`, '--config', `${STATE_MOUNT}/${name}.json`],
     ownEnv: nodeEnvironment(supervisorEnvironment(supervisor)),
-    ...{ env: { ...ofImage, ...environment }, user, hasTracer: true },
+    env: { ...ofImage, ...environment },
+    user,
+    hasTracer: true,
   })
   const raised = (limit: unknown) => (Number(limit) > 0 ? `${Number(limit) + SUPERVISOR_BYTES}` : limit)
   const limits = { ...deploy?.resources?.limits, memory: raised(deploy?.resources?.limits?.memory) }
   return {
     ...service,
-    ...{
-      entrypoint,
-      command: [],
-      environment: { ...environment, ...env },
-      cap_add: [...new Set([...cap_add, ...capAdd])],
-    },
+    entrypoint,
+    command: [],
+    environment: { ...environment, ...env },
+    cap_add: [...new Set([...cap_add, ...capAdd])],
     // The supervisor restarts the program, so that a fault lasts and a crash is on the record.
-    ...{ restart: 'no', stop_signal: 'SIGTERM', tty: false, init: false },
-    ...{ mem_limit: raised(service.mem_limit), memswap_limit: raised(service.memswap_limit) },
+    restart: 'no',
+    stop_signal: 'SIGTERM',
+    tty: false,
+    init: false,
+    mem_limit: raised(service.mem_limit),
+    memswap_limit: raised(service.memswap_limit),
     ...(deploy && { deploy: { resources: { ...deploy.resources, limits } } }),
     volumes: [
       ...volumes,

@@ -149,7 +149,8 @@ export class ImageSite implements NodeSite {
   }
 
   async #place({ name, group: groupName, stopTimeoutMs = 0 }: NodeRecord): Promise<NodePlacement> {
-    const [{ spec }, { engine, agent }] = [this.#testnet, this.#session]
+    const { spec } = this.#testnet
+    const { engine, agent } = this.#session
     const group = processGroupsOf(spec).find(each => each.name === groupName)!
     // Another image may not know the name of that user.
     const imageUser =
@@ -188,7 +189,8 @@ export class ImageSite implements NodeSite {
 
   /** Starts the containers of the processes that have their own image. They end with that of the node, and it ends with them. */
   async #startProcesses(node: NodeRecord, id: string): Promise<string[]> {
-    const [place, { engine, signal }] = [await this.#place(node), this.#session]
+    const place = await this.#place(node)
+    const { engine, signal } = this.#session
     const started = processImages(place.group).map(async ({ name, image: Image }) => {
       const plan = planContainer(place, (await ensureImage(engine, Image)).Config, name)
       const HostConfig = { NetworkMode: `container:${id}`, PidMode: `container:${id}` }

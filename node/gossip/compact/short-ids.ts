@@ -37,7 +37,8 @@ export function matchShortIds(
   { id, width, shortIds }: CompactBlock,
   candidates: readonly SignedTransaction[],
 ): PartialBody {
-  const [key, packed] = [keyOf(id), Buffer.from(shortIds)]
+  const key = keyOf(id)
+  const packed = Buffer.from(shortIds)
   const wanted = Array.from({ length: packed.length / width }, (_, index) => packed.readUIntLE(index * width, width))
   const isWanted = new Set(wanted)
   const found = new Map<number, SignedTransaction | undefined>()

@@ -84,7 +84,8 @@ describe('gossip', () => {
 
   test('a block with a missing parent is offered to others once the node has imported it', async () => {
     const held = new Map<string, Uint8Array>()
-    const [a, c] = [await start(), await start()]
+    const a = await start()
+    const c = await start()
     const b = await start({ stackView: { hasBlock: hash => held.has(hash), block: async hash => held.get(hash) } })
     await a.stack.connect(b.address, dial)
     await b.stack.connect(c.address, dial)
@@ -105,7 +106,9 @@ describe('gossip', () => {
   })
 
   test('a slow peer does not delay messages to others', async () => {
-    const [a, b, slow] = [await start(), await start(), await start()]
+    const a = await start()
+    const b = await start()
+    const slow = await start()
     await a.stack.connect(b.address, dial)
     await a.stack.connect(slow.address, dial)
     slow.onRequest = async function* () {

@@ -58,7 +58,8 @@ test.each(['dht', 'exchange'] as const)('%s alone is enough to join', async sour
 })
 
 test('the addresses of an inbound peer are reported', async () => {
-  const [a, b] = [await start({ index: 131 }), await start({ index: 132 })]
+  const a = await start({ index: 131 })
+  const b = await start({ index: 132 })
   await a.stack.connect(b.address, { timeoutMs: 3_000 })
   await until(
     () => b.discovered.some(peer => peer.id === a.stack.id),
@@ -67,7 +68,8 @@ test('the addresses of an inbound peer are reported', async () => {
 })
 
 test('records with a wrong signer, a broken signature or too many bytes are not opened', async () => {
-  const [key, other] = [await generateKeyPair('Ed25519'), await generateKeyPair('Ed25519')]
+  const key = await generateKeyPair('Ed25519')
+  const other = await generateKeyPair('Ed25519')
   const record = new PeerRecord({
     peerId: peerIdFromPrivateKey(key),
     multiaddrs: Array.from({ length: 20 }, (_, i) => multiaddr(`/ip4/10.0.0.${i}/tcp/1`)),
@@ -86,7 +88,8 @@ test('records with a wrong signer, a broken signature or too many bytes are not 
 
 test('a peer that sends an invalid record is reported', async () => {
   const discovery = { dht: false, exchange: true }
-  const [liar, victim] = [await start({ index: 141 }), await start({ index: 142, discovery })]
+  const liar = await start({ index: 141 })
+  const victim = await start({ index: 142, discovery })
   liar.onRequest = async function* () {
     yield new TextEncoder().encode('no record at all')
   }

@@ -11,7 +11,8 @@ import { protocolNames } from './options.ts'
 import { messageId } from './router.ts'
 
 const names = protocolNames(GENESIS_HASH)
-const [block, vote] = [names.topic('block'), names.topic('vote')]
+const block = names.topic('block')
+const vote = names.topic('vote')
 const repeated = <Item>(count: number, item: (index: number) => Item): Item[] =>
   Array.from({ length: count }, (_, i) => item(i))
 

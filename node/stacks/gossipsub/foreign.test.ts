@@ -54,7 +54,9 @@ test('a client receives what the node publishes, and the node receives its messa
 
 test('messages with an author are dropped and reported', async () => {
   const { node, client, connection } = await met()
-  const [from, seqno, signature] = [client.libp2p.peerId.toMultihash().bytes, new Uint8Array(8), new Uint8Array(64)]
+  const from = client.libp2p.peerId.toMultihash().bytes
+  const seqno = new Uint8Array(8)
+  const signature = new Uint8Array(64)
   for (let sent = 0; sent < 12; sent++)
     await client.send(connection, { messages: [{ topic: votes, data: bytes(`${sent}`), from, seqno, signature }] })
   await until(

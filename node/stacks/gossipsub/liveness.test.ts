@@ -60,7 +60,8 @@ async function start(index: number): Promise<TestNode> {
 }
 
 test('both ends measure the latency, detect a dead link and can reconnect', async () => {
-  const [a, b] = [await start(201), await start(202)]
+  const a = await start(201)
+  const b = await start(202)
   const [, , host, , port] = b.stack.addresses()[0]!.split('/')
   const proxy = await BreakableProxy.to(host!, Number(port))
   stop.push(() => proxy.close())

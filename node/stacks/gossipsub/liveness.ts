@@ -151,7 +151,10 @@ export class Liveness {
       const bytes = concatBytes(rest, event.data.subarray())
       let at = 0
       for (; bytes.byteLength - at >= BEAT_BYTES; at += BEAT_BYTES) {
-        if (performance.now() - countedFrom > PING_INTERVAL_MS) [beats, countedFrom] = [0, performance.now()]
+        if (performance.now() - countedFrom > PING_INTERVAL_MS) {
+          beats = 0
+          countedFrom = performance.now()
+        }
         if (++beats > MAX_BEATS_PER_TICK) {
           this.#init.onAbuse(pulse.connection.remotePeer.toString())
           stream.abort(new Error('too many pings'))

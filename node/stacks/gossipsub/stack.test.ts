@@ -31,7 +31,8 @@ afterEach(async () => {
 })
 
 async function pair(options: Omit<NodeOptions, 'index'> = {}): Promise<[TestNode, TestNode]> {
-  const [a, b] = [await start(options), await start(options)]
+  const a = await start(options)
+  const b = await start(options)
   await a.stack.connect(b.address, dial)
   await until(
     () => b.connected.length === 1,
@@ -216,7 +217,8 @@ describe('connections', () => {
   })
 
   test('a node can be dialled at its WebSocket address', async () => {
-    const [a, b] = [await start(), await start({ websocket: true })]
+    const a = await start()
+    const b = await start({ websocket: true })
     const ws = b.stack.addresses().filter(address => address.includes('/ws'))
     await a.stack.connect({ id: b.stack.id, addresses: ws }, dial)
     await meshed(a, b)
@@ -266,7 +268,8 @@ describe('connections', () => {
   })
 
   test('a node of another chain cannot send requests', async () => {
-    const [a, b] = [await start(), await start({ stack: { genesisHash: 'f'.repeat(64) } })]
+    const a = await start()
+    const b = await start({ stack: { genesisHash: 'f'.repeat(64) } })
     await a.stack.connect(b.address, dial)
     await expect(
       collect(a.stack.request(b.stack.id, 'status', bytes('q'), { timeoutMs: 2_000 })),

@@ -47,7 +47,8 @@ export class DagServer {
     readonly knownBlockHashes: readonly Buffer[]
     readonly maxDepth: number
   }): AsyncGenerator<BlockSummaryMessage> {
-    const [targets, known] = [request.targetBlockHashes.map(toHex), request.knownBlockHashes.map(toHex)]
+    const targets = request.targetBlockHashes.map(toHex)
+    const known = request.knownBlockHashes.map(toHex)
     if (targets.length > MAX_TARGETS || known.length > MAX_TARGETS)
       throw new CallRefused(status.INVALID_ARGUMENT, `more than ${MAX_TARGETS} hashes`)
     if (this.#stackView.base() > 0)

@@ -43,7 +43,9 @@ const reaches = (chain: TestChain, hash: Hash, ...others: TestNode[]) =>
 describe('links', () => {
   test('a node finds its neighbours by a lookup of its own id', async () => {
     const discovery = { dht: false, exchange: true }
-    const [hub, left, right] = [await start({ discovery }), await start({ discovery }), await start({ discovery })]
+    const hub = await start({ discovery })
+    const left = await start({ discovery })
+    const right = await start({ discovery })
     for (const node of [left, right]) {
       // Dials every peer that is found, as node/peers would.
       node.onDiscovered = found => {
@@ -60,7 +62,9 @@ describe('blocks', () => {
   test('a peer whose tips are far below the head that it claims is reported', async () => {
     const chain = new TestChain()
     chain.grow(30)
-    const [honest, liar, node] = [await startWith(chain), await startWith(chain), await start()]
+    const honest = await startWith(chain)
+    const liar = await startWith(chain)
+    const node = await start()
     node.events.isSyncHeld = () => true
     for (const peer of [honest, liar]) {
       await node.stack.connect(peer.address, dial)
@@ -93,8 +97,10 @@ describe('blocks', () => {
   })
 
   test('missed blocks are fetched, parents first, when a later block is announced', async () => {
-    const [old, young] = [new TestChain(), new TestChain()]
-    const [a, b] = [await startWith(old), await startWith(young)]
+    const old = new TestChain()
+    const young = new TestChain()
+    const a = await startWith(old)
+    const b = await startWith(young)
     await a.stack.connect(b.address, dial)
     await met(a, b)
     // Wait until the node has requested the tips, of which there are none.
@@ -110,10 +116,14 @@ describe('blocks', () => {
   })
 
   test('a node that joins late syncs in ranges and from several peers', async () => {
-    const [old, copy, young] = [new TestChain(), new TestChain(), new TestChain()]
+    const old = new TestChain()
+    const copy = new TestChain()
+    const young = new TestChain()
     const hashes = old.grow(1_500)
     for (const hash of hashes) copy.take((await old.block(hash))!)
-    const [a, b, c] = [await startWith(old), await startWith(copy), await startWith(young)]
+    const a = await startWith(old)
+    const b = await startWith(copy)
+    const c = await startWith(young)
     const states = new Set<string>()
     c.onBlock = block => {
       states.add(c.stack.progress!().state)
@@ -134,11 +144,15 @@ describe('blocks', () => {
     // Without the regular pull.
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
     onTestFinished(() => void vi.useRealTimers())
-    const [short, own, long] = [new TestChain(), new TestChain(), new TestChain()]
+    const short = new TestChain()
+    const own = new TestChain()
+    const long = new TestChain()
     const [shortTip, , longTip] = [short, own, long].map(
       (chain, index) => chain.grow(10 + 5 * index, () => [], index).at(-1)!,
     )
-    const [behind, node, ahead] = [await startWith(short), await startWith(own), await startWith(long)]
+    const behind = await startWith(short)
+    const node = await startWith(own)
+    const ahead = await startWith(long)
     behind.events.isSyncHeld = () => true
     await node.stack.connect(behind.address, dial)
     node.stack.checkClaim!(behind.stack.id, { hash: shortTip!, height: 10 }, false)
@@ -150,11 +164,13 @@ describe('blocks', () => {
   })
 
   test('the regular pull fetches a branch far below the head whole, without a search in the pool', async () => {
-    const [left, right] = [new TestChain(), new TestChain()]
+    const left = new TestChain()
+    const right = new TestChain()
     left.grow(30, () => [], 1)
     const branch = right.grow(10, height => [transaction(height, 100)], 2)
     const searches = vi.spyOn(left.stackView, 'transaction')
-    const [a, b] = [await startWith(left), await startWith(right)]
+    const a = await startWith(left)
+    const b = await startWith(right)
     b.events.isSyncHeld = () => true
     await a.stack.connect(b.address, dial)
     await reaches(left, branch.at(-1)!, a, b)
@@ -162,8 +178,12 @@ describe('blocks', () => {
   })
 
   test('a peer that announces what it cannot serve is reported, and another serves it', async () => {
-    const [empty, full, young] = [new TestChain(), new TestChain(), new TestChain()]
-    const [liar, honest, c] = [await startWith(empty), await startWith(full), await startWith(young)]
+    const empty = new TestChain()
+    const full = new TestChain()
+    const young = new TestChain()
+    const liar = await startWith(empty)
+    const honest = await startWith(full)
+    const c = await startWith(young)
     for (const node of [liar, honest]) await node.stack.connect(c.address, dial)
     await met(liar, c)
     await met(honest, c)
@@ -194,7 +214,8 @@ describe('blocks', () => {
   }
 
   test('range sync ends when a peer sends invalid ranges, and the peer is reported', async () => {
-    const [chain, young] = [new TestChain(), new TestChain()]
+    const chain = new TestChain()
+    const young = new TestChain()
     const [hash] = chain.grow(1)
     young.take((await chain.block(hash!))!)
     const liar = await startLiar(chain, async () => [chain.stackView.header(hash!)!])
@@ -210,10 +231,8 @@ describe('blocks', () => {
     const chain = new TestChain()
     chain.grow(3)
     const isSigned = vi.fn(() => new Promise<boolean>(() => {}))
-    const [liar, node] = [
-      await startWith(chain),
-      await start({ stackView: { ...new TestChain().stackView, isSigned } }),
-    ]
+    const liar = await startWith(chain)
+    const node = await start({ stackView: { ...new TestChain().stackView, isSigned } })
     await node.stack.connect(liar.address, dial)
     await expect.poll(() => isSigned).toHaveBeenCalled()
     node.stack.checkClaim!(liar.stack.id, { hash: 'ab'.repeat(32), height: 130 }, true)
@@ -221,9 +240,11 @@ describe('blocks', () => {
   })
 
   test('announced blocks are imported during range sync', async () => {
-    const [chain, young] = [new TestChain(), new TestChain()]
+    const chain = new TestChain()
+    const young = new TestChain()
     const silent = await startLiar(chain, () => new Promise(() => {}))
-    const [honest, node] = [await startWith(chain), await startWith(young)]
+    const honest = await startWith(chain)
+    const node = await startWith(young)
     for (const other of [silent, honest]) await node.stack.connect(other.address, dial)
     await met(honest, node)
     const targets = new Set<number>()
@@ -245,7 +266,8 @@ describe('blocks', () => {
   })
 
   test('headers without a valid signature are ignored', async () => {
-    const [chain, young] = [new TestChain(), new TestChain()]
+    const chain = new TestChain()
+    const young = new TestChain()
     chain.grow(9)
     const forged = (hash: Hash) => {
       const header = chain.stackView.header(hash)

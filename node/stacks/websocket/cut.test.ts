@@ -20,7 +20,8 @@ async function start(index: number): Promise<{ node: TestNode; links: LinkRows }
 }
 
 test('both ends measure the latency, detect a cut, time out while it lasts, and reconnect after it', async () => {
-  const [a, b] = [await start(4_101), await start(4_102)]
+  const a = await start(4_101)
+  const b = await start(4_102)
   await a.node.stack.connect(b.node.address, { timeoutMs: 5_000 })
   await until(
     () => [a, b].every(({ node }) => node.stack.peers()[0]?.latencyMs),

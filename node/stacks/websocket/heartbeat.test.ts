@@ -34,7 +34,8 @@ test('a link is not dead while data arrives, or after this process was paused', 
 
 test('a round trip is measured once for each PING', () => {
   const heartbeat = new Heartbeat('outbound')
-  const [first, second] = [heartbeat.tick(1_000, false), heartbeat.tick(2_000, false)] as number[]
+  const first = heartbeat.tick(1_000, false) as number
+  const second = heartbeat.tick(2_000, false) as number
   expect(heartbeat.onPong(second! + 1, 2_100)).toBeNull()
   expect(heartbeat.onPong(first!, 2_500)).toBe(1_500)
   expect(heartbeat.onPong(first!, 2_600)).toBeNull()

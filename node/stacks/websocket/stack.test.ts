@@ -24,7 +24,8 @@ afterEach(async () => {
 })
 
 async function pair(options: Omit<NodeOptions, 'index' | 'kind'> = {}): Promise<[TestNode, TestNode]> {
-  const [a, b] = [await start(options), await start(options)]
+  const a = await start(options)
+  const b = await start(options)
   await a.stack.connect(b.address, dial)
   return [a, b]
 }
@@ -87,7 +88,8 @@ describe('flood', () => {
   test('a slow peer does not delay others, and urgent messages overtake on its own link', async () => {
     const links = new LinkRows({ ownHost: 'none' })
     const hub = await start({ stack: { wrapTransport: factory => linkTransport(links).wrap(factory) } })
-    const [slow, quick] = [await start(), await start()]
+    const slow = await start()
+    const quick = await start()
     for (const node of [slow, quick]) await node.stack.connect(hub.address, dial)
     const { host } = hub.stack.peers().find(({ id }) => id === slow.stack.id)!
     const peers = [{ name: 'slow', host, peerId: slow.stack.id }]
@@ -123,7 +125,8 @@ describe('flood', () => {
 
 describe('connections', () => {
   test('a banned node and one of another chain are refused with a reason', async () => {
-    const [a, b] = [await start(), await start()]
+    const a = await start()
+    const b = await start()
     const strict = await start({ stack: { deny: peer => peer === a.stack.id } })
     await expect(a.stack.connect(strict.address, dial)).rejects.toThrow()
     expect(strict.connected).toEqual([])
@@ -193,7 +196,8 @@ describe('connections', () => {
   })
 
   test('the operations of the node can be used alone', async () => {
-    const [a, b] = [await start(), await start()]
+    const a = await start()
+    const b = await start()
     const node = a.stack as WebsocketNode
     expect(await node.connectToPeer(b.stack.addresses()[0]!)).toBe(b.stack.id)
     expect(await node.announceBlock(bytes('block'))).toBe(1)

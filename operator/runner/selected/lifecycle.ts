@@ -48,7 +48,8 @@ export function selectedLifecycle({ pods, clientOf, deletePod, stop, signal }: S
 
   async function freeze(node: string, isKill: boolean): Promise<ProcessAct> {
     await untilStarted(node)
-    const [id, held] = [runningId(node), frozen.get(node)]
+    const id = runningId(node)
+    const held = frozen.get(node)
     if (held && held.id === id) {
       const pid = isKill && !held.isKill ? UNKNOWN_PID : null
       held.isKill ||= isKill

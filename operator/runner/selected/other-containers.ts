@@ -17,7 +17,9 @@ export class OtherContainers {
     const earlier = before?.metadata.uid === pod.metadata.uid ? containersOf(before!) : undefined
     const isSetup = (name: string) => pod.spec?.initContainers?.some(it => it.name === name && !it.restartPolicy)
     return containersOf(pod).flatMap(status => {
-      const [{ name, state }, end, key] = [status, lastEndOf(status), `${node} ${status.name}`]
+      const { name, state } = status
+      const end = lastEndOf(status)
+      const key = `${node} ${status.name}`
       if (name === own || isSetup(name)) return []
       const isNew = earlier && end?.containerID !== lastEndOf(earlier.find(it => it.name === name))?.containerID
       const begun: Interruption[] = []

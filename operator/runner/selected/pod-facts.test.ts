@@ -7,7 +7,8 @@ const podWith = (container: object, spec: object = {}, metadata: object = {}): P
   metadata: { name: 'a', ...metadata },
   spec: { containers: [{ name: 'node', ...container }], ...spec },
 })
-const [empty, claim] = [{ emptyDir: {} }, { persistentVolumeClaim: { claimName: 'a' } }]
+const empty = { emptyDir: {} }
+const claim = { persistentVolumeClaim: { claimName: 'a' } }
 
 test.each<[Record<string, object>, string[], string]>([
   [{}, [], 'lost lost'],

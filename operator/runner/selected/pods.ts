@@ -84,10 +84,8 @@ export class SelectedPods implements NodePods {
       onChange: ({ kind, object: { regarding, note } }) => {
         const node = this.#members.find(({ uid }) => uid === regarding?.uid)?.name
         if (!node || kind === 'deleted' || !events.hasSynced) return
-        const [container, reason] = [
-          /{(.*)}/.exec(regarding?.fieldPath ?? '')?.[1],
-          reasonAt(Date.now(), 'Killing', note),
-        ]
+        const container = /{(.*)}/.exec(regarding?.fieldPath ?? '')?.[1]
+        const reason = reasonAt(Date.now(), 'Killing', note)
         if (container === this.#nameIn(node)) this.#killings.set(node, reason)
         else this.#others.killings.set(`${regarding?.uid} ${container}`, reason)
       },
@@ -126,7 +124,8 @@ export class SelectedPods implements NodePods {
   }
 
   urlOf(node: string): string {
-    const [host, { name: group, pods }] = [inUrl(this.of(node)?.ip ?? `${node}.invalid`), this.groupOf(node)]
+    const host = inUrl(this.of(node)?.ip ?? `${node}.invalid`)
+    const { name: group, pods } = this.groupOf(node)
     const ports = { host, http: 0, podUrl: `http://${host}:${pods!.port}` }
     return nodeEndpoints(this.#options.given.testnet, { name: node, group }, ports).rpc!
   }
@@ -142,7 +141,8 @@ export class SelectedPods implements NodePods {
 
   get routes(): ServiceRoute[] {
     return this.#services.flatMap(service => {
-      const [{ name }, host] = [service.metadata, service.spec?.clusterIP]
+      const { name } = service.metadata
+      const host = service.spec?.clusterIP
       const behind = this.#informer.store.list().filter(pod => isLivePod(pod) && isBehind(service, pod))
       const nodes = [...this.#pods].flatMap(([node, pod]) => (isBehind(service, pod) ? node : []))
       return host && host !== 'None' && nodes.length > 0 ? { name, host, nodes, isShared: behind.length > 1 } : []
@@ -167,12 +167,14 @@ export class SelectedPods implements NodePods {
 
   /** Lets the observer look for the effect of a fault. If there is none, its samples show that. Never rejects. */
   async expectSilence(node: string, hasEnded: boolean): Promise<void> {
-    const [host, { adminToken }] = [this.observers.of(node)?.ip, this.#options]
+    const host = this.observers.of(node)?.ip
+    const { adminToken } = this.#options
     if (host) await confirmSilenceAt({ host, adminToken }, hasEnded).catch(() => {})
   }
 
   #aim(node: string): void {
-    const [host, { adminToken }] = [this.observers.of(node)?.ip, this.#options]
+    const host = this.observers.of(node)?.ip
+    const { adminToken } = this.#options
     if (host) aimObserver({ host, adminToken }, { by: 'runner', node, pod: this.of(node) }).catch(() => {})
   }
 
@@ -186,11 +188,15 @@ export class SelectedPods implements NodePods {
   }
 
   #follow(changed?: Pod): void {
-    const [{ groups }, all, now] = [this.#options.given.testnet.spec, this.#informer.store.list(), Date.now()]
+    const { groups } = this.#options.given.testnet.spec
+    const all = this.#informer.store.list()
+    const now = Date.now()
     this.#members = followPods(this.#members, groups, all)
     const live = new Map(groups.flatMap(group => livePodsOf(group, all)).map(pod => [pod.metadata.uid, pod]))
     for (const { name: node, uid } of this.#members) {
-      const [before, pod, address] = [this.#pods.get(node), live.get(uid), this.of(node)]
+      const before = this.#pods.get(node)
+      const pod = live.get(uid)
+      const address = this.of(node)
       live.delete(uid)
       if (before === pod) continue
       const view = (of: Pod): Pod => asNodePod(of, this.#nameIn(node, of))
@@ -228,7 +234,8 @@ export class SelectedPods implements NodePods {
     if (asked) asked.interruption.from = Math.max(asked.at, from)
     const previous = String(nodeContainer(view)?.state?.terminated?.containerID !== end.containerID)
     const query = { container, previous, tailLines: String(LAST_WORDS_LINES) }
-    const [path, signal] = [objectPath(resources.pods, pod.metadata, 'log'), AbortSignal.timeout(LOG_WITHIN_MS)]
+    const path = objectPath(resources.pods, pod.metadata, 'log')
+    const signal = AbortSignal.timeout(LOG_WITHIN_MS)
     const log = this.#options.api.text({ method: 'GET', path, query, signal }).catch(() => end.message ?? '')
     const [output] = await Promise.all([log, pause(EVENT_WITHIN_MS)])
     const killing = this.#killings.get(node)
@@ -245,7 +252,10 @@ export class SelectedPods implements NodePods {
     if (asked ? !isKilled && (killing || code === 137) : killing || isOutsideEnd(end, view))
       return void this.#note({ ...taken, from: Math.min(from, killing?.at ?? from), reasons })
     const exit = describeExit({
-      ...{ at, output, code: isKilled ? null : code, signal: isKilled ? 'SIGKILL' : null },
+      at,
+      output,
+      code: isKilled ? null : code,
+      signal: isKilled ? 'SIGKILL' : null,
       ...(asked && { sent: asked.sent.filter(each => isKilled || each !== 'SIGKILL'), tookMs: at - asked.at }),
       ...(this.groupOf(node).client?.exec?.cleanExitCodes?.includes(code) && { hasCleanCode: true }),
     })

@@ -16,7 +16,8 @@ test('the secrets that a runner learns from its pods stay out of the journal and
     vi.unstubAllEnvs()
     folder.remove()
   })
-  const [text, record] = ['login with tr0ub4dor', runWith()]
+  const text = 'login with tr0ub4dor'
+  const record = runWith()
   const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'net' } }
   const run = jobEvidence({} as ResultPlace, async () => [{ at: 25_000, node: 'a', source: 'client', text }]).open({
     testnet: testnetSchema.parse({ ...header, kind: 'Testnet', spec: { groups: [{ name: 'm', role: 'miner' }] } }),

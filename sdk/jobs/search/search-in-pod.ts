@@ -50,7 +50,8 @@ export async function searchInPod({ order, writer, holder, log, removeLeftovers,
   rmSync(join(name, SEARCH_REPORT_FILE), { force: true })
   await removeLeftovers()
 
-  const [replaced, ended] = [new AbortController(), new AbortController()]
+  const replaced = new AbortController()
+  const ended = new AbortController()
   /** The summary names the pod that wrote it last. An older one stops writing when it sees that. */
   const save = async (): Promise<void> => {
     const found = await writer.find(never)

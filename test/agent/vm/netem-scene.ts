@@ -38,13 +38,16 @@ const rowOf = (id: string, classes: LinkRow['classes'], end = leaseMs): ActiveRo
 })
 
 /** Nodes 7 and 8 stand aside: the first sends to the second with jitter, then behind a limit too. */
-export const [jittery, other] = [7, 8]
+export const jittery = 7
+export const other = 8
 export const jitter = { delayMs: 30, jitterMs: 4, correlation: 0.25 }
 /** Nodes 9 and 10 stand aside too: a quarter of what the first sends to the second does not wait, and overtakes. */
-export const [hasty, overtaken] = [9, 10]
+export const hasty = 9
+export const overtaken = 10
 export const haste = { delayMs: 50, reordering: 0.25 }
 /** And nodes 11 and 12: of what the first sends to the second, half is damaged. */
-export const [careless, damaged] = [11, 12]
+export const careless = 11
+export const damaged = 12
 export const damage = { corruption: 0.5 }
 /** Over each of the links that act on single packets. */
 export const PINGS = 200

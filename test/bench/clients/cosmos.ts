@@ -29,7 +29,8 @@ export const cosmosRows: Bench = async options => {
 }
 
 const startRows: Bench = async ({ long, trials = long ? 15 : 7, say }) => {
-  const [ours, plain]: [number[], number[]] = [[], []]
+  const ours: number[] = []
+  const plain: number[] = []
   while (ours.length < trials) {
     const from = performance.now()
     await withTestnet(fourValidators('cosmos'), async ({ record }) => {

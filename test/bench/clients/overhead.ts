@@ -9,7 +9,8 @@ import { cpuSeconds, proportionalMiB } from '../process-usage.ts'
 import type { Bench } from '../row.ts'
 import { BENCH_TESTNET, cometbftNodes } from './running.ts'
 
-const [VALIDATORS, FULL_NODES] = [4, 16]
+const VALIDATORS = 4
+const FULL_NODES = 16
 const WARM_UP_MS = 45_000
 
 export const overheadBench: Bench = async ({ long, say }) => {
@@ -32,7 +33,8 @@ async function measure(watchMs: number, say: (line: string) => void) {
     const pids = Map.groupBy(processTree([supervisor.pid]), isClient)
     const sum = async (ofClients: boolean, read: (pid: number) => Promise<number>): Promise<number> =>
       (await Promise.all(pids.get(ofClients)!.map(read))).reduce((total, each) => total + each)
-    const [own, clients] = [await sum(false, cpuSeconds), await sum(true, cpuSeconds)]
+    const own = await sum(false, cpuSeconds)
+    const clients = await sum(true, cpuSeconds)
     await delay(watchMs)
     const percent = (seconds: number): number => (100_000 * seconds) / watchMs
     const cpuPercent = percent((await sum(false, cpuSeconds)) - own)

@@ -19,10 +19,8 @@ const OLD_COMMIT = 'ee3a2048'
 const SQLITE_LOSSES = 1_000
 const TRANSACTIONS_PER_SECOND = 50
 const POLL_EVERY_MS = 250
-const [WATCHED, KILLED] = [
-  ['validator-0', 'validator-2'],
-  ['validator-1', 'validator-3'],
-]
+const WATCHED = ['validator-0', 'validator-2']
+const KILLED = ['validator-1', 'validator-3']
 
 export const powerLossBench: Bench = async options => [
   ...(options.only.test('sqlite') ? await sqliteRows(options) : []),
@@ -94,7 +92,8 @@ class CpuTimes {
     const { nodes } = JSON.parse(readFileSync(this.#recordFile, 'utf8'))
     for (const { name, process } of nodes)
       for (const pid of processTree(process ? [process.pid] : [])) {
-        const [isClient, lastMs] = [readProcFile(pid, 'comm') === 'cometbft\n', readCpuTime(pid)?.ownMs]
+        const isClient = readProcFile(pid, 'comm') === 'cometbft\n'
+        const lastMs = readCpuTime(pid)?.ownMs
         const firstMs = this.#seen.get(pid)?.firstMs ?? 0
         if (lastMs !== undefined) this.#seen.set(pid, { node: name, isClient, firstMs, lastMs })
       }

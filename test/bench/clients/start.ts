@@ -19,7 +19,9 @@ const POLL_MS = 100
 
 export const startRows: Bench = async ({ long, trials = long ? 15 : 7, say }) => {
   if (!(await hasClient('cometbft'))) return []
-  const [ours, launched, bare]: [number[], number[], number[]] = [[], [], []]
+  const ours: number[] = []
+  const launched: number[] = []
+  const bare: number[] = []
   while (ours.length < trials) {
     const from = performance.now()
     // On loopback, where the bare processes can then take the same addresses.

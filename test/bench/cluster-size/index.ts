@@ -46,7 +46,8 @@ export const clusterSize: Bench = async ({ only, long, say }) => {
   }
   for (const [when, checkout] of Object.entries(checkouts)) {
     const column = when === 'now' ? when : BEFORE
-    const [plans, cuts] = [only.test(`planning ${when}`), only.test(`traffic ${when}`)]
+    const plans = only.test(`planning ${when}`)
+    const cuts = only.test(`traffic ${when}`)
     if (!plans && !cuts) continue
     await onSizeGround(checkout, async ground => {
       const planned = plans ? await planningRows(ground, column) : []

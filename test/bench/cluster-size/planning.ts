@@ -38,7 +38,8 @@ export async function fits(
 
 /** Returns the most validators that fit, which are fewer than `tooMany`. */
 export async function mostValidators(ground: SizeGround, operator: ChildProcess, tooMany: number): Promise<number> {
-  let [low, high] = [16, tooMany]
+  let low = 16
+  let high = tooMany
   while (high - low > 1) {
     const count = Math.min(2 * low, Math.floor((low + high) / 2))
     if (await fits(ground, operator, `try-${count}`, count)) low = count

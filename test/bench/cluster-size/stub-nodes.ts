@@ -102,7 +102,11 @@ export class StubNodes {
       producer: this.#producerOf(height).validator!,
       transactions: [...this.#pool],
       transactionCount: this.#pool.size,
-      ...{ difficulty: 1, finalized: false, canonical: true, stateRoot: sha256(`state ${height}`), bodyRoot: '' },
+      difficulty: 1,
+      finalized: false,
+      canonical: true,
+      stateRoot: sha256(`state ${height}`),
+      bodyRoot: '',
     })
     this.#pool.clear()
   }
@@ -124,8 +128,14 @@ export class StubNodes {
     const unsigned = this.#hasClients ? this.#members.filter(() => Math.random() < UNSIGNED_SHARE) : undefined
     stub.events.emit({
       kind: 'block',
-      ...{ hash, parent: parents[0]!, height, producer, from, transactions: transactions.length },
-      ...{ receivedAt: Date.now(), delayMs: Date.now() - timestamp },
+      hash,
+      parent: parents[0]!,
+      height,
+      producer,
+      from,
+      transactions: transactions.length,
+      receivedAt: Date.now(),
+      delayMs: Date.now() - timestamp,
       ...(unsigned &&
         unsignedField(
           unsigned.map(({ key }) => key),
@@ -149,8 +159,18 @@ export class StubNodes {
     const finalized = this.#finalizedAt(height)
     const isStill = Date.now() - head.timestamp > 2 * this.#testnet.genesis.blockIntervalMs
     return {
-      ...{ name, testnet: this.#testnet.name, role, group, region, version: '0.1.0', stack: 'stub', peerId, pid: 1 },
-      ...{ startedAt: this.#startedAt, now: Date.now(), genesis: this.#chain[0]!.hash },
+      name,
+      testnet: this.#testnet.name,
+      role,
+      group,
+      region,
+      version: '0.1.0',
+      stack: 'stub',
+      peerId,
+      pid: 1,
+      startedAt: this.#startedAt,
+      now: Date.now(),
+      genesis: this.#chain[0]!.hash,
       head: { ...refOf(head), timestamp: head.timestamp, producer: head.producer, work: String(height) },
       justified: finalized,
       finalized,

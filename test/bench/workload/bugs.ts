@@ -43,7 +43,8 @@ async function provoke({ name, finding, symptom, testnet, faults }: ClientBug, {
   try {
     const { stdout, stderr } = await cli.start(runArguments(cli, testnet, { faults })).ended
     if (stdout === '') throw new Error(`${name}: the run has no verdict:\n${stderr}`)
-    const [verdict, record] = [JSON.parse(stdout) as Verdict, parseRunRecord(cli.read('run'))]
+    const verdict = JSON.parse(stdout) as Verdict
+    const record = parseRunRecord(cli.read('run'))
     const knownBugs = [{ symptom, versions: ['*'], issue: 'https://example.org/issues/1' }]
     const listed = judge({ ...record, testnet: { ...record.testnet, knownBugs } })
     say(`${name}: ${verdict.result}: ${verdict.reason}; when listed: ${listed.result}: ${listed.reason}`)

@@ -28,7 +28,8 @@ function writeJournal(file: string, count: number): void {
 
 /** Reads and judges a journal as `trellis chaos judge` does, and writes its report. */
 function measure(folder: string, count: number) {
-  const [journal, report] = [join(folder, `${count}.jsonl`), join(folder, `${count}.html`)]
+  const journal = join(folder, `${count}.jsonl`)
+  const report = join(folder, `${count}.html`)
   writeJournal(journal, count)
   const [record, reading] = timed(() => readRun(journal))
   const [verdict, judging] = timed(() => judge(record))

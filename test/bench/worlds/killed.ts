@@ -55,7 +55,8 @@ function killAll({ home }: CommandLine): void {
 async function runAndKill(cli: CommandLine, faults: object[], withinMs: number | undefined): Promise<number> {
   const header = { apiVersion: 'trellis.dev/v1alpha1', kind: 'ChaosExperiment', metadata: { name: 'killed' } }
   const file = cli.file('run.yaml', JSON.stringify({ ...header, spec: { testnet: BENCH_TESTNET, faults } }))
-  const [began, { output }] = [Date.now(), cli.start(['chaos', 'run', file, '--on', 'testnet.yaml'])]
+  const began = Date.now()
+  const { output } = cli.start(['chaos', 'run', file, '--on', 'testnet.yaml'])
   const hasBegun = () =>
     output().code !== null || /fault-\d/.test(output().stderr.split('steady state').slice(1).join())
   if (!withinMs) await until('a fault begins', { withinMs: MAX_START_MS, describe: () => output().stderr }, hasBegun)
@@ -71,11 +72,13 @@ export async function killedRuns(own: TestEngine, chain: BenchChain, options: Be
   const chosen = (['images', 'compose', 'attached'] as const).filter(way => only.test(`killed/${way}`))
   if (chosen.length === 0) return []
   const differences = (a: string[], b: string[]) => [...new Set(a).symmetricDifference(new Set(b))]
-  let [value, moments] = [0, [] as number[]]
+  let value = 0
+  let moments = [] as number[]
   for (let round = 0; round < trials; round++) {
     await using stack = new AsyncDisposableStack()
     const networks = await Promise.all(chosen.map(async way => stack.use(await layOutNetwork(own, chain, way))))
-    const [objects, rules] = [await listObjects(own.engine), await listRules(own.engine)]
+    const objects = await listObjects(own.engine)
+    const rules = await listRules(own.engine)
     const faults = faultsWith(round % 4 < 2 ? 'pause' : 'kill')
     moments = await Promise.all(
       networks.map(({ cli }, at) => runAndKill(cli, faults, round % 2 ? moments[at] : undefined)),

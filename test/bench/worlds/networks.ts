@@ -80,7 +80,8 @@ export async function plantedChains({ engine, shared }: TestEngine): Promise<(bu
 export async function layOutNetwork(own: TestEngine, subject: BenchChain, way: Way, more: object = {}) {
   const { image, configured, listed } = subject
   const folder = mkdtempSync(join(own.shared, 'project-'))
-  const [file, project] = [join(folder, 'compose.yaml'), basename(folder).toLowerCase()]
+  const file = join(folder, 'compose.yaml')
+  const project = basename(folder).toLowerCase()
   const entries = services.map(name => [name, { image, ...subject.service(name) }])
   writeFileSync(file, JSON.stringify({ services: Object.fromEntries(entries) }))
   await $`chmod 755 ${folder}`

@@ -9,12 +9,28 @@ import { BENCH_TESTNET, type BenchChain, layOutNetwork, plantedChains, type Way,
 
 const JOBS = 3
 const experiments = [
-  ...['halves', 'isolate-miner', 'one-way', 'pause-half', 'kill-all', 'restart-all'],
-  ...['power-loss', 'clock-ahead', 'disk-slow', 'slow-cpu'],
+  'halves',
+  'isolate-miner',
+  'one-way',
+  'pause-half',
+  'kill-all',
+  'restart-all',
+  'power-loss',
+  'clock-ahead',
+  'disk-slow',
+  'slow-cpu',
 ]
 const planted = [
-  ...['commits-with-half', 'votes-sent-once', 'no-view-change', 'stops-signing', 'state-reads-clock'],
-  ...['replays-twice', 'torn-write', 'never-syncs', 'ignores-write-errors', 'waits-for-all'],
+  'commits-with-half',
+  'votes-sent-once',
+  'no-view-change',
+  'stops-signing',
+  'state-reads-clock',
+  'replays-twice',
+  'torn-write',
+  'never-syncs',
+  'ignores-write-errors',
+  'waits-for-all',
 ]
 /** These need our supervisor, so attached containers must refuse them. */
 const NEEDS_SUPERVISOR = /^(power-loss|clock-|disk-|slow-cpu|back-without-data)/

@@ -66,10 +66,8 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach=allowed`)
     await testnet.until('the first pod exists', 60_000, async () => (await theirPods()).length > 0)
     // The example of pods sends no transactions, so it gets the load and the client of the one with URLs.
-    const [file, { spec }] = [
-      exampleOf('docs/guides/kubernetes/attach.md').yaml(),
-      readExample('examples/attach/cometbft.yaml'),
-    ]
+    const file = exampleOf('docs/guides/kubernetes/attach.md').yaml()
+    const { spec } = readExample('examples/attach/cometbft.yaml')
     expect(file).toEqual(readExample(`${EXAMPLE}/testnet.yaml`))
     file.spec.load = spec.load
     file.spec.groups[0].client = spec.groups[0].client

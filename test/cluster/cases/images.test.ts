@@ -22,7 +22,9 @@ const plain: Expectation = { files: [], libraries: 11, user: '65532:65532' }
 const agent: Expectation = {
   files: [
     // Left by the builder, which runs the tools once.
-    ...['/etc/hostname', '/etc/hosts', '/etc/resolv.conf'],
+    '/etc/hostname',
+    '/etc/hosts',
+    '/etc/resolv.conf',
     ...['ip', 'nft', 'nsenter', 'tc', 'unshare'].map(tool => `/usr/sbin/${tool}`),
   ],
   // Two of them are those of SELinux, which nsenter loads.

@@ -17,7 +17,8 @@ import { Experiments } from '../experiments.ts'
 import { miners, TestNamespace } from '../testnets.ts'
 import { given, notOurMachines } from '../under-test.ts'
 
-const [OLD, NEXT] = ['trellis.test/chain:old', 'trellis.test/chain:next']
+const OLD = 'trellis.test/chain:old'
+const NEXT = 'trellis.test/chain:next'
 /** From the creation of the experiment to the halt. Its runner must start and restart a node in this time. */
 const BLOCKS_TO_HALT = 100
 const LOST_BLOCKS = 12

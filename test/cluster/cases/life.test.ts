@@ -101,7 +101,8 @@ describe.skipIf(notOurMachines)('a testnet with volumes', () => {
 
   test('grows and shrinks without restarting its other nodes, and deletes the volumes that it no longer needs', async () => {
     const uids = async () => (await testnet.pods()).map(({ metadata }) => metadata.uid)
-    const [before, kept] = [await uids(), await claims()]
+    const before = await uids()
+    const kept = await claims()
     await testnet.change({ groups: [boot, miners(3), { name: 'watcher', role: 'full' }] })
     expect((await testnet.untilReady(READY_MS)).nodes).toMatchObject({ desired: 5, ready: 5 })
     await testnet.change({ groups: [boot, miners(2)] })
@@ -147,7 +148,8 @@ describe.skipIf(notOurMachines)('a testnet with volumes', () => {
 function targetOf({ metadata, status }: Pod): object[] {
   const { namespace = '', name, annotations = {}, labels = {} } = metadata
   if (annotations['prometheus.io/scrape'] !== 'true' || !status?.podIP) return []
-  const [testnet, group] = [labels[TESTNET_LABEL], labels[GROUP_LABEL]]
+  const testnet = labels[TESTNET_LABEL]
+  const group = labels[GROUP_LABEL]
   const ofNode = testnet !== undefined && { testnet, group, node: name.slice(testnet.length + 1) }
   return [
     {

@@ -26,7 +26,8 @@ test.skipIf(notOurMachines)(
   'a chain starts after the one that it uses, and one run cuts their link and checks their bridge',
   async () => {
     await Promise.all([installed(), loadFiles(IMAGE, '/usr/bin/sh', addShell)])
-    const [space, cli] = [await TestNamespace.create('several'), commandLine()]
+    const space = await TestNamespace.create('several')
+    const cli = commandLine()
     onTestFinished(() => space.remove().finally(cli.remove))
     const { stdout: input } = await cli.run('plan', twoChainsFile(cli, IMAGE), '--resolved')
     await $({ input, quiet: true })`${given.kubectl} --kubeconfig ${given.kubeconfig} -n ${space.name} apply -f -`

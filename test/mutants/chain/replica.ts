@@ -148,7 +148,8 @@ export abstract class Replica {
   /** Makes this the main chain, and announces it. */
   adopt(chain: readonly Block[]): void {
     const shared = this.chain.findLastIndex(({ hash }, height) => chain[height]?.hash === hash) + 1
-    const [reverted, added] = [this.chain.slice(shared), chain.slice(shared)]
+    const reverted = this.chain.slice(shared)
+    const added = chain.slice(shared)
     this.chain = chain
     if (reverted.length > 0) this.revert(reverted)
     for (const block of added) {

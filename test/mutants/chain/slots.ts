@@ -74,7 +74,8 @@ export class Slots extends Replica {
 
   override prefers(chain: readonly Block[]): boolean {
     if (this.chain[chain.length - 1]?.hash === chain.at(-1)!.hash) return false
-    const [theirs, ours] = [this.checkpoints(chain), this.checkpoints(this.chain)]
+    const theirs = this.checkpoints(chain)
+    const ours = this.checkpoints(this.chain)
     return (theirs.final - ours.final || theirs.justified - ours.justified || chain.length - this.chain.length) > 0
   }
 

@@ -59,7 +59,8 @@ describe('every shape', () => {
         fc.property(count, seed, (n, s) => {
           const [both, inward, outward] = directions.map(direction => cut(name, n, s, direction))
           const wrong = pairsOf(n).filter(([a, b]) => {
-            const [isIn, isOut] = [drops(inward!, a, b), drops(outward!, a, b)]
+            const isIn = drops(inward!, a, b)
+            const isOut = drops(outward!, a, b)
             return (isIn || isOut) !== drops(both!, a, b) || (isIn && isOut) || isIn !== drops(outward!, b, a)
           })
           expect(wrong).toEqual([])
