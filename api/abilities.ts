@@ -1,0 +1,95 @@
+// What Trellis can do to nodes and see of them, and the one function that refuses what needs more (ADR 132). sites.ts
+// says which site has which ability. All other code asks for an ability, and never for a site.
+
+import { z } from 'zod'
+
+/** Each text completes "Trellis can". */
+export const abilityTexts = {
+  kill: 'kill a node',
+  pause: 'freeze a node',
+  restart: 'shut a node down and start it again',
+  deletePod: 'delete the pod of a node',
+  oneProcess: 'act on one process of a node',
+  maintenance: 'run commands in a stopped node',
+  replace: 'run another build of a node',
+  replaceArgs: 'give a node other arguments',
+  keepBuild: 'keep another build after the run',
+
+  supervisor: 'act inside a node',
+  wipe: 'delete the chain of a node',
+  damage: 'damage the files of a node',
+  powerLoss: 'drop the writes that a node did not sync',
+  disk: 'slow down or fail the disk of a node',
+  clock: 'change the clock of a node',
+  cpu: 'limit the CPU time of a node',
+  failpoint: 'hold a node at a failpoint',
+
+  isolate: 'cut a node off from all others',
+  split: 'split the nodes into separate sides',
+  linkRules: 'delay, drop and count the traffic of each link',
+  packets: 'act on real packets',
+  userspace: 'apply link rules without the kernel',
+  testnetLink: 'act on the link to another testnet',
+  testnetPackets: 'act on the real packets between two testnets',
+
+  commands: 'run your steps and checks',
+  secretOutputs: 'give your steps the secret outputs of services',
+  workloadFunction: 'run a workload function of the library',
+  schedule: 'start runs by `schedule` or `repeat`',
+  search: 'give each trial of a search a new chain',
+  save: 'save and restore the data of the nodes',
+  keepData: 'keep the data of a stopped testnet',
+  manualRestart: 'restart a node outside an experiment',
+
+  exits: 'see how a process ended',
+  starts: 'see each start of a node before its peers reach it',
+  logs: 'read the logs of a node',
+  usage: 'measure the memory, CPU time and disk space of a node',
+  members: 'know all nodes and validators of the network',
+} as const
+
+export type Ability = keyof typeof abilityTexts
+export const abilities = Object.keys(abilityTexts) as [Ability, ...Ability[]]
+
+const MAX_TEXT_CHARS = 4_096
+
+const lackSchema = z.object({
+  /** Completes "Trellis cannot ..., because". */
+  reason: z.string().max(MAX_TEXT_CHARS),
+  fix: z.string().max(MAX_TEXT_CHARS),
+  /** Present when only a fault that lasts longer than this is impossible. */
+  beyondMs: z.number().min(0).optional(),
+})
+export type Lack = z.infer<typeof lackSchema>
+
+/** The abilities that a testnet or a node lacks. It has all others. */
+export const lacksSchema = z.partialRecord(z.enum(abilities), lackSchema.optional())
+export type Lacks = z.infer<typeof lacksSchema>
+
+/** Returns whether the testnet has the ability. */
+export const can = ({ lacks }: { readonly lacks: Lacks }, ability: Ability): boolean => lacks[ability] === undefined
+
+export interface Refusal {
+  readonly message: string
+  readonly fix: string
+}
+
+/**
+ * Returns why something with these needs is impossible, and an empty list if it is possible. Each reason is given once,
+ * for the first need that it rules out. `durationMs` is how long the abilities are needed.
+ */
+export function refusalsOf(needs: readonly Ability[], lacks: Lacks, durationMs = 0): Refusal[] {
+  const byReason = new Map<string, Refusal>()
+  for (const ability of needs) {
+    const lack = lacks[ability]
+    if (!lack || byReason.has(lack.reason)) continue
+    if (lack.beyondMs !== undefined && durationMs <= lack.beyondMs) continue
+    const howLong = lack.beyondMs === undefined ? '' : ' for so long'
+    const message = `Trellis cannot ${abilityTexts[ability]}${howLong}, because ${lack.reason}`
+    byReason.set(lack.reason, { message, fix: lack.fix })
+  }
+  return [...byReason.values()]
+}
+
+/** Returns the refusal as one sentence. */
+export const refusalText = ({ message, fix }: Refusal): string => `${message}; ${fix}`

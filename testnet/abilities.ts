@@ -1,0 +1,90 @@
+// Finds the site of a testnet, and what its file shows that it lacks there. Pure.
+
+import { abilities, type Lack, type Lacks } from '../api/abilities.ts'
+import { cutsOneLink, hasListedNodes, type NodeCommands } from '../api/attached.ts'
+import { noClient, type Prerequisite, type Site, type SiteCell, siteTable } from '../api/sites.ts'
+import { runsClients, type Testnet } from '../api/testnet.ts'
+import { namesImages } from './images.ts'
+
+type Spec = Testnet['spec']
+
+/** Where the user has chosen to run a testnet. Each has a driver in sdk/. */
+export type WorldName = 'local' | 'cluster' | 'simulated'
+
+/** Returns the site at which the nodes run in this world. */
+export function siteOf(spec: Spec, world: WorldName): Site {
+  if (world === 'simulated') return 'simulator'
+  if (spec.groups.some(({ pods }) => pods)) return 'attachedPod'
+  if (world === 'cluster') return 'pod'
+  if (spec.compose) return 'compose'
+  if (spec.groups.some(({ containers }) => containers)) return 'attachedContainer'
+  if (hasListedNodes(spec)) return 'url'
+  if (namesImages(spec)) return 'image'
+  return runsClients(spec) ? 'process' : 'builtIn'
+}
+
+const optedOut = ({ chaos }: Spec): Lack | false =>
+  chaos?.kernel === false && {
+    reason: 'the Testnet says `chaos.kernel: false`',
+    fix: 'remove that line, and create the testnet again',
+  }
+
+/** Each function returns the lack if the file shows that the prerequisite does not hold. */
+const unmet: Readonly<Record<Prerequisite, ((spec: Spec, site: Site) => Lack | false) | 'known by each node'>> = {
+  client: spec => !runsClients(spec) && noClient,
+  kernel: optedOut,
+  agents: optedOut,
+  // Processes and pods get relays too where their machines allow nothing else.
+  relays: (spec, site) =>
+    site === 'image' &&
+    runsClients(spec) &&
+    !optedOut(spec) && {
+      reason: 'these nodes connect directly',
+      fix: 'remove `injector: userspace`, or create the testnet with `chaos: { kernel: false }`',
+    },
+  expose: ({ groups }) =>
+    !groups.some(({ expose, count }) => expose && count > 0) && {
+      reason: 'they reach only exposed nodes',
+      fix: 'give a group of the Testnet `expose: {}`',
+    },
+  Linux: 'known by each node',
+  tracer: 'known by each node',
+  command: 'known by each node',
+}
+
+function lackIn(cell: SiteCell, spec: Spec, site: Site): Lack | undefined {
+  if (cell === 'yes') return undefined
+  if ('reason' in cell) return cell
+  const tests = cell.needs.map(prerequisite => unmet[prerequisite])
+  return tests.map(test => typeof test === 'function' && test(spec, site)).find(lack => lack !== false)
+}
+
+/** Returns the abilities that all nodes of the testnet lack in this world, as far as its file shows. */
+export function lacksOf({ spec }: Pick<Testnet, 'spec'>, world: WorldName): Lacks {
+  const site = siteOf(spec, world)
+  const lacks: Lacks = {}
+  for (const ability of abilities) {
+    const lack = lackIn(siteTable[ability][site], spec, site)
+    if (lack) lacks[ability] = lack
+  }
+  return lacks
+}
+
+/** Returns what a node that is listed by its URL lacks, because its group has no command for it. */
+export function lacksOfCommands(group: string, commands: NodeCommands): Lacks {
+  const missing = (command: keyof NodeCommands): Lack => ({
+    reason: `the group ${group} has no command for that`,
+    fix: `write \`commands.${command}\` in it (docs/guides/attach.md)`,
+  })
+  const onlyIsolates = {
+    reason: `\`commands.cut\` of the group ${group} can only isolate single nodes`,
+    fix: 'use `{other.name}` in it, or isolate each node alone',
+  }
+  return {
+    ...(!commands.kill && { kill: missing('kill') }),
+    ...(!commands.pause && { pause: missing('pause') }),
+    ...(!commands.stop && { restart: missing('stop') }),
+    ...(!cutsOneLink(commands) && { split: onlyIsolates }),
+    ...(!commands.cut && { isolate: missing('cut'), split: missing('cut') }),
+  }
+}
