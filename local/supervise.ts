@@ -4,7 +4,7 @@
 import type { Server } from 'node:net'
 import { hasListedNodes } from '../api/attached.ts'
 import type { Testnet } from '../api/testnet.ts'
-import { alarmAt } from '../runtime/supervisor/alarm.ts'
+import { alarmAt } from '../foundation/alarm.ts'
 import { upAdvice } from './advice.ts'
 import { serveControl } from './control.ts'
 import { clearEngine, deleteTestnet } from './delete-testnet.ts'

@@ -6,6 +6,7 @@ import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { fill } from '../../api/placeholders.ts'
 import type { ChaosTarget, FaultStore, Lifecycle, ProcessAct } from '../../chaos/target/target.ts'
+import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import { withNode } from '../../foundation/node-command.ts'
 import { attachedValues } from '../../testnet/attached.ts'
 import type { NodeSpec } from '../../testnet/spec.ts'
@@ -34,14 +35,15 @@ export function commandFaults(folder: string, file: string, nodes: readonly Node
   } satisfies Partial<ChaosTarget>
 }
 
+/** These leases need no time, because the shell of an `Undoable` notices when the runner dies. */
+const keepUndoables = <More>() => new LeaseKeeper<Undoable & More>({ undo: held => held.undo() })
+
 /** The runner makes one call at a time for each node. */
 function commandLifecycle(folder: string, run: RunCommand): Lifecycle {
-  const held = new Map<string, Undoable & { readonly command: FaultCommand }>()
+  const held = keepUndoables<{ readonly command: FaultCommand }>()
 
   async function release(node: string): Promise<void> {
-    const hold = held.get(node)
-    held.delete(node)
-    await hold?.undo()
+    await held.end(node)
   }
 
   async function silence(command: FaultCommand, node: string): Promise<ProcessAct> {
@@ -49,7 +51,7 @@ function commandLifecycle(folder: string, run: RunCommand): Lifecycle {
     // A frozen node cannot shut down.
     await release(node)
     const hold = { ...run(command, node), command }
-    held.set(node, hold)
+    held.keep(node, hold)
     await hold.done
     const acted = await controlNode(folder, node, command === 'pause' ? 'pause' : 'kill').catch((error: Error) => {
       throw new Error(`after the command \`${command}\`: ${error.message}`)
@@ -68,15 +70,16 @@ function commandLifecycle(folder: string, run: RunCommand): Lifecycle {
 
 /** A link stays cut while any fault cuts it. The commands run in turn, as a firewall needs it. */
 function commandCuts(nodes: ReadonlyMap<string, NodeSpec>, run: RunCommand): FaultStore<LinkRow> {
-  const cuts = new Map<string, Undoable & { readonly node: string; readonly ids: Set<string> }>()
+  const cuts = keepUndoables<{ readonly node: string; readonly ids: Set<string> }>()
   const inTurn = pLimit(1)
 
   async function put(node: string, { id, classes }: LinkRow): Promise<void> {
     const others = [...new Set(classes.flatMap(({ peers }) => peers.map(({ name }) => name)))]
     const isolation = others.length === nodes.size - 1 ? [undefined] : []
     for (const other of cutsOneLink(nodes.get(node)!.attached!.commands) ? others : isolation) {
-      const begin = () => ({ ...run('cut', node, other), node, ids: new Set<string>() })
-      const cut = cuts.getOrInsertComputed(`${node} ${other}`, begin)
+      const key = `${node} ${other}`
+      const cut = cuts.get(key) ?? { ...run('cut', node, other), node, ids: new Set<string>() }
+      cuts.keep(key, cut)
       cut.ids.add(id)
       await cut.done
     }
@@ -84,10 +87,9 @@ function commandCuts(nodes: ReadonlyMap<string, NodeSpec>, run: RunCommand): Fau
 
   async function end(node: string, id: string): Promise<FaultStatus | undefined> {
     let failure: string | undefined
-    for (const [key, cut] of cuts) {
+    for (const { key, held: cut } of cuts.all) {
       if (cut.node !== node || !cut.ids.delete(id) || cut.ids.size > 0) continue
-      cuts.delete(key)
-      await cut.undo().catch((error: Error) => {
+      await cuts.end(key).catch((error: Error) => {
         failure ??= error.message
       })
     }

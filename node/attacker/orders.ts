@@ -1,6 +1,7 @@
 // The attack that a process is ordered to run: one at a time, until its absolute end.
 import express, { type Router } from 'express'
 import { type AttackOrder, type AttackReport, type AttackTally, attackOrderSchema } from '../../api/attack.ts'
+import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import { bodyOf } from '../../runtime/http/admin.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { parameter } from '../../runtime/http/input.ts'
@@ -18,7 +19,7 @@ export class AttackOrders {
   readonly #begin: Begin
   #current: { readonly id: string; readonly from: number; readonly end: () => AttackTally[] } | undefined
   #last: { readonly id: string; readonly report: AttackReport } | undefined
-  #expiry: NodeJS.Timeout | undefined
+  readonly #leases = new LeaseKeeper({ undo: () => this.end() })
 
   constructor(roster: readonly RosterPeer[], begin: Begin) {
     this.#roster = new Map(roster.map(peer => [peer.name, peer]))
@@ -44,9 +45,9 @@ export class AttackOrders {
 
   /** Ends the attack in force, if there is one. */
   end(): void {
-    clearTimeout(this.#expiry)
     if (!this.#current) return
     const { id, from, end } = this.#current
+    this.#leases.forget(id)
     this.#last = { id, report: { from, to: Math.round(Date.now()), identities: end() } }
     this.#current = undefined
   }
@@ -68,7 +69,6 @@ export class AttackOrders {
       )
     })
     this.#current ??= { id: order.id, from: Math.round(Date.now()), end: this.#begin(order, victims) }
-    clearTimeout(this.#expiry)
-    this.#expiry = setTimeout(() => this.end(), leftMs)
+    this.#leases.keep(order.id, undefined, order.endsAt)
   }
 }

@@ -1,6 +1,7 @@
 // Holds the faults of a node's machine until they end, and tells what each has done.
 import type { HostCounters, HostFault, HostFaultStatus, HostReport } from '../../api/host-faults.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import { HttpError } from '../http/errors.ts'
 import type { FaultHost, HostLease } from './host.ts'
 
@@ -22,9 +23,13 @@ export interface HostListener {
 export class HostLeases {
   readonly #host: FaultHost
   readonly #listener: HostListener
-  readonly #leases = new Map<string, HostLease>()
+  readonly #leases = new LeaseKeeper<HostLease>({
+    undo: lease => this.#remove(lease),
+    inTurn: expire => this.#inTurn(expire),
+    onError: error => this.#listener.onError(error),
+    unref: true,
+  })
   readonly #expired = new Map<string, { readonly lease: HostLease; readonly status: HostFaultStatus }>()
-  #timer: NodeJS.Timeout | undefined
   #changing: Promise<unknown> = Promise.resolve()
 
   constructor(host: FaultHost, listener: HostListener) {
@@ -35,20 +40,20 @@ export class HostLeases {
   /** Continues the faults that the node's last process had when it exited. Never rejects. */
   start(): Promise<void> {
     return this.#inTurn(async () => {
-      const left = (await this.#host.handOver?.(() => [...this.#expiredOfDisk(), ...this.#leases.values()])) ?? []
+      const left = (await this.#host.handOver?.(() => [...this.#expiredOfDisk(), ...this.#inForce])) ?? []
       if (left.length === 0) return
       const totals = await this.#host.counters()
       const lasting = left.filter(({ fault }) => fault.endsAt > Date.now())
       for (const lease of left) if (!lasting.includes(lease)) this.#keepCounters(lease, statusOf(lease, totals))
       await this.#host.apply(lasting.map(({ fault }) => fault))
-      for (const lease of lasting) this.#leases.set(lease.fault.id, lease)
+      for (const lease of lasting) this.#leases.keep(lease.fault.id, lease, lease.fault.endsAt)
       for (const { fault } of lasting) this.#changed(fault.id, 'applied')
     }).catch(error => this.#listener.onError(error))
   }
 
   async report(withDiskCalls = false): Promise<HostReport> {
     const totals = await this.#host.counters()
-    const faults = [...this.#leases.values()].map(lease => statusOf(lease, totals))
+    const faults = this.#inForce.map(lease => statusOf(lease, totals))
     const unsupported = await this.#host.unsupported()
     const diskCalls = withDiskCalls ? this.#host.diskCalls?.() : undefined
     return {
@@ -70,7 +75,7 @@ export class HostLeases {
       if (leftMs > MAX_LEASE_MS)
         throw new HttpError('refused', `fault "${id}" ends in ${leftMs} ms; at most 24 h are allowed`, 'endsAt')
       const known = this.#leases.get(id)
-      if (!known && this.#leases.size >= MAX_HOST_FAULTS)
+      if (!known && this.#inForce.length >= MAX_HOST_FAULTS)
         throw new HttpError('refused', `${MAX_HOST_FAULTS} faults are in force; end one first`, 'id')
       const expired = this.#expired.get(id)?.lease
       const renewed = expired && Date.now() - expired.fault.endsAt < LATE_RENEWAL_MS ? expired : undefined
@@ -78,7 +83,7 @@ export class HostLeases {
       await this.#host.apply([...this.#faultsWithout(id), fault]).catch((error: Error) => {
         throw new HttpError('refused', error.message)
       })
-      this.#leases.set(id, { ...begun, fault })
+      this.#leases.keep(id, { ...begun, fault }, endsAt)
       this.#expired.delete(id)
       const change = known ? 'replaced' : 'applied'
       this.#changed(id, change)
@@ -89,17 +94,21 @@ export class HostLeases {
   /** Ends the fault now and returns its counters, also if it has expired; undefined when none has that id. */
   end(id: string): Promise<HostFaultStatus | undefined> {
     return this.#inTurn(async () => {
-      const lease = this.#leases.get(id)
-      const status = lease ? await this.#remove(lease) : this.#expired.get(id)?.status
+      await this.#leases.end(id)
+      const status = this.#expired.get(id)?.status
       // The next run of the experiment uses the same id.
       this.#expired.delete(id)
       return status
     })
   }
 
-  /** Stops the timer. */
+  /** Stops the timers. */
   stop(): void {
-    clearTimeout(this.#timer)
+    this.#leases.stop()
+  }
+
+  get #inForce(): HostLease[] {
+    return this.#leases.all.map(({ held }) => held)
   }
 
   /** A client may exit for a failed write after the fault has expired, and before the runner has asked for its counters. */
@@ -113,33 +122,17 @@ export class HostLeases {
   }
 
   #faultsWithout(id?: string): HostFault[] {
-    return [...this.#leases.values()].flatMap(({ fault }) => (fault.id === id ? [] : [fault]))
+    return this.#inForce.flatMap(({ fault }) => (fault.id === id ? [] : [fault]))
   }
 
-  async #remove(lease: HostLease): Promise<HostFaultStatus> {
+  async #remove(lease: HostLease): Promise<void> {
     const { id } = lease.fault
-    this.#leases.delete(id)
     await this.#host.apply(this.#faultsWithout()).finally(() => this.#changed(id, 'ended'))
-    return statusOf(lease, await this.#host.counters())
+    this.#keepCounters(lease, statusOf(lease, await this.#host.counters()))
   }
 
   #changed(id: string, change: 'applied' | 'replaced' | 'ended'): void {
-    this.#schedule()
     this.#listener.onChange(id, change, this.#faultsWithout())
-  }
-
-  #schedule(): void {
-    clearTimeout(this.#timer)
-    if (this.#leases.size === 0) return
-    const leftMs = Math.min(...this.#faultsWithout().map(({ endsAt }) => endsAt)) - Date.now()
-    const expire = () => this.#inTurn(() => this.#expire()).catch(error => this.#listener.onError(error))
-    this.#timer = setTimeout(expire, Math.max(0, leftMs)).unref()
-  }
-
-  async #expire(): Promise<void> {
-    for (const lease of [...this.#leases.values()].filter(({ fault }) => fault.endsAt <= Date.now()))
-      this.#keepCounters(lease, await this.#remove(lease))
-    this.#schedule()
   }
 
   #inTurn<T>(change: () => Promise<T>): Promise<T> {

@@ -1,6 +1,7 @@
 // The link rows in force on this node. They end by the node's own clock, without another request.
 import type { LinkClass, LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
+import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import { type ByteCounts, noBytes } from './byte-counter.ts'
 import { type LinkDirection, type LinkEffect, LinkTable, type Remote, type RowEntry } from './table.ts'
 
@@ -19,7 +20,7 @@ export class LinkRows {
   readonly #listeners = new Set<() => void>()
   /** Bytes of all connections since the node started, by direction. */
   readonly totals: Readonly<Record<LinkDirection, ByteCounts>> = { in: noBytes(), out: noBytes() }
-  #timer: NodeJS.Timeout | undefined
+  readonly #leases = new LeaseKeeper({ undo: (_, id) => this.remove(id), unref: true })
 
   constructor(options: LinkRowsOptions) {
     this.#table = new LinkTable(options.ownHost, options.standing ?? [])
@@ -35,6 +36,7 @@ export class LinkRows {
   /** Takes a row. @throws RowRefused (see LinkTable.apply) */
   apply(row: LinkRow): 'applied' | 'replaced' {
     const change = this.#table.apply(row, Date.now())
+    this.#leases.keep(row.id, undefined, row.endsAt)
     this.#onRow(row.id, change)
     this.#changed()
     return change
@@ -44,6 +46,7 @@ export class LinkRows {
   remove(id: string): FaultStatus | undefined {
     const status = this.#table.remove(id, Date.now())
     if (!status) return undefined
+    this.#leases.forget(id)
     this.#onRow(id, 'ended')
     this.#changed()
     return status
@@ -84,25 +87,13 @@ export class LinkRows {
     if (holding.length > 0) this.totals[direction].leakedBytes += bytes
   }
 
-  /** Stops the timer. Rows in force stay as they are. */
+  /** Stops the timers. Rows in force stay as they are. */
   stop(): void {
-    clearTimeout(this.#timer)
+    this.#leases.stop()
     this.#listeners.clear()
   }
 
   #changed(): void {
-    clearTimeout(this.#timer)
-    const next = this.#table.nextEnd()
-    if (next !== null) {
-      // A timer may fire a little early by the wall clock; then it is set again.
-      this.#timer = setTimeout(() => this.#expire(), Math.max(0, next - Date.now()))
-      this.#timer.unref()
-    }
     for (const listener of [...this.#listeners]) listener()
-  }
-
-  #expire(): void {
-    for (const id of this.#table.expire(Date.now())) this.#onRow(id, 'ended')
-    this.#changed()
   }
 }

@@ -102,10 +102,8 @@ describe('link table', () => {
     expect(table.effect({ host: '127.1.0.1' }, 'out').link.drop).toBe(false)
     expect(table.effect({ host: '127.1.0.1' }, 'in').link).toEqual(drop)
     expect(table.effect({ host: '127.1.0.2', peerId: 'id-2' }, 'in').link).toEqual({ drop: false })
-    expect(table.expire(now + 9)).toEqual([])
-    expect(table.expire(now + 10)).toEqual(['cut'])
+    table.remove('cut', now + 10)
     expect(table.effect({ host: '127.1.0.1' }, 'in').link).toEqual({ drop: false })
-    expect(table.nextEnd()).toBe(now + 1_000)
   })
 
   test.each<{

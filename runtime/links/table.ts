@@ -128,28 +128,13 @@ export class LinkTable {
     return old ? 'replaced' : 'applied'
   }
 
-  /** Ends a row before its time. Returns its last counters, or undefined when no row has that id. */
+  /** Ends a row. Returns its last counters, or undefined when no row has that id. */
   remove(id: string, now: number): FaultStatus | undefined {
     const row = this.#rows.get(id)
     if (!row) return undefined
     this.#end(row, now)
     this.#index()
     return statusOf(row)
-  }
-
-  /** Ends the rows whose time has come and returns their ids. */
-  expire(now: number): string[] {
-    const due = [...this.#rows.values()].filter(row => row.endsAt <= now)
-    for (const row of due) this.#end(row, row.endsAt)
-    if (due.length > 0) this.#index()
-    return due.map(row => row.id)
-  }
-
-  /** The earliest end of a row, or null when none is in force. */
-  nextEnd(): number | null {
-    let next: number | null = null
-    for (const row of this.#rows.values()) if (next === null || row.endsAt < next) next = row.endsAt
-    return next
   }
 
   /** What applies to the traffic with `remote` in a direction. */

@@ -1,11 +1,20 @@
 // The agent: keeps link rows in force while their leases last and removes them afterwards, one change at a time. It writes the
 // state file before it changes the kernel, so that an agent killed in between can bring the kernel to the state in the file.
 import type { Link, LinkRow } from '../../api/link.ts'
+import { monotonicNow } from '../../foundation/alarm.ts'
+import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import { splitForLine } from './delay-line.ts'
+import {
+  ExperimentRows,
+  type LeaseRequest,
+  type LeasesState,
+  type Now,
+  noLeases,
+  type RunClaim,
+} from './experiment-rows.ts'
 import { gateScript } from './gate.ts'
 import { type RunTool, toolsIn } from './kernel.ts'
 import { KernelRules, type PartCounts, totalOf } from './kernel-rules.ts'
-import { type LeaseRequest, Leases, type LeasesState, type Now, noLeases, type RunClaim } from './leases.ts'
 import { MAX_CLASSES, MAX_ENDED, MAX_MEMBERS } from './limits.ts'
 import { AgentMeters } from './metrics.ts'
 import { type ActiveRow, partsOf } from './parts.ts'
@@ -72,12 +81,18 @@ export class Agent {
   readonly #run: RunTool
   readonly #rules: KernelRules
   readonly #ended = new Map<string, { readonly experiment: string; readonly row: RowReport }>()
-  #leases: Leases
+  #rows: ExperimentRows
   /** Rows the kernel holds. */
   #reported: readonly ActiveRow[] = []
   #numbering: Numbering
   #gateUntil = 0
-  #timer: NodeJS.Timeout | undefined
+  /** The kernel's rules change as a whole, so they have one lease, which ends with the first of their rows. */
+  readonly #keeper = new LeaseKeeper({
+    undo: () => this.#exclusively(() => this.#sync()),
+    now: monotonicNow,
+    retryMs: SWEEP_AGAIN_MS,
+    onError: error => this.#options.log('could not remove ended rows', { error: String(error) }),
+  })
   #turn: Promise<unknown> = Promise.resolve()
   #waiting = 0
   #stopped = false
@@ -87,7 +102,7 @@ export class Agent {
     this.#options = options
     this.#run = toolsIn(options.namespace)
     this.#rules = new KernelRules(this.#run, options.graceMs)
-    this.#leases = new Leases(options, leases)
+    this.#rows = new ExperimentRows(options, leases)
     this.#numbering = numbering
     this.meters = new AgentMeters(
       () => this.#held(),
@@ -119,7 +134,7 @@ export class Agent {
   /** Stops the agent, and resolves when it runs no more tools. Rows stay in force until their leases end. */
   async stop(): Promise<void> {
     this.#stopped = true
-    clearTimeout(this.#timer)
+    this.#keeper.stop()
     await this.#turn
   }
 
@@ -149,7 +164,7 @@ export class Agent {
   /** Ends the experiment for good; no error if it has no rows. @throws Busy, KernelRefused; the agent then retries */
   async end(claim: RunClaim): Promise<Report> {
     return await this.#exclusively(async () => {
-      this.#leases.end(claim, now())
+      this.#rows.end(claim, now())
       try {
         await this.#sync()
       } catch (error) {
@@ -171,18 +186,18 @@ export class Agent {
     await this.#exclusively(() => this.#run('nft', ['-f', '-'], gateScript(ports, this.#gateUntil)))
   }
 
-  async #change(claim: RunClaim, change: (leases: Leases) => void): Promise<void> {
+  async #change(claim: RunClaim, change: (leases: ExperimentRows) => void): Promise<void> {
     await this.#exclusively(async () => {
-      const before = this.#leases.state()
-      const renews = this.#leases.until(claim.experiment) !== undefined
-      change(this.#leases)
+      const before = this.#rows.state()
+      const renews = this.#rows.until(claim.experiment) !== undefined
+      change(this.#rows)
       const startedAt = performance.now()
       try {
         await this.#sync()
         this.meters.applied(performance.now() - startedAt)
         if (renews) this.meters.renewed()
       } catch (error) {
-        this.#leases = new Leases(this.#options, before)
+        this.#rows = new ExperimentRows(this.#options, before)
         await this.#sync().catch(() => this.#sweepAfter(SWEEP_AGAIN_MS))
         throw error
       }
@@ -191,31 +206,31 @@ export class Agent {
 
   /** Writes the leases to the file and applies them to the kernel. */
   async #sync(): Promise<void> {
-    const before = this.#leases.size
-    this.#leases.expire(now().monotonic)
-    const lapsed = before - this.#leases.size
+    const before = this.#rows.size
+    this.#rows.expire(monotonicNow())
+    const lapsed = before - this.#rows.size
     const plan = planKernel(this.#inKernel(), this.#numbering)
     if (plan.steering.length > MAX_CLASSES) {
       throw new Busy(`the fault rules need ${plan.steering.length} traffic classes; ${MAX_CLASSES} at most`)
     }
     const { delays, stateFile } = this.#options
-    if (stateFile) await saveState(stateFile, { leases: this.#leases.state(), numbering: plan.numbering })
+    if (stateFile) await saveState(stateFile, { leases: this.#rows.state(), numbering: plan.numbering })
     const over = await this.#over(plan)
-    await delays?.prepare?.(this.#leases.active())
-    await this.#rules.apply(plan, () => now().monotonic)
-    await delays?.apply(this.#leases.active(), () => now().monotonic)
+    await delays?.prepare?.(this.#rows.active())
+    await this.#rules.apply(plan, monotonicNow)
+    await delays?.apply(this.#rows.active(), monotonicNow)
     this.#numbering = plan.numbering
     this.#reported = this.#inKernel()
     this.meters.lapsed(lapsed)
     for (const { experiment, row } of over) this.#remember(experiment, row)
-    const next = this.#leases.nextEnd()
-    if (Number.isFinite(next)) this.#sweepAfter(next - now().monotonic + SWEEP_AFTER_MS)
-    else clearTimeout(this.#timer)
+    const next = this.#rows.nextEnd()
+    if (Number.isFinite(next)) this.#sweepAfter(next - monotonicNow() + SWEEP_AFTER_MS)
+    else this.#keeper.forget('rules')
   }
 
   /** Returns the rows in force, without the properties that a delay line applies. */
   #inKernel(): ActiveRow[] {
-    const rows = this.#leases.active()
+    const rows = this.#rows.active()
     if (!this.#options.delays) return rows
     return rows.map(({ row, ...rest }) => {
       const classes = row.classes.map(each => ({ ...each, link: splitForLine(each.link).kernel }))
@@ -224,23 +239,12 @@ export class Agent {
   }
 
   #sweepAfter(ms: number): void {
-    clearTimeout(this.#timer)
-    if (this.#stopped) return
-    const sweep = (): Promise<void> => this.#exclusively(() => this.#sync())
-    this.#timer = setTimeout(
-      () => {
-        sweep().catch(error => {
-          this.#options.log('could not remove ended rows', { error: String(error) })
-          this.#sweepAfter(SWEEP_AGAIN_MS)
-        })
-      },
-      Math.max(0, ms),
-    )
+    this.#keeper.keep('rules', undefined, monotonicNow() + ms)
   }
 
   /** Final reports of the rows whose rules are about to be removed. */
   async #over(next: KernelPlan): Promise<{ experiment: string; row: RowReport }[]> {
-    const active = new Set(this.#leases.active().map(({ experiment, row }) => rowKey(experiment, row.id)))
+    const active = new Set(this.#rows.active().map(({ experiment, row }) => rowKey(experiment, row.id)))
     const gone = this.#reported.filter(({ experiment, row }) => !active.has(rowKey(experiment, row.id)))
     const stays = new Set(next.parts.map(({ key }) => key))
     if (gone.length === 0 && this.#rules.plan.parts.every(({ key }) => stays.has(key))) return []
@@ -254,7 +258,7 @@ export class Agent {
   }
 
   #held(): { rows: number; until: number } {
-    const ends = this.#leases.state().held.map(([, { untilWall }]) => untilWall)
+    const ends = this.#rows.state().held.map(([, { untilWall }]) => untilWall)
     return { rows: this.#reported.length, until: Math.max(0, ...ends) }
   }
 
@@ -276,7 +280,7 @@ export class Agent {
     const rows = active.map(({ row }) => reportRow(experiment, row, counts))
     const names = new Set(rows.map(({ id }) => id))
     const ended = [...this.#ended.values()].filter(entry => entry.experiment === experiment && !names.has(entry.row.id))
-    return { now: now().wall, until: this.#leases.until(experiment), rows: [...rows, ...ended.map(({ row }) => row)] }
+    return { now: now().wall, until: this.#rows.until(experiment), rows: [...rows, ...ended.map(({ row }) => row)] }
   }
 
   async #exclusively<T>(work: () => Promise<T>): Promise<T> {
@@ -301,5 +305,4 @@ function reportRow(experiment: string, row: LinkRow, counts: Map<string, PartCou
   return { id: row.id, endsAt: row.endsAt, ended, parts }
 }
 
-/** The monotonic clock is the kernel's: every process since the machine started reads the same. */
-const now = (): Now => ({ wall: Date.now(), monotonic: Number(process.hrtime.bigint()) / 1e6 })
+const now = (): Now => ({ wall: Date.now(), monotonic: monotonicNow() })

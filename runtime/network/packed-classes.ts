@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { namedClassesSchema } from '../../api/compact.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { textDigest, unpackText } from '../../foundation/packed-text.ts'
-import { LeaseRefused } from './leases.ts'
+import { LeaseRefused } from './experiment-rows.ts'
 import { MAX_AGENT_REQUEST_BYTES } from './limits.ts'
 
 /** The classes of 1,200 nodes take about 10 kB. A machine has some hundred pods at most. */

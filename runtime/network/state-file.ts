@@ -3,8 +3,8 @@
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { z } from 'zod'
 import { linkRowSchema } from '../../api/node-config.ts'
+import { type LeasesState, noLeases } from './experiment-rows.ts'
 import { isRecord } from './json.ts'
-import { type LeasesState, noLeases } from './leases.ts'
 import { type Numbering, noNumbers } from './plan.ts'
 
 export interface AgentState {

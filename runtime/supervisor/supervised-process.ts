@@ -8,9 +8,9 @@ import { lastWords } from '../../api/json-log.ts'
 import { type EndRequest, type ProcessExit, readExits, USUAL_STOP_TIMEOUT_MS } from '../../api/node-exit.ts'
 import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
+import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import type { DataPaths } from '../host/data-files.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
-import { alarmAt } from './alarm.ts'
 import type { OtherBuild } from './command-line.ts'
 import { limitedMemoryBytes } from './memory.ts'
 import type { LifeEnd, NodeLife } from './node-life.ts'
@@ -107,11 +107,11 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
   /** The build that runs instead of the node's own until it is restored, and the one that has become its own. */
   #otherBuild: OtherBuild | undefined
   #keptBuild: OtherBuild | undefined
-  #cancelRestore = (): void => {}
   #exited: Promise<void> = Promise.resolve()
   #restartTimer: NodeJS.Timeout | undefined
-  /** Cancel what ends a kill or a pause. */
-  #cancels: (() => void)[] = []
+  /** The lease `hold` ends a kill or a pause, and `build` ends another build. */
+  readonly #leases = new LeaseKeeper<() => unknown>({ undo: undo => undo() })
+  #cancelWake: (() => void) | undefined
   #crashes: number[] = []
   #restarts = 0
   /** Why the supervisor has killed the process without a request. */
@@ -164,7 +164,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
   /** Ends the process for good: by SIGTERM, and after its grace period (or immediately with `force`) by SIGKILL. */
   async stop(force = false): Promise<void> {
     this.#isOver = true
-    this.#cancelRestore()
+    this.#leases.forget('build')
     this.#release()
     await this.#end('user', force ? 0 : STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
     if (this.#state !== 'failed') this.#set('stopped')
@@ -235,11 +235,11 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
 
   /** Makes the next start run this build, or the node's own. */
   #setBuild(build: OtherBuild | undefined, until?: number): void {
-    this.#cancelRestore()
+    this.#leases.forget('build')
     const whole = build && { ...this.#keptBuild, ...build }
     if (build?.keep) this.#keptBuild = whole
     this.#otherBuild = build?.keep ? undefined : whole
-    if (this.#otherBuild && until !== undefined) this.#cancelRestore = alarmAt(until, () => void this.#restore())
+    if (this.#otherBuild) this.#leases.keep('build', () => this.#restore(), until)
   }
 
   /** Stops all threads. It does so again for a paused program, which the end of its node's pause has continued. */
@@ -284,12 +284,14 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     this.#callOff()
     if (until === undefined) return
     const { pid } = this
-    this.#cancels.push(alarmAt(until, undo))
-    if (pid !== null && this.#site.wakeAt) this.#cancels.push(this.#site.wakeAt(pid, until))
+    this.#leases.keep('hold', undo, until)
+    if (pid !== null) this.#cancelWake = this.#site.wakeAt?.(pid, until)
   }
 
   #callOff(): void {
-    for (const cancel of this.#cancels.splice(0)) cancel()
+    this.#leases.forget('hold')
+    this.#cancelWake?.()
+    this.#cancelWake = undefined
   }
 
   /** Cancels all that would start or continue the process. */

@@ -2,12 +2,12 @@
 // stopped through their API, so its settings need no change.
 import type Dockerode from 'dockerode'
 import pLimit, { type LimitFunction } from 'p-limit'
+import { monotonicNow } from '../../../foundation/alarm.ts'
+import { LeaseKeeper } from '../../../foundation/lease-keeper.ts'
 import { unlessMissing } from '../engine.ts'
 import type { HoldKind } from './protocol.ts'
 
 const RETRY_MS = 1_000
-/** A longer timer would fire immediately. */
-const MAX_LEASE_MS = 2 ** 31 - 1
 
 /** Lets the container run again. One that somebody has stopped during a pause stays stopped. */
 export async function undoHold(container: Dockerode.Container, how: HoldKind): Promise<void> {
@@ -18,7 +18,13 @@ export async function undoHold(container: Dockerode.Container, how: HoldKind): P
 
 export class ContainerHolds {
   readonly #docker: Dockerode
-  readonly #held = new Map<string, { readonly how: HoldKind; readonly timer: NodeJS.Timeout }>()
+  readonly #leases = new LeaseKeeper<HoldKind>({
+    undo: (how, id) => undoHold(this.#docker.getContainer(id), how),
+    inTurn: (expire, id) => this.#inOrder(id, expire),
+    now: monotonicNow,
+    retryMs: RETRY_MS,
+    onError: console.error,
+  })
   readonly #queues = new Map<string, LimitFunction>()
 
   constructor(docker: Dockerode) {
@@ -29,7 +35,7 @@ export class ContainerHolds {
   hold(id: string, how: HoldKind, forMs: number, stopTimeoutMs?: number): Promise<void> {
     return this.#inOrder(id, async () => {
       const container = this.#docker.getContainer(id)
-      const before = this.#held.get(id)?.how
+      const before = this.#leases.get(id)
       if (before && (before !== 'pause' || how === 'pause')) return this.#lease(id, before, forMs)
       if (before) await undoHold(container, before)
       const { Name, State } = await container.inspect()
@@ -43,35 +49,17 @@ export class ContainerHolds {
 
   /** Returns false if the lease had already ended. */
   release(id: string): Promise<boolean> {
-    return this.#inOrder(id, async () => {
-      const held = this.#held.get(id)
-      if (!held) return false
-      clearTimeout(held.timer)
-      await undoHold(this.#docker.getContainer(id), held.how).catch(error => {
-        this.#lease(id, held.how, RETRY_MS)
-        throw error
-      })
-      return this.#held.delete(id)
-    })
+    return this.#inOrder(id, () => this.#leases.end(id))
   }
 
   /** Returns whether all containers run again. */
   async releaseAll(): Promise<boolean> {
     await Promise.allSettled([...this.#queues.keys()].map(id => this.release(id)))
-    return this.#held.size === 0
+    return this.#leases.all.length === 0
   }
 
   #lease(id: string, how: HoldKind, forMs: number): void {
-    clearTimeout(this.#held.get(id)?.timer)
-    const timer = setTimeout(
-      async () => {
-        // A renewal may be waiting behind a slow stop.
-        if (await this.#inOrder(id, async () => this.#held.get(id)?.timer === timer))
-          await this.release(id).catch(console.error)
-      },
-      Math.min(Math.max(0, forMs), MAX_LEASE_MS),
-    )
-    this.#held.set(id, { how, timer })
+    this.#leases.keep(id, how, monotonicNow() + forMs)
   }
 
   #inOrder<T>(id: string, work: () => Promise<T>): Promise<T> {

@@ -1,4 +1,4 @@
-// The leases of all experiments: which rows are in force, and until when. Pure: times are arguments.
+// The rows of all experiments, from which the agent plans the rules and timeouts of the kernel. Pure: times are arguments.
 //
 // Requests contain times of the wall clock. They are converted to the monotonic clock once, because setting the wall clock back
 // would otherwise lengthen every lease.
@@ -67,7 +67,7 @@ export interface LeasesState {
 }
 export const noLeases: LeasesState = { held: [], ended: [] }
 
-export class Leases {
+export class ExperimentRows {
   readonly #maxLeaseMs: number
   readonly #held: Map<string, ExperimentLease>
   readonly #ended: Map<string, number>

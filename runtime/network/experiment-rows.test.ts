@@ -1,15 +1,15 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rowOf } from '../../test/fixtures/chaos/agent-rows.ts'
-import { LeaseRefused, Leases, type Now } from './leases.ts'
+import { ExperimentRows, LeaseRefused, type Now } from './experiment-rows.ts'
 import { MAX_EXPERIMENTS } from './limits.ts'
 
 const at = (ms: number): Now => ({ wall: 1_000_000 + ms, monotonic: ms })
 const wall = (ms: number): number => at(ms).wall
 const claim = { experiment: 'run', notAfter: wall(60_000) }
 const cut = (endsAt: number, id = 'cut') => ({ ...rowOf(id, 'out', { drop: true }, '10.0.0.2'), endsAt })
-const start = () => new Leases({ maxLeaseMs: 15_000 })
-const ends = (leases: Leases) => leases.active().map(({ row, end }) => [row.id, end])
+const start = () => new ExperimentRows({ maxLeaseMs: 15_000 })
+const ends = (leases: ExperimentRows) => leases.active().map(({ row, end }) => [row.id, end])
 
 function refusal(attempt: () => void): string {
   try {
@@ -73,7 +73,7 @@ test('refuses requests of an ended experiment until its absolute end', () => {
   expect(leases.active()).toEqual([])
   expect(refusal(() => leases.put(claim, { until: wall(10_000), rows: [] }, at(1_000)))).toBe('ended experiment')
   expect(refusal(() => leases.renew(claim, wall(10_000), at(1_000)))).toBe('ended experiment')
-  const restarted = new Leases({ maxLeaseMs: 15_000 }, JSON.parse(JSON.stringify(leases.state())))
+  const restarted = new ExperimentRows({ maxLeaseMs: 15_000 }, JSON.parse(JSON.stringify(leases.state())))
   expect(refusal(() => restarted.put(claim, { until: wall(10_000), rows: [] }, at(1_000)))).toBe('ended experiment')
   restarted.expire(60_000)
   expect(restarted.state().ended).toEqual([])
