@@ -1,8 +1,6 @@
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
-import { inOrder } from './test/in-order.ts'
 import { commonOptions } from './tools/ci/common-options.ts'
 import { findTestFiles, type TestProjectName, testTags } from './tools/ci/test-files.ts'
-import { longestFirst, readStoredTimes } from './tools/ci/times.ts'
 
 const limits = (ms: number) => ({ testTimeout: ms, hookTimeout: ms })
 const apiTier = { globalSetup: ['test/cluster/api-tier.setup.ts'] }
@@ -34,7 +32,6 @@ const files = findTestFiles()
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: inOrder(longestFirst(files, readStoredTimes())) },
     tags: testTags,
     projects: phases.flatMap(({ maxWorkers, projects }, groupOrder) =>
       Object.entries(projects).map(([name, own]) => ({

@@ -1,7 +1,6 @@
 import { defineConfig } from 'vitest/config'
 import { commonOptions } from '../../tools/ci/common-options.ts'
-import { findTestFiles, testTags } from '../../tools/ci/test-files.ts'
-import { longestFirst, readStoredTimes } from '../../tools/ci/times.ts'
+import { testTags } from '../../tools/ci/test-files.ts'
 import { inOrder } from '../in-order.ts'
 
 // Cases share the cluster, and run in phases. The quickstart installs the operator, and the one verdict has the machine to itself.
@@ -31,7 +30,7 @@ export default defineConfig({
   test: {
     root: 'test/cluster',
     tags: testTags,
-    sequence: { sequencer: inOrder([...files(order), ...longestFirst(findTestFiles(), readStoredTimes())]) },
+    sequence: { sequencer: inOrder(files(order)) },
     projects: phases.map((phase, index) => ({
       test: {
         ...commonOptions,

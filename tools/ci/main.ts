@@ -1,25 +1,16 @@
 // Runs the static checks and the tests of one tier, and prints the counts. Each static check counts as one test.
 // test/README.md describes the tiers.
 import { spawn } from 'node:child_process'
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { delimiter, dirname, join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { lessGoCollection } from '../go-collector.ts'
 import { printProgress } from '../progress-lines.mjs'
 import type { TestReport } from './reporter.ts'
 import { selectTests, type TestSelection } from './selection.ts'
 import { addTallies, emptyTally, failedTally, summarizeTally, type TestTally, tallyReport } from './tally.ts'
-import {
-  findTestFiles,
-  laterTags,
-  repositoryRoot,
-  type TestFile,
-  type TestProjectName,
-  tierNames,
-} from './test-files.ts'
-import { checkBudget, type FileTimes, formatTimes, readStoredTimes, TIMES_FILE } from './times.ts'
-
-const MEASURED_TIMES_FILE = 'node_modules/.cache/times.json'
+import { laterTags, repositoryRoot, type TestFile, type TestProjectName } from './test-files.ts'
+import { describeTimes, type FileTimes } from './times.ts'
 
 const inRepository = (path: string): string => join(repositoryRoot, path)
 const script = (name: string): string[] => ['npm', 'run', '--silent', name, '--']
@@ -34,7 +25,7 @@ const whenIdle = (...command: string[]): string[] =>
     : ['nice', '-n', '10', ...command]
 
 const runningSteps = new Set<string>()
-const measured: Record<string, FileTimes> = {}
+const measured = new Map<string, FileTimes>()
 
 /** Runs a command with its output on ours, and says how it ended and how long it took. Resolves with its exit code. */
 async function step(
@@ -81,7 +72,7 @@ async function tests(name: string, command: readonly string[], files: readonly T
     const text = await readFile(target, 'utf8').catch(() => undefined)
     if (text === undefined) return failedTally(`${name}: it ended with code ${code}, without a report`)
     const report = JSON.parse(text) as TestReport
-    for (const { path, times } of report.files) if (times) measured[path] = times
+    for (const { path, times } of report.files) if (times) measured.set(path, times)
     const tally = tallyReport(report, { ...selection, expected })
     return code === 0 || tally.failures.length > 0 ? tally : addTallies([tally, failedTally(`${name}: code ${code}`)])
   } finally {
@@ -123,20 +114,6 @@ async function runInForeground(prepared: Promise<TestTally>): Promise<TestTally[
   ]
 }
 
-/** Writes the stored times with those of this run in their place, and checks the budgets against the stored ones. */
-async function recordTimes(): Promise<TestTally> {
-  const files = findTestFiles()
-  const target = selection.storesTimes ? TIMES_FILE : MEASURED_TIMES_FILE
-  await mkdir(dirname(inRepository(target)), { recursive: true })
-  await writeFile(inRepository(target), formatTimes(files, { ...readStoredTimes(), ...measured }))
-  console.log(`the times of this run are in ${target}`)
-  const tiers = selection.name === 'everyday' ? [selection.name] : tierNames
-  const budgets = tiers.map(tier => checkBudget(tier, files, readStoredTimes()))
-  for (const { line } of budgets) console.log(line)
-  const problems = budgets.flatMap(({ problems }) => problems)
-  return problems.length === 0 ? { ...emptyTally, passed: 1 } : failedTally(['budgets', ...problems].join('\n    '))
-}
-
 const selection: TestSelection = await selectTests(process.argv.slice(2), process.env).catch((error: Error) => {
   console.error(error.message)
   process.exit(3)
@@ -147,12 +124,8 @@ if (!selection.isDryRun) {
   const prepared = prepare()
   const tallies = await Promise.all([runInForeground(prepared), runInBackground(prepared)])
   const emulated = await tests('tests of another processor', ['vitest', 'run'], filesIn('emulated'))
-  const tally = addTallies([
-    ...tallies.flat(),
-    emulated,
-    await recordTimes(),
-    { ...emptyTally, skips: selection.leftOut },
-  ])
+  const tally = addTallies([...tallies.flat(), emulated, { ...emptyTally, skips: selection.leftOut }])
+  console.log(describeTimes(process.uptime(), measured))
   console.log(summarizeTally(tally))
   process.exitCode = tally.failures.length === 0 ? 0 : 1
 }

@@ -35,6 +35,8 @@ export interface TestReport {
 
 /** The lines shown of the start of an error and of its end. After a long message, the end says what was expected, and where. */
 const SHOWN_LINES = 10
+/** Vitest prints only the wall time of a file. Most unit tests stay below this, and get no second line. */
+const NOTABLE_CPU_SECONDS = 3
 
 export default class TestReporter extends DefaultReporter {
   constructor() {
@@ -45,7 +47,9 @@ export default class TestReporter extends DefaultReporter {
   /** Prints the errors of a file when it ends, because the end of the run may be half an hour away. */
   override onTestModuleEnd(module: TestModule): void {
     super.onTestModuleEnd(module)
-    for (const failure of reportFile(module).failures) this.log(failure)
+    const { path, failures, times } = reportFile(module)
+    if (times && times.cpu >= NOTABLE_CPU_SECONDS) this.log(`   ${Math.round(times.cpu)} s of CPU time: ${path}`)
+    for (const failure of failures) this.log(failure)
   }
 
   override onTestRunEnd(

@@ -13,13 +13,12 @@ export interface TestSelection extends Omit<TallyRules, 'expected'> {
   readonly env: NodeJS.ProcessEnv
   readonly description: string
   readonly isDryRun: boolean
-  readonly storesTimes: boolean
 }
 
 const USAGE = `usage: npm test -- [--list]
        .ci/run [--list]
-       .ci/full [--list | --store-times]
-       npm run test:changed -- [--since COMMIT | PATH...] [--gate | --store-times] [--list]`
+       .ci/full [--list]
+       npm run test:changed -- [--since COMMIT | PATH...] [--gate] [--list]`
 
 const titles: Readonly<Record<TierName, string>> = {
   everyday: 'the everyday tests',
@@ -29,11 +28,11 @@ const titles: Readonly<Record<TierName, string>> = {
 
 /** Returns what to run for these arguments. @throws Error with the usage, or with what git says about `--since` */
 export async function selectTests(args: readonly string[], env: NodeJS.ProcessEnv): Promise<TestSelection> {
-  const { name, paths, since, tier, list, storesTimes } = parseSelection(args)
+  const { name, paths, since, tier, list } = parseSelection(args)
   const inTier = findTestFiles().filter(file => isInTier(file, tier))
   const describe = (files: readonly TestFile[], title: string): string =>
     [...(list ? files.map(({ path }) => path) : []), `${title}: ${files.length} test files`].join('\n')
-  const shared = { name, tier, isDryRun: list, storesTimes }
+  const shared = { name, tier, isDryRun: list }
   if (name !== 'changed') {
     const rules =
       name === 'everyday'
@@ -64,8 +63,10 @@ export async function selectTests(args: readonly string[], env: NodeJS.ProcessEn
 
 function parseSelection(args: readonly string[]) {
   const flag = { type: 'boolean', default: false } as const
+  if (args.includes('--store-times'))
+    throw new Error('times are no longer stored: remove --store-times, and read them at the end of the output')
   try {
-    const options = { since: { type: 'string' }, gate: flag, list: flag, 'store-times': flag } as const
+    const options = { since: { type: 'string' }, gate: flag, list: flag } as const
     const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true })
     const name = [...tierNames, 'changed' as const].find(known => known === positionals[0])
     const paths = positionals.slice(1)
@@ -74,10 +75,7 @@ function parseSelection(args: readonly string[]) {
       throw new Error('a tier always runs the same tests')
     if (paths.length > 0 && values.since !== undefined) throw new Error('give either paths or --since')
     const tier: TierName = name !== 'changed' ? name : values.gate ? 'gate' : 'full'
-    const storesTimes = values['store-times']
-    if (storesTimes && tier !== 'full')
-      throw new Error('this leaves out some tests of a file, so it cannot store its times')
-    return { ...values, name, paths, tier, storesTimes }
+    return { ...values, name, paths, tier }
   } catch (error) {
     throw new Error(`${(error as Error).message}\n${USAGE}`)
   }

@@ -1,15 +1,10 @@
-// The stored times of the test files, and the budgets of the tiers. Only stored times are compared with a budget, so the
-// result does not depend on the speed of the machine.
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { isInTier, repositoryRoot, type TestFile, type TierName } from './test-files.ts'
+// What a tier prints about its time.
 
 /** In seconds. */
 export interface FileTimes {
   readonly cpu: number
   readonly wall: number
 }
-export type TimesByPath = Readonly<Record<string, FileTimes>>
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -17,49 +12,19 @@ declare module 'vitest' {
   }
 }
 
-export const TIMES_FILE = 'test/times.json'
+/** So many files fit on one screen with the rest of the summary. */
+const SHOWN_FILES = 15
 
-/** The most minutes that the stored times of a tier's files may add up to. They are about a tenth above the first measurement. */
-const budgetMinutes: Readonly<Record<TierName, FileTimes>> = {
-  everyday: { cpu: 4.5, wall: 12 },
-  gate: { cpu: 24, wall: 75 },
-  // Of these, 22 and 26 were added for emulated arm64 and the image of the command (ADR 128).
-  full: { cpu: 100, wall: 246 },
-}
+const inMinutes = (seconds: number): string => `${(seconds / 60).toFixed(1)} minutes`
+const column = (seconds: number): string => `${Math.round(seconds)} s`.padStart(7)
 
-export const readStoredTimes = (): TimesByPath => JSON.parse(readFileSync(join(repositoryRoot, TIMES_FILE), 'utf8'))
-
-/** Returns the text of the stored file, with a line for each of the files that has times. */
-export function formatTimes(files: readonly TestFile[], times: TimesByPath): string {
-  const round = (seconds: number): number => Math.round(seconds * 10) / 10
-  const lines = files.flatMap(({ path }) => {
-    const own = times[path]
-    return own ? `  "${path}": { "cpu": ${round(own.cpu)}, "wall": ${round(own.wall)} }` : []
-  })
-  return `{\n${lines.join(',\n')}\n}\n`
-}
-
-/** Returns the paths in the order in which to start them, so that no project ends with one long file on an idle machine. */
-export function longestFirst(files: readonly TestFile[], times: TimesByPath): string[] {
-  // A worker of the unit tests loads its modules again after a file of another project.
-  const rank = ({ project }: TestFile): number => Number(project === 'unit')
-  const wall = ({ path }: TestFile): number => times[path]?.wall ?? Number.MAX_SAFE_INTEGER
-  return files.toSorted((a, b) => rank(a) - rank(b) || wall(b) - wall(a)).map(({ path }) => path)
-}
-
-/** Returns a line with the sums of the tier, and a sentence for each rule that its files break. */
-export function checkBudget(tier: TierName, all: readonly TestFile[], times: TimesByPath) {
-  const files = all.filter(file => isInTier(file, tier))
-  const sums = (['cpu', 'wall'] as const).map(kind => {
-    const minutes = files.reduce((sum, { path }) => sum + (times[path]?.[kind] ?? 0), 0) / 60
-    const budget = budgetMinutes[tier][kind]
-    return { isOver: minutes > budget, text: `${minutes.toFixed(1)} of ${budget} minutes of ${kind} time` }
-  })
-  const unmeasured = files.filter(({ path, project }) => project !== 'unit' && !times[path]).map(({ path }) => path)
-  const problems = sums
-    .filter(({ isOver }) => isOver)
-    .map(({ text }) => `the ${tier} tier takes ${text}; make a test cheaper, or move one to a later tier`)
-  if (unmeasured.length > 0)
-    problems.push(`${TIMES_FILE} lacks files; run \`npm run test:changed -- --store-times ${unmeasured.join(' ')}\``)
-  return { line: `stored times of the ${tier} tier: ${sums.map(({ text }) => text).join(', ')}`, problems }
+/** Returns a table of the slowest files, and a line with the time of the whole run. `files` has the times by path. */
+export function describeTimes(elapsedSeconds: number, files: ReadonlyMap<string, FileTimes>): string {
+  const slowest = [...files].sort(([, a], [, b]) => b.wall - a.wall).slice(0, SHOWN_FILES)
+  const cpuSeconds = files.values().reduce((sum, { cpu }) => sum + cpu, 0)
+  return [
+    '   wall     CPU  slowest files',
+    ...slowest.map(([path, { wall, cpu }]) => `${column(wall)} ${column(cpu)}  ${path}`),
+    `the run took ${inMinutes(elapsedSeconds)}, and its test files used ${inMinutes(cpuSeconds)} of CPU time`,
+  ].join('\n')
 }
