@@ -26,7 +26,8 @@ const phases: readonly Phase[] = [
   { maxWorkers: 3, projects: { judging: {} } },
   { maxWorkers: 1, projects: { alone: {} } },
   { maxWorkers: 2, projects: { untimed: limits(900_000) } },
-  { maxWorkers: 2, projects: { emulated: apiTier } },
+  // A tier gives these only idle time, so their deadline allows for all that runs beside them.
+  { maxWorkers: 2, projects: { emulated: { ...apiTier, ...limits(3_600_000) } } },
 ]
 const files = findTestFiles()
 

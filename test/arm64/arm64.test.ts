@@ -15,7 +15,6 @@ import { temporaryRoot } from '../local/testnet-folder.ts'
 import { runOnArm } from './machine.ts'
 
 const PLATFORM = '/node_modules/trellis-linux-arm64'
-const MAX_RUN_MS = 840_000
 if (!canInstall()) console.log('skipped: the virtual machine for arm64 needs root and apt')
 
 const { root: folder, remove } = temporaryRoot()
@@ -42,7 +41,7 @@ async function addTracerTests(): Promise<void> {
   writeFileSync(join(root, 'usr/local/bin/cc'), compiler, { mode: 0o755 })
 }
 
-describe.skipIf(!canInstall())('on arm64', { timeout: 900_000 }, () => {
+describe.skipIf(!canInstall())('on arm64', () => {
   beforeAll(async () => {
     const archives = {
       '/node_modules/trellis': join(folder, 'trellis.tgz'),
@@ -58,22 +57,22 @@ describe.skipIf(!canInstall())('on arm64', { timeout: 900_000 }, () => {
       await $`ln -s ${program} ${join(root, 'usr/local/bin')}`
   })
 
-  test('the tracer passes its tests', async () => {
+  test('the tracer passes its tests', async ({ signal }) => {
     await addTracerTests()
     const files = ['clock', 'failpoints', 'disk']
     const script = `uname -m; TRELLIS_NATIVE_PROGRAM=${PLATFORM}/${nativeBuild('arm64')} node /test/arm64/guest-tests.mjs ${files.join(' ')}`
-    const output = await runOnArm(root, script, MAX_RUN_MS)
+    const output = await runOnArm(root, script, signal)
     const lines = ['aarch64', ...files.map(file => `pass: ${file}`)]
     expect(output.split('\n'), output).toEqual(expect.arrayContaining(lines))
     expect(output).not.toContain('skipped')
   })
 
-  test('an ordinary user gets the verdict of a power loss', async () => {
+  test('an ordinary user gets the verdict of a power loss', async ({ signal }) => {
     await $`cp ${join(import.meta.dirname, 'power-loss.yaml')} ${root}`
     const output = await runOnArm(
       root,
       "su -p user -c 'cd; trellis chaos run /power-loss.yaml --on /power-loss.yaml'",
-      MAX_RUN_MS,
+      signal,
     )
     expect(output).toMatch(/✔ Passed.*Effect +✔/s)
   })

@@ -7,6 +7,8 @@ import { aptOptionsFor, unpack, withLibraries } from '../../tools/debian-package
 import { installPrograms } from '../../tools/debian-programs.ts'
 
 const QEMU = '/usr/bin/qemu-system-aarch64'
+/** The limit counts CPU time, because the machine gets only the time that other tests leave. */
+const MAX_CPU_SECONDS = 840
 const packages = ['libstdc++6', 'libatomic1', 'dash', 'coreutils', 'perl-base', 'busybox-static']
 const run = $({ quiet: true })
 
@@ -38,7 +40,7 @@ async function debianForArm(): Promise<string> {
  * Boots with the files of the folder `root`, runs the shell script as root, and returns the console. The machine's clock counts
  * instructions and skips idle time, so the results do not depend on the speed of this machine.
  */
-export async function runOnArm(root: string, script: string, timeout: number): Promise<string> {
+export async function runOnArm(root: string, script: string, signal: AbortSignal): Promise<string> {
   await installPrograms({ [QEMU]: 'qemu-system-arm', '/usr/bin/cpio': 'cpio' }, console.error)
   const debian = await debianForArm()
   writeFileSync(join(root, 'init'), INIT, { mode: 0o755 })
@@ -54,8 +56,7 @@ export async function runOnArm(root: string, script: string, timeout: number): P
   const devices = ['-nodefaults', '-display', 'none', '-serial', `file:${output}`, '-no-reboot']
   const [kernel] = globSync(join(debian, 'kernel/boot/vmlinuz-*'))
   const boot = ['-kernel', kernel, '-initrd', image, '-append', 'console=ttyAMA0 quiet panic=-1 mitigations=off']
-  // Linux divides the time among sessions first, so the processes of another test cannot take this one's core.
-  const ownSession = ['setpriv', '--pdeathsig', 'TERM', 'setsid']
-  const { stderr } = await run({ timeout, nothrow: true })`exec ${ownSession} ${QEMU} ${machine} ${devices} ${boot}`
+  const limited = ['setpriv', '--pdeathsig', 'TERM', 'prlimit', `--cpu=${MAX_CPU_SECONDS}`]
+  const { stderr } = await run({ signal, nothrow: true })`exec ${limited} ${QEMU} ${machine} ${devices} ${boot}`
   return readFileSync(output, 'utf8').replaceAll('\r', '') + stderr
 }

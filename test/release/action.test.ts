@@ -1,5 +1,6 @@
 // Runs the step of the GitHub Action, with simulated testnets. install-cli.test.ts runs the command of the step before it.
 // @module-tag full
+// @module-tag untimed
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'

@@ -116,7 +116,7 @@ describe.skipIf(missing)('a release', () => {
     })
   })
 
-  test('is published by the steps of the workflow', { timeout: 900_000 }, async () => {
+  test('is published by the steps of the workflow', async () => {
     for (const [name, { archive }] of Object.entries({
       ...(await buildForeignImages()),
       ...(await buildForeignImages('--cli')),

@@ -100,7 +100,11 @@ async function runInBackground(prepared: Promise<unknown>): Promise<TestTally[]>
     await check('generated files are current', whenIdle('node', 'tools/generate.ts', '--check')),
   ]
   await prepared
-  return [...checks, await tests('untimed tests', whenIdle('vitest', 'run'), filesIn('untimed'))]
+  return [
+    ...checks,
+    await tests('tests of another processor', whenIdle('vitest', 'run'), filesIn('emulated')),
+    await tests('untimed tests', whenIdle('vitest', 'run'), filesIn('untimed')),
+  ]
 }
 
 /** The steps that leave cores idle come while the background has work for them. The last one keeps the cores busy by itself. */
@@ -123,8 +127,7 @@ if (!selection.isDryRun) {
   printProgress(() => [...runningSteps].join(', '))
   const prepared = prepare()
   const tallies = await Promise.all([runInForeground(prepared), runInBackground(prepared)])
-  const emulated = await tests('tests of another processor', ['vitest', 'run'], filesIn('emulated'))
-  const tally = addTallies([...tallies.flat(), emulated, { ...emptyTally, skips: selection.leftOut }])
+  const tally = addTallies([...tallies.flat(), { ...emptyTally, skips: selection.leftOut }])
   console.log(describeTimes(process.uptime(), measured))
   console.log(summarizeTally(tally))
   process.exitCode = tally.failures.length === 0 ? 0 : 1
