@@ -6,8 +6,7 @@
 
 /** arm64 has only the successors of these calls, such as `openat`. They get numbers that no call has. */
 enum {
-  SYS_alarm = -100, SYS_creat, SYS_dup2, SYS_epoll_wait, SYS_link, SYS_mkdir, SYS_open,
-  SYS_poll, SYS_rename, SYS_rmdir, SYS_select, SYS_symlink, SYS_time, SYS_unlink,
+  SYS_creat = -100, SYS_dup2, SYS_link, SYS_mkdir, SYS_open, SYS_rename, SYS_rmdir, SYS_symlink, SYS_time, SYS_unlink,
 };
 
 static inline bool set_call_number(pid_t thread, int number) {
@@ -36,17 +35,15 @@ __asm__(
     "  mov x8, \\number; svc 0; mov w2, 0\n"
     ".endm\n"
     ".balign 8\n"
-    "stub: .quad 0, 0, 0, 0\n"
+    "stub: .quad 0, 0\n"
 
     "stub_clock_gettime:\n"
     "  mov w3, w0; marked_call " VALUE(SYS_clock_gettime) "\n"
     "  cbnz w0, 1f\n"
     "  cmp w3, 11; b.hi 1f\n"
-    "  mov w4, " VALUE(WALL_CLOCKS | STEADY_CLOCKS) "; lsr w4, w4, w3; tbz w4, 0, 1f\n"
+    "  mov w4, " VALUE(WALL_CLOCKS) "; lsr w4, w4, w3; tbz w4, 0, 1f\n"
     "  mov w6, 1000000000 & 0xffff; movk w6, 1000000000 >> 16, lsl 16\n"
-    "  ldr x5, stub+24\n"
-    "  mov w4, " VALUE(WALL_CLOCKS) "; lsr w4, w4, w3; tbz w4, 0, 2f\n"
-    "  ldr x5, stub+8\n"
+    "  ldr x5, stub\n"
     "  b 2f\n"
 
     "stub_gettimeofday:\n"
@@ -54,11 +51,11 @@ __asm__(
     "  cbnz w0, 1f\n"
     "  cbz x3, 1f\n"
     "  mov w6, 1000000 & 0xffff; movk w6, 1000000 >> 16, lsl 16\n"
-    "  ldr x5, stub+16\n"
+    "  ldr x5, stub+8\n"
     "  mov x1, x3\n"
 
-    // Multiplies the seconds and their fraction at x1, and adds x5. A second has x6 parts.
-    "2:ldp x2, x3, [x1]; madd x2, x2, x6, x3; ldr x4, stub; madd x2, x2, x4, x5\n"
+    // Adds x5 to the seconds and their fraction at x1. A second has x6 parts.
+    "2:ldp x2, x3, [x1]; madd x2, x2, x6, x3; add x2, x2, x5\n"
     "  udiv x3, x2, x6; msub x2, x3, x6, x2\n"
     "  stp x3, x2, [x1]\n"
     "1:ret\n"

@@ -1,5 +1,5 @@
 // Skews the wall clock of a client's processes (ADR 49). Programs read the time through a few functions of the vDSO, a library that the
-// kernel maps into every process, also into static ones. While a fault or a time lapse lasts, each of them begins with a jump to code of ours.
+// kernel maps into every process, also into static ones. While a fault lasts, each of them begins with a jump to code of ours.
 // A program that makes the system call itself stops there (filter.c), and the tracer adds the offset to the result.
 #define WITH_CLOCK_STUB
 #include "native.h"
@@ -8,14 +8,14 @@
 
 #define RETRY_MS 10
 
-/** The first words of the stub. A clock shows the true time, times the factor, plus its shift; the product may wrap around. */
-struct rates {
-  uint64_t factor, wall_ns, wall_us, steady_ns;
+/** The first words of the stub: what it adds to the time, in both units. */
+struct offsets {
+  int64_t ns, us;
 };
 
 #define DECLARED(prefix, name) stub_##name[],
 #define LISTED(prefix, name) {#prefix #name, stub_##name, 0},
-/** The code that is copied into each process. It asks the kernel for the time, and applies the rates. */
+/** The code that is copied into each process. It asks the kernel for the time, and adds the offset. */
 __attribute__((visibility("hidden"))) extern const char stub[], CLOCK_FUNCTIONS(DECLARED) stub_end[];
 
 static struct function {
@@ -64,6 +64,9 @@ static uint64_t word_at(const char *bytes) {
   return word;
 }
 
+/** Returns the offset that the fault gives this process. An exempt process is among the tracees if it has a seccomp filter of ours. */
+static int64_t clock_offset_us(pid_t process) { return offset_us == 0 || process == node || is_exempt(process) ? 0 : offset_us; }
+
 /** Returns the address of the vDSO of a stopped thread; 0 when it is not to be changed. `is_new`: it has just called exec. */
 static uint64_t find_vdso(pid_t thread, bool is_new) {
   uint64_t entries[128] = {0}, of_node[128] = {0}, address = 0;
@@ -78,34 +81,26 @@ static uint64_t find_vdso(pid_t thread, bool is_new) {
   unsigned long unused;
   if (ptrace(PTRACE_GETEVENTMSG, thread, 0, &unused) < 0) return 0;
   has_missed_any |= clock_offset_us(thread) != 0;
-  if (is_new && lapse.factor != 1) lapse_note_escape(thread, "is no 64-bit program");
   return 0;
 }
-
-static bool is_changed(void) { return offset_us != 0 || lapse.factor != 1; }
-
-// An exempt process is among the tracees if it has a seccomp filter of ours.
-int64_t clock_offset_us(pid_t process) { return offset_us == 0 || process == node || is_exempt(process) ? 0 : offset_us; }
 
 /** Returns false when the word was not written. That is no failure if the process was killed meanwhile. */
 static bool write_word(pid_t thread, uint64_t address, uint64_t word) {
   if (ptrace(PTRACE_POKEDATA, thread, address, word) == 0) return true;
   if (errno == ESRCH) return false;
   if (!failed_write[0]) snprintf(failed_write, sizeof failed_write, "the clock of process %d cannot be changed: %s", thread, strerror(errno));
-  if (lapse.factor != 1) lapse_note_escape(thread, "has a vDSO that cannot be changed");
   return false;
 }
 
-/** Gives the process of a stopped thread the rates. Without any it gets its own functions back; the stub stays for threads that are in it. */
+/** Gives the process of a stopped thread the offset. Without one it gets its own functions back; the stub stays for threads that are in it. */
 static void patch(pid_t thread, uint64_t vdso) {
   int64_t own_offset_us = clock_offset_us(thread);
-  uint64_t gain = lapse.factor - 1, wall_us = own_offset_us - gain * (lapse.wall_origin / 1000);
-  struct rates rates = {lapse.factor, wall_us * 1000, wall_us, -gain * lapse.steady_origin};
+  struct offsets offsets = {own_offset_us * 1000, own_offset_us};
   for (size_t at = 0; stub + at < stub_end; at += sizeof(uint64_t))
-    if (!write_word(thread, vdso + stub_at + at, word_at((at < sizeof rates ? (const char *)&rates : stub) + at))) return;
+    if (!write_word(thread, vdso + stub_at + at, word_at((at < sizeof offsets ? (const char *)&offsets : stub) + at))) return;
   EACH_FUNCTION {
     uint64_t word = word_at(original + function->at);
-    if (is_changed()) word = with_jump(word, stub_at + (function->replacement - stub) - function->at);
+    if (offset_us != 0) word = with_jump(word, stub_at + (function->replacement - stub) - function->at);
     if (!write_word(thread, vdso + function->at, word)) return;
   }
   has_skewed_any |= own_offset_us != 0;
@@ -135,21 +130,22 @@ static bool patch_all(void) {
 }
 
 void clock_on_exec(pid_t process) {
-  if (!is_changed()) return;
+  if (offset_us == 0) return;
   uint64_t vdso = find_vdso(process, true);
   if (vdso) patch(process, vdso);
 }
 
 bool is_clock_call(long number) { return number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time; }
 
-bool reads_clock_itself(const struct tracee *tracee, unsigned clocks) {
+/** Whether the tracee's call reads a wall clock, and does not come from our code in the vDSO. */
+static bool reads_clock_itself(const struct tracee *tracee) {
   if (!is_clock_call(tracee->call) || (uint32_t)tracee->arguments[2] == STUB_MARK) return false;
   uint32_t clock = tracee->call == SYS_clock_gettime ? tracee->arguments[0] : CLOCK_REALTIME;
-  return clock < 32 && clocks >> clock & 1;
+  return clock < 32 && WALL_CLOCKS >> clock & 1;
 }
 
 bool clock_changes_result(const struct tracee *tracee) {
-  return offset_us != 0 && is_of_client(tracee) && reads_clock_itself(tracee, WALL_CLOCKS);
+  return offset_us != 0 && is_of_client(tracee) && reads_clock_itself(tracee);
 }
 
 void clock_on_entry(struct tracee *tracee, int64_t instruction) {
@@ -179,10 +175,6 @@ void clock_on_exit(const struct tracee *tracee, int64_t result) {
   }
 }
 
-const char *clock_attach(int user) {
-  return find_functions() ? trace_for(user, true) : "this kernel has no vDSO through which programs read the time; boot it without vdso=0";
-}
-
 static void set_offset(int64_t wanted_us) {
   offset_us = wanted_us;
   is_pending = true;
@@ -196,7 +188,8 @@ const char *clock_request(const char *arguments) {
   if (sscanf(arguments, "%lf %lf", &offset_ms, &ends_at) != 2) return "invalid request";
   int64_t wanted = offset_ms * 1e3;
   if (wanted != 0 && offset_us == 0) {
-    const char *reason = clock_attach(FOR_CLOCK);
+    if (!find_functions()) return "this kernel has no vDSO through which programs read the time; boot it without vdso=0";
+    const char *reason = trace_for(FOR_CLOCK, true);
     if (reason) return reason;
   }
   int64_t former_us = offset_us;

@@ -88,7 +88,7 @@ static const struct stopped_call {
 };
 #define CALL_COUNT (sizeof calls / sizeof *calls)
 
-#define STOP RETURN(SECCOMP_RET_TRACE | FILTER_MARK)
+#define STOP RETURN(SECCOMP_RET_TRACE)
 #define LOAD_CALL LOAD(offsetof(struct seccomp_data, nr))
 
 /** Writes the instructions that stop one call if its condition holds, and returns their end. */

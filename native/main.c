@@ -153,7 +153,6 @@ static const struct part {
     {"data", data_request, NULL},
     {"clock", clock_request, clock_step},
     {"skewed", skewed_request, NULL},
-    {"lapse", lapse_request, NULL},
     {"disk", disk_request, disk_step},
     {"failpoint", failpoint_request, failpoint_step},
     {"hold", hold_request, NULL},
@@ -243,21 +242,17 @@ static _Noreturn void serve(int channel, const sigset_t *blocked) {
   }
 }
 
-static void begin(pid_t process, bool has_lapse) {
+static void begin(pid_t process) {
   // By this name a pause knows the process that it must not stop (foundation/freeze.ts).
   prctl(PR_SET_NAME, "trellis-tracer");
   node = process;
-  const char *reason = has_lapse ? clock_attach(FOR_LAPSE) : NULL;
-  if (!reason) return;
-  fprintf(stderr, "trellis-native: no time lapse: %s\n", reason);
-  _exit(EXIT_UNUSABLE);
 }
 
 static _Noreturn void serve_supervisor(const sigset_t *blocked) {
   // It kills its process group at the end, so it must have its own.
   if (getpgrp() != getpid() && setpgid(0, 0) < 0) fail("setpgid");
   prctl(PR_SET_CHILD_SUBREAPER, 1);
-  begin(getpid(), lapse_configure());
+  begin(getpid());
   serve(PROGRAMS_CHANNEL + 1, blocked);
 }
 
@@ -277,7 +272,6 @@ int main(int count, char **words) {
   if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) < 0) fail("socketpair");
   // Orphans of a client stay descendants of the tracer.
   if (is_above) prctl(PR_SET_CHILD_SUBREAPER, 1);
-  bool has_lapse = is_above && lapse_configure();
   pid_t parent = getpid(), child = fork();
   if (child < 0) fail("fork");
   if (child == 0) die_with(parent);
@@ -292,8 +286,6 @@ int main(int count, char **words) {
       snprintf(number, sizeof number, "%d", parent);
       setenv("TRELLIS_NATIVE_ABOVE", number, 1);
     }
-    // The tracer sends a byte once it traces this process.
-    if (has_lapse && (read(ends[1], number, 1) != 1 || !lapse_filter_calls())) fail("a time lapse needs seccomp");
     sigprocmask(SIG_SETMASK, &before, NULL);
     execute(words + 2);
     fail(words[2]);
@@ -301,7 +293,6 @@ int main(int count, char **words) {
   close(ends[1]);
   // Nodes are found by their arguments, and the tracer is none.
   for (int index = 1; index < count; index++) memset(words[index], 0, strlen(words[index]));
-  begin(is_above ? child : parent, has_lapse);
-  if (has_lapse && write(ends[0], "", 1) != 1) fail("no time lapse");
+  begin(is_above ? child : parent);
   serve(ends[0], &all);
 }

@@ -25,10 +25,8 @@
 
 /** A block of a file system, and the smallest page of memory. */
 #define PAGE_BYTES 4096
-/** Only a tracer sees this errno: the kernel will continue the interrupted sleep with restart_syscall. */
-#define ERESTART_RESTARTBLOCK 516
 /** Older C libraries lack the names of these calls. */
-enum { IO_URING_SETUP = 425, IO_URING_ENTER = 426, OPENAT2 = 437, EPOLL_PWAIT2 = 441, FUTEX_WAITV = 449 };
+enum { IO_URING_SETUP = 425, IO_URING_ENTER = 426, OPENAT2 = 437 };
 /** The requests FICLONE and FICLONERANGE of `ioctl`. */
 enum { CLONE_FILE = 0x40049409, CLONE_RANGE = 0x4020940d };
 
@@ -82,24 +80,17 @@ void programs_signal(int number);
 
 // clock.c
 
-/** As bits: CLOCK_REALTIME with its coarse and alarm variants and CLOCK_TAI, and those of CLOCK_MONOTONIC and CLOCK_BOOTTIME. */
+/** As bits: CLOCK_REALTIME with its coarse and alarm variants, and CLOCK_TAI. */
 #define WALL_CLOCKS 0x921
-#define STEADY_CLOCKS 0x2d2
 /** The third argument with which our code in the vDSO asks the kernel for the time. It clears the register afterwards. */
 #define STUB_MARK 0x7e111500
 
 struct tracee;
 bool is_clock_call(long number);
-/** Whether the tracee's call reads one of these clocks, and does not come from our code in the vDSO. */
-bool reads_clock_itself(const struct tracee *tracee, unsigned clocks);
 /** Whether `clock_on_exit` adds an offset to the time that the tracee's call returns. */
 bool clock_changes_result(const struct tracee *tracee);
 void clock_on_entry(struct tracee *tracee, int64_t instruction);
 void clock_on_exit(const struct tracee *tracee, int64_t result);
-/** Traces the node for `user`, so that its clocks can be changed. Returns NULL, or the reason why they cannot. */
-const char *clock_attach(int user);
-/** Returns the offset that a clock fault gives this process. */
-int64_t clock_offset_us(pid_t process);
 const char *clock_request(const char *arguments);
 const char *skewed_request(const char *arguments);
 double clock_step(void);
@@ -127,9 +118,6 @@ void clock_on_exec(pid_t process);
 
 uint64_t next_instruction(pid_t thread);
 void set_result(pid_t thread, int64_t result);
-void set_argument(pid_t thread, int index, uint64_t value);
-/** Sets an argument at the exit of a call, unless the result has taken its register. */
-void restore_argument(pid_t thread, int index, uint64_t value);
 /** Makes a thread at the entry of a call run another one. At the exit of that, `repeat_call` begins its own again. */
 bool swap_call(pid_t thread, long number, const uint64_t values[6], struct user_regs_struct *saved);
 void repeat_call(pid_t thread, struct user_regs_struct *saved);
@@ -137,7 +125,7 @@ void repeat_call(pid_t thread, struct user_regs_struct *saved);
 // trace.c
 
 /** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */
-enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8, FOR_FILTER = 16, FOR_FAILPOINT = 32, FOR_HOLD = 64 };
+enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_FILTER = 8, FOR_FAILPOINT = 16, FOR_HOLD = 32 };
 /** The users that need the calls on files. */
 #define FOR_FILES (FOR_DISK | FOR_UNSYNCED | FOR_FAILPOINT)
 
@@ -198,9 +186,6 @@ struct tracee {
     uint64_t page;
     struct user_regs_struct registers;
   } setup;
-  /** The call runs with `copy` in the place of its time limit. */
-  const struct timed_call *shortened;
-  uint64_t copy;
 };
 /** All threads of the node and its descendants, while the tracer is attached. */
 extern struct tracee tracees[];
@@ -234,8 +219,6 @@ double trace_step(void);
 
 // filter.c
 
-/** The data of the stops that this filter causes. */
-#define FILTER_MARK 0x7e11
 /** While it is true, and during a clock fault, each target gets the filter at its next call. */
 extern bool is_filter_wanted;
 /** Makes the filters stop the calls that this user needs, from now on. A filter that does not becomes stale. */
@@ -251,22 +234,6 @@ void filter_notice_sandbox(const struct tracee *tracee);
 /** Returns true when it has replaced the call. */
 bool filter_on_entry(struct tracee *tracee);
 void filter_on_exit(struct tracee *tracee, int64_t result);
-
-// lapse.c
-
-/** Each kind of clock runs `factor` times as fast from its origin on, which is in nanoseconds. */
-extern struct lapse {
-  int64_t factor, wall_origin, steady_origin;
-} lapse;
-/** Sets `lapse` from the environment. Returns false when that asks for none. */
-bool lapse_configure(void);
-/** Makes the timed calls of this process and of its descendants stop for their tracer. Returns false and sets errno when it cannot. */
-bool lapse_filter_calls(void);
-/** Notes that a process does not follow the faster clock. */
-void lapse_note_escape(pid_t process, const char *what);
-const char *lapse_request(const char *arguments);
-void lapse_on_entry(struct tracee *tracee, uint64_t stack);
-void lapse_on_exit(struct tracee *tracee, int64_t result);
 
 // paths.c
 

@@ -47,7 +47,6 @@ static void become(char **words) {
   char **command = words + HEAD_WORDS + atoi(words[3]);
   clearenv();
   for (char **variable = words + HEAD_WORDS; variable < command; variable++) putenv(*variable);
-  if (lapse.factor != 1 && !lapse_filter_calls()) return;
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, NULL);

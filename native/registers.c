@@ -8,20 +8,12 @@ static bool transfer(int request, pid_t thread, struct user_regs_struct *registe
 static struct user_regs_struct current;
 static __typeof__(current.RESULT) *const arguments[] = {ARGUMENTS(current)};
 
-static void set_register(pid_t thread, __typeof__(current.RESULT) *place, uint64_t value) {
-  if (!transfer(PTRACE_GETREGSET, thread, &current)) return;
-  *place = value;
-  transfer(PTRACE_SETREGSET, thread, &current);
-}
-
 uint64_t next_instruction(pid_t thread) { return transfer(PTRACE_GETREGSET, thread, &current) ? current.NEXT_INSTRUCTION : 0; }
 
-void set_result(pid_t thread, int64_t result) { set_register(thread, &current.RESULT, result); }
-
-void set_argument(pid_t thread, int index, uint64_t value) { set_register(thread, arguments[index], value); }
-
-void restore_argument(pid_t thread, int index, uint64_t value) {
-  if (arguments[index] != &current.RESULT) set_argument(thread, index, value);
+void set_result(pid_t thread, int64_t result) {
+  if (!transfer(PTRACE_GETREGSET, thread, &current)) return;
+  current.RESULT = result;
+  transfer(PTRACE_SETREGSET, thread, &current);
 }
 
 bool swap_call(pid_t thread, long number, const uint64_t values[6], struct user_regs_struct *saved) {

@@ -1,5 +1,5 @@
 // The one tracer of a node. It is attached only while a fault needs it, or a seccomp filter of ours is in force. It stops at
-// system calls only for faults of the disk and the clock, and in a time lapse.
+// system calls only for faults of the disk and the clock.
 #include "native.h"
 #include <dirent.h>
 
@@ -18,12 +18,9 @@ int tracee_count;
 static unsigned users;
 static const char *attach_problem;
 
-/** A time lapse has a filter of its own for the calls that read a clock. */
-static bool sees_clocks(unsigned some_users) { return (some_users & (FOR_CLOCK | FOR_LAPSE)) == FOR_CLOCK; }
-
 /** Without the filter, the tracer finds the calls of interest only by stopping at all. */
 static bool needs_every_call(unsigned some_users, const struct tracee *tracee) {
-  return tracee->role != FILTERED && (some_users & FOR_FILES ? is_target(tracee) : sees_clocks(some_users) && is_of_client(tracee));
+  return tracee->role != FILTERED && (some_users & FOR_FILES ? is_target(tracee) : some_users & FOR_CLOCK && is_of_client(tracee));
 }
 
 static bool stops_at_every_call(const struct tracee *tracee) { return needs_every_call(users, tracee); }
@@ -162,7 +159,7 @@ const char *trace_for(enum trace_user user, bool is_needed) {
   }
   if (attach_problem) users = before;
   if (!users) filter_serve_none();
-  if (users & user & FOR_FILES || (user == FOR_CLOCK && sees_clocks(users))) filter_serve(user);
+  if (users & user & (FOR_FILES | FOR_CLOCK)) filter_serve(user);
   for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
     if (!is_needed && user == FOR_DISK && tracee->held_until > 0) tracee->held_until = now_ms();
     bool begins = !needs_every_call(before, tracee) && stops_at_every_call(tracee);
@@ -171,12 +168,11 @@ const char *trace_for(enum trace_user user, bool is_needed) {
   return attach_problem;
 }
 
-/** The kernel's struct ptrace_syscall_info, which older C libraries lack. */
+/** The start of the kernel's struct ptrace_syscall_info, which older C libraries lack. */
 struct call_info {
   uint8_t place;
   uint32_t architecture;
   uint64_t instruction, stack, number, arguments[6];
-  uint32_t filter_data;
 };
 #define GET_SYSCALL_INFO 0x420e
 #define IN_ENTRY 1
@@ -188,8 +184,7 @@ static void on_entry(struct tracee *tracee, const struct call_info *info) {
   tracee->call = info->architecture == ARCHITECTURE ? (long)info->number : FOREIGN_CALL;
   memcpy(tracee->arguments, info->arguments, sizeof info->arguments);
   filter_notice_sandbox(tracee);
-  if (info->place == IN_ENTRY && (is_filter_wanted || sees_clocks(users)) && filter_on_entry(tracee)) return;
-  if (info->place != IN_ENTRY && info->filter_data != FILTER_MARK && users & FOR_LAPSE) lapse_on_entry(tracee, info->stack);
+  if (info->place == IN_ENTRY && (is_filter_wanted || users & FOR_CLOCK) && filter_on_entry(tracee)) return;
   tracee->is_entering = is_first_stop && is_target(tracee);
   if (!tracee->is_entering) return;
   clock_on_entry(tracee, info->instruction);
@@ -201,7 +196,6 @@ static void on_exit_from_call(struct tracee *tracee, int64_t result) {
   if (tracee->setup.is_in_call) filter_on_exit(tracee, result);
   else if (may_open_file(tracee)) filter_add_file(tracee, result);
   else clock_on_exit(tracee, result);
-  if (tracee->shortened) lapse_on_exit(tracee, result);
   if (tracee->error) set_result(tracee->thread, -tracee->error);
   unsynced_after_call(tracee, result);
   failpoint_on_exit(tracee);
@@ -222,7 +216,7 @@ static void on_call(struct tracee *tracee) {
 static void on_exec(struct tracee *tracee) {
   pid_t process = tracee->process;
   enum role role = tracee->role;
-  bool is_spared = is_exempt(process), may_have_filter = users & FOR_LAPSE || (users & FOR_FILTER && role != STARTER);
+  bool is_spared = is_exempt(process), may_have_filter = users & FOR_FILTER && role != STARTER;
   if (is_spared) role = EXEMPT;
   else if (role != STARTER || process != node) role = role_after(role);
   unsigned long former = process;
@@ -292,7 +286,7 @@ static void resume(struct tracee *tracee) {
   // A container's seccomp filter would reject the usual number -1.
   if (tracee->is_entering && tracee->error) set_call_number(tracee->thread, SYS_getpid);
   else if (tracee->is_entering) unsynced_before_call(tracee);
-  bool needs_exit = tracee->error || tracee->shortened || tracee->synced.inode || tracee->setup.is_in_call ||
+  bool needs_exit = tracee->error || tracee->synced.inode || tracee->setup.is_in_call ||
                     tracee->is_changing_folder || tracee->deleted_outside || tracee->failpoints || clock_changes_result(tracee) ||
                     (users & FOR_FILTER && may_open_file(tracee));
   bool sees_next = needs_exit || stops_at_every_call(tracee);

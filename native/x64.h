@@ -25,15 +25,14 @@ static uint64_t with_jump(uint64_t word, uint32_t distance) {
 __asm__(
     ".pushsection .rodata\n"
     ".balign 8\n"
-    "stub: .quad 0, 0, 0, 0\n"
+    "stub: .quad 0, 0\n"
 
     "stub_clock_gettime:\n"
     "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov " IMMEDIATE(SYS_clock_gettime) ", %eax; syscall; xor %edx, %edx\n"
     "  test %eax, %eax; jnz 1f\n"
     "  cmp $11, %edi; ja 1f\n"
-    "  mov " IMMEDIATE(WALL_CLOCKS | STEADY_CLOCKS) ", %ecx; bt %edi, %ecx; jnc 1f\n"
-    "  mov stub+24(%rip), %rax\n"
-    "  mov " IMMEDIATE(WALL_CLOCKS) ", %ecx; bt %edi, %ecx; cmovc stub+8(%rip), %rax\n"
+    "  mov " IMMEDIATE(WALL_CLOCKS) ", %ecx; bt %edi, %ecx; jnc 1f\n"
+    "  mov stub(%rip), %rax\n"
     "  mov $1000000000, %ecx\n"
     "  jmp 2f\n"
 
@@ -41,12 +40,12 @@ __asm__(
     "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov " IMMEDIATE(SYS_gettimeofday) ", %eax; syscall; xor %edx, %edx\n"
     "  test %eax, %eax; jnz 1f\n"
     "  test %rdi, %rdi; jz 1f\n"
-    "  mov stub+16(%rip), %rax\n"
+    "  mov stub+8(%rip), %rax\n"
     "  mov $1000000, %ecx\n"
     "  mov %rdi, %rsi\n"
 
-    // Multiplies the seconds and their fraction at %rsi, and adds %rax. A second has %rcx parts.
-    "2:mov (%rsi), %rdx; imul %rcx, %rdx; add 8(%rsi), %rdx; imul stub(%rip), %rdx; add %rdx, %rax\n"
+    // Adds %rax to the seconds and their fraction at %rsi. A second has %rcx parts.
+    "2:mov (%rsi), %rdx; imul %rcx, %rdx; add 8(%rsi), %rdx; add %rdx, %rax\n"
     "  xor %edx, %edx; div %rcx\n"
     "  mov %rax, (%rsi); mov %rdx, 8(%rsi)\n"
     "  xor %eax, %eax\n"
