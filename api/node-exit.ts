@@ -23,6 +23,8 @@ export const exitSchema = z.object({
   isConsequence: z.literal(true).optional(),
   /** A client was ended because its sidecar or its tracer had failed. */
   isDefect: z.literal(true).optional(),
+  /** It was killed for memory, but not under its own limit, so its end is an interruption (out-of-memory.ts). */
+  isOfMachine: z.literal(true).optional(),
   /** The signals that Trellis sent to it, in order. */
   sent: z
     .array(z.enum([...stopSignals, 'SIGKILL']))

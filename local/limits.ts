@@ -1,12 +1,8 @@
 // `resources.limits` on this machine. A node limits its CPU time itself (runtime/host/throttle.ts), and its supervisor watches its memory.
 
-import { mergeResources, type Resources } from '../api/pod-settings.ts'
 import type { Testnet } from '../api/testnet.ts'
-import { processGroupsOf } from '../testnet/services.ts'
+import { limitsOf, processGroupsOf } from '../testnet/services.ts'
 import { LocalError } from './errors.ts'
-
-export const limitsOf = ({ spec }: Testnet, group: string): Resources['limits'] =>
-  mergeResources(spec.defaults, processGroupsOf(spec).find(({ name }) => name === group) ?? {}).limits
 
 /** @throws LocalError when a group has a limit that this system cannot apply */
 export function checkResourceLimits(testnet: Testnet, platform: NodeJS.Platform = process.platform): void {

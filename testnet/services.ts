@@ -1,6 +1,7 @@
 // A service as a process: a client of any program, in a group of its own that is not among the groups of the chain. Pure.
 
 import { bridgeService } from '../api/bridge.ts'
+import { mergeResources, type Resources } from '../api/pod-settings.ts'
 import { SERVICE_ROLE } from '../api/roles.ts'
 import { type ServiceSettings, serviceCommand, usedNodesOf, usedServicesOf } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
@@ -103,3 +104,7 @@ export function withBridgeServices(spec: Testnet['spec']): Testnet['spec'] {
   )
   return added.length > 0 ? { ...spec, services: [...(spec.services ?? []), ...added] } : spec
 }
+
+/** Returns the limits that the Testnet sets for the processes of a group or of a service. */
+export const limitsOf = ({ spec }: Testnet, group: string): Resources['limits'] =>
+  mergeResources(spec.defaults, processGroupsOf(spec).find(({ name }) => name === group) ?? {}).limits

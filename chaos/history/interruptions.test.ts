@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { type MemoryKill, memoryExit } from '../../api/out-of-memory.ts'
 import { grows, paused, pausing } from '../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
@@ -34,6 +35,8 @@ const interrupted = (node: string, from: number, to: number | null, fields: Part
     run.interruptions = [...(run.interruptions ?? []), { node, from, to, takes: 'pod', reasons, ...fields }]
   })
 const evicted = interrupted('b', 46_000, 54_000)
+const killedFor = (kill: MemoryKill) =>
+  all(ends(['b'], 50_000), run => Object.assign(run, { exits: [{ node: 'b', ...memoryExit(50_000, kill) }] }))
 const named = 'Kubernetes interrupted b (EvictionByEvictionAPI: Eviction API: evicting)'
 const forgets = finalizedAt(55_000, 57_000, ['b'], 'm12', 12)
 const forMemory = interrupted('b', 52_000, 55_000, { takes: 'process' })
@@ -65,6 +68,13 @@ testResult([
     run => Object.assign(run.exits!.at(-1)!, { isDefect: true }),
     silent(52_200, 55_000, ['b']),
     restarted(['b'], 55_000),
+  ],
+  ['a kill under its own limit fails', 'failed', /^b .*under its limit of 1Gi/, killedFor({ ownLimit: '1Gi' })],
+  [
+    'a machine without memory does not',
+    'inconclusive',
+    /the kernel interrupted b/,
+    killedFor({ isMachineShort: true }),
   ],
   ['a later crash still fails', 'failed', /^b crashed/, evicted, ends(['b'], 58_000)],
   ['an earlier crash still fails', 'failed', /^b crashed/, evicted, ends(['b'], 43_000)],

@@ -10,7 +10,7 @@ import { type ProcessStop, startedAgain } from './stops.ts'
 /** Returns the interruptions with the fate of each node's data. A change of the whole testnet interrupts every node. */
 export function readInterruptions(record: RunRecord): Interruption[] {
   const { name, nodes } = record.testnet
-  return [...(record.interruptions ?? []), ...readFormerChanges(record), ...readDefects(record)].flatMap(
+  return [...(record.interruptions ?? []), ...readFormerChanges(record), ...readExcusedEnds(record)].flatMap(
     (each): Interruption[] => {
       const { node, from, change, takes, data } = each
       const known = nodes.find(other => other.name === node)
@@ -25,12 +25,15 @@ export function readInterruptions(record: RunRecord): Interruption[] {
 }
 
 const DEFECT = 'an error of Trellis'
+const NO_MEMORY = 'the kernel'
 
-/** Returns an interruption for each time that the failure of a sidecar or a tracer ended a client. */
-const readDefects = ({ exits = [] }: RunRecord): Interruption[] =>
-  exits.flatMap(({ node, at, isDefect, reason: message }) =>
-    isDefect ? { node, from: at, to: at, takes: 'process', reasons: [{ at, reason: DEFECT, message }] } : [],
-  )
+/** Returns an interruption for each end that a failed sidecar or tracer, or a machine without memory, has caused. */
+const readExcusedEnds = ({ exits = [] }: RunRecord): Interruption[] =>
+  exits.flatMap(({ node, at, isDefect, isOfMachine, reason: message }) => {
+    if (!isDefect && !isOfMachine) return []
+    const reason = isDefect ? DEFECT : NO_MEMORY
+    return { node, from: at, to: at, takes: 'process', reasons: [{ at, reason, message }] }
+  })
 
 /** Returns the first start of the node's client since that time. */
 export function findNextStart({ events }: Pick<RunRecord, 'events'>, node: string, since: number) {
@@ -104,11 +107,13 @@ export const takenSpans = (interruptions: readonly Interruption[]): TimeSpan[] =
 export const platformReasonText = ({ reason, message }: Interruption['reasons'][number]): string =>
   message ? `${reason}: ${message}` : reason
 
-/** Returns a text such as `Kubernetes interrupted miner-0 (OOMKilled: a container ended with exit code 137)`. */
+/** Returns a text such as `Kubernetes interrupted miner-0 (Error: a container ended with exit code 137)`. */
 export function interruptionText(interruption: Interruption): string {
   const { node, to, isRequested, reasons, change, data, by = 'Kubernetes' } = interruption
   if (change) return changesText([interruption])
-  if (reasons[0]?.reason === DEFECT) return `${DEFECT} interrupted ${node} (it ${reasons[0].message})`
+  const [first] = reasons
+  if (first && [DEFECT, NO_MEMORY].includes(first.reason))
+    return `${first.reason} interrupted ${node} (it ${first.message})`
   if (isAddressChange(interruption))
     return `the engine moved ${node} ${reasons[0]!.message}, where its peers may not find it; give its container a fixed address`
   const why = reasons.map(platformReasonText).at(isRequested ? -1 : 0) ?? 'no reason is given'

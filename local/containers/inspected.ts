@@ -12,3 +12,7 @@ export const containerPlace = ({ Id, NetworkSettings }: ContainerInspectInfo) =>
 /** Accepts a signal as `SIGINT`, `int` or `2`. */
 export const containerStopSignal = (written: string | undefined) =>
   stopSignals.find(it => [it, it.slice(3), `${constants.signals[it]}`].includes(`${written}`.toUpperCase()))
+
+/** Returns the container's limit of the memory as a quantity, without the bytes that Trellis has added to it. */
+export const memoryLimitOf = ({ HostConfig: { Memory } }: ContainerInspectInfo, addedBytes = 0): string | undefined =>
+  Memory ? `${Math.round((Memory - addedBytes) / 2 ** 20)}Mi` : undefined

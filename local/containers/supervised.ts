@@ -2,7 +2,9 @@
 // container again after an end, and replaces it for another image. Those times are on the record as interruptions.
 import { once } from 'node:events'
 import { request } from 'node:http'
+import type { ContainerInspectInfo } from 'dockerode'
 import { exitSchema } from '../../api/node-exit.ts'
+import { memoryExit, readMemoryKill, SUPERVISOR_BYTES } from '../../api/out-of-memory.ts'
 import { POD_CALLS, SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { Interruption } from '../../chaos/journal/record.ts'
@@ -23,7 +25,7 @@ import { CONTAINER_START_MS, MAX_RECORDED_EXITS, type NodeRecord, stopGraceMs } 
 import { nodeConfigFile, nodeLogFile, readJson } from '../state-folder.ts'
 import { engineMessage, unlessMissing } from './engine.ts'
 import type { EngineSession } from './engine-session.ts'
-import { containerPlace } from './inspected.ts'
+import { containerPlace, memoryLimitOf } from './inspected.ts'
 import { copyContainerLog } from './logs.ts'
 import { ensureImage, findImage } from './pull.ts'
 
@@ -203,20 +205,33 @@ export class SupervisedContainer implements SupervisedHandle {
     this.#rpc = undefined
     if (this.#phase === 'over' || this.#session.signal.aborted) return
     const last = this.#interruptions.at(-1)
-    const lost = last?.takes && last.to === null ? undefined : this.#interrupt('Lost', 'the container has ended')
+    const isExplained = last?.takes && last.to === null
+    const lostAt = Date.now()
     this.#report({ state: 'waiting', reason: 'its container has ended' })
     this.#inTurn(async () => {
       const container = this.#session.engine.docker.getContainer(this.#id)
       await Promise.allSettled([container.wait({ abortSignal: AbortSignal.timeout(stopGraceMs()) })])
+      const ended = await container.inspect().catch(() => undefined)
+      const message = isExplained ? containerEndText(ended?.State) : this.#recordEnd(ended, lostAt)
       await pause(SETTLES_MS)
       const state = (await unlessMissing(container.inspect()))?.State
-      const message = state ? containerEndText(state) : 'somebody removed the container'
-      if (lost) lost.reasons = [{ at: lost.from, reason: state?.OOMKilled ? 'OOMKilled' : 'Ended', message }]
       const decision = decideRestart(this.#losses, Date.now(), null, Math.random, this.#isStarting)
       this.#losses = [...this.#losses, Date.now()].slice(-MAX_CRASHES)
       if (decision.kind === 'give-up') throw new Error(`${decision.reason} (${message})`)
       if (!this.#rpc) await this.#reopen(!state || state.Status === 'removing')
     }).catch(error => this.#report({ state: 'failed', reason: engineMessage(error) }))
+  }
+
+  /** Records the end of the container as a crash or as an interruption, and returns the words for it. */
+  #recordEnd(ended: ContainerInspectInfo | undefined, at: number): string {
+    const kill = ended && memoryKillOf(ended.State)
+    const exit = kill && memoryExit(at, { ...kill, ownLimit: memoryLimitOf(ended, SUPERVISOR_BYTES) })
+    const message = exit ? `it ${exit.reason}` : containerEndText(ended?.State)
+    if (exit && !exit.isOfMachine) {
+      this.#reports.exits([exit])
+      this.#report({ reason: message })
+    } else this.#interrupt(exit ? 'OOMKilled' : 'Ended', message, { takes: 'process', from: at })
+    return message
   }
 
   async #reopen(isNew: boolean): Promise<void> {
@@ -260,7 +275,7 @@ export class SupervisedContainer implements SupervisedHandle {
 
   #interrupt(reason: string, message: string, terms: Partial<Interruption> = { takes: 'process' }): Interruption {
     this.#settle()
-    const from = Date.now()
+    const { from = Date.now() } = terms
     const by = this.#session.engine.isPodman ? 'Podman' : 'Docker'
     const begun: Interruption = {
       node: this.#node.name,
@@ -289,7 +304,13 @@ export class SupervisedContainer implements SupervisedHandle {
   }
 }
 
-function containerEndText(state: { Running: boolean; OOMKilled: boolean; ExitCode: number }): string {
-  if (state.OOMKilled) return 'the container was killed for its memory; see `resources.limits.memory`'
+type ContainerState = ContainerInspectInfo['State']
+
+const memoryKillOf = ({ ExitCode, OOMKilled }: ContainerState) =>
+  readMemoryKill({ exitCode: ExitCode, reason: OOMKilled ? 'OOMKilled' : undefined })
+
+function containerEndText(state: ContainerState | undefined): string {
+  if (!state) return 'somebody removed the container'
+  if (memoryKillOf(state)) return 'the container ran out of memory'
   return state.Running ? 'the container was restarted' : `the container ended with exit code ${state.ExitCode}`
 }

@@ -9,7 +9,7 @@ import type { Api } from '../runtime/api.ts'
 import { Informer } from '../runtime/informer.ts'
 import { type Event, keyOf, type Pod, resources } from '../runtime/resource.ts'
 import { isTerminating } from '../testnet/pods.ts'
-import { PodHistory } from './pod-history.ts'
+import { PodHistory, type PodHistoryOptions } from './pod-history.ts'
 import { PodImages } from './pod-images.ts'
 
 export interface PodAddress {
@@ -33,7 +33,7 @@ export type NodePods = Pick<PodAddresses, 'of' | 'onChange' | 'history' | 'image
 export class PodAddresses {
   /** Fed by the same watch. */
   readonly images = new PodImages()
-  readonly history = new PodHistory()
+  readonly history: PodHistory
   readonly #events: Informer<Event>
   readonly #informer: Informer<Pod>
   readonly #names: ReadonlyMap<string, string>
@@ -46,7 +46,9 @@ export class PodAddresses {
     namespace: string,
     testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>,
     onLeaving?: OnPodLeaving,
+    memoryLimits?: PodHistoryOptions['memoryLimits'],
   ) {
+    this.history = new PodHistory({ memoryLimits })
     const name = testnet.name
     const nodes = processesIn(testnet)
     this.#events = new Informer<Event>(api, resources.events, {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { MACHINE_SHORT, MEMORY_EXIT_CODES } from '../../api/out-of-memory.ts'
 import { SUPERVISOR_STOPPING } from '../../api/pod-supervisor.ts'
 import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
 import type { Pod } from '../runtime/resource.ts'
@@ -31,8 +32,8 @@ function pod(container: Partial<ContainerStatus>, { image = 'own', uid = 'p1', m
 type Step = Pod | undefined | ((history: PodHistory, now: number) => unknown)
 
 /** Begins with a pod that runs, and makes a step every second. */
-function after(steps: readonly Step[]) {
-  const history = new PodHistory()
+function after(steps: readonly Step[], memoryLimit?: string) {
+  const history = new PodHistory({ memoryLimits: new Map([['m-0', memoryLimit]]) })
   for (const [second, step] of [pod(running('a')), ...steps].entries())
     if (typeof step === 'function') step(history, second * 1_000)
     else history.see('m-0', step, second * 1_000)
@@ -87,7 +88,7 @@ test.each<[string, Step[], string[]]>([
     ['1-4 requested pod Deleted'],
   ],
   [
-    'a kill for memory',
+    "a kill under the chart's limit of the memory",
     [
       pod(waiting('CrashLoopBackOff', { lastState: ended('a', 137, { reason: 'OOMKilled' }) })),
       pod(running('b', { lastState: ended('a', 137) })),
@@ -153,4 +154,16 @@ test.each([
   history.see('m-0', { ...first, spec: { ...first.spec!, volumes: [{ name: 'data', ...volume }] } }, 0)
   history.see('m-0', undefined, 1)
   expect(history.interruptions).toMatchObject([{ takes: 'pod', data }])
+})
+
+const crashed = 'ran out of memory under its limit of 1Gi'
+const interrupted = '1-1 process OOMKilled'
+
+test.each([
+  ['of the whole container', ended('a', 137, { reason: 'OOMKilled' }), crashed],
+  ['of the client alone', ended('a', MEMORY_EXIT_CODES.atLimit), crashed],
+  ['of the container on a full machine', ended('a', 137, { reason: 'OOMKilled', message: MACHINE_SHORT }), interrupted],
+  ['of the client on a full machine', ended('a', MEMORY_EXIT_CODES.machineShort, { reason: 'OOMKilled' }), interrupted],
+])("with the Testnet's own limit, it records a kill for memory %s", (_, lastState, expected) => {
+  expect(after([pod(running('b', { lastState }))], '1Gi')).toEqual([expected])
 })

@@ -2,6 +2,7 @@
 // running. Pure: pods and times are arguments.
 import { readJsonLogLine } from '../../api/json-log.ts'
 import { clientReportSchema, type ProcessExit, readExits } from '../../api/node-exit.ts'
+import { memoryExit, readMemoryKill } from '../../api/out-of-memory.ts'
 import { processContainer } from '../../api/pod-layout.ts'
 import { type AddressWait, MAX_POD_EXITS, SUPERVISOR_STOPPING } from '../../api/pod-supervisor.ts'
 import {
@@ -19,7 +20,7 @@ import { type ContainerStatus, conditionOf, containersOf, isTerminating, nodeCon
 /** The exit code of a container that SIGKILL has ended. No supervisor sends that to itself. */
 const KILLED = 137
 /** The kubelet's reasons for an end that the container's program did not cause. */
-const OUTSIDE_ENDS = ['OOMKilled', 'Unknown', 'ContainerStatusUnknown']
+const OUTSIDE_ENDS = ['Unknown', 'ContainerStatusUnknown']
 /** An event and the change of the pod that it explains arrive within this time of each other, besides a shutdown. */
 const EXPLAINS_WITHIN_MS = 60_000
 const MAX_MESSAGE_CHARS = 200
@@ -27,6 +28,13 @@ const DNS = 'DNS'
 
 type Reason = Interruption['reasons'][number]
 export type ContainerEnd = ReturnType<typeof endsIn>[number]
+
+export interface PodHistoryOptions {
+  /** For pods without a supervisor, the caller says whether their data outlasts them, and explains the ends of their containers. */
+  readonly dataOfSelected?: (node: string, pod: Pod) => 'kept' | 'lost'
+  /** The limits that the Testnet itself sets, by node. */
+  readonly memoryLimits?: ReadonlyMap<string, string | undefined> | undefined
+}
 
 export class PodHistory {
   readonly #exits = new Map<string, readonly NodeExit[]>()
@@ -40,10 +48,11 @@ export class PodHistory {
   readonly #unreachable = new Set<string>()
   /** By node, the last event about the end of a container. */
   readonly #explanations = new Map<string, Reason>()
+  readonly #memoryLimits: ReadonlyMap<string, string | undefined>
   readonly #dataOfSelected: ((node: string, pod: Pod) => 'kept' | 'lost') | undefined
 
-  /** For pods without a supervisor, the caller says whether their data outlasts them, and explains the ends of their containers. */
-  constructor(dataOfSelected?: (node: string, pod: Pod) => 'kept' | 'lost') {
+  constructor({ dataOfSelected, memoryLimits = new Map() }: PodHistoryOptions = {}) {
+    this.#memoryLimits = memoryLimits
     this.#dataOfSelected = dataOfSelected
   }
 
@@ -171,7 +180,12 @@ export class PodHistory {
     const lines = end.message?.trim().split('\n') ?? []
     const last = readJsonLogLine(lines.at(-1) ?? '')
     const stoppedAt = last?.message === SUPERVISOR_STOPPING ? last.at : undefined
-    if (stoppedAt !== undefined || end.exitCode === KILLED || OUTSIDE_ENDS.includes(end.reason ?? '')) {
+    if (
+      stoppedAt !== undefined ||
+      end.exitCode === KILLED ||
+      readMemoryKill(end) ||
+      OUTSIDE_ENDS.includes(end.reason ?? '')
+    ) {
       this.#stopped(node, end, now, stoppedAt)
       return
     }
@@ -192,7 +206,17 @@ export class PodHistory {
     const at = Math.min(now, stoppedAt ?? (Date.parse(end.finishedAt ?? '') || now))
     const message = stoppedAt ? 'a container got SIGTERM' : `a container ended with exit code ${end.exitCode}`
     this.#unreachable.delete(node)
-    this.#begin(node, { takes: 'process' }, reasonAt(at, end.reason ?? 'Unknown', message))
+    const kill = stoppedAt === undefined && readMemoryKill(end)
+    const exit = kill && memoryExit(now, { ...kill, ownLimit: this.#memoryLimits.get(node) })
+    if (exit && !exit.isOfMachine) {
+      this.#close(node, now)
+      this.addExits(node, [exit])
+      return
+    }
+    const reason = exit
+      ? reasonAt(at, 'OOMKilled', `it ${exit.reason}`)
+      : reasonAt(at, end.reason ?? 'Unknown', message)
+    this.#begin(node, { takes: 'process' }, reason)
   }
 
   #begin(node: string, terms: Pick<Interruption, 'takes' | 'data' | 'isRequested'>, reason: Reason): Interruption {

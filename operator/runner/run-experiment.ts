@@ -22,6 +22,7 @@ import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { bridgesIn } from '../../testnet/experiment-parts.ts'
+import { limitsOf, processesIn } from '../../testnet/services.ts'
 import { otherSecretDir } from '../chaos/names.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
@@ -273,7 +274,7 @@ async function openTarget(given: RunInput, secrets: Secrets, parts: RunParts, be
   const onLeaving = parts.onPodLeaving?.(given.expanded.name)
   const pods = selectsPods(given.testnet.spec)
     ? new SelectedPods({ api, namespace, given, ...secrets, onLeaving })
-    : new PodAddresses(api, namespace, withBridgePods(given), onLeaving)
+    : new PodAddresses(api, namespace, withBridgePods(given), onLeaving, memoryLimitsOf(given))
   await pods.start(signal)
   return { pods, ...(await clusterTarget({ api, namespace, given, secrets, pods, agentPort, signal, stop, before })) }
 }
@@ -423,3 +424,6 @@ async function conclude(
   if (receipt.problems.length > 0) log.warn('the evidence is incomplete, or will not last', { ...receipt })
   return statusWithReceipt(status, receipt)
 }
+
+const memoryLimitsOf = ({ testnet, expanded }: RunInput) =>
+  new Map(processesIn(expanded).map(({ name, group }) => [name, limitsOf(testnet, group).memory]))

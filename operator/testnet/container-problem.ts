@@ -1,5 +1,6 @@
 // Finds out why a container of a pod does not run: the node's, or one that a webhook of the cluster added.
 import { lastWords } from '../../api/json-log.ts'
+import { readMemoryKill } from '../../api/out-of-memory.ts'
 import { processContainer } from '../../api/pod-layout.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import { type PodProblem, type PodView, quote } from './pod-problem.ts'
@@ -102,12 +103,13 @@ function lastEnd({ container: { state, lastState, restartCount }, now }: Contain
 
 function outOfMemory(view: ContainerView): PodProblem | undefined {
   const last = lastEnd(view)
-  if (last?.end.reason !== 'OOMKilled') return undefined
-  const limit = specOf(view)?.resources?.limits?.memory
+  const kill = last && readMemoryKill(last.end)
+  if (!kill) return undefined
+  const limit = !kill.isMachineShort && specOf(view)?.resources?.limits?.memory
   return {
     reason: 'OOMKilled',
     what: `killed because it needed more memory than ${limit ? `its limit of ${limit}` : 'its machine has'}, ${times(last.restartCount)}`,
-    fix: 'Raise resources.limits.memory',
+    fix: limit ? 'Raise resources.limits.memory' : 'Raise resources.requests.memory',
   }
 }
 

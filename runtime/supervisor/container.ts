@@ -1,19 +1,29 @@
 // What the supervisor of a pod reads from its container, and leaves there.
 import type { ChildProcess } from 'node:child_process'
-import { lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
 import { asWritten } from '../../api/log-line.ts'
 import { clientReportSchema, LAST_WORDS_LINES } from '../../api/node-exit.ts'
+import { MACHINE_SHORT, MEMORY_EXIT_CODES } from '../../api/out-of-memory.ts'
 import { type AddressWait, addressWaitSchema } from '../../api/pod-supervisor.ts'
 import { OutputTail } from '../../foundation/output-tail.ts'
 import { Log } from '../observe/log.ts'
+import { isLimitOutOfReach, oomKills, readMemory, wasKilledBelowLimit } from './memory.ts'
 
 /** A kubelet copies up to 4,096 bytes of this file into the status of the pod. */
 const TERMINATION_LOG = '/dev/termination-log'
-/** The files of cgroup v2 and v1 that count the kills for memory. */
-const MEMORY_EVENTS = ['/sys/fs/cgroup/memory.events', '/sys/fs/cgroup/memory/memory.oom_control']
+const MEMORY_POLL_MS = 500
 /** A process that has escaped from the node may keep its output open. */
 const DRAINS_WITHIN_MS = 1_000
 
@@ -26,14 +36,35 @@ function attempt<T>(work: () => T): T | undefined {
   }
 }
 
-/** After an error the kubelet quotes the end of the log instead. */
-export const terminationLog = new Log({
-  write: line => attempt(() => writeFileSync(TERMINATION_LOG, line, { flag: 'r+' })),
-})
+/** Replaces the text of the termination log, which exists only in a pod. */
+const writeTerminationLog = (text: string): void =>
+  attempt(() => {
+    truncateSync(TERMINATION_LOG)
+    writeFileSync(TERMINATION_LOG, text)
+  })
 
-/** Returns how many processes of the container the kernel has killed for their memory; 0 where it does not say. */
-export const oomKills = (): number =>
-  Number(/^oom_kill (\d+)$/m.exec(MEMORY_EVENTS.map(file => attempt(() => readFileSync(file))).join('\n'))?.[1] ?? 0)
+/** After an error the kubelet quotes the end of the log instead. */
+export const terminationLog = new Log({ write: writeTerminationLog })
+
+/**
+ * Ends the container as soon as the kernel has killed any of its processes for memory, as Kubernetes does with cgroup v2.
+ * So the end of the container is the only way in which such a kill is reported. `check` looks immediately.
+ */
+export function watchMemory() {
+  const killsBefore = oomKills()
+  let wasShort = false
+  function check(): void {
+    if (oomKills() <= killsBefore) return
+    process.exit(wasKilledBelowLimit(readMemory()) ? MEMORY_EXIT_CODES.machineShort : MEMORY_EXIT_CODES.atLimit)
+  }
+  const timer = setInterval(() => {
+    check()
+    const isShort = isLimitOutOfReach(readMemory())
+    if (isShort !== wasShort) writeTerminationLog(isShort ? MACHINE_SHORT : '')
+    wasShort = isShort
+  }, MEMORY_POLL_MS)
+  return { check, stop: () => clearInterval(timer) }
+}
 
 /** Deletes what was written to a mount after this time. It spares the mounts below, and what the user of this process may not delete. */
 export function emptyMount(folder: string, since: number): void {

@@ -1,6 +1,6 @@
 // The supervisor in the first process of a node's container (pod-main.ts, or clients/sidecar/main.ts). It runs
 // the node, so that neither a fault nor a crash ends the container, and serves the requests of api/pod-supervisor.ts.
-// Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, 137 after a kill for memory.
+// Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, and those of api/out-of-memory.ts.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { z } from 'zod'
@@ -26,7 +26,7 @@ import { isUpgraded, routeUpgrades } from '../http/upgrade.ts'
 import { Log } from '../observe/log.ts'
 import { readinessOf } from '../readiness.ts'
 import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
-import { addressWaitFile, emptyMount, killFile, oomKills, terminationLog } from './container.ts'
+import { addressWaitFile, emptyMount, killFile, terminationLog, watchMemory } from './container.ts'
 import { killDaemons } from './daemons.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
 import {
@@ -44,7 +44,6 @@ import { explainTrouble } from './trouble.ts'
  * have noticed the failure, and for as long as one keeps polling, because the end of a fault starts the node again.
  */
 const FAILED_MS = { noticed: 3_000, afterRequest: 30_000, checkedEvery: 500 }
-const EXIT_KILLED = 137
 /** Compose may start the peers of a service much later, after the health checks and one-off services that they depend on. */
 const PEERS_START_WITHIN_MS = 120_000
 
@@ -109,7 +108,7 @@ async function supervise(
   const waited = addressWaitFile(dataDir)
   waited.remove()
   let exits: ProcessExit[] = []
-  let oomKillsBefore = 0
+  const memory = watchMemory()
   let failure: { readonly at: number; readonly reason: string | undefined } | undefined
   let requestedAt = 0
   let follower: { readonly rpc: RpcConnection<FollowerReports>; readonly isStarting: boolean } | undefined
@@ -126,12 +125,10 @@ async function supervise(
     stopTimeoutMs,
     begin: build => {
       killed.remove()
-      oomKillsBefore = oomKills()
       return begin(build)
     },
     cleanUp: () => {
-      // With cgroup v2 the kernel ends the whole container. Only then does Kubernetes report OOMKilled.
-      if (oomKills() > oomKillsBefore) process.exit(EXIT_KILLED)
+      memory.check()
       killDaemons(dataDir)
       for (const path of tmpfs) emptyMount(path, startedAt)
       const wait = waited.read()
@@ -220,6 +217,7 @@ async function supervise(
   )
   routeUpgrades(server, POD_CALLS.protocol)
   const stop = (): void => {
+    memory.stop()
     terminationLog.info(SUPERVISOR_STOPPING)
     follower?.rpc.notify('stopping')
     void Promise.all([server.close(), node.stop()]).then(() => process.exit(0))

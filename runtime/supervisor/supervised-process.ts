@@ -6,17 +6,20 @@ import { join } from 'node:path'
 import type { FileLoss, LostData } from '../../api/host-faults.ts'
 import { lastWords } from '../../api/json-log.ts'
 import { type EndRequest, type ProcessExit, readExits, USUAL_STOP_TIMEOUT_MS } from '../../api/node-exit.ts'
+import { memoryExit } from '../../api/out-of-memory.ts'
 import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import type { DataPaths } from '../host/data-files.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
 import type { OtherBuild } from './command-line.ts'
-import { limitedMemoryBytes } from './memory.ts'
+import { limitedMemoryBytes, oomKills } from './memory.ts'
 import type { LifeEnd, NodeLife } from './node-life.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE, STOP_GRACE_MS } from './restart-policy.ts'
 
 const MAX_REASON_CHARS = 300
+/** A shell ends with this code when SIGKILL has ended its command. */
+const KILLED_IN_SHELL = 137
 
 /** waiting: between a crash and its restart. killed: ended on request and left down. failed: not restarted any more. */
 type SupervisedState = 'stopped' | 'running' | 'waiting' | 'paused' | 'killed' | 'failed'
@@ -114,8 +117,9 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
   #cancelWake: (() => void) | undefined
   #crashes: number[] = []
   #restarts = 0
-  /** Why the supervisor has killed the process without a request. */
-  #killedFor: string | undefined
+  /** The limit of the memory for which the supervisor has killed the process. */
+  #exceededLimit: string | undefined
+  #oomKillsAtStart = 0
   /** Who has asked the process to end, and the signals that it got. */
   #request: EndRequest | undefined
   /** True once the supervisor ends, so that a restart which still waits for a shutdown starts nothing. */
@@ -148,7 +152,8 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     this.#isWanted = true
     clearTimeout(this.#restartTimer)
     if (this.#life !== undefined) return
-    this.#killedFor = undefined
+    this.#exceededLimit = undefined
+    this.#oomKillsAtStart = oomKills()
     const { dataDir, onCrash } = this.#site
     try {
       if (dataDir) mkdirSync(dataDir, { recursive: true, mode: 0o700 })
@@ -192,8 +197,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     let bytes = 0
     for (const pid of life?.roots ?? []) bytes += await limitedMemoryBytes(pid)
     if (bytes <= memoryBytes(limit) || this.#running !== life) return
-    const used = `${Math.ceil(bytes / 2 ** 20)}Mi`
-    this.#killedFor = `was killed with ${used} of memory, above its \`resources.limits.memory\` of ${limit}`
+    this.#exceededLimit = limit
     life?.kill()
   }
 
@@ -341,13 +345,22 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     await life.closed.then(this.reportEnd)
   }
 
+  /** Returns the end of a node that was killed for memory. Only the supervisor knows its limit, so a kill by the kernel is for the machine's. */
+  #explainByMemory(exits: readonly ProcessExit[], at: number): ProcessExit | undefined {
+    if (this.#exceededLimit) return memoryExit(at, { ownLimit: this.#exceededLimit })
+    const isKilled = exits.some(({ sent, signal, code }) => !sent && (signal === 'SIGKILL' || code === KILLED_IN_SHELL))
+    return isKilled && oomKills() > this.#oomKillsAtStart ? memoryExit(at, { isMachineShort: true }) : undefined
+  }
+
   #report(life: Life, whole: LifeEnd, request: EndRequest | undefined, hasCrashed: boolean): void {
     const { failure, ...end } = whole
     const { at, code, signal } = end
     const lines = this.#site.lastLines?.() ?? []
-    const known = failure ? `cannot be started: ${failure}` : this.#killedFor
-    const exit = life.describe?.(whole, request) ?? (known && { at, code: null, reason: known })
-    this.exits = exit ? [exit] : readExits(end, lines, request)
+    const exit =
+      life.describe?.(whole, request) ?? (failure && { at, code: null, reason: `cannot be started: ${failure}` })
+    const exits = exit ? [exit] : readExits(end, lines, request)
+    const forMemory = this.#explainByMemory(exits, at)
+    this.exits = forMemory ? [forMemory] : exits
     this.#site.onExits?.(this.exits, at, request?.askedBy)
     if (!hasCrashed || !this.#isWanted) return
     if (this.#site.onCrash) {
@@ -358,7 +371,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     const words = signal === null ? lastWords(lines)?.slice(0, MAX_REASON_CHARS) : undefined
     const ofClient = end.client?.error?.slice(0, MAX_REASON_CHARS)
     const own = signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`
-    const how = failure ?? this.#killedFor ?? ofClient ?? own
+    const how = failure ?? forMemory?.reason ?? ofClient ?? own
     if (this.#site.awaitsPeers?.()) this.#crashes = this.#crashes.slice(-2)
     const decision =
       failure === undefined

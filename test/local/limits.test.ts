@@ -55,7 +55,7 @@ test('a node with more memory than its limit is killed, and its record says why'
   const up = cli.start(['up', cli.file('testnet.yaml', yamlWith('{ memory: 8Mi }'))])
   const exits = () => readRecord(join(cli.home, 'net'))?.nodes[0]?.exits
   await until('the node is killed', 60_000, () => exits() !== undefined)
-  expect(exits()![0]!.reason).toMatch(/^was killed with \d+Mi of memory, above its `resources.limits.memory` of 8Mi$/)
+  expect(exits()![0]!.reason).toBe('ran out of memory under its limit of 8Mi')
   up.child.kill()
   await up.ended
 })

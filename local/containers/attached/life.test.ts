@@ -26,3 +26,22 @@ test.each<[ContainerLife['engine'], string, ContainerLife['endedBy'], string, Co
   expect(life.endedBy).toBe(endedBy)
   expect(life.interruptions.map(it => `${it.change ?? it.by} ${it.from}-${it.to}`).join()).toBe(interruptions)
 })
+
+test('a kill under the limit of the container is one crash, and no interruption', () => {
+  const running: ContainerLife = {
+    node: 'a',
+    engine: 'Docker',
+    phase: 'running',
+    memoryLimit: '1Gi',
+    interruptions: [],
+  }
+  const life = ['oom', 'oom', 'die'].reduce(
+    (before, action, at) => afterEngineEvent(before, action, { exitCode: '137' }, at),
+    running,
+  )
+  expect(life).toMatchObject({
+    endedBy: undefined,
+    interruptions: [],
+    memoryCrash: { at: 0, reason: 'ran out of memory under its limit of 1Gi' },
+  })
+})

@@ -1,10 +1,15 @@
 // Decides from the engine's events who has ended or paused a container: a fault, a person, the engine, or nobody. Pure.
+
+import type { ProcessExit } from '../../../api/node-exit.ts'
+import { memoryExit } from '../../../api/out-of-memory.ts'
 import { changeAt } from '../../../chaos/history/interruptions.ts'
 import type { Interruption } from '../../../chaos/journal/record.ts'
 import { MAX_RECORDED_EXITS } from '../../record.ts'
 
 /** An end within this time of somebody's signal is its consequence. */
 const SIGNAL_EXPLAINS_MS = 60_000
+/** The engine reports all events of one kill for memory within this time. */
+const MEMORY_KILL_MS = 5_000
 /** SIGHUP, SIGUSR1, SIGUSR2 and SIGWINCH ask for something else than an end. */
 const HARMLESS_SIGNALS = ['1', '10', '12', '28']
 /** Podman reports no signal before the end by `podman stop`, so these codes prove no crash there. */
@@ -19,7 +24,14 @@ export interface ContainerLife {
   /** Who has asked for its last end; absent after a crash. */
   readonly endedBy?: 'experiment' | 'user' | undefined
   readonly interruptions: Interruption[]
+  readonly memoryLimit?: string | undefined
+  /** The last kill under that limit since its start. The container runs on if that has spared its first process. */
+  readonly memoryCrash?: ProcessExit | undefined
 }
+
+/** Tells whether an event at this time belongs to a kill for memory that is already known. */
+export const followsMemoryCrash = ({ memoryCrash }: ContainerLife, at: number): boolean =>
+  memoryCrash !== undefined && at < memoryCrash.at + MEMORY_KILL_MS
 
 /** Returns the life after an event that has arrived at this time. */
 export function afterEngineEvent(
@@ -43,19 +55,23 @@ export function afterEngineEvent(
     case 'kill':
       if (phase === 'down' || expects === 'die' || isSignalled || HARMLESS_SIGNALS.includes(signal)) return life
       return adding({ ...changeAt(at, node, 'stopped'), to: at + SIGNAL_EXPLAINS_MS })
-    case 'oom':
-      return byEngine('it ran out of memory', at + SIGNAL_EXPLAINS_MS)
+    case 'oom': {
+      const exit = memoryExit(at, { ownLimit: life.memoryLimit })
+      if (exit.isOfMachine) return byEngine(`it ${exit.reason}`, at + SIGNAL_EXPLAINS_MS)
+      return followsMemoryCrash(life, at) ? life : { ...life, memoryCrash: exit }
+    }
     case 'die':
     case 'died': {
       if (phase === 'down') return life
       const down = { phase: 'down', expects: undefined, endedBy: 'user' } as const
       if (expects === 'die') return { ...life, ...down, endedBy: 'experiment' }
       if (isSignalled) return { ...life, ...down, interruptions: ending(null) }
-      if (engine === 'Docker' || !CODES_OF_A_STOP.includes(exitCode)) return { ...life, ...down, endedBy: undefined }
+      if (engine === 'Docker' || followsMemoryCrash(life, at) || !CODES_OF_A_STOP.includes(exitCode))
+        return { ...life, ...down, endedBy: undefined }
       return { ...byEngine(`it ended with exit code ${exitCode}, as after \`podman stop\``, null), ...down }
     }
     case 'start':
-      return { ...life, phase: 'running', interruptions: ending(at) }
+      return { ...life, phase: 'running', memoryCrash: undefined, interruptions: ending(at) }
     case 'pause':
       return {
         ...(expects === 'pause' ? life : adding(changeAt(at, node, 'paused'))),

@@ -19,11 +19,11 @@ import type { HoldKind } from '../agent/protocol.ts'
 import type { EngineEventDetails } from '../agent.ts'
 import { unlessMissing } from '../engine.ts'
 import type { EngineSession } from '../engine-session.ts'
-import { containerPlace, containerStopSignal } from '../inspected.ts'
+import { containerPlace, containerStopSignal, memoryLimitOf } from '../inspected.ts'
 import { copyContainerLog } from '../logs.ts'
 import { findImage } from '../pull.ts'
 import { selectsContainer } from './find.ts'
-import { afterEngineEvent, type ContainerLife } from './life.ts'
+import { afterEngineEvent, type ContainerLife, followsMemoryCrash } from './life.ts'
 
 const EVENT_WITHIN_MS = 10_000
 const POLL_MS = 20
@@ -69,7 +69,13 @@ export class AttachedContainer extends AttachedNode {
     const { Id: id, Config } = info
     this.#stopSignal = containerStopSignal((Config as { StopSignal?: string }).StopSignal) ?? 'SIGTERM'
     this.#id = id
-    this.#life = { node: name, engine: engine.isPodman ? 'Podman' : 'Docker', phase: 'running', interruptions: [] }
+    this.#life = {
+      node: name,
+      engine: engine.isPodman ? 'Podman' : 'Docker',
+      phase: 'running',
+      memoryLimit: memoryLimitOf(info),
+      interruptions: [],
+    }
     events.on('container', (other, action, details) => other === id && this.#onEvent(action, details))
     await this.#session.track(name, id)
     await this.#session.forward(this.record, { client: { api: this.#group.containers!.port } })
@@ -172,7 +178,8 @@ export class AttachedContainer extends AttachedNode {
     const at = Date.now()
     const observer = this.attached?.observer
     this.#life = afterEngineEvent(before, action, details, at)
-    const { phase, interruptions } = this.#life
+    const { phase, interruptions, memoryCrash } = this.#life
+    if (memoryCrash && memoryCrash !== before.memoryCrash) this.#addExit(memoryCrash)
     if (interruptions !== before.interruptions) this.update({ interruptions })
     if (phase === before.phase) return
     if (phase === 'paused') observer?.watch.expire()
@@ -194,6 +201,7 @@ export class AttachedContainer extends AttachedNode {
 
   async #noteExit(code: number, at: number): Promise<void> {
     const { endedBy: askedBy } = this.#life
+    if (!askedBy && followsMemoryCrash(this.#life, at)) return
     const log = this.#log
     const hold = askedBy === 'experiment' ? this.#hold : undefined
     const [signal = null] = Object.entries(constants.signals).find(([, number]) => 128 + number === code) ?? []
@@ -207,8 +215,12 @@ export class AttachedContainer extends AttachedNode {
     const output = tailLog(this.#logFile, LAST_WORDS_LINES, log.from).join('\n')
     const end = { at, code: signal ? null : code, signal, sent, tookMs: at - (hold?.at ?? at), output }
     const exit = describeExit({ ...end, limit: 'exec.stopTimeout', ...(isClean && { hasCleanCode: true }) })
-    appendToLog(this.#logFile, at, exitLine(this.record.name, exit, askedBy))
-    this.update({ exits: [...(this.record.exits ?? []), { ...exit, askedBy }].slice(-MAX_RECORDED_EXITS) })
+    this.#addExit({ ...exit, askedBy })
+  }
+
+  #addExit(exit: ProcessExit): void {
+    appendToLog(this.#logFile, exit.at, exitLine(this.record.name, exit, exit.askedBy))
+    this.update({ exits: [...(this.record.exits ?? []), exit].slice(-MAX_RECORDED_EXITS) })
   }
 
   #copyLog(range: { tail: number } | { since: number }): void {

@@ -1,6 +1,7 @@
 // Puts the supervisor around the entrypoint of a service. Pure.
 
 import type { ImageInspectInfo } from 'dockerode'
+import { SUPERVISOR_BYTES } from '../../../api/out-of-memory.ts'
 import { TOOLS_FOLDER } from '../../../api/pod-layout.ts'
 import { type SupervisorTerms, supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
 import { containerStart } from '../../../testnet/container-start.ts'
@@ -9,8 +10,6 @@ import { containerStopSignal } from '../inspected.ts'
 import type { ComposeService } from './model.ts'
 
 export const STATE_MOUNT = '/opt/trellis-state'
-/** A limit of the memory is raised by this for the supervisor. */
-const SUPERVISOR_BYTES = 128 << 20
 
 type ImageConfig = Partial<ImageInspectInfo['Config']> & { readonly StopSignal?: string }
 

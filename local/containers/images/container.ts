@@ -1,5 +1,6 @@
 // A node's containers as the engine gets them: the counterpart of its pod. Pure.
 import type { ContainerCreateOptions, ImageInspectInfo } from 'dockerode'
+import { SUPERVISOR_BYTES } from '../../../api/out-of-memory.ts'
 import { DATA_DIR, keeperSocket, SCRIPTS_FOLDER, TOOLS_FOLDER } from '../../../api/pod-layout.ts'
 import { mergePodOptions } from '../../../api/pod-options.ts'
 import { mergeResources } from '../../../api/pod-settings.ts'
@@ -64,6 +65,7 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
   const paths = [DATA_DIR, '/tmp', ...dataPathsOf(node, image)]
   const volumes = paths.map(path => ({ path, name: node.name + path.replace(/[^\w-]/g, '.') }))
   const { cpu, memory } = mergeResources(spec.defaults, group).limits
+  const limitBytes = memory && memoryBytes(memory) + SUPERVISOR_BYTES
   const options: ContainerCreateOptions = {
     name: process ? `${node.name}.${process}` : node.name,
     User: user,
@@ -80,7 +82,7 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
       LogConfig: { Type: 'json-file', Config: { 'max-size': '64m', 'max-file': '2' } },
       ...(fsGroup !== undefined && { GroupAdd: [`${fsGroup}`] }),
       ...(cpu && { CpuPeriod: 100_000, CpuQuota: Math.max(1_000, 100 * milliCores(cpu)) }),
-      ...(memory && { Memory: memoryBytes(memory), MemorySwap: memoryBytes(memory) }),
+      ...(limitBytes && { Memory: limitBytes, MemorySwap: limitBytes }),
     },
   }
   const scripts = scriptsOf(spec, group.name)

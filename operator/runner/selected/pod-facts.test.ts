@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { FaultTraits } from '../../../chaos/model/traits.ts'
 import type { Pod } from '../../runtime/resource.ts'
-import { dataAfter, hidingService, isOutsideEnd, whyPermanent } from './pod-facts.ts'
+import { dataAfter, hidingService, isOutsideEnd, memoryCrashOf, whyPermanent } from './pod-facts.ts'
 
 const podWith = (container: object, spec: object = {}, metadata: object = {}): Pod => ({
   metadata: { name: 'a', ...metadata },
@@ -65,4 +65,12 @@ test.each<[(keyof typeof specs)[], string | undefined]>([
   const pods = ['a', 'b'].map(pod => podWith({ ports }, {}, { labels: { app: 'chain', pod } }))
   const services = names.map(name => ({ metadata: { name }, spec: specs[name] }))
   expect(hidingService(services, pods[0]!, 80, pods)?.metadata.name).toBe(expected)
+})
+
+test.each([
+  ['OOMKilled', { memory: '1Gi' }, 'ran out of memory under its limit of 1Gi'],
+  ['OOMKilled', { cpu: '1' }, undefined],
+  ['Error', { memory: '1Gi' }, undefined],
+])('an end as %s under the limits %j is the crash: %s', (reason, limits, expected) => {
+  expect(memoryCrashOf({ exitCode: 137, reason }, podWith({ resources: { limits } }), 0)?.reason).toBe(expected)
 })

@@ -1,4 +1,7 @@
 // What the spec and the status of a pod that others have made mean for a run. Pure.
+
+import type { ProcessExit } from '../../../api/node-exit.ts'
+import { memoryExit } from '../../../api/out-of-memory.ts'
 import type { FaultTraits } from '../../../chaos/model/traits.ts'
 import { NODE_CONTAINER } from '../../build/stateful-set.ts'
 import type { Pod, Service } from '../../runtime/resource.ts'
@@ -36,6 +39,12 @@ export function isOutsideEnd({ exitCode, reason = 'Error' }: ContainerEnd, { spe
   const { livenessProbe, startupProbe } = spec?.containers[0] ?? {}
   const isSignalled = exitCode === 137 || exitCode === 143 || (exitCode === 0 && Boolean(livenessProbe ?? startupProbe))
   return isSignalled || (reason !== 'Error' && reason !== 'Completed')
+}
+
+/** Returns the crash of a container that ran out of memory under its own limit. */
+export function memoryCrashOf({ reason }: ContainerEnd, { spec }: Pod, at: number): ProcessExit | undefined {
+  const exit = memoryExit(at, { ownLimit: spec?.containers[0]?.resources?.limits?.memory })
+  return reason === 'OOMKilled' && !exit.isOfMachine ? exit : undefined
 }
 
 export const deletesPods = ({ process, ends }: FaultTraits): boolean => process === 'kill' && ends === 'by-itself'

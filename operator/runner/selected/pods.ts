@@ -18,7 +18,7 @@ import { type ContainerEnd, newEndsOf, PodHistory, reasonAt } from '../pod-histo
 import { PodImages } from '../pod-images.ts'
 import { InvalidInputError, type RunInput } from '../stored.ts'
 import { OtherContainers } from './other-containers.ts'
-import { asNodePod, dataAfter, hidingService, isBehind, isOutsideEnd } from './pod-facts.ts'
+import { asNodePod, dataAfter, hidingService, isBehind, isOutsideEnd, memoryCrashOf } from './pod-facts.ts'
 import type { ServiceRoute } from './service-links.ts'
 
 /** The event in which a kubelet says that it ends a container may arrive this long after that end. */
@@ -46,7 +46,7 @@ export interface AskedEnd {
 
 export class SelectedPods implements NodePods {
   readonly images = new PodImages()
-  readonly history = new PodHistory((node, pod) => dataAfter('pod', pod, this.writesTo.get(node)))
+  readonly history = new PodHistory({ dataOfSelected: (node, pod) => dataAfter('pod', pod, this.writesTo.get(node)) })
   readonly observers: PodAddresses
   /** The lifecycle keeps these three, by node. */
   readonly writesTo = new Map<string, readonly string[]>()
@@ -249,8 +249,9 @@ export class SelectedPods implements NodePods {
     } as const
     const reasons = [...(killing ? [killing] : []), reasonAt(at, reason, `its container ended with exit code ${code}`)]
     const isKilled = code === 137 && asked?.sent.includes('SIGKILL')
-    if (asked ? !isKilled && (killing || code === 137) : killing || isOutsideEnd(end, view))
-      return void this.#note({ ...taken, from: Math.min(from, killing?.at ?? from), reasons })
+    const isOutside = asked ? !isKilled && (killing || code === 137) : killing || isOutsideEnd(end, view)
+    const crash = isKilled || killing ? undefined : memoryCrashOf(end, view, at)
+    if (isOutside && !crash) return void this.#note({ ...taken, from: Math.min(from, killing?.at ?? from), reasons })
     const exit = describeExit({
       at,
       output,
@@ -260,7 +261,7 @@ export class SelectedPods implements NodePods {
       ...(this.groupOf(node).client?.exec?.cleanExitCodes?.includes(code) && { hasCleanCode: true }),
     })
     const asRequested = asked && { askedBy: 'experiment' as const, reason: exit.reason + (asked.remark ?? '') }
-    this.history.addExits(node, [{ ...exit, ...asRequested }])
+    this.history.addExits(node, [crash ?? { ...exit, ...asRequested }])
     // The crash is the client's, but the loss of its data is not.
     if (!asked && taken.data === 'lost') this.#note({ ...taken, from: now, isRequested: true, reasons })
   }
