@@ -91,10 +91,19 @@ export const testnetsIn = <Document extends { readonly others?: readonly Documen
 }: Document): Document[] => [first as Document, ...others]
 
 /** Returns the named testnet with the rest as its others. The first takes that place if none has the name. */
-export function joinTestnets(all: readonly Testnet[], name?: string): Testnet {
+export function joinTestnets<Document extends { readonly metadata: { readonly name: string } } = Testnet>(
+  all: readonly Document[],
+  name?: string,
+): Document {
   const first = all.find(({ metadata }) => metadata.name === name) ?? all[0]!
   return all.length > 1 ? { ...first, others: all.filter(each => each !== first) } : first
 }
+
+/** Returns the testnet without the others of its file. */
+export const withoutOthers = <Document extends { readonly others?: unknown }>({
+  others: _,
+  ...own
+}: Document): Document => own as Document
 
 /** Returns the bridges of all testnets of a file, each with both its ends. */
 export const bridgesOf = (testnet: Testnet) =>

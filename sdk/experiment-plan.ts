@@ -5,7 +5,6 @@ import { joinTestnets, testnetsIn } from '../api/several-testnets.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { isOfTestnet } from '../api/vary.ts'
-import { checkAgainst } from '../chaos/experiment/check.ts'
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
 import { type ExperimentPlan, planExperiment, type Warning } from '../chaos/experiment/plan.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
@@ -17,11 +16,10 @@ import type { Experiment } from '../chaos/model/values.ts'
 import { gapWarnings } from '../chaos/verdict/gaps.ts'
 import { listed } from '../foundation/listed.ts'
 import { unsupportedHere } from '../local/program.ts'
-import { expand, placements } from '../testnet/expand.ts'
-import { experimentParts } from '../testnet/experiment-parts.ts'
+import { expand } from '../testnet/expand.ts'
+import { checkPart, type ExperimentPart, experimentParts } from '../testnet/experiment-parts.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
-import { checkLossLimit } from '../testnet/load.ts'
 import { whyUnfit } from '../testnet/portable.ts'
 import { assertAlone, refuse } from './documents.ts'
 import { UnfitError, UsageError } from './errors.ts'
@@ -78,94 +76,98 @@ export function planRuns(
   place: TestnetUnderTest,
   now: number,
 ): PlannedRun[] {
-  if (!place.testnet.others) return planOnOne(document, place, now)
   const { value } = document
-  const testnet = joinTestnets(testnetsIn(place.testnet), value.spec.testnet)
-  if (place.world === 'simulated') assertAlone(testnet, 'the simulator')
-  if (value.spec.variations) assertAlone(testnet, 'an experiment with `variations`')
-  const parts = experimentParts(value, testnet)
-  const names = parts.map(({ testnet }) => testnet.metadata.name)
-  if (!names.includes(value.spec.testnet))
-    refuse(document, [
-      {
-        path: ['spec', 'testnet'],
-        message: 'is none of the testnets of the run',
-        fix: `write one of ${names.join(', ')}`,
-      },
-    ])
-  const runs = parts.map(
-    ({ testnet, experiment }, index) =>
-      planOnOne({ ...document, value: experiment }, { ...place, testnet }, now, names.toSpliced(index, 1))[0]!,
-  )
-  const first = runs[0]!
-  const plans = runs.map(({ plan }) => plan)
-  const faults = first.experiment.spec.faults.map(({ select }, index) => {
-    const own = plans.find(plan => plan.testnet === select!.testnet)!
-    return { ...own.faults[index]!, testnet: own.testnet, finality: own.finality }
-  })
-  const warnings = plans.flatMap(plan =>
-    plan.warnings.map(each => ({ ...each, text: `${plan.testnet}: ${each.text}` })),
-  )
-  const longestMs = Math.max(...plans.map(plan => plan.longestMs))
-  return [{ ...first, testnet, plan: { ...first.plan, testnet: names.join(', '), faults, warnings, longestMs } }]
-}
-
-function planOnOne(
-  document: ParsedDocument<ChaosExperiment>,
-  place: TestnetUnderTest,
-  now: number,
-  others: readonly string[] = [],
-): PlannedRun[] {
-  const { value } = document
-  const experiment = { ...value, spec: { ...value.spec, testnet: place.testnet.metadata.name } }
+  const chosen = chooseFirst(document, place.testnet)
+  if (place.world === 'simulated') assertAlone(chosen, 'the simulator')
+  const experiment = { ...value, spec: { ...value.spec, testnet: chosen.metadata.name } }
   if (place.running) refuse(document, checkShared(experiment))
   const planned: PlannedRun[] = []
   // How long the faults of earlier runs on the same testnet last: its ttl is at least that much shorter.
   let spentMs = 0
   const violations = violationsInRuns(experiment, run => {
-    const varied = testnetOfRun(place.testnet, run)
+    const varied = testnetOfRun(chosen, run)
     if ('violations' in varied) return varied.violations
-    const testnet = varied.value
-    const facts = testnetFacts(expand(testnet), () => '', now)
-    const violations = [
-      ...checkAgainst(run.experiment, facts.name, placements(testnet), others),
-      ...checkLossLimit(run.experiment, expand(testnet)),
-    ]
-    const refuseIfPortable = (reason: string | undefined): void => {
-      if (value.spec.portable && reason) throw new UnfitError(value.metadata.name, facts.name, reason)
-    }
-    refuseIfPortable(violations[0]?.message)
+    const parts = experimentParts(run.experiment, varied.value)
+    const violations = parts.flatMap(part => {
+      const own = checkPart(part)
+      refuseIfPortable(value, part.testnet, own[0]?.message)
+      return own
+    })
     if (violations.length > 0) return violations
-    const around = surroundingsOf(
-      testnet,
-      facts,
-      endOf(place, testnet, now),
-      now + (run.assignments.some(isOfTestnet) ? 0 : spentMs),
-    )
-    const experiment = experimentOn(run.experiment, testnet)
-    const runsHere = place.world === 'local'
-    const mayLack = runsHere && experiment.faults.some(({ action }) => traitsOf(action).needs)
-    const unsupported = mayLack ? unsupportedHere(testnet.spec) : {}
-    const plan = planExperiment(experiment, facts, { ...around, unsupported })
-    const obstacle = plan.warnings.find(({ fatal }) => fatal)?.text
-    // A fault with a warning would prove nothing on this chain.
-    const doubt = plan.warnings.find(({ fault }) => fault !== undefined)?.text
-    if (value.spec.portable)
-      refuseIfPortable(withoutAdvice(obstacle) ?? whyUnfit(experiment, testnet) ?? withoutAdvice(doubt))
-    const traits = compile(experiment, facts.nodes).flatMap(fault => (fault.isOnServices ? [] : fault.traits))
-    const gaps = gapWarnings(facts, traits).map(text => ({ fatal: false, text: `it cannot pass, because ${text}` }))
-    const warnings = [
-      ...plan.warnings,
-      ...gaps,
-      ...leftOut(run.experiment, experiment),
-      ...unused(run.experiment, place),
-    ]
+    const beginsAt = now + (run.assignments.some(isOfTestnet) ? 0 : spentMs)
+    const plan = joinPlans(parts.map(part => ({ ...part, plan: planPart(value, part, place, { now, beginsAt }) })))
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
-    planned.push({ ...run, testnet, plan: { ...plan, warnings } })
+    planned.push({ ...run, testnet: varied.value, plan })
     return []
   })
   refuse(document, violations)
   return planned
+}
+
+/**
+ * Returns the testnets with the one first that the experiment is about. A portable experiment is written for any testnet, so it takes
+ * the first if it names none of them. @throws InputError
+ */
+function chooseFirst(document: ParsedDocument<ChaosExperiment>, testnet: Testnet): Testnet {
+  const { spec } = document.value
+  const all = testnetsIn(testnet)
+  const names = all.map(({ metadata }) => metadata.name)
+  if (names.length > 1 && !names.includes(spec.testnet) && !spec.portable) {
+    const fix = `write one of ${names.join(', ')}`
+    refuse(document, [{ path: ['spec', 'testnet'], message: 'is none of the testnets of the run', fix }])
+  }
+  return joinTestnets(all, spec.testnet)
+}
+
+function refuseIfPortable({ metadata, spec }: ChaosExperiment, testnet: Testnet, reason: string | undefined): void {
+  if (spec.portable && reason) throw new UnfitError(metadata.name, testnet.metadata.name, reason)
+}
+
+/** Returns what a run of the `written` experiment does to one of its testnets. @throws UnfitError */
+function planPart(
+  written: ChaosExperiment,
+  part: ExperimentPart,
+  place: TestnetUnderTest,
+  { now, beginsAt }: { readonly now: number; readonly beginsAt: number },
+): ExperimentPlan {
+  const { testnet } = part
+  const facts = testnetFacts(expand(testnet), () => '', now)
+  const around = surroundingsOf(testnet, facts, endOf(place, testnet, now), beginsAt)
+  const experiment = experimentOn(part.experiment, testnet)
+  const runsHere = place.world === 'local'
+  const mayLack = runsHere && experiment.faults.some(({ action }) => traitsOf(action).needs)
+  const unsupported = mayLack ? unsupportedHere(testnet.spec) : {}
+  const plan = planExperiment(experiment, facts, { ...around, unsupported })
+  const obstacle = plan.warnings.find(({ fatal }) => fatal)?.text
+  // A fault with a warning would prove nothing on this chain.
+  const doubt = plan.warnings.find(({ fault }) => fault !== undefined)?.text
+  if (written.spec.portable)
+    refuseIfPortable(written, testnet, withoutAdvice(obstacle) ?? whyUnfit(experiment, testnet) ?? withoutAdvice(doubt))
+  const traits = compile(experiment, facts.nodes).flatMap(fault => (fault.isOnServices ? [] : fault.traits))
+  const gaps = gapWarnings(facts, traits).map(text => ({ fatal: false, text: `it cannot pass, because ${text}` }))
+  const warnings = [
+    ...plan.warnings,
+    ...gaps,
+    ...leftOut(part.experiment, experiment),
+    ...unused(part.experiment, place),
+  ]
+  return { ...plan, warnings }
+}
+
+/** Returns the plan of the whole run, in which each fault is described by the testnet that it hits. */
+function joinPlans(parts: readonly (ExperimentPart & { readonly plan: ExperimentPlan })[]): ExperimentPlan {
+  const first = parts[0]!
+  if (first.others.length === 0) return first.plan
+  const plans = parts.map(({ plan }) => plan)
+  const faults = first.experiment.spec.faults.map((fault, index) => {
+    const { plan } = parts.find(({ ownFaults }) => ownFaults.includes(fault)) ?? first
+    return { ...plan.faults[index]!, testnet: plan.testnet, finality: plan.finality }
+  })
+  const warnings = plans.flatMap(plan =>
+    plan.warnings.map(each => ({ ...each, text: `${plan.testnet}: ${each.text}` })),
+  )
+  const longestMs = Math.max(...plans.map(plan => plan.longestMs))
+  return { ...first.plan, testnet: plans.map(plan => plan.testnet).join(', '), faults, warnings, longestMs }
 }
 
 /** When its ttl is over, milliseconds since the epoch; undefined when it has none. */

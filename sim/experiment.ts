@@ -6,8 +6,8 @@ import { seedOf } from '../api/testnet.ts'
 import type { JournalEntry, JournalSink } from '../chaos/journal/entries.ts'
 import { journalInto } from '../chaos/journal/lines.ts'
 import type { Experiment } from '../chaos/model/values.ts'
+import { recordExperiment } from '../chaos/runner/chains/run.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
-import { recordExperiment } from '../chaos/runner/run.ts'
 import type { SimulationJob } from '../chaos/runner/simulation-job.ts'
 import { NodeClient, type NodeEndpoint } from '../chaos/target/node-client.ts'
 import type { ChaosTarget, Lifecycle } from '../chaos/target/target.ts'
@@ -60,7 +60,7 @@ export async function runInWorld(world: World, job: SimulationJob, write: (text:
       return entry
     },
   }
-  await recordExperiment({ target, journal, experiment: seededExperiment(job) })
+  await recordExperiment({ chains: [{ target, experiment: seededExperiment(job) }], journal })
   const checksums = await Promise.all(target.nodes.map(({ name }) => world.command(name, { kind: 'checksum' })))
   const hash = digest.copy().update(JSON.stringify(checksums)).digest('hex').slice(0, HASH_DIGITS)
   const images = job.program && [{ ...job.program, users: target.nodes.map(({ name }) => name) }]

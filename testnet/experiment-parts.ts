@@ -1,35 +1,68 @@
 // Divides an experiment among the Testnets of one file. Each gets all faults, so that it knows their times. Pure.
 
+import type { RuleViolation } from '../api/errors.ts'
 import { bridgesOf, foreignUses, testnetsIn } from '../api/several-testnets.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { blockIntervalOf } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
+import { checkAgainst } from '../chaos/experiment/check.ts'
 import type { ChaosExperiment, FaultSpec } from '../chaos/experiment/schema.ts'
+import { expand, placements } from './expand.ts'
+import { experimentOn } from './heal-time.ts'
+import { checkLossLimit } from './load.ts'
 
 /** A transfer takes a few rounds of its relayer, or must wait for finality. */
 const TRANSFER = { leastMs: 60_000, blocks: 60 }
 
-/**
- * Returns each testnet with the experiment as it runs there. The limits, the checks, the workload and what is expected of sides
- * and validators are about the first.
- */
-export function experimentParts(experiment: ChaosExperiment, testnet: Testnet) {
-  if (!testnet.others) return [{ testnet, experiment }]
+/** One testnet of a run, with the experiment as it runs there. */
+export interface ExperimentPart {
+  readonly testnet: Testnet
+  readonly experiment: ChaosExperiment
+  /** The faults that hit this testnet. */
+  readonly ownFaults: FaultSpec[]
+  /** The names of the other testnets of the run. */
+  readonly others: readonly string[]
+}
+
+/** Returns a part for each testnet. The limits, the checks, the workload and what is expected of sides and validators are about the first. */
+export function experimentParts(experiment: ChaosExperiment, testnet: Testnet): ExperimentPart[] {
   const all = testnetsIn(testnet)
-  const faults = experiment.spec.faults.map(fault => withOwner(fault, all))
+  const names = all.map(({ metadata }) => metadata.name)
+  const faults = experiment.spec.faults.map(fault => withLinkAtDialer(fault, all))
+  const ownerOf = ({ select }: FaultSpec): string => select?.testnet ?? testnet.metadata.name
   const { limits: _, checks: __, workload: ___, heal, ...shared } = experiment.spec
-  const ofOthers = { ...shared, expect: 'healed', heal: { ...heal, validators: undefined } } as const
+  const ofFirst = { ...experiment.spec, faults }
+  const ofOthers = {
+    ...shared,
+    faults: faults.map(fault => ({ ...fault, select: { ...fault.select, testnet: ownerOf(fault) } })),
+    expect: 'healed',
+    heal: { ...heal, validators: undefined },
+  } as const
   return all.map((own, index) => ({
     testnet: own,
-    experiment: {
-      ...experiment,
-      spec: { ...(index > 0 ? ofOthers : experiment.spec), testnet: own.metadata.name, faults },
-    },
+    experiment: { ...experiment, spec: { ...(index > 0 ? ofOthers : ofFirst), testnet: own.metadata.name } },
+    ownFaults: faults.filter(fault => ownerOf(fault) === own.metadata.name),
+    others: names.toSpliced(index, 1),
   }))
 }
 
-/** Returns the fault with the name of the testnet that makes it. A link belongs to the one that dials. */
-function withOwner(fault: FaultSpec, all: readonly Testnet[]): FaultSpec {
+/** Returns what is wrong with a single run on this testnet. */
+export const checkPart = ({ experiment, testnet, others }: ExperimentPart): RuleViolation[] => [
+  ...checkAgainst(experiment, testnet.metadata.name, placements(testnet), others),
+  ...checkLossLimit(experiment, expand(testnet)),
+]
+
+/** Returns the values of the experiment for each testnet, and the bridges. A script passes the faults that it has made so far. */
+export function resolveRun(written: ChaosExperiment, testnet: Testnet, faults = written.spec.faults) {
+  const experiment = { ...written, spec: { ...written.spec, faults } }
+  return {
+    experiments: experimentParts(experiment, testnet).map(part => experimentOn(part.experiment, part.testnet)),
+    bridges: bridgesIn(experiment, testnet),
+  }
+}
+
+/** Gives a fault on a link to the testnet that dials. */
+function withLinkAtDialer(fault: FaultSpec, all: readonly Testnet[]): FaultSpec {
   const { link, select: { testnet = all[0]!.metadata.name } = {} } = fault
   /** In a Compose project both may dial, and then a dependent chain must know of the fault. */
   const needOf = (from: string | undefined, to: string | undefined): number => {
@@ -41,7 +74,7 @@ function withOwner(fault: FaultSpec, all: readonly Testnet[]): FaultSpec {
   }
   const isDialled = needOf(link?.to, testnet) > needOf(testnet, link?.to)
   if (link && isDialled) return { ...fault, select: { testnet: link.to }, link: { ...link, to: testnet } }
-  return { ...fault, select: { ...fault.select, testnet } }
+  return fault
 }
 
 /** Returns the bridges of the file, each with its time limit for a transfer in this experiment. */

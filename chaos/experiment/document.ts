@@ -1,8 +1,10 @@
 // The kind ChaosExperiment for the parser, and the runs of its matrix.
 
+import { checkAmong } from '../../api/check/several-testnets.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { formatPath, type RuleViolation } from '../../api/errors.ts'
 import type { Kind } from '../../api/parse.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { MAX_COMBINATIONS, type Variations } from '../../api/variations.ts'
 import {
@@ -144,25 +146,43 @@ export const checkShared = ({ spec }: ChaosExperiment): RuleViolation[] =>
     isOfTestnet({ field }) ? [{ path: ['spec', 'variations', field], atKey: true, ...onlyOwnTestnets }] : [],
   )
 
-/** The testnet of a run: the given one with the values that the matrix has for it. */
+/** Returns the testnets of a run: the given ones with the values that the matrix has for them. */
 export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 'assignments'>): Varied<Testnet> {
   const its = assignments.filter(isOfTestnet)
   const [first] = its
   if (!first) return { value: testnet }
-  const varied = vary(testnetKind, testnet, its, TESTNET)
-  if ('value' in varied) return varied
-  // A conflict with another field of the testnet is reported at the matrix, because the testnet is in another file.
-  const violations = varied.violations.map(violation =>
-    violation.path[1] === 'variations'
-      ? violation
-      : (atItsValue(violation, testnet, its, TESTNET) ?? {
-          path: first.path,
-          message: `${formatPath(violation.path)} of the testnet: ${violation.message} (with ${assignmentsText(its)})`,
-          fix: violation.fix,
-        }),
-  )
-  return { violations }
+  const all = testnetsIn(testnet)
+  const names = all.map(({ metadata }) => metadata.name)
+  // A conflict with another field of a testnet is reported at the matrix, because the testnet is in another file.
+  const atMatrix = ({ path, message, fix }: RuleViolation, { metadata }: Testnet): RuleViolation => ({
+    path: first.path,
+    message: `${formatPath(path)} of ${all.length > 1 ? metadata.name : 'the testnet'}: ${message} (with ${assignmentsText(its)})`,
+    fix,
+  })
+  for (const [name, own] of Map.groupBy(its, variedTestnetOf)) {
+    const index = name === undefined ? 0 : names.indexOf(name)
+    const given = all[index]
+    if (!given) {
+      const unknown = { atKey: true, message: `the run has no testnet \`${name}\``, fix: `it has ${names.join(', ')}` }
+      return { violations: own.map(({ path }) => ({ ...unknown, path: path.slice(0, -1) })) }
+    }
+    const prefix = name === undefined ? TESTNET : `${TESTNET}${name}/`
+    const varied = vary(testnetKind, given, own, prefix)
+    if ('violations' in varied) {
+      const placed = (violation: RuleViolation): RuleViolation =>
+        violation.path[1] === 'variations'
+          ? violation
+          : (atItsValue(violation, given, own, prefix) ?? atMatrix(violation, given))
+      return { violations: varied.violations.map(placed) }
+    }
+    all[index] = varied.value
+  }
+  const violations = all.flatMap(each => checkAmong(each, all).map(violation => atMatrix(violation, each)))
+  return violations.length > 0 ? { violations } : { value: joinTestnets(all) }
 }
+
+/** Returns `hub` for `testnet.hub/chain.blockInterval`, and undefined for a field that names no testnet. */
+const variedTestnetOf = ({ field }: Assignment): string | undefined => /^testnet\.([^./]*)\//.exec(field)?.[1]
 
 /** Fields of the whole experiment, which a matrix cannot vary. */
 const fixedFields = [
@@ -241,7 +261,7 @@ function mergeViolations(
       else found.set(key, { violation, assignments, count: 1 })
     }
   return [...found.values()].map(({ violation, assignments, count }) =>
-    count === runs.length || violation.path[1] === 'variations'
+    count >= runs.length || violation.path[1] === 'variations'
       ? violation
       : { ...violation, message: `${violation.message} (with ${assignmentsText(assignments)})` },
   )

@@ -9,7 +9,7 @@ import type { CompiledFault } from '../model/link-rules.ts'
 import { writtenStages } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 
-/** `others`: the further Testnets of its file. The faults of a candidate hit only the first. */
+/** `others`: the further Testnets of its file. A search draws faults only for the first. */
 export type WrittenTestnet = z.input<typeof testnetSchema> & { readonly others?: readonly WrittenTestnet[] }
 export type WrittenExperiment = z.input<typeof experimentSchema>
 export type WrittenFault = WrittenExperiment['spec']['faults'][number]
@@ -23,9 +23,12 @@ export interface Candidate {
 /** A candidate that can run. */
 export interface CheckedCandidate {
   readonly candidate: Candidate
+  /** The first testnet. */
   readonly testnet: TestnetFacts
-  /** The faults, with their repetitions. */
+  /** The faults with their repetitions, each as the testnet that it hits has it. */
   readonly faults: readonly CompiledFault[]
+  /** All testnets, in the order of the candidate. */
+  readonly chains: readonly { readonly testnet: TestnetFacts }[]
 }
 
 /** Checks a candidate, and may adjust its limits to its faults. Returns the reason when it must not run. */

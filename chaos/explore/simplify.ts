@@ -1,6 +1,7 @@
 // The experiments that are one step simpler than a given one, the largest steps first. Some may not be valid.
 
 import { isProducer } from '../../api/roles.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { milliseconds } from '../../api/units.ts'
 import { SHORTEST_MS, tenthsText } from '../faults/choices.ts'
 import { faultTypeOf, typesIn } from '../faults/table.ts'
@@ -14,7 +15,9 @@ import {
   nameOfKind,
   searchKindOf,
   stagesIn,
+  type WrittenExperiment,
   type WrittenFault,
+  type WrittenTestnet,
   withEnd,
   withStages,
 } from './candidate.ts'
@@ -42,7 +45,7 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
       for (const [step, simpler] of changes(fault, compiled[index]!))
         yield {
           step: `${fault.name}: ${step}`,
-          candidate: replaced(candidate, fault.name, simpler),
+          candidate: replaced(candidate, fault.name, onTestnetOf(fault, simpler)),
           isOfTime,
         }
   }
@@ -59,7 +62,8 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
     yield { step: `only ${kept}`, candidate: withOnly(checked, kept) }
   yield* ofEachFault(simplerForms)
   yield* ofEachFault(fewerTargets)
-  yield* smallerTestnets(checked)
+  for (const [position, testnet] of testnetsIn(candidate.testnet).entries())
+    yield* smallerTestnets(checked, testnet, position)
   yield* ofEachFault(rounderTimes, true)
 }
 
@@ -99,6 +103,10 @@ const startingAt = ({ name, at: _at, when: _when, ...rest }: WrittenFault, ms: n
   ...(ms > 0 && { at: tenthsText(ms) }),
   ...rest,
 })
+
+/** Keeps a simpler form, which may select its nodes anew, on the testnet of its fault. */
+const onTestnetOf = ({ select }: WrittenFault, simpler: WrittenFault): WrittenFault =>
+  select?.testnet ? { ...simpler, select: { testnet: select.testnet, ...simpler.select } } : simpler
 
 /** Replaces one fault. Other faults and limits follow a change of its name. */
 function replaced({ testnet, experiment }: Candidate, name: string, simpler: WrittenFault): Candidate {
@@ -173,17 +181,34 @@ function shorterAndRounder(text: string | undefined, leastMs: number): number[] 
   return [half, next, whole, previous].flatMap(each => (each === undefined || each === ms ? [] : each))
 }
 
-/** Leaves out the load, groups and nodes that no fault names. */
-function* smallerTestnets({
-  candidate: { testnet, experiment },
-  testnet: facts,
-}: CheckedCandidate): Generator<Simplification> {
-  const { spec } = testnet
-  const text = JSON.stringify(experiment.spec)
-  const validators = facts.nodes.filter(({ weight }) => weight > 0).length
-  const withSpec = (step: string, smaller: typeof spec, changed = experiment): Simplification => ({
-    step,
-    candidate: { testnet: { ...testnet, spec: smaller }, experiment: changed },
+/**
+ * Returns the JSON text of the fields of an experiment that are about one testnet, and a function that puts such a text back. The nodes
+ * of another testnet may have the same names.
+ */
+function fieldsAbout(experiment: WrittenExperiment, testnet: string) {
+  const { spec } = experiment
+  const faults = spec.faults.map(fault => ((fault.select?.testnet ?? spec.testnet) === testnet ? fault : null))
+  const withText = (text: string): WrittenExperiment => {
+    const changed = JSON.parse(text) as { faults: typeof faults }
+    const all = spec.faults.map((fault, index) => changed.faults[index] ?? fault)
+    return { ...experiment, spec: { ...spec, ...changed, faults: all } }
+  }
+  return { text: JSON.stringify(testnet === spec.testnet ? { ...spec, faults } : { faults }), withText }
+}
+
+/** Leaves out the load, groups and nodes that no fault names. `position` is that of the testnet in the candidate. */
+function* smallerTestnets(
+  { candidate, chains }: CheckedCandidate,
+  testnet: WrittenTestnet,
+  position: number,
+): Generator<Simplification> {
+  const { metadata, spec } = testnet
+  const all = testnetsIn(candidate.testnet)
+  const { text, withText } = fieldsAbout(candidate.experiment, metadata.name)
+  const validators = chains[position]!.testnet.nodes.filter(({ weight }) => weight > 0).length
+  const withSpec = (step: string, smaller: typeof spec, experiment = candidate.experiment): Simplification => ({
+    step: position > 0 ? `${step} of ${metadata.name}` : step,
+    candidate: { testnet: joinTestnets(all.with(position, { ...testnet, spec: smaller })), experiment },
   })
   if (spec.load)
     yield withSpec('no load', { ...without(spec, 'load'), groups: spec.groups.filter(({ role }) => role !== 'load') })
@@ -210,7 +235,7 @@ function* smallerTestnets({
       const free = names.slice(0, left).filter(node => !used.includes(node))
       const moved = used.filter(node => names.indexOf(node) >= left)
       const renamed = moved.reduce((json, node, turn) => json.replaceAll(`"${node}"`, `"${free[turn]}"`), text)
-      yield withSpec(`${left} in ${name}`, { ...spec, groups }, { ...experiment, spec: JSON.parse(renamed) })
+      yield withSpec(`${left} in ${name}`, { ...spec, groups }, withText(renamed))
     }
   }
   if (spec.network?.regions) {

@@ -10,6 +10,7 @@ import {
   survivedText,
   type ThemeName,
 } from '../../api/search.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { acceptedClause, gapSentence } from '../verdict/gaps.ts'
@@ -31,6 +32,7 @@ function faultText({ name, stage, at, when, duration, repeat, select, ...action 
   return [
     `${name}: ${name.startsWith(`${kind}-`) ? '' : `${kind} `}${Object.keys(fields ?? {}).length > 0 ? `${inline(fields)} ` : ''}`,
     `on ${someOf}${select ? (select.names?.join(', ') ?? inline(select)) : 'all nodes'}`,
+    select?.names && select.testnet ? ` of ${select.testnet}` : '',
     duration ? ` for ${duration}` : '',
     stage ? ` in stage ${stage}` : '',
     at ? ` at ${at}` : '',
@@ -43,7 +45,9 @@ function faultText({ name, stage, at, when, duration, repeat, select, ...action 
 export function findOf(find: Confirmed, all: readonly Confirmed[], placeOf: PlaceOfFailure): Find {
   const { name, finding, candidate, values, fails, of, isRepeatable, isShrunk, seen, verdict } = find
   const faults = candidate.experiment.spec.faults.map(faultText)
-  const nodes = candidate.testnet.spec.groups.reduce((sum, { count = 1 }) => sum + count, 0)
+  const nodes = testnetsIn(candidate.testnet)
+    .flatMap(({ spec }) => spec.groups)
+    .reduce((sum, { count = 1 }) => sum + count, 0)
   return {
     ...placeOf(name),
     finding,

@@ -98,6 +98,7 @@ export const entrySchema = z.discriminatedUnion('kind', [
   entry('other', { testnet: shape.testnet.shape.name, entry: chainEntrySchema }),
   /** Routes are numbered from 0. */
   entry('route', { route: routeRecordSchema }),
+  entry('route-limit', { route: position, withinMs: routeRecordSchema.shape.withinMs }),
   entry('route-send', { route: position, send: routeRecordSchema.shape.sends.element }),
   entry('route-reading', { route: position, reading: routeRecordSchema.shape.readings.element }),
 ])

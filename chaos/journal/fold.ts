@@ -144,6 +144,9 @@ export class RecordFold {
       case 'route':
         record.routes = [...(record.routes ?? []), structuredClone(entry.route)]
         break
+      case 'route-limit':
+        existing(record.routes?.[entry.route], 'route').withinMs = entry.withinMs
+        break
       case 'route-send':
         existing(record.routes?.[entry.route], 'route').sends.push(entry.send)
         break

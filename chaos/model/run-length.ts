@@ -158,11 +158,15 @@ export function sampleIntervalMs(
   return Math.ceil(((steadyMs + restMs) * testnet.nodes.length * 2) / MAX_SAMPLES)
 }
 
-/** Returns `othersMs` for a run on several testnets. Each may heal only after the one before it, and a transfer that is sent then has its own time. */
-export const waitForOthersMs = (
+/** Returns the experiments of a run's chains with `othersMs`. Each may heal only after the one before it, and a transfer that is sent then has its own time. */
+export function withWaitForOthers(
   parts: readonly Experiment[],
   bridges: readonly { readonly withinMs: number }[],
-): number =>
-  parts.reduce((sum, { heal }) => sum + heal.withinMs, 0) +
-  2 * Math.max(0, ...bridges.map(({ withinMs }) => withinMs)) +
-  (parts[0]!.heal.observeMs ?? 0)
+): readonly Experiment[] {
+  const [first, second] = parts
+  if (!first || !second) return parts
+  const healsMs = parts.reduce((sum, { heal }) => sum + heal.withinMs, 0)
+  const transferMs = Math.max(0, ...bridges.map(({ withinMs }) => withinMs))
+  const othersMs = healsMs + 2 * transferMs + (first.heal.observeMs ?? 0)
+  return parts.map(part => ({ ...part, othersMs }))
+}

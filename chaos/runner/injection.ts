@@ -30,7 +30,7 @@ export async function injectFaults(session: Session, endsBy = Number.POSITIVE_IN
       endsInTime(session, faults, endsBy) &&
       (await healBeforeStage(session, faults).catch(error => abortForJudge(session, error))) &&
       endsInTime(session, faults, endsBy)
-    if (!(session.shared ? await session.shared.beforeStage(mayBegin) : mayBegin)) return
+    if (!(await session.shared.beforeStage(mayBegin))) return
     await injectStage(session, faults, session.now() - atMs)
   }
 }
@@ -46,9 +46,9 @@ async function injectStage(session: Session, faults: readonly CompiledFault[], s
     runs.getOrInsertComputed(each.fault.name, async () => {
       const before = faults.find(({ fault }) => fault.name === each.fault.when?.after?.fault)
       if (before) await run(before)
-      if (each.fault.elsewhere) return await session.shared!.untilOver(each.fault.name)
+      if (each.fault.elsewhere) return await session.shared.untilOver(each.fault.name)
       await injectFault(session, each, startedAt)
-      session.shared?.reportOver(each.fault.name)
+      session.shared.reportOver(each.fault.name)
     })
   await Promise.all(faults.map(run))
 }

@@ -169,7 +169,7 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
   const lookMs = ROUNDS_PER_LOOK * sampler.intervalMs
   while (!signal.aborted) {
     sampler.stopped = session.stoppedForGood()
-    const settledAt = session.shared ? session.shared.settledAt() : 0
+    const settledAt = session.shared.settledAt()
     if (settledAt === undefined) {
       await pause(lookMs, signal)
       continue

@@ -1,5 +1,4 @@
-// Runs an experiment: preflight, steady state, faults, heal. All I/O of the run is in this folder. The caller stores the
-// entries of the journal as they come, and judges the record.
+// The phases of a run on one of its chains: preflight, steady state, faults, heal. chains/run.ts starts them for each chain.
 
 import type { JournalSink } from '../journal/entries.ts'
 import type { RunRecord } from '../journal/record.ts'
@@ -12,9 +11,8 @@ import { collectEvents } from './event-collector.ts'
 import { recordDiskCalls } from './failpoint.ts'
 import { injectFaults } from './injection.ts'
 import { OwnWorkload } from './own-workload.ts'
-import { PreflightFailed, preflight, prepareCommands } from './preflight.ts'
+import { preflight, prepareCommands } from './preflight.ts'
 import { abortForJudge, recover } from './recovery.ts'
-import { injectScript, type ScriptSource } from './script.ts'
 import { ServiceWatch } from './service-watch.ts'
 import { Session } from './session.ts'
 import type { SharedRun } from './shared-run.ts'
@@ -27,11 +25,9 @@ const MAX_NODES_WITH_HISTORY = 100
 /** Rounds without any answer after which the runner checks whether the testnet still exists. */
 const SILENT_ROUNDS = 4
 
-export interface ExperimentOptions {
+export interface ChainOptions {
   readonly experiment: Experiment
   readonly target: ChaosTarget
-  /** Gives the faults while the run goes on, in place of those of the experiment. */
-  readonly script?: ScriptSource | undefined
   /** Aborting lifts every fault at once and ends the run with the record so far. */
   readonly signal?: AbortSignal | undefined
   /** No stage begins after which the run would not be over at this time, in milliseconds since the epoch. */
@@ -40,23 +36,15 @@ export interface ExperimentOptions {
   readonly onProgress?: ((progress: JournalProgress) => void) | undefined
   /** Receives every entry before it changes the record. */
   readonly journal?: JournalSink | undefined
-  /** Makes this a part of a run on several testnets. It is called before `recordExperiment` returns. */
-  readonly join?: (session: Session) => SharedRun
+  /** Connects the session with those of the other chains. It is called before `recordChain` returns. */
+  readonly join: (session: Session) => SharedRun
   /** Milliseconds since the epoch. */
-  readonly now?: () => number
+  readonly now?: (() => number) | undefined
 }
 
-/** @throws PreflightFailed when the experiment names an injector that the target does not have */
-export function assertInjector({ experiment, target }: ExperimentOptions): void {
-  if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
-    throw new PreflightFailed([`the ${experiment.injector} injector is not available here: write \`injector: auto\``])
-}
-
-/** Runs the experiment and resolves with its record, also when aborted. Rejects with PreflightFailed before any fault. */
-export async function recordExperiment(options: ExperimentOptions): Promise<RunRecord> {
-  const { experiment, target, script, journal } = options
-  const { now = Date.now } = options
-  assertInjector(options)
+/** Runs the phases and resolves with the record of the chain, also when aborted. Rejects with PreflightFailed before any fault. */
+export async function recordChain(options: ChainOptions): Promise<RunRecord> {
+  const { experiment, target, journal, now = Date.now } = options
   const ended = new AbortController()
   const abort = (reason: string): void => ended.abort(new Error(reason))
   const session = new Session({
@@ -67,11 +55,12 @@ export async function recordExperiment(options: ExperimentOptions): Promise<RunR
     now,
     signal: options.signal ? AbortSignal.any([options.signal, ended.signal]) : ended.signal,
     onProgress: options.onProgress,
+    join: options.join,
   })
-  session.shared = options.join?.(session)
+  const { shared } = session
   session.enter('preflight', 'every node to answer', null)
   await preflight(session)
-  await prepareCommands(session, script !== undefined)
+  await prepareCommands(session, shared.playScript !== undefined)
   let endRepeatedChecks = async (): Promise<void> => {}
   const services = new ServiceWatch(session)
   const own = OwnWorkload.of(session)
@@ -82,14 +71,15 @@ export async function recordExperiment(options: ExperimentOptions): Promise<RunR
       // The steady state is the baseline of all comparisons, so it must have the same load as the rest of the run.
       await own?.start()
       const isReady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
-      const steady = session.shared ? await session.shared.steady(isReady) : isReady
+      const steady = await shared.steady(isReady)
       session.recorder.set({ steady })
       await session.flush()
       if (!steady || session.signal.aborted) return
       await watched
       if (session.signal.aborted) return
       endRepeatedChecks = await startRepeatedChecks(session)
-      await (script ? injectScript(session, script, syncs) : injectFaults(session, options.endsBy))
+      if (shared.playScript) await shared.playScript(fault => syncs.prepare(fault))
+      else await injectFaults(session, options.endsBy)
     } finally {
       syncs.end()
     }
@@ -101,7 +91,7 @@ export async function recordExperiment(options: ExperimentOptions): Promise<RunR
     () => work().finally(() => own?.stop()),
     () => endRepeatedChecks(),
   )
-  if (session.shared) await session.shared.beforeEnd()
+  await shared.beforeEnd()
   session.recorder.append({ kind: 'end', ...(options.signal?.aborted && { isRequested: true }) })
   return session.record
 }
@@ -146,7 +136,7 @@ async function record(
     // What a check does to the chain is not judged, so the record of the nodes ends here.
     recorder.phase('done', session.observedUntil)
     await endRepeatedChecks()
-    if (isComplete && session.shared) await session.shared.observed()
+    if (isComplete) await session.shared.observed()
     await session.pollExits()
     if (isComplete) await Promise.all([runFinalChecks(session), recordDiskCalls(session)])
     session.noteExits()

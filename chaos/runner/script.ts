@@ -8,11 +8,12 @@ import type { ScriptState } from '../experiment/script.ts'
 import { commandEndText, commandRunOf } from '../history/command-runs.ts'
 import { type Limit, resolveLimit } from '../model/limits.ts'
 import { endOf, staggerOf } from '../model/link-rules.ts'
+import { withWaitForOthers } from '../model/run-length.ts'
 import type { Experiment } from '../model/values.ts'
 import { injectFault } from './injection.ts'
 import { faultProblems, machineProblems } from './preflight.ts'
 import type { Session } from './session.ts'
-import type { SyncWatch } from './sync-watch.ts'
+import type { PrepareFault } from './shared-run.ts'
 
 /** The shortest duration that a file may state. */
 const MIN_DURATION_MS = 100
@@ -22,10 +23,23 @@ export interface ScriptSource {
   read(signal: AbortSignal): Promise<ScriptState>
   /** Time between two reads. */
   readonly everyMs: number
-  /** Returns the values of the experiment with these faults. */
-  resolve(faults: FaultSpec[]): Experiment
+  /** Returns the values of the experiment with these faults for each chain, and the time limits of the bridges. */
+  resolve(faults: FaultSpec[]): {
+    readonly experiments: readonly Experiment[]
+    readonly bridges: readonly BridgeLimit[]
+  }
   /** Returns why a script may not inject the fault here, with the fix. */
   whyForbidden?(fault: FaultSpec): string | undefined
+}
+
+interface BridgeLimit {
+  readonly name: string
+  readonly withinMs: number
+}
+
+export interface ScriptedChain {
+  readonly session: Session
+  readonly prepare: PrepareFault
 }
 
 interface Step {
@@ -37,21 +51,31 @@ interface Step {
 
 /**
  * Resolves when the script is complete and all its faults are over. The planned faults of the experiment only set the time limit.
- * Aborts the run when that passes, or when a fault cannot be injected or lifted.
+ * Aborts the run when that passes, or when a fault cannot be injected or lifted. `first` is the session of the first chain.
  */
-export async function injectScript(session: Session, script: ScriptSource, syncs: SyncWatch): Promise<void> {
-  const { recorder, now, signal, abort } = session
+export async function injectScript(
+  first: Session,
+  chains: readonly ScriptedChain[],
+  script: ScriptSource,
+): Promise<void> {
+  const { now, signal, abort } = first
+  const sessions = chains.map(({ session }) => session)
   const startedAt = now()
-  const limitMs = endOf(session.compiled)
+  const limitMs = Math.max(...sessions.map(({ compiled }) => endOf(compiled)))
   // It follows from the plan, which the record is about to lose.
-  recorder.set({ sampleMs: session.sampler.intervalMs })
+  for (const { recorder, sampler } of sessions) recorder.set({ sampleMs: sampler.intervalMs })
   const steps = new Map<string, Step>()
   const running: Promise<void>[] = []
   let limits: Limit[] | undefined
-  const revise = (): void =>
-    session.revise({ ...script.resolve([...steps.values()].map(({ spec }) => spec)), ...(limits && { limits }) })
-  const compiledOf = (name: string) => session.compiled.find(({ fault }) => fault.name === name)!
-  const windowOf = (name: string) => session.record.windows.find(({ fault }) => fault === name)
+  const revise = (): void => {
+    const { experiments, bridges } = script.resolve([...steps.values()].map(({ spec }) => spec))
+    for (const [index, experiment] of withWaitForOthers(experiments, bridges).entries())
+      sessions[index]?.revise(index === 0 && limits ? { ...experiment, limits } : experiment)
+    limitTransfers(first, bridges)
+  }
+  const ownFault = ({ compiled }: Session, name: string) =>
+    compiled.find(({ fault }) => fault.name === name && !fault.elsewhere)
+  const compiledOf = (name: string) => sessions.map(session => ownFault(session, name)).find(Boolean)!
 
   async function play(written: FaultSpec): Promise<void> {
     const { name } = written
@@ -62,15 +86,18 @@ export async function injectScript(session: Session, script: ScriptSource, syncs
     const step: Step = { spec, lift: new AbortController(), isOver: false }
     steps.set(name, step)
     revise()
+    const chain = chains.find(({ session }) => ownFault(session, name))
+    if (!chain) return abort(`fault ${name} selects a testnet that is not part of the run`)
+    const { session, prepare } = chain
     const own = [compiledOf(name)]
     const [problem] = [...faultProblems(session.target, own), ...(await machineProblems(session, own))]
     if (problem !== undefined) return abort(problem)
-    if (await syncs.prepare(compiledOf(name))) {
+    if (await prepare(compiledOf(name))) {
       step.spec = spec = { ...spec, at: asDuration(now() - startedAt) }
       revise()
     }
     await injectFault(session, compiledOf(name), startedAt, step.lift.signal)
-    const window = windowOf(name)
+    const window = session.record.windows.find(({ fault }) => fault === name)
     const never = session.record.starts?.find(({ fault }) => fault === name)?.failure
     if (never !== undefined) abort(`fault ${name} did not begin: ${never}`)
     const run = commandRunOf(session.record, name)
@@ -78,19 +105,20 @@ export async function injectScript(session: Session, script: ScriptSource, syncs
     const [failure] = window?.failures ?? []
     if (failure) abort(`fault ${name} failed at ${failure.node}: ${failure.message}`)
     if (window?.injectedAt && window.liftedAt && window.liftedAt <= window.plannedEnd && !staggerOf(compiledOf(name))) {
-      recorder.evidence(name, { plannedEnd: window.liftedAt })
+      session.recorder.evidence(name, { plannedEnd: window.liftedAt })
       step.spec = { ...spec, duration: asDuration(Math.max(MIN_DURATION_MS, window.liftedAt - window.injectedAt)) }
       revise()
     }
     step.isOver = true
   }
 
-  session.enter('inject', 'the end of the script', startedAt + limitMs)
+  for (const session of sessions) session.enter('inject', 'the end of the script', startedAt + limitMs)
   while (!signal.aborted) {
     const { faults, lifted, isComplete, limits: written } = await script.read(signal)
     limits = written?.map(resolveLimit)
     for (const fault of faults) {
       if (!steps.has(fault.name)) running.push(play(fault))
+      if (signal.aborted) break
       // The targets of a staggered fault have their own times.
       const isDue = lifted.includes(fault.name) || (isComplete && durationOf(fault) === undefined)
       if (isDue && !staggerOf(compiledOf(fault.name))) steps.get(fault.name)!.lift.abort()
@@ -101,6 +129,14 @@ export async function injectScript(session: Session, script: ScriptSource, syncs
     await pause(script.everyMs, signal)
   }
   await Promise.all(running)
+}
+
+/** Records the time limits of the bridges, which grow with the longest fault. The plan of a script has a longer one than its run. */
+export function limitTransfers({ record, recorder }: Session, bridges: readonly BridgeLimit[]): void {
+  for (const [route, { bridge, withinMs }] of (record.routes ?? []).entries()) {
+    const limit = bridges.find(({ name }) => name === bridge)
+    if (limit && limit.withinMs !== withinMs) recorder.append({ kind: 'route-limit', route, withinMs: limit.withinMs })
+  }
 }
 
 /** Returns a time as a file states it. */

@@ -39,6 +39,7 @@ export interface SessionOptions {
   readonly journal: JournalSink | undefined
   readonly abort: (reason: string) => void
   readonly now: () => number
+  readonly join: (session: Session) => SharedRun
 }
 
 export class Session implements LiveTestnet {
@@ -77,8 +78,7 @@ export class Session implements LiveTestnet {
   healedIn: RunRound | undefined
   /** When the judge began the look that ends the run. No node is read during it, and it can take seconds. */
   observedUntil: number | undefined
-  /** Present when the run has other testnets too. */
-  shared: SharedRun | undefined
+  readonly shared: SharedRun
   /** True when the testnet no longer exists. */
   gone = false
   /** The first of these is shown in place of the wait of the phase. */
@@ -93,7 +93,7 @@ export class Session implements LiveTestnet {
   /** The nodes that were silent or had a new process since their ends were last polled. */
   #mayHaveEnded = new Set<string>()
 
-  constructor({ experiment, target, signal, onProgress, journal, abort, now }: SessionOptions) {
+  constructor({ experiment, target, signal, onProgress, journal, abort, now, join }: SessionOptions) {
     const { testnet } = target
     this.experiment = experiment
     this.target = target
@@ -135,6 +135,7 @@ export class Session implements LiveTestnet {
     this.recorder.listeners.add(this.workload.noteEvent)
     this.services = { clients: ofServices, recorder: this.recorder.forServices() }
     this.services.recorder.beforeProcessEnd = () => this.noteExits()
+    this.shared = join(this)
   }
 
   /** Replaces the experiment, also in the record. Faults that have begun keep their targets, which follow from seed and name. */

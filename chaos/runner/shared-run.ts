@@ -1,8 +1,15 @@
-// What the run on one testnet needs of a run on several (chains/run.ts).
+// The points at which the chains of a run wait for each other (chains/run.ts).
+
+import type { CompiledFault } from '../model/link-rules.ts'
+
+/** Prepares the nodes of a chain for a fault that a script has just added, and returns whether that took time. */
+export type PrepareFault = (fault: CompiledFault) => Promise<boolean>
 
 export interface SharedRun {
   /** Resolves when all testnets have come this far, with whether all are steady and a transfer has crossed every bridge. */
   steady(isSteady: boolean): Promise<boolean>
+  /** Present when a script gives the faults. It begins when all testnets have come this far, and resolves at its end. */
+  readonly playScript: ((prepare: PrepareFault) => Promise<void>) | undefined
   /** Resolves when the testnet of the fault has ended it. Its times are then in the records of all. */
   untilOver(fault: string): Promise<void>
   reportOver(fault: string): void

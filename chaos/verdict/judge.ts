@@ -9,7 +9,7 @@ import {
   MAX_SHOWN_OPERATIONS,
   type Verdict,
 } from '../../api/verdict.ts'
-import { historyOf, serviceHistoryOf } from '../faults/history-of.ts'
+import { serviceHistoryOf } from '../faults/history-of.ts'
 import { testnetLinkOf } from '../faults/link.ts'
 import { powerLossClause } from '../faults/missing-syncs.ts'
 import type { RunHistory } from '../history/history.ts'
@@ -176,7 +176,6 @@ export function openFindings(history: RunHistory): Finding['id'][] {
 
 /** Returns the verdict on a run. `own`: findings of the user's checks, which count like the others. */
 export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict {
-  if (!record.others) return judgeChain(historyOf(record), own)
   const { name } = record.testnet
   const chains = chainHistories(record)
   const verdicts = [...chains].map(([testnet, history]) => judgeChain(history, testnet === name ? own : []))
@@ -184,7 +183,8 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   return combineVerdicts(name, verdicts, bridges)
 }
 
-function judgeChain(history: RunHistory, own: readonly Finding[]): Verdict {
+/** Returns the verdict on one chain of a run. */
+export function judgeChain(history: RunHistory, own: readonly Finding[] = []): Verdict {
   const { record } = history
   const results = [
     ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),

@@ -38,9 +38,9 @@ export interface SavedFile {
 export const savedTestnet = ({ testnet, others = [] }: SaveManifest): Testnet =>
   joinTestnets([testnet, ...others.map(other => other.testnet)])
 
-/** Returns one of several saved testnets. @throws LocalError when the file lacks it */
-export function savedPart(saved: SavedFile, name: string): SavedFile {
-  if (saved.manifest.testnet.metadata.name === name) return saved
+/** Returns what was saved of this testnet. One that has no others may have another name now. @throws LocalError when the file lacks it */
+export function savedPart(saved: SavedFile, { metadata: { name }, others }: Testnet): SavedFile {
+  if (!others || saved.manifest.testnet.metadata.name === name) return saved
   const manifest = saved.manifest.others?.find(({ testnet }) => testnet.metadata.name === name)
   if (manifest) return { path: saved.path, manifest, other: name }
   const fix = `use the file that it was saved from, ${saved.manifest.file}`

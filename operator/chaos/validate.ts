@@ -5,22 +5,21 @@ import { selectsPods } from '../../api/pod-members.ts'
 import { joinTestnets, namedTestnets } from '../../api/several-testnets.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
 import { blockIntervalOf, testnetDocument } from '../../api/testnet.ts'
-import { checkAgainst, checkNodeCount } from '../../chaos/experiment/check.ts'
-import { checkShared } from '../../chaos/experiment/document.ts'
+import { checkNodeCount } from '../../chaos/experiment/check.ts'
+import { checkShared, runsOf, violationsInRuns } from '../../chaos/experiment/document.ts'
 import { healWithinMs } from '../../chaos/experiment/resolve.ts'
-import { usesEndpoints, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
+import { type ChaosExperiment, usesEndpoints, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
 import { compile } from '../../chaos/faults/compile.ts'
 import { testnetsNamedBy } from '../../chaos/faults/link.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
 import { isLasting, lengthOf } from '../../chaos/model/link-rules.ts'
-import { healLimitMs, latestStarts, runLength, waitForOthersMs } from '../../chaos/model/run-length.ts'
+import { healLimitMs, latestStarts, runLength, withWaitForOthers } from '../../chaos/model/run-length.ts'
 import { type Experiment, writtenName } from '../../chaos/model/values.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { expand, placements } from '../../testnet/expand.ts'
-import { bridgesIn, experimentParts } from '../../testnet/experiment-parts.ts'
+import { placements } from '../../testnet/expand.ts'
+import { checkPart, type ExperimentPart, experimentParts, resolveRun } from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
-import { checkLossLimit } from '../../testnet/load.ts'
 import { whyUnfit } from '../../testnet/portable.ts'
 import { blockIntervalSource, chainPromises } from '../../testnet/promises.ts'
 import { problemLines } from '../stored-document.ts'
@@ -41,68 +40,62 @@ export function whyNot(experiment: ValidExperiment, testnet: ValidTestnet, other
       reason: 'TooLarge',
       message: `${listed(names)} are linked, and a run may have ${MAX_TESTNETS} Testnets: delete some`,
     }
-  return experimentParts(documentOf(experiment), joinTestnets(all.map(testnetDocument)))
-    .map((part, index) =>
-      whyNotOn({ ...experiment, spec: part.experiment.spec }, all[index]!, names.toSpliced(index, 1)),
-    )
+  const joined = joinTestnets(all.map(testnetDocument))
+  return all
+    .map((own, index) => whyNotOn(documentOf(experiment), own, run => experimentParts(run, joined)[index]!))
     .find(Boolean)
 }
 
+/** `partOf` returns what this testnet has of the experiment, or of one run of its matrix. */
 function whyNotOn(
-  experiment: ValidExperiment,
+  whole: ChaosExperiment,
   testnet: ValidTestnet,
-  others: readonly string[],
+  partOf: (run: ChaosExperiment) => ExperimentPart,
 ): { reason: string; message: string } | undefined {
   // Until then, selected pods and their weights may be missing. No run starts before it either.
   const isProvisioned = testnet.status?.conditions?.some(
     it => it.type === 'Provisioned' && it.status === 'True' && it.observedGeneration === testnet.metadata.generation,
   )
   if (selectsPods(testnet.spec) && !isProvisioned) return undefined
-  const nodes = placements(testnetDocument(testnet))
-  const tooLarge = checkNodeCount(nodes)
+  const { experiment, ownFaults, testnet: document } = partOf(whole)
+  const tooLarge = checkNodeCount(placements(document))
   if (tooLarge) return { reason: 'TooLarge', message: `${tooLarge.message}: ${tooLarge.fix}` }
   if (experiment.spec.injector === 'kernel' && testnet.spec.chaos?.kernel === false)
     return {
       reason: 'Unsupported',
       message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: remove its spec.chaos.kernel, or write \`injector: auto\``,
     }
-  const here = experiment.spec.faults.filter(({ select }) => !others.includes(select?.testnet ?? ''))
   if (
-    usesEndpoints({ spec: { ...experiment.spec, faults: here } }) &&
+    usesEndpoints({ spec: { ...experiment.spec, faults: ownFaults } }) &&
     !testnet.spec.groups.some(({ expose, pods, count }) => pods || (expose && count > 0))
   )
     return {
       reason: 'Unsupported',
       message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
-  const own = documentOf(experiment)
-  const document = testnetDocument(testnet)
-  const faults = [...checkAgainst(own, testnet.metadata.name, nodes, others), ...checkLossLimit(own, expand(document))]
+  const faults = violationsInRuns(whole, run => checkPart(partOf(run.experiment)))
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
-  const unfit = experiment.spec.portable && whyUnfit(experimentOn(documentOf(experiment), document), document)
+  const unfit = experiment.spec.portable && whyUnfit(experimentOn(experiment, document), document)
   return unfit
     ? { reason: 'Unsupported', message: `it does not fit Testnet ${testnet.metadata.name}: ${unfit}` }
     : undefined
 }
 
 /**
- * Why a run of the matrix can never run, found before the first starts; undefined when all can, or the testnet does not
+ * Why a run of the matrix can never run, found before the first starts; undefined when all can, or a testnet does not
  * exist yet.
  */
 export function whyNoMatrix(
   experiment: ValidExperiment,
-  testnet: StoredTestnet | undefined,
-  isLinked: boolean,
+  world: ChaosWorld,
 ): { reason: string; message: string } | undefined {
-  if (isLinked)
-    return {
-      reason: 'Unsupported',
-      message: '`variations` do not work on several testnets: write one experiment for each',
-    }
   const faults = checkShared(documentOf(experiment))
   if (faults.length > 0) return { reason: 'Unsupported', message: problemLines(faults).join('; ') }
-  const { valid } = testnet ? checkStored(testnet) : {}
-  return valid && whyNot(experiment, valid)
+  if (runsOf(documentOf(experiment)).some(run => unlinkedName(run.experiment, world))) return undefined
+  const [testnet, ...others] = [world, ...(world.linked ?? [])].map(
+    ({ storedTestnet }) => storedTestnet && checkStored(storedTestnet).valid,
+  )
+  return testnet && others.every(other => other !== undefined) ? whyNot(experiment, testnet, others) : undefined
 }
 
 /** The plan of a run that starts now. `now`: milliseconds since the epoch. */
@@ -113,11 +106,10 @@ export function planOf(
   others: readonly ValidTestnet[] = [],
 ): RunPlan {
   const all = [testnet, ...others]
-  const document = documentOf(experiment)
-  const joined = joinTestnets(all.map(testnetDocument))
-  const parts = experimentParts(document, joined).map(part => experimentOn(part.experiment, part.testnet))
-  const wait = joined.others && { othersMs: waitForOthersMs(parts, bridgesIn(document, joined)) }
-  const plans = parts.map((values, index) => planOn(experiment, { ...values, ...wait }, all[index]!, now))
+  const { experiments, bridges } = resolveRun(documentOf(experiment), joinTestnets(all.map(testnetDocument)))
+  const plans = withWaitForOthers(experiments, bridges).map((values, index) =>
+    planOn(experiment, values, all[index]!, now),
+  )
   const [first, ...rest] = all.map(({ metadata: { uid = '' }, spec }) => {
     const text = JSON.stringify(spec)
     return { uid, ...(text.length <= MAX_PLANNED_TESTNET_CHARS / all.length && { spec: text }) }
@@ -129,7 +121,7 @@ export function planOf(
       .sort()
       .at(-1)!,
     testnet: first,
-    ...(joined.others && { others: rest.map((each, index) => ({ name: others[index]!.metadata.name, ...each })) }),
+    ...(others.length > 0 && { others: rest.map((each, index) => ({ name: others[index]!.metadata.name, ...each })) }),
     faults: plans[0]!.faults.map(
       (_, index) => plans.map(({ faults }) => faults[index]!).find(({ action }) => action !== 'elsewhere')!,
     ),
@@ -176,7 +168,7 @@ export type TestnetStanding =
   | { readonly is: 'absent'; readonly message: string }
 
 /** Returns a testnet that a fault or a Testnet of the run names, and that is not among them. It may be just about to be applied. */
-export function unlinkedName({ spec }: ValidExperiment, world: ChaosWorld): string | undefined {
+export function unlinkedName({ spec }: Pick<ChaosExperiment, 'spec'>, world: ChaosWorld): string | undefined {
   const all = [world, ...(world.linked ?? [])]
   return [
     ...spec.faults.flatMap(testnetsNamedBy),

@@ -10,10 +10,9 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/model/link-rules.ts'
 import { writtenName } from '../../chaos/model/values.ts'
 import type { JournalProgress } from '../../chaos/progress/progress.ts'
-import { recordOnSeveral } from '../../chaos/runner/chains/run.ts'
+import { recordExperiment } from '../../chaos/runner/chains/run.ts'
 import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
-import { recordExperiment } from '../../chaos/runner/run.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
@@ -21,7 +20,7 @@ import { openRoutes } from '../../clients/families/bridges.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
-import { bridgesIn } from '../../testnet/experiment-parts.ts'
+import { bridgesIn, resolveRun } from '../../testnet/experiment-parts.ts'
 import { limitsOf, processesIn } from '../../testnet/services.ts'
 import { otherSecretDir } from '../chaos/names.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
@@ -220,8 +219,9 @@ const mayBeginAgain = (record: RunRecord): boolean =>
 
 /** Reads the input of the run, and begins its evidence. */
 async function openRun({ api, name, secretFolder, evidence }: RunParts, signal: AbortSignal) {
-  const given = await persistently(READ_WITHIN_MS, signal, () => readRunInput(api, name, signal))
-  const chains = await Array.fromAsync(testnetsIn(given), async (own, index) => ({
+  const inputs = await persistently(READ_WITHIN_MS, signal, () => readRunInput(api, name, signal))
+  const given = inputs[0]!
+  const chains = await Array.fromAsync(inputs, async (own, index) => ({
     given: own,
     secrets: await readSecrets(index > 0 ? otherSecretDir(secretFolder, own.expanded.name) : secretFolder),
   }))
@@ -229,7 +229,7 @@ async function openRun({ api, name, secretFolder, evidence }: RunParts, signal: 
   const document = documentOf(checkStoredExperiment(given.stored).valid!)
   const experiment = { ...document, spec: { ...document.spec, seed: given.experiment.seed } }
   const run = evidence.open({ testnet, experiment, secrets: chains.map(({ secrets }) => secrets.adminToken) })
-  return { chains, bridges: bridgesIn(experiment, testnet), run }
+  return { chains, experiment, testnet, run }
 }
 
 /** Cleans up after a lost runner and judges its journal. The verdict needs no testnet. */
@@ -302,7 +302,7 @@ async function cleanUp(
 
 /** Runs the experiment. Resolves when its whole journal is stored. */
 async function recordRun(
-  { run, bridges, ...opened }: Awaited<ReturnType<typeof openRun>>,
+  { run, experiment, testnet, ...opened }: Awaited<ReturnType<typeof openRun>>,
   parts: RunParts,
 ): Promise<RunRecord> {
   const { api, images = [], meters, status, storage, state, stop, signal } = parts
@@ -310,11 +310,13 @@ async function recordRun(
   const { given } = opened.chains[0]!
   if (Date.now() >= given.endsBy)
     throw new InvalidInputError(`the run did not begin before its deadline, ${given.stored.status?.plan?.endsBy}`)
-  const script = storedScript(api, given, images)
-  const isSeveral = opened.chains.length > 1
-  if (script && isSeveral) throw new UnsupportedError('a script works only on a Testnet that is linked with no other')
+  const script = storedScript(
+    api,
+    { stored: given.stored, resolve: faults => resolveRun(experiment, testnet, faults) },
+    images,
+  )
   const all = await Array.fromAsync(opened.chains, chain => openChain(chain, script !== undefined, parts))
-  const variables = isSeveral ? await variablesInPods(all, namespace, signal) : undefined
+  const variables = testnet.others && (await variablesInPods(all, namespace, signal))
   const secrets = variables?.secrets ?? (await secretsInPods(all[0]!, namespace, signal))
   const chains = await Array.fromAsync(all, async chain => ({
     experiment: chain.given.experiment,
@@ -327,7 +329,11 @@ async function recordRun(
     state.hasBegun = true
     return parts.orLeave(storage.flush(signal), LIFT_WITHIN_MS)
   }
-  const shared = {
+  const routes = await openRoutes(bridgesIn(experiment, testnet), bridge => bridgeCommandsInPod(all, bridge))
+  const record = await recordExperiment({
+    chains,
+    bridges: variables && { routes, variablesAt: variables.at },
+    script,
     signal: stop,
     journal: { ...run.openJournal(storage.begin(), secrets), flush },
     onProgress: (progress: JournalProgress) => {
@@ -335,14 +341,7 @@ async function recordRun(
       meters.show(progress.faults, kinds)
       if (storage.isHeld) status.say(statusWhile(progress))
     },
-  }
-  const record = variables
-    ? await recordOnSeveral({
-        ...shared,
-        chains: chains.map((chain, index) => ({ ...chain, variablesAt: variables.at[index]! })),
-        routes: await openRoutes(bridges, bridge => bridgeCommandsInPod(all, bridge)),
-      })
-    : await recordExperiment({ ...shared, ...chains[0]!, script })
+  })
   await parts.orLeave(storage.flush(signal))
   return record
 }

@@ -15,7 +15,7 @@ const ANSWER_WITHIN_MS = 2_000
  */
 export function storedScript(
   api: Api,
-  { stored, resolve }: Pick<RunInput, 'stored' | 'resolve'>,
+  { stored, resolve }: Pick<RunInput, 'stored'> & Pick<ScriptSource, 'resolve'>,
   images: readonly string[],
 ): ScriptSource | undefined {
   if (stored.metadata.annotations?.[SCRIPT_ANNOTATION] === undefined) return undefined

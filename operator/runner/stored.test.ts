@@ -34,6 +34,6 @@ test.each([
     [resources.configMaps.plural]: { data: { [TESTNET_FILE]: JSON.stringify({ genesis }) } } as unknown as KubeObject,
   }
   const api = { get: async ({ plural }: ApiResource) => stored[plural] } as unknown as Api
-  const { expanded } = await readRunInput(api, { namespace: 'lab', name: 'cut' }, new AbortController().signal)
-  expect(expanded.nodes).toHaveLength(nodes)
+  const [input] = await readRunInput(api, { namespace: 'lab', name: 'cut' }, new AbortController().signal)
+  expect(input?.expanded.nodes).toHaveLength(nodes)
 })

@@ -7,12 +7,10 @@ import { type PodMember, selectsPods } from '../../api/pod-members.ts'
 import { joinTestnets } from '../../api/several-testnets.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type Testnet, testnetDocument } from '../../api/testnet.ts'
-import type { FaultSpec } from '../../chaos/experiment/schema.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { expand } from '../../testnet/expand.ts'
-import { experimentParts } from '../../testnet/experiment-parts.ts'
-import { experimentOn } from '../../testnet/heal-time.ts'
+import { resolveRun } from '../../testnet/experiment-parts.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { ADMIN_TOKEN, genesisIn, TESTNET_FILE } from '../build/configuration.ts'
 import { connectsDirectly } from '../build/connections.ts'
@@ -34,8 +32,6 @@ export class InvalidInputError extends Error {
 export interface RunInput {
   readonly stored: StoredExperiment
   readonly experiment: Experiment
-  /** Returns the experiment with other faults, for a script. */
-  readonly resolve: (faults: FaultSpec[]) => Experiment
   /** The absolute end of all faults, milliseconds since the epoch. */
   readonly endsBy: number
   /** The expanded testnet, with the genesis that it began with. */
@@ -50,12 +46,10 @@ export interface RunInput {
   readonly testnetGeneration: number | undefined
   /** When the testnet was created, milliseconds since the epoch. */
   readonly startedAt: number
-  /** The same for the other testnets of the run. */
-  readonly others?: readonly RunInput[]
 }
 
-/** @throws InvalidInputError, ApiError, ConnectionError */
-export async function readRunInput(api: Api, name: ObjectName, signal: AbortSignal): Promise<RunInput> {
+/** Returns the input of each testnet of the run. @throws InvalidInputError, ApiError, ConnectionError */
+export async function readRunInput(api: Api, name: ObjectName, signal: AbortSignal): Promise<RunInput[]> {
   const stored = await api.get(experiments, name, signal)
   const { valid, problems } = checkStoredExperiment(stored)
   if (!valid)
@@ -70,19 +64,8 @@ export async function readRunInput(api: Api, name: ObjectName, signal: AbortSign
   const documents = all.map(({ testnet }) => testnet)
   const [problem] = problemLines(documents.flatMap(each => checkAmong(each, documents)))
   if (problem) throw new InvalidInputError(`the Testnets of the plan do not fit together: ${problem}`)
-  const parts = experimentParts(document, joinTestnets(documents))
-  const [first, ...others] = parts.map(({ experiment, testnet }, index): RunInput => {
-    const resolve = (faults: FaultSpec[]) =>
-      experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, testnet)
-    return {
-      stored,
-      experiment: resolve(experiment.spec.faults),
-      resolve,
-      endsBy: Date.parse(plan.endsBy),
-      ...all[index]!,
-    }
-  })
-  return { ...first!, ...(others.length > 0 && { others }) }
+  const { experiments: values } = resolveRun(document, joinTestnets(documents))
+  return all.map((own, index) => ({ ...own, stored, experiment: values[index]!, endsBy: Date.parse(plan.endsBy) }))
 }
 
 /** `planned`: the testnet for which the run was planned. A later spec waits until the run is over. */

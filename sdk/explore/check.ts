@@ -7,6 +7,7 @@ import { checkPlain } from '../../api/parse.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
+import type { Varied } from '../../api/vary.ts'
 import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'
 import { planExperiment, type Warning } from '../../chaos/experiment/plan.ts'
@@ -18,13 +19,14 @@ import { tenthsText } from '../../chaos/faults/choices.ts'
 import { compile, whyOnlyKernel } from '../../chaos/faults/compile.ts'
 import { faultTypeOf } from '../../chaos/faults/table.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
-import { endOf } from '../../chaos/model/link-rules.ts'
+import { type CompiledFault, endOf } from '../../chaos/model/link-rules.ts'
 import { usualSteadyMs } from '../../chaos/model/run-length.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { unsupportedHere } from '../../local/program.ts'
 import { expand, placements } from '../../testnet/expand.ts'
+import { type ExperimentPart, experimentParts } from '../../testnet/experiment-parts.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { storagePromises } from '../../testnet/portable.ts'
@@ -37,17 +39,28 @@ const USUAL_STEADY_MS = 60_000
 /** Block intervals in which any chain has healed, however slow it is. */
 const HEAL_BLOCKS = 30
 
-export interface PlannedCandidate extends CheckedCandidate {
-  /** The documents, with their defaults. */
-  readonly documents: { readonly testnet: Testnet; readonly experiment: ChaosExperiment }
+/** One testnet of a candidate. It has the faults of the others as `elsewhere`. */
+interface PlannedChain extends Pick<CheckedCandidate, 'testnet' | 'faults'> {
   readonly storage: StoragePromises
   readonly warnings: readonly Warning[]
 }
 
-interface ExpandedCandidate {
-  readonly testnet: Testnet
+export interface PlannedCandidate extends CheckedCandidate {
+  /** The documents, with their defaults. */
+  readonly documents: { readonly testnet: Testnet; readonly experiment: ChaosExperiment }
+  readonly chains: readonly PlannedChain[]
+  readonly storage: StoragePromises
+  readonly warnings: readonly Warning[]
+}
+
+interface ExpandedChain {
   readonly facts: TestnetFacts
   readonly storage: StoragePromises
+}
+
+interface ExpandedCandidate extends ExpandedChain {
+  readonly testnet: Testnet
+  readonly others: readonly ExpandedChain[]
 }
 
 /** Deriving the keys takes most of the time of a check. */
@@ -57,7 +70,8 @@ const violationText = ([first]: readonly RuleViolation[]): string => first!.mess
 
 function described(testnet: Testnet): ExpandedCandidate {
   const expanded = expand(testnet)
-  return { testnet, facts: testnetFacts(expanded, () => '', 0), storage: storagePromises(testnet, expanded) }
+  const others = testnet.others?.map(described) ?? []
+  return { testnet, others, facts: testnetFacts(expanded, () => '', 0), storage: storagePromises(testnet, expanded) }
 }
 
 /** Returns the testnet with its defaults and its nodes, or why it is not valid. */
@@ -65,6 +79,14 @@ export function expandWritten(written: WrittenTestnet): ExpandedCandidate | stri
   const key = JSON.stringify(written)
   const before = known.get(key)
   if (before) return before
+  const checked = checkWritten(written)
+  const expanded = 'value' in checked ? described(checked.value) : violationText(checked.violations)
+  known.set(key, expanded)
+  return expanded
+}
+
+/** Checks each testnet, and the rules between them. Returns them with their defaults. */
+export function checkWritten(written: WrittenTestnet): Varied<Testnet> {
   const checked = testnetsIn(written).map(each => checkPlain(testnetKind, each))
   const valid = checked.flatMap(each => ('value' in each ? each.value : []))
   const violations = [
@@ -72,21 +94,37 @@ export function expandWritten(written: WrittenTestnet): ExpandedCandidate | stri
     // A smaller testnet may lack a node that another one uses.
     ...valid.flatMap(each => checkAmong(each, valid)),
   ]
-  const expanded = violations.length === 0 ? described(joinTestnets(valid)) : violationText(violations)
-  known.set(key, expanded)
-  return expanded
+  return violations.length > 0 ? { violations } : { value: joinTestnets(valid) }
 }
 
 /** Returns the candidate with its faults and the warnings of its plan, or why it cannot run in this world. */
-export function planCandidate(candidate: Candidate, { cluster, simulated }: CommonSettings): PlannedCandidate | string {
+export function planCandidate(candidate: Candidate, settings: CommonSettings): PlannedCandidate | string {
   const expanded = expandWritten(candidate.testnet)
   if (typeof expanded === 'string') return expanded
   const { testnet, facts, storage } = expanded
   const checked = checkPlain(experimentKind, candidate.experiment)
   if ('violations' in checked) return violationText(checked.violations)
   const { value: experiment } = checked
+  const chains: PlannedChain[] = []
+  for (const [index, part] of experimentParts(experiment, testnet).entries()) {
+    const chain = planChain(part, expanded.others[index - 1] ?? expanded, settings)
+    if (typeof chain === 'string') return chain
+    chains.push(chain)
+  }
+  const faults: CompiledFault[] = []
+  for (const chain of chains)
+    for (const [index, compiled] of chain.faults.entries()) if (!compiled.fault.elsewhere) faults[index] = compiled
+  const warnings = chains.flatMap(chain => chain.warnings)
+  return { candidate, testnet: facts, faults, chains, documents: { testnet, experiment }, storage, warnings }
+}
+
+function planChain(
+  { testnet, experiment, others }: ExperimentPart,
+  { facts, storage }: ExpandedChain,
+  { cluster, simulated }: CommonSettings,
+): PlannedChain | string {
   const violations = [
-    ...checkAgainst(experiment, facts.name, placements(testnet)),
+    ...checkAgainst(experiment, facts.name, placements(testnet), others),
     ...(cluster ? [] : checkForMachine(experiment, simulated)),
     ...(cluster || runsClients(testnet.spec) ? [] : checkWithoutKernel(experiment)),
   ]
@@ -101,19 +139,20 @@ export function planCandidate(candidate: Candidate, { cluster, simulated }: Comm
   })
   const fatal = warnings.find(warning => warning.fatal)
   if (fatal) return fatal.text
-  return {
-    candidate,
-    testnet: facts,
-    faults: compile(values, facts.nodes),
-    documents: { testnet, experiment },
-    storage,
-    warnings,
-  }
+  return { testnet: facts, faults: compile(values, facts.nodes), storage, warnings }
 }
+
+/** Returns why one of the chains does not promise to survive its faults; undefined when all do. */
+export const whyNotPromised = ({ chains }: PlannedCandidate): string | undefined =>
+  chains
+    .map(({ testnet, faults, storage }) =>
+      whyBeyondFaultModel({ testnet, faults: faults.filter(({ fault }) => !fault.elsewhere) }, storage),
+    )
+    .find(Boolean)
 
 /** Returns why a healthy network might not pass the candidate; undefined when it has to. */
 export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefined =>
-  whyBeyondFaultModel(planned, planned.storage) ?? planned.warnings[0]?.text
+  whyNotPromised(planned) ?? planned.warnings[0]?.text
 
 /** Returns the candidate with time limits in which a healthy network recovers from its faults. `given`: the user's, which win. */
 export function withPromisedLimits(planned: PlannedCandidate, given: Partial<WrittenExperiment['spec']>): Candidate {

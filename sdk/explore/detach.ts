@@ -62,7 +62,7 @@ export async function detachSearch(
     createdAt,
     id: resultIdOf(prefix, createdAt, suffix),
     url: facts.url,
-    testnet: { ...written, spec: { ...written.spec, ...(Object.keys(variations).length > 0 && { variations }) } },
+    testnet: { ...written, spec: { ...written.spec, variations: variations.get(written.metadata.name) } },
     settings: {
       ...options,
       jobs: settings.jobs ?? USUAL_JOBS,

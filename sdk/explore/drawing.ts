@@ -240,7 +240,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     origins: { testnet: folder, experiment: limits.folder },
     subject: {
       'the testnet': written,
-      'spec.variations': Object.keys(searched.variations).length > 0 ? searched.variations : undefined,
+      'spec.variations': searched.variations.size > 0 ? Object.fromEntries(searched.variations) : undefined,
       '--faults': wanted,
       '--crash-points': settings.crashPoints,
       '--as-written': settings.asWritten,

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import pLimit from 'p-limit'
 import { isTwin } from '../../api/roles.ts'
 import type { SearchReport } from '../../api/search.ts'
-import { testnetsIn } from '../../api/several-testnets.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Candidate, CandidateCheck } from '../../chaos/explore/candidate.ts'
 import { type SearchPlan, search } from '../../chaos/explore/search.ts'
@@ -17,7 +17,7 @@ import { gapNames, gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { whyOtherChain } from '../../local/saved/manifest.ts'
+import { savedPart, whyOtherChain } from '../../local/saved/manifest.ts'
 import { expand, placements } from '../../testnet/expand.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import type { StepListener } from '../driver.ts'
@@ -88,14 +88,15 @@ async function searchInFolder(
   const trials = settings.simulated ? simulatedTrials() : realTrials(settings, origins)
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
-  // An engine gives a fixed subnet to only one network.
-  const fixedJobs = request.testnet.spec.compose?.subnets
+  // An engine gives a fixed subnet to only one network. Testnets that name each other cannot get other names in a namespace.
+  const isExclusive = request.testnet.spec.compose?.subnets || (settings.cluster && request.testnet.others)
+  const fixedJobs = isExclusive
     ? 1
     : (settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism()))
   const concurrency = new Concurrency(runningNodes(request.testnet))
   /** Drawn runs in progress. The testnet of the next run starts while one that has healed is observed, and is then ready. */
   const drawn = new Map<object, TrialState>()
-  const mayPrepare = !settings.jobs && !request.testnet.spec.compose?.subnets
+  const mayPrepare = !settings.jobs && !isExclusive
   // The first run shows the crash points only at its end, and the run that takes its place is for them.
   const prepared = (): number =>
     Number(mayPrepare && drawn.values().some(({ isHealed }) => isHealed) && state.crashPoints !== undefined)
@@ -222,13 +223,17 @@ async function withSavedChain(
 ): Promise<CandidateCheck> {
   const saved = await openSavedIfNamed(settings.from)
   if (!saved) return check
-  const why = whyOtherChain(testnet, saved.manifest)
+  const whyUnlikeSaved = (given: Testnet): string | undefined => {
+    const all = testnetsIn(given)
+    return all
+      .map(own => whyOtherChain(own, savedPart(saved, joinTestnets(all, own.metadata.name)).manifest))
+      .find(Boolean)
+  }
+  const why = whyUnlikeSaved(testnet)
   if (why) throw new UsageError(`${saved.path}: ${why}`, 'save this testnet, or leave out --from')
   progress.line(`each run continues from height ${saved.manifest.height} of ${saved.path}`)
   return candidate => {
     const expanded = expandWritten(candidate.testnet)
-    return typeof expanded === 'string'
-      ? expanded
-      : (whyOtherChain(expanded.testnet, saved.manifest) ?? check(candidate))
+    return typeof expanded === 'string' ? expanded : (whyUnlikeSaved(expanded.testnet) ?? check(candidate))
   }
 }

@@ -3,7 +3,7 @@
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { isAttached, notStartedByTrellis } from '../../api/attached.ts'
-import { testnetsIn } from '../../api/several-testnets.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { duration } from '../../api/units.ts'
 import type { Variations } from '../../api/variations.ts'
@@ -50,7 +50,8 @@ export interface SearchedTestnet {
   readonly testnet: Testnet
   /** It lacks `spec.variations`, so that the files of a find do too. */
   readonly written: WrittenTestnet
-  readonly variations: Variations
+  /** Those of each testnet, by its name. */
+  readonly variations: ReadonlyMap<string, Variations>
   /** Paths in it are relative to this folder. */
   readonly folder: string
   /** Whether its file also has an experiment. */
@@ -66,7 +67,7 @@ export function readSearch<Settings extends CommonSettings>(
   const settings = checkArguments('options', schema, options)
   const { file, documents } = readHostInput(input, 'Testnet')
   const { testnet, written } = readTestnetFile(file, undefined, documents)
-  if (settings.cluster || settings.simulated) assertAlone(testnet, 'a search in a cluster or in the simulator')
+  if (settings.simulated) assertAlone(testnet, 'the simulator')
   if (settings.simulated && settings.cluster)
     throw new UsageError('a simulated search works only on this machine', 'leave out the cluster', 'invalid-input')
   if (testnetsIn(testnet).some(({ spec }) => isAttached(spec)))
@@ -77,16 +78,20 @@ export function readSearch<Settings extends CommonSettings>(
   if (settings.simulated) assertSimulated(testnet)
   if (!settings.cluster) assertNoNamespace(testnet)
   const { apiVersion, kind } = testnet
-  const { variations = {}, ...spec } = written.spec as WrittenTestnet['spec']
-  const [, ...others] = documents.flatMap(each => (each.kind === kind ? (each.plain as WrittenTestnet) : []))
+  const variations = new Map<string, Variations>()
+  const all = testnetsIn(written).map(({ metadata, spec: whole }): WrittenTestnet => {
+    const { variations: own = {}, ...spec } = whole as WrittenTestnet['spec']
+    if (Object.keys(own).length > 0) variations.set(metadata.name, own as Variations)
+    return { apiVersion, kind, metadata, spec }
+  })
   return {
     settings,
     testnet,
-    written: { apiVersion, kind, ...written, spec, ...(testnet.others && { others }) } as WrittenTestnet,
-    variations: variations as Variations,
+    written: joinTestnets(all),
+    variations,
     file,
     folder: dirname(file),
-    hasExperiment: documents.length > 1 + others.length,
+    hasExperiment: documents.length > all.length,
   }
 }
 

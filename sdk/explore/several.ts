@@ -12,9 +12,9 @@ import { assertAlone } from '../documents.ts'
 import { type Drawing, drawingFor } from './drawing.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 
-/** Does what `drawingFor` does, for several testnets. It draws neither variations nor crash points. */
+/** Does what `drawingFor` does, for several testnets. It draws no crash points. */
 export function drawingForSeveral(searched: SearchedTestnet, settings: ExploreSettings, limitMs: number): Drawing {
-  const flags = { '--limits': settings.limits, '--crash-points': settings.crashPoints, '--from': settings.from }
+  const flags = { '--limits': settings.limits, '--crash-points': settings.crashPoints }
   for (const [flag, value] of Object.entries(flags)) if (value) assertAlone(searched.testnet, `a search with ${flag}`)
   const members = testnetsIn(searched.written).map((own, index, all) => ({
     ...searched,

@@ -2,11 +2,10 @@
 
 import { dirname } from 'node:path'
 import type { SearchReport } from '../../api/search.ts'
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { seedOf } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { type CandidateCheck, type WrittenExperiment, withSeed } from '../../chaos/explore/candidate.ts'
-import { whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
-import { assertAlone } from '../documents.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
@@ -14,7 +13,7 @@ import { readSingleRun } from '../host/inputs.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
 import { localDriver } from '../local/driver.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
-import { planCandidate } from './check.ts'
+import { planCandidate, whyNotPromised } from './check.ts'
 import { runSearch } from './run-search.ts'
 import { readResolvedSearch, shrinkSettingsSchema } from './settings.ts'
 
@@ -30,7 +29,6 @@ export async function shrinkExperiment(
   signal: AbortSignal,
 ): Promise<SearchReport> {
   const { settings, testnet, written, folder } = await readResolvedSearch(shrinkSettingsSchema, options, on)
-  assertAlone(testnet, '`shrink`')
   const { simulated, cluster, seed = seedOf(testnet) } = settings
   if (settings.seed !== undefined && !simulated) throw new UsageError('--seed needs --simulated', 'add it')
   const { file, experiment } = readSingleRun(input, testnet.metadata.name)
@@ -42,19 +40,20 @@ export async function shrinkExperiment(
   const plain = parsed.plain as WrittenExperiment
   // As in `chaos run --seed`, another seed also changes which nodes the faults choose.
   const reseeded = seed !== seedOf(testnet) && { seed: `${plain.spec.seed ?? plain.metadata.name}/${seed}` }
+  const chosen = joinTestnets(testnetsIn(written), plain.spec.testnet)
   const given = {
-    testnet: written,
-    experiment: { ...plain, spec: { ...plain.spec, testnet: testnet.metadata.name, ...reseeded } },
+    testnet: chosen,
+    experiment: { ...plain, spec: { ...plain.spec, testnet: chosen.metadata.name, ...reseeded } },
   }
   const original = planCandidate(simulated ? withSeed(given, seed) : given, settings)
   if (typeof original === 'string') throw new UsageError(`${plain.metadata.name} cannot run: ${original}`, 'correct it')
-  const isInFaultModel = whyBeyondFaultModel(original, original.storage) === undefined
+  const isInFaultModel = whyNotPromised(original) === undefined
   // A smaller form must not fail merely because it asks more of the chain than the original did.
   const check: CandidateCheck = candidate => {
     const planned = planCandidate(candidate, settings)
     if (typeof planned === 'string') return planned
     const warning = planned.warnings.length > original.warnings.length ? planned.warnings.at(-1)!.text : undefined
-    return warning ?? (isInFaultModel ? whyBeyondFaultModel(planned, planned.storage) : undefined) ?? planned
+    return warning ?? (isInFaultModel ? whyNotPromised(planned) : undefined) ?? planned
   }
   const report = await runSearch(
     {

@@ -1,8 +1,8 @@
 // The testnets of a search: the variations of the file and of its preset, and the smaller copy of simulated runs.
+
 import { testnetKind } from '../../api/check/testnet.ts'
 import { formatPath } from '../../api/errors.ts'
 import { didYouMean } from '../../api/explain.ts'
-import { checkPlain } from '../../api/parse.ts'
 import { clientNameOf } from '../../api/protocols.ts'
 import { blockKeepers } from '../../api/state-sync.ts'
 import {
@@ -19,6 +19,7 @@ import { drawTestnet, resized, withAlternative } from '../../chaos/explore/varia
 import { clients } from '../../clients/families/presets.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { UsageError } from '../errors.ts'
+import { checkWritten } from './check.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 
 /** A value may be valid only with certain others, so it is refused after so many draws. */
@@ -48,11 +49,10 @@ export function testnetsFor(
   { asWritten, limits, from }: ExploreSettings,
 ): (chance: Chance, terms?: TestnetTerms) => DrawnTestnet {
   const { written } = searched
-  // The other testnets may need this one as it is.
-  if (written.others) return () => ({ variant: written, values: {}, isReduced: false })
+  const own = searched.variations.get(written.metadata.name) ?? {}
   // A saved chain has its validators, and the user's limits may hold only for the testnet as it is written.
-  const variations = asWritten || limits !== undefined || from !== undefined ? {} : variationsOf(searched)
-  const fields = variedFields(searched.variations)
+  const variations = asWritten || limits !== undefined || from !== undefined ? {} : variationsOf(searched, own)
+  const fields = variedFields(own)
   const drawAll = (chance: Chance): Assignment[] => fields.map(values => chance.pick(values))
   for (const [index, values] of fields.entries())
     for (const assignment of values)
@@ -86,12 +86,12 @@ export function testnetsFor(
 
 /** `mustKeepBlocks`: some node must have the blocks that one which falls behind needs. */
 function isValid(testnet: WrittenTestnet, mustKeepBlocks = false): boolean {
-  const checked = checkPlain(testnetKind, testnet)
+  const checked = checkWritten(testnet)
   return 'value' in checked && !(mustKeepBlocks && blockKeepers(checked.value.spec)?.length === 0)
 }
 
 /** A preset that is a file has put its variations into the testnet already. */
-function variationsOf({ testnet: { spec }, written, variations: own }: SearchedTestnet): Variations {
+function variationsOf({ testnet: { spec }, written }: SearchedTestnet, own: Variations): Variations {
   const name = clientNameOf(spec.chain, spec.groups[0]!.client)
   const ofPreset = name && name !== 'exec' ? clients[name].variations : {}
   const variations = withPresetVariations(own, ofPreset, written.spec.groups)
@@ -113,7 +113,8 @@ function variationsOf({ testnet: { spec }, written, variations: own }: SearchedT
         return { value: { ...others, spec: withAlternative(others.spec, alternative, entry.nodes) } }
       })
   }
-  return variations
+  // A preset does not know what another testnet needs of this one, such as old blocks or an index.
+  return written.others ? Object.fromEntries(Object.entries(variations).filter(([name]) => name in own)) : variations
 }
 
 /** `draw` returns a testnet with the value: first with that alone, and then with others. @throws UsageError */
@@ -123,7 +124,7 @@ function assertSometimesValid(
 ): void {
   const violationAt = (attempt: number) => {
     const drawn = draw(new Chance(`${attempt}`), attempt === 0)
-    const checked = 'value' in drawn ? checkPlain(testnetKind, drawn.value) : drawn
+    const checked = 'value' in drawn ? checkWritten(drawn.value) : drawn
     return 'violations' in checked ? checked.violations[0] : undefined
   }
   if (!Array(ATTEMPTS).keys().every(violationAt)) return

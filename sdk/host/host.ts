@@ -8,6 +8,7 @@ import { stringify } from 'yaml'
 import type { LogLine } from '../../api/log-line.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { SearchReport } from '../../api/search.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
@@ -94,7 +95,7 @@ export class LibraryHost implements Handlers {
     const own = cluster ? seeded : await resolveWritten(seeded, file)
     this.#testnet = own.testnet
     this.#runner = this.#driver = await openDriver(options, own.written, this.#ownRoot)
-    await assertFreeName(this.#driver, this.#name)
+    for (const { metadata } of testnetsIn(own.testnet)) await assertFreeName(this.#driver, metadata.name)
     const timeoutMs = within === undefined ? undefined : milliseconds(within)
     const lifetime = keep === 'always' ? 'detached' : 'temporary'
     const started = await this.#driver.up({ ...own, file, from, timeoutMs, lifetime }, silent, signal)
@@ -315,7 +316,9 @@ export class LibraryHost implements Handlers {
     }
     if (!experiment) return judged
     const { metadata, spec: written } = experiment.written
-    const spec = { ...(written as object), testnet: this.#writtenName }
+    const named = experiment.parsed.value.spec.testnet
+    const isOther = this.#testnet.others?.some(other => other.metadata.name === named)
+    const spec = { ...(written as object), testnet: isOther ? named : this.#writtenName }
     return { ...judged, yaml: stringify({ apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec }) }
   }
 
@@ -344,7 +347,7 @@ async function assertFreeName(driver: Driver, name: string): Promise<void> {
     if (describeFailure(error).code === 'not-found') return
     throw error
   }
-  throw new UsageError(`testnet ${name} already exists`, 'use `attach`, or leave out `name`')
+  throw new UsageError(`testnet ${name} already exists`, 'take it down, use `attach`, or leave out `name`')
 }
 
 const withRandomSuffix = (name: string): string =>

@@ -1,4 +1,5 @@
 // One scripted experiment: checks each fault like one of a file, passes it to the runner, and at the end writes down what happened.
+
 import { z } from 'zod'
 import { MAX_FAULTS } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
@@ -9,6 +10,7 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import { limitListSchema, limitsFor } from '../../chaos/model/limits.ts'
 import { asDuration } from '../../chaos/runner/script.ts'
 import { expand } from '../../testnet/expand.ts'
+import { experimentParts } from '../../testnet/experiment-parts.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { targetsOf } from '../cluster/chaos-progress.ts'
 import type { ExperimentFile } from '../documents.ts'
@@ -100,9 +102,10 @@ export class ScriptedRun {
           : 'read the logs of the nodes, or raise `steadyState.within`',
         ended.record!.steady ? 'interrupted' : 'not-ready',
       )
-    const { nodes } = testnetFacts(expand(testnet), () => '', Date.now())
+    const hit = experimentParts(checked, testnet).find(({ ownFaults }) => ownFaults.some(own => own.name === name))!
+    const { nodes } = testnetFacts(expand(hit.testnet), () => '', Date.now())
     const choices = [{ name, picked: this.#started.script.picked.get(name) }]
-    return { name, ...targetsOf(checked, spec.seed ?? checked.metadata.name, nodes, choices).get(name)! }
+    return { name, ...targetsOf(hit.experiment, spec.seed ?? checked.metadata.name, nodes, choices).get(name)! }
   }
 
   /** Resolves when the fault is gone, which it also is when the run has ended. */

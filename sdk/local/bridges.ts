@@ -25,6 +25,7 @@ export async function variablesOfChains(
     ...all.map(access => variablesOfOther(access.testnet, environmentAt(access, defaultNode(access)!))),
   )
   return {
+    access: all,
     named,
     secrets: all.flatMap((access, index) => commandSecrets(testnets[index]!.record.testnet as Testnet, access)),
     at: all.map(access => (node: string) => ({

@@ -23,7 +23,7 @@ export const withoutStale = (env: NodeJS.ProcessEnv) =>
 
 interface Known {
   /** The variables of the other testnets of the run. */
-  readonly ofOthers?: ChainVariables
+  readonly ofOthers?: ChainVariables | undefined
   /** What the caller has just learned from `askAccess`. */
   readonly asked?: TestnetAccess | undefined
 }

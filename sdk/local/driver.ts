@@ -34,9 +34,8 @@ import { abortHere, busyTestnets } from './abort.ts'
 import { localAccess } from './access.ts'
 import { localLiveDriver } from './live.ts'
 import { localLogs, SUPERVISOR } from './logs.ts'
-import { planHere, recordHere, recordSeveralHere, requireRunning } from './run.ts'
-import { upHere } from './up.ts'
-import { startedWith, upSeveral } from './up-several.ts'
+import { planHere, recordHere, requireRunning } from './run.ts'
+import { startedWith, upHere } from './up-all.ts'
 
 export function localDriver(env: NodeJS.ProcessEnv): Driver {
   const root = rootOfStateFolders(env)
@@ -47,18 +46,13 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     place: 'this machine',
     runsFolder: rootOfRunFolders(env),
     up: async (request, progress, signal) => {
-      const started = await (request.testnet.others ? upSeveral : upHere)(request, env, progress, signal)
+      const started = await upHere(request, env, progress, signal)
       for (const { metadata } of testnetsIn(request.testnet)) privateRoots.set(metadata.name, started.root)
       return started
     },
     plan: async request => planHere(request, env),
     record: (request, progress, signal) =>
-      (request.testnet.others ? recordSeveralHere : recordHere)(
-        privateRoots.get(request.testnet.metadata.name) ?? root,
-        request,
-        progress,
-        signal,
-      ),
+      recordHere(privateRoots.get(request.testnet.metadata.name) ?? root, request, progress, signal),
     abort: (name, _onProgress, signal) => abortHere(root, name, signal),
     experiments: async () =>
       busyTestnets(root).map(({ name, folder, claim }) =>

@@ -4,15 +4,17 @@ import { dirname } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
 import { joinLogs } from '../../api/log-line.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
-import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
+import { joinTestnets, testnetsIn, withoutOthers } from '../../api/several-testnets.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
 import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.ts'
 import { buildImagesOf } from '../../chaos/faults/families/builds.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
-import { recordExperiment } from '../../chaos/runner/run.ts'
-import { type ScriptSource, withAnyCut } from '../../chaos/runner/script.ts'
+import { recordExperiment } from '../../chaos/runner/chains/run.ts'
+import { withAnyCut } from '../../chaos/runner/script.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
+import { openRoutes } from '../../clients/families/bridges.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
 import { upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
@@ -28,14 +30,13 @@ import {
   rootOfStateFolders,
 } from '../../local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
-import { commandSecrets } from '../../testnet/endpoints.ts'
-import { bridgesIn, experimentParts } from '../../testnet/experiment-parts.ts'
+import { bridgesIn, experimentParts, resolveRun } from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
-import { assertAlone, assertNoNamespace, refuse } from '../documents.ts'
+import { assertNoNamespace, refuse } from '../documents.ts'
 import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
-import { askAccess } from './access.ts'
+import { bridgeCommandsHere, variablesOfChains } from './bridges.ts'
 import { localCommands } from './commands.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
 import { logsOfRun } from './logs.ts'
@@ -145,52 +146,27 @@ async function targetOf(
   return target
 }
 
-/** Does what `recordHere` does, for all testnets of a file. */
-export async function recordSeveralHere(
+/** Runs the experiment on its testnets, which stay claimed until the recording is closed. @throws PreflightFailed, UsageError */
+export async function recordHere(
   root: string,
-  { testnet, experiment, script, ownWorkload, endsBy, onProgress, openJournal }: RunRequest,
+  request: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<Recording> {
-  if (script) assertAlone(testnet, 'a script')
-  const parts = experimentParts(experiment, testnet)
-  const names = parts.map(part => part.testnet.metadata.name)
+  const names = testnetsIn(request.testnet).map(({ metadata }) => metadata.name)
   const claims = new DisposableStack()
   try {
     // In one order for all runs, so that no two wait for each other.
-    for (const name of names.toSorted())
-      claims.adopt(await acquireTestnet(requireRunning(root, name), experiment, progress, signal), release =>
-        release?.(),
-      )
+    for (const name of names.toSorted()) {
+      const release = await acquireTestnet(requireRunning(root, name), request.experiment, progress, signal)
+      if (release) claims.defer(release)
+    }
     signal.throwIfAborted()
+    // They may have changed while the run waited for its turn.
     const all = names.map(name => requireRunning(root, name))
-    const { bridgeCommandsHere, variablesOfChains } = await import('./bridges.ts')
-    const variables = await variablesOfChains(all)
-    const chains = await Array.fromAsync(all, async ({ name, folder, record }, index) => {
-      const own = parts[index]!.experiment
-      const values = experimentOn(own, record.testnet as Testnet)
-      const faults = own.spec.faults.filter(({ select }) => select?.testnet === name)
-      const target = {
-        ...(await targetOf({ folder, record }, faults, values, progress, signal)),
-        ...(index === 0 && { ownWorkload }),
-        commands: localCommands(folder, record, { ofOthers: variables.named }),
-      }
-      return { experiment: values, target, variablesAt: variables.at[index]! }
-    })
-    const { file } = all[0]!.record
-    const { openRoutes } = await import('../../clients/families/bridges.ts')
-    const routes = await openRoutes(bridgesIn(experiment, testnet), () => bridgeCommandsHere(file))
-    const { recordOnSeveral } = await import('../../chaos/runner/chains/run.ts')
-    setFlagsFromString(RUNNER_FLAGS)
-    const journal = openJournal?.({
-      secrets: [...all.flatMap(secretsOf), ...variables.secrets],
-      testnetFolder: dirname(file),
-    })
-    if (journal?.paths) for (const { folder } of all) listRun(folder, journal.paths)
-    const record = await recordOnSeveral({ chains, routes, journal, signal, endsBy, onProgress })
-    const readers = [record, ...record.others!].map((own, index) =>
-      logsOfRun(all[index]!.folder, all[index]!.record, own),
-    )
+    const record = await recordOnClaimed(all, request, progress, signal)
+    const records = testnetsIn(record)
+    const readers = all.map((each, index) => logsOfRun(each.folder, each.record, records[index]!))
     const logs = async () => joinLogs(names, await Promise.all(readers.map(read => read())))
     return { record, logs, close: () => claims.dispose() }
   } catch (error) {
@@ -199,62 +175,50 @@ export async function recordSeveralHere(
   }
 }
 
-/** Runs the experiment on the testnet, which stays claimed until the recording is closed. @throws PreflightFailed, UsageError */
-export async function recordHere(
-  root: string,
+async function recordOnClaimed(
+  all: readonly Running[],
   { testnet, experiment, script, ownWorkload, endsBy, onProgress, openJournal }: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
-): Promise<Recording> {
-  const { name } = testnet.metadata
-  const release = await acquireTestnet(requireRunning(root, name), experiment, progress, signal)
-  const close = (): void => release?.()
-  try {
-    signal.throwIfAborted()
-    // It may have changed while the run waited for its turn.
-    const { folder, record } = requireRunning(root, name)
-    const secrets = secretsOf({ folder, record })
-    // A service may log its outputs.
-    const access = testnet.spec.services && (await askAccess(folder, record))
-    if (access) secrets.push(...commandSecrets(record.testnet as Testnet, access))
-    const resolve = (faults: FaultSpec[]) =>
-      experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
-    const values = resolve(experiment.spec.faults)
-    const source: ScriptSource | undefined = script && {
-      read: async () => script.state,
-      everyMs: READ_SCRIPT_MS,
-      resolve,
-    }
+): Promise<RunRecord> {
+  const { file } = all[0]!.record
+  const running = joinTestnets(all.map(({ record }) => withoutOthers(record.testnet as Testnet)))
+  // A chain gets the variables of the others, and a service may log its outputs, which may be secret.
+  const variables = (testnet.others ?? testnet.spec.services) && (await variablesOfChains(all))
+  const chains = await Array.fromAsync(experimentParts(experiment, running), async (part, index) => {
+    const { folder, record } = all[index]!
+    const values = experimentOn(part.experiment, part.testnet)
     const target = await targetOf(
       { folder, record },
-      experiment.spec.faults,
+      part.ownFaults,
       script ? withAnyCut(values) : values,
       progress,
       signal,
     )
-    setFlagsFromString(RUNNER_FLAGS)
-    const journal = openJournal?.({ secrets, testnetFolder: dirname(record.file) })
-    if (journal?.paths) listRun(folder, journal.paths)
-    const recorded = await recordExperiment({
-      target: { ...target, ownWorkload, commands: localCommands(folder, record, { asked: access }) },
-      experiment: values,
-      script: source,
-      journal,
-      endsBy,
-      signal,
-      onProgress: now => {
-        onProgress?.(now)
-        for (const { name, state, picked } of now.faults)
-          if (state === 'active' || state === 'over') script?.report(name, { isOver: state === 'over', picked })
-      },
-    })
-    return {
-      record: recorded,
-      logs: logsOfRun(folder, record, recorded),
-      close,
-    }
-  } catch (error) {
-    close()
-    throw error
-  }
+    const ofOthers = part.others.length > 0 ? variables?.named : undefined
+    const commands = localCommands(folder, record, { ofOthers, asked: variables?.access[index] })
+    return { experiment: values, target: { ...target, commands, ...(index === 0 && { ownWorkload }) } }
+  })
+  const routes = await openRoutes(bridgesIn(experiment, testnet), () => bridgeCommandsHere(file))
+  setFlagsFromString(RUNNER_FLAGS)
+  const secrets = [...all.flatMap(secretsOf), ...(variables?.secrets ?? [])]
+  const journal = openJournal?.({ secrets, testnetFolder: dirname(file) })
+  if (journal?.paths) for (const { folder } of all) listRun(folder, journal.paths)
+  return await recordExperiment({
+    chains,
+    bridges: variables && { routes, variablesAt: variables.at },
+    script: script && {
+      read: async () => script.state,
+      everyMs: READ_SCRIPT_MS,
+      resolve: faults => resolveRun(experiment, running, faults),
+    },
+    journal,
+    endsBy,
+    signal,
+    onProgress: now => {
+      onProgress?.(now)
+      for (const { name, state, picked } of now.faults)
+        if (state === 'active' || state === 'over') script?.report(name, { isOver: state === 'over', picked })
+    },
+  })
 }

@@ -1,7 +1,6 @@
 // Starts a testnet on this machine, under a supervisor in a process of its own.
 
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -11,7 +10,7 @@ import { LocalError } from '../../local/errors.ts'
 import { type ProvisionedTestnet, type ProvisionOptions, provision } from '../../local/provision.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
 import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
-import { discardUnused, removalOptions, rootOfStateFolders, targetsFile } from '../../local/state-folder.ts'
+import { discardUnused, targetsFile } from '../../local/state-folder.ts'
 import { supervisorGraceMs } from '../../local/stop-testnet.ts'
 import { SupervisorProcess } from '../../local/supervisor-process.ts'
 import { takeDown } from '../../local/take-down.ts'
@@ -32,13 +31,13 @@ const REPEAT_LINE_MS = 1_000
 const CONVERGE_TIMEOUT_MS = 90_000
 const CONVERGE_POLL_MS = 500
 
-/** Prepares the testnet's folder and starts its supervisor. Also returns its state root. @throws LocalError, UsageError */
-export async function upHere(
-  request: UpRequest & Partial<Pick<ProvisionOptions, 'root' | 'used'>>,
+/** Prepares the testnet's folder and starts its supervisor. @throws LocalError, UsageError */
+export async function upOne(
+  request: UpRequest & Pick<ProvisionOptions, 'root' | 'used'>,
   env: NodeJS.ProcessEnv,
   progress: StepListener,
   signal: AbortSignal,
-): Promise<StartedTestnet & { readonly root: string }> {
+): Promise<StartedTestnet> {
   const { testnet: given, file, from, used } = request
   const hasImages = namesImages(given.spec)
   const shipping = (each: Testnet) =>
@@ -60,23 +59,10 @@ export async function upHere(
     signal,
     env,
   }
-  const { root, removeRoot } = request.root ? { root: request.root, removeRoot() {} } : stateRootFor(request, env)
-  try {
-    const provisioned = await provision({ root, ...options }, text => progress.line(text))
-    if (provisioned.resumed) progress.line(`${name} continues from the data in ${provisioned.folder}`)
-    if (from) progress.line(`${name} continues from height ${from.manifest.height} of ${shownPath(from.path)}`)
-    const started = startSupervisor(root, provisioned, request, progress, signal)
-    return { ...started, root, stop: () => started.stop().finally(removeRoot) }
-  } catch (error) {
-    removeRoot()
-    throw error
-  }
-}
-
-/** Returns the state root of a new testnet, and the function that removes it if no other command is to see it. */
-export function stateRootFor({ lifetime }: UpRequest, env: NodeJS.ProcessEnv) {
-  const root = lifetime === 'private' ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
-  return { root, removeRoot: (): void => void (lifetime === 'private' && rmSync(root, removalOptions)) }
+  const provisioned = await provision({ root: request.root, ...options }, text => progress.line(text))
+  if (provisioned.resumed) progress.line(`${name} continues from the data in ${provisioned.folder}`)
+  if (from) progress.line(`${name} continues from height ${from.manifest.height} of ${shownPath(from.path)}`)
+  return startSupervisor(request.root, provisioned, request, progress, signal)
 }
 
 function startSupervisor(

@@ -2,13 +2,19 @@ import { expect } from 'vitest'
 import type { JournalEntry } from '../../chaos/journal/entries.ts'
 import { RecordFold } from '../../chaos/journal/fold.ts'
 import { cutOff, journalInto, parseJournal } from '../../chaos/journal/lines.ts'
-import { type ExperimentOptions, recordExperiment } from '../../chaos/runner/run.ts'
+import { type ExperimentOptions, type RunChain, recordExperiment } from '../../chaos/runner/chains/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 
+export type OneChainOptions = RunChain & Omit<ExperimentOptions, 'chains'>
+
 /** Runs the experiment, and returns its record with the verdict on it. It fails if anything but an entry has changed the record. */
-export async function runAndJudge(options: ExperimentOptions) {
+export async function runAndJudge({ experiment, target, ...options }: OneChainOptions) {
   const lines: string[] = []
-  const record = await recordExperiment({ ...options, journal: journalInto(line => lines.push(line)) })
+  const record = await recordExperiment({
+    ...options,
+    chains: [{ experiment, target }],
+    journal: journalInto(line => lines.push(line)),
+  })
   expect(parseJournal(lines.join(''))).toEqual(record)
   const verdict = judge(record)
   if (verdict.result === 'passed') expectNoVerdictWhenCut(lines)

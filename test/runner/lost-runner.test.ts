@@ -6,8 +6,8 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { journalInto, parseJournal, RUNNER_LOST } from '../../chaos/journal/lines.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../chaos/model/run-length.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
+import { recordExperiment } from '../../chaos/runner/chains/run.ts'
 import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
-import { recordExperiment } from '../../chaos/runner/run.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { findingIn } from '../support/findings.ts'
@@ -74,7 +74,11 @@ test('the faults of a lost runner are lifted, and nothing denies their effect', 
   const journal = journalInto(line => {
     text += line
   })
-  void recordExperiment({ experiment: experiment([cut, kill]), target: first.target, journal, signal: end.signal })
+  void recordExperiment({
+    chains: [{ experiment: experiment([cut, kill]), target: first.target }],
+    journal,
+    signal: end.signal,
+  })
   while (!text.includes('"hits"')) await delay(100)
   await delay(1_000)
   first.die()
@@ -118,8 +122,7 @@ test('a judge that throws during the run ends it, and the journal is whole', asy
   const { append } = journalInto(() => {})
   const kinds: string[] = []
   const record = await recordExperiment({
-    experiment: experiment([cut]),
-    target: startToyNetwork().target(),
+    chains: [{ experiment: experiment([cut]), target: startToyNetwork().target() }],
     journal: {
       append: entry => {
         kinds.push(entry.kind)

@@ -11,11 +11,10 @@ import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
-import type { ExperimentOptions } from '../../chaos/runner/run.ts'
 import type { ChaosTarget, Lifecycle } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { findingIn, passedById } from '../support/findings.ts'
-import { runAndJudge } from './judged-run.ts'
+import { type OneChainOptions, runAndJudge } from './judged-run.ts'
 import { startToyNetwork, type ToyNetwork } from './toy-network.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
@@ -38,7 +37,7 @@ const experiment = (changes: Partial<Experiment> = {}): Experiment => ({
   heal: { withinMs: 3_000, samples: 2, lostTransactions: 0, lostBlocks: 0, observeMs: 1_000 },
   ...changes,
 })
-type Options = Partial<Omit<ExperimentOptions, 'target'>> & Partial<ChaosTarget>
+type Options = Partial<Omit<OneChainOptions, 'target'>> & Partial<ChaosTarget>
 const run = (toy: ToyNetwork, { nodes, lifecycle, gone, ...options }: Options = {}, calls: string[] = []) =>
   runAndJudge({
     experiment: experiment(),

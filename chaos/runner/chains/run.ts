@@ -1,33 +1,53 @@
-// Runs one experiment on several testnets. Each has a run of its own, with all faults. Those runs wait for each other, and share the
-// journal of the first (ADR 125).
+// Runs an experiment on its chains, of which there may be one. Each goes through the phases with all faults. They wait for each other,
+// and share the journal of the first (ADR 125). The caller stores its entries as they come, and judges the record.
 
-import { once } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import { pause } from '../../../foundation/pause.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { EntryOf, JournalEntry, JournalSink } from '../../journal/entries.ts'
 import type { RunRecord } from '../../journal/record.ts'
-import { waitForOthersMs } from '../../model/run-length.ts'
+import { withWaitForOthers } from '../../model/run-length.ts'
 import type { JournalProgress } from '../../progress/progress.ts'
 import { reasonOf } from '../../target/reason.ts'
 import { checkBridges, healedSince, isSettledUpTo, probesOf, whyNoTransfer } from '../../verdict/chains/bridge.ts'
 import { dependenciesOf, upstreamFirst, upstreamOf } from '../../verdict/chains/upstream.ts'
 import { PreflightFailed } from '../preflight.ts'
 import { abortForJudge, stepAfterStage } from '../recovery.ts'
-import { assertInjector, type ExperimentOptions, recordExperiment } from '../run.ts'
+import { type ChainOptions, recordChain } from '../run.ts'
+import { injectScript, limitTransfers, type ScriptedChain, type ScriptSource } from '../script.ts'
 import type { Session } from '../session.ts'
-import type { SharedRun } from '../shared-run.ts'
+import type { PrepareFault, SharedRun } from '../shared-run.ts'
 import { type RouteEnd, RouteWatch, type WatchedRoute } from './route-watch.ts'
 
 const LOOK_MS = 500
 
-export interface SeveralOptions extends Pick<ExperimentOptions, 'signal' | 'endsBy' | 'journal' | 'onProgress'> {
-  readonly chains: readonly (Pick<ExperimentOptions, 'experiment' | 'target'> & Pick<RouteEnd, 'variablesAt'>)[]
-  readonly routes: readonly WatchedRoute[]
+export type RunChain = Pick<ChainOptions, 'experiment' | 'target'>
+
+export interface ExperimentOptions extends Omit<ChainOptions, keyof RunChain | 'join'> {
+  /** The limits, the checks and the workload are about the first. */
+  readonly chains: readonly RunChain[]
+  readonly bridges?: RunBridges | undefined
+  /** Gives the faults while the run goes on, in place of those of the experiment. */
+  readonly script?: ScriptSource | undefined
 }
 
-/** Resolves with the record of the first testnet, which contains the others. Rejects as `recordExperiment` does, when all have ended. */
-export const recordOnSeveral = (options: SeveralOptions): Promise<RunRecord> => new SeveralRuns(options).record()
+interface RunBridges {
+  readonly routes: readonly WatchedRoute[]
+  /** Has a function for each chain. */
+  readonly variablesAt: readonly RouteEnd['variablesAt'][]
+}
+
+/**
+ * Runs the experiment, and resolves with the record of the first chain, which contains the others, also when it is aborted.
+ * @throws PreflightFailed before any fault
+ */
+export const recordExperiment = (options: ExperimentOptions): Promise<RunRecord> => new Run(options).record()
+
+/** @throws PreflightFailed when the experiment names an injector that the target does not have */
+function assertInjector({ experiment, target }: RunChain): void {
+  if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
+    throw new PreflightFailed([`the ${experiment.injector} injector is not available here: write \`injector: auto\``])
+}
 
 /** Returns a function that resolves for all callers when so many have called it, with what `decide` makes of their values. */
 function createBarrier<Value>(count: number, decide: (values: readonly Value[]) => Promise<boolean>) {
@@ -43,21 +63,25 @@ function createBarrier<Value>(count: number, decide: (values: readonly Value[]) 
   }
 }
 
-class SeveralRuns {
-  readonly #options: SeveralOptions
+class Run {
+  readonly #options: ExperimentOptions
   readonly #sessions: Session[] = []
   readonly #progress: JournalProgress[] = []
   readonly #faultEnds = new Map<string, PromiseWithResolvers<void>>()
-  readonly #othersMs: number
   #watches: RouteWatch[] = []
   #settledAt: number | undefined
 
-  constructor(options: SeveralOptions) {
+  constructor(options: ExperimentOptions) {
     this.#options = options
-    this.#othersMs = waitForOthersMs(
-      options.chains.map(({ experiment }) => experiment),
-      options.routes,
-    )
+  }
+
+  /** Whether the chain has no other one to wait for, or to be told apart from. */
+  get #isAlone(): boolean {
+    return this.#options.chains.length === 1
+  }
+
+  get #othersMs(): number {
+    return this.#first.experiment.othersMs ?? 0
   }
 
   get #first(): Session {
@@ -65,7 +89,7 @@ class SeveralRuns {
   }
 
   async record(): Promise<RunRecord> {
-    const { chains, routes, signal, endsBy } = this.#options
+    const { chains, bridges, script, onProgress, ...common } = this.#options
     chains.forEach(assertInjector)
     const steady = createBarrier<Session | undefined>(chains.length, unsteady =>
       this.#confirmSteady(unsteady.find(Boolean)),
@@ -82,55 +106,92 @@ class SeveralRuns {
       over.abort()
       return true
     })
+    let playing: Promise<void> | undefined
+    const beforeScript = createBarrier<ScriptedChain>(chains.length, async ready => {
+      const inOrder = this.#sessions.flatMap(own => ready.filter(({ session }) => session === own))
+      if (script && !this.#first.signal.aborted) playing = injectScript(this.#first, inOrder, script)
+      return true
+    })
     const join = (session: Session): SharedRun => {
       this.#sessions.push(session)
-      const aborted = session.signal.aborted ? Promise.resolve(false) : once(session.signal, 'abort').then(() => false)
-      void aborted.then(() => this.#abortAll(session.signal.reason))
+      const aborted = this.#untilAborted(session)
+      const playScript = async (prepare: PrepareFault): Promise<void> => {
+        await Promise.race([beforeScript({ session, prepare }), aborted])
+        // An aborted script still lifts its faults.
+        await playing
+      }
       return {
+        playScript: script && playScript,
         steady: isSteady => Promise.race([steady(isSteady ? undefined : session), aborted]),
         beforeStage: isWell => Promise.race([beforeStage(isWell), aborted]),
         untilOver: async fault => void (await Promise.race([this.#endOf(fault).promise, aborted])),
         reportOver: fault => this.#endOf(fault).resolve(),
-        settledAt: () => this.#settledAt,
+        settledAt: () => (this.#isAlone ? 0 : this.#settledAt),
         observed: async () => void (await Promise.race([observed(), aborted])),
         beforeEnd: async () =>
           void (await Promise.allSettled([...background, ...(session === this.#first ? runs.slice(1) : [])])),
       }
     }
-    const runs: Promise<RunRecord>[] = chains.map(({ experiment, target }, index) =>
-      recordExperiment({
+    const experiments = withWaitForOthers(
+      chains.map(({ experiment }) => experiment),
+      bridges?.routes ?? [],
+    )
+    const runs: Promise<RunRecord>[] = chains.map(({ target }, index) =>
+      recordChain({
+        ...common,
         target,
-        signal,
-        endsBy,
         join,
-        experiment: { ...experiment, othersMs: this.#othersMs },
+        experiment: experiments[index]!,
         journal: this.#journalOf(index),
-        onProgress: progress => this.#show(index, progress),
+        onProgress: this.#isAlone ? onProgress : progress => this.#show(index, progress),
       }).catch(error => {
         this.#abortAll(error)
-        throw error instanceof PreflightFailed
+        throw error instanceof PreflightFailed && !this.#isAlone
           ? new PreflightFailed(error.problems.map(text => `${target.testnet.name}: ${text}`))
           : error
       }),
     )
-    const ends = new Map(this.#sessions.map((session, index) => [session.testnet.name, { ...chains[index]!, session }]))
-    this.#watches = routes.map(route => new RouteWatch(this.#first, route, ends))
-    const watching = AbortSignal.any([over.signal, this.#first.signal])
-    const background: Promise<unknown>[] = [
-      ...this.#watches.map(watch => watch.run(watching)),
-      this.#untilFaultsEnd(watching)
-        .then(() => this.#untilSettled(watching))
-        .catch(error => abortForJudge(this.#first, error))
-        .finally(() => {
-          this.#settledAt = this.#first.now()
-        }),
-    ]
+    const watching = AbortSignal.any([over.signal, ...this.#sessions.map(({ signal }) => signal)])
+    const background = this.#isAlone ? [] : this.#watchBetweenChains(watching)
     try {
       return (await Promise.all(runs))[0]!
     } finally {
       over.abort()
       await Promise.allSettled([...runs, ...background])
     }
+  }
+
+  /** Sends the transfers, and finds out when the chains need not wait for each other any more. */
+  #watchBetweenChains(signal: AbortSignal): Promise<void>[] {
+    const { bridges, script } = this.#options
+    if (bridges) {
+      const ends = new Map(
+        this.#sessions.map((session, index) => [
+          session.testnet.name,
+          { session, variablesAt: bridges.variablesAt[index]! },
+        ]),
+      )
+      this.#watches = bridges.routes.map(route => new RouteWatch(this.#first, route, ends))
+    }
+    if (script) limitTransfers(this.#first, script.resolve([]).bridges)
+    const settling = this.#untilFaultsEnd(signal)
+      .then(() => this.#untilSettled(signal))
+      .catch(error => void abortForJudge(this.#first, error))
+      .finally(() => {
+        this.#settledAt = this.#first.now()
+      })
+    return [settling, ...this.#watches.map(watch => watch.run(signal))]
+  }
+
+  /** Resolves when the session is aborted, which aborts the others too. */
+  #untilAborted({ signal }: Session): Promise<false> {
+    return new Promise(resolve => {
+      if (signal.aborted) resolve(false)
+      signal.addEventListener('abort', () => {
+        this.#abortAll(signal.reason)
+        resolve(false)
+      })
+    })
   }
 
   #abortAll(reason: unknown): void {
@@ -181,6 +242,7 @@ class SeveralRuns {
 
   /** Waits until a transfer has crossed each route. All records get the reason if that fails, or if one testnet is `unsteady`. */
   async #confirmSteady(unsteady: Session | undefined): Promise<boolean> {
+    if (this.#isAlone) return !unsteady
     const since = this.#first.enteredAt('preflight')!
     const idle = unsteady
       ? undefined
@@ -207,6 +269,7 @@ class SeveralRuns {
 
   /** Returns a route that is not done within its time; undefined when all are. */
   async #awaitRoutes(message: string, isDone: (watch: RouteWatch) => boolean): Promise<RouteWatch | undefined> {
+    if (this.#watches.length === 0) return undefined
     const { now, signal } = this.#first
     const deadline = now() + Math.max(0, ...this.#watches.map(({ record }) => record.withinMs))
     await this.#waitFor(message, () => this.#watches.every(isDone), deadline, signal)
@@ -263,7 +326,8 @@ class SeveralRuns {
       // The wait for a chain that does not recover must end, so that the run can.
       const faultsEnd = Math.max(...session.record.windows.map(it => it.endedAt ?? it.injectedAt ?? it.plannedStart))
       const isFutile = session.now() > faultsEnd + this.#othersMs
-      const upstream = isFutile ? session.record.upstream : upstreamOf(history, chains)
+      // A script may end long after its last fault, and then the record has none yet.
+      const upstream = (isFutile && session.record.upstream) || upstreamOf(history, chains)
       const isNew = !isDeepStrictEqual(upstream, session.record.upstream)
       if (isNew) session.recorder.set({ upstream })
       chains.set(session.testnet.name, isNew ? session.history() : history)

@@ -11,6 +11,8 @@ import { knownClause } from '../known-bugs.ts'
  * The nodes of all testnets but `first` are called `TESTNET/NODE`, as in the logs.
  */
 export function combineVerdicts(first: string, chains: readonly Verdict[], bridges: readonly Finding[]): Verdict {
+  const [only, second] = chains
+  if (only && !second) return only
   const all = chains.map(verdict => withTestnetNamed(verdict, verdict.testnet !== first))
   const gather = <Item>(of: (verdict: Verdict) => readonly Item[] | undefined): Item[] =>
     all.flatMap(it => of(it) ?? [])

@@ -1,5 +1,8 @@
 // Starts the Testnets of one file, each under its own supervisor and as soon as those that it uses are ready. They stop together.
 
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { resolve } from 'node:path'
 import {
   foreignUses,
   joinTestnets,
@@ -10,62 +13,72 @@ import {
 } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { savedPart } from '../../local/saved/manifest.ts'
+import { removalOptions, rootOfStateFolders } from '../../local/state-folder.ts'
 import { stopTestnet } from '../../local/stop-testnet.ts'
 import { findTestnet, type LocalTestnet } from '../../local/testnets.ts'
 import { usedProcessOf } from '../../testnet/used-testnets.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { askAccess } from './access.ts'
-import { stateRootFor, upHere } from './up.ts'
+import { upOne } from './up.ts'
 
 /** Returns the names of the testnets of a file in the order in which they start. */
 const startOrder = (testnet: Testnet): string[] => orderTestnets(testnetsIn(testnet)).order
 
-/** Resolves when all testnets are ready. If one fails, the others end too. @throws LocalError, UsageError */
-export async function upSeveral(
+/** Starts all testnets, and also returns their state root. If one fails, the others end too. @throws LocalError, UsageError */
+export async function upHere(
   request: UpRequest,
   env: NodeJS.ProcessEnv,
   progress: StepListener,
   signal: AbortSignal,
-): ReturnType<typeof upHere> {
+): Promise<StartedTestnet & { readonly root: string }> {
   const all = testnetsIn(request.testnet)
-  const { root, removeRoot } = stateRootFor(request, env)
+  const isPrivate = request.lifetime === 'private'
+  const root = isPrivate ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
   const hadData = all.some(({ metadata }) => findTestnet(root, metadata.name))
   const ending = new AbortController()
+  const either = AbortSignal.any([signal, ending.signal])
   const started = new Map<string, StartedTestnet>()
   const starts = new Map<string, Promise<void>>()
+  const waits = new Map<string, Promise<void>>()
+  const untilReady = (name: string): Promise<void> =>
+    waits.getOrInsertComputed(name, async () => {
+      await starts.get(name)
+      await started.get(name)?.ready()
+    })
   const start = async (testnet: Testnet): Promise<void> => {
-    const { name } = testnet.metadata
-    await Promise.all(startsAfter(testnet).map(other => starts.get(other)))
+    await Promise.all(startsAfter(testnet).map(untilReady))
     // The containers of a Compose project find each other by their own names.
     const used = testnet.spec.compose ? [] : await usedBy(testnet, started)
-    const own = { ...request, testnet, root, used, from: request.from && savedPart(request.from, name) }
-    const named = {
-      update: (text: string) => progress.update(`${name}: ${text}`),
-      line: (text: string) => progress.line(text.startsWith(name) ? text : `${name}: ${text}`),
-    }
-    started.set(name, await upHere(own, env, named, AbortSignal.any([signal, ending.signal])))
-    await started.get(name)!.ready()
+    const own = { ...request, testnet, root, used, from: request.from && savedPart(request.from, testnet) }
+    started.set(testnet.metadata.name, await upOne(own, env, progressOf(testnet, progress), either))
   }
   const stop = async (): Promise<void> => {
-    for (const each of [...started.values()].reverse()) await each.stop()
-    removeRoot()
+    try {
+      for (const each of [...started.values()].reverse()) await each.stop()
+    } finally {
+      if (isPrivate) rmSync(root, removalOptions)
+    }
   }
-  for (const name of startOrder(request.testnet)) starts.set(name, start(joinTestnets(all, name)))
-  try {
-    await Promise.all(starts.values())
-  } catch (error) {
+  const giveUp = async (error: unknown): Promise<never> => {
     ending.abort()
-    await Promise.allSettled(starts.values())
+    await Promise.allSettled([...starts.keys()].map(untilReady))
     if (!hadData) await stop()
     else for (const name of [...started.keys()].reverse()) await stopKeepingData(findTestnet(root, name))
     throw error
   }
+  for (const name of startOrder(request.testnet)) starts.set(name, start(joinTestnets(all, name)))
+  await Promise.all(starts.values()).catch(giveUp)
   const locals = [...started.values()].map(({ local }) => local!)
   return {
     root,
     stop,
-    ready: async () => undefined,
+    async ready() {
+      const ready = Promise.all([...starts.keys()].map(untilReady))
+      // A testnet that fails ends by itself, but does not end the others.
+      await (request.testnet.others ? ready.catch(giveUp) : ready)
+      return undefined
+    },
     converged: async finalizing => void (await Promise.all(started.values().map(each => each.converged!(finalizing)))),
     detach() {
       for (const each of started.values()) each.detach!()
@@ -80,6 +93,15 @@ export async function upSeveral(
         })
       },
     },
+  }
+}
+
+/** Puts the name of the testnet before its lines, if its file has others. */
+function progressOf({ metadata: { name }, others }: Testnet, progress: StepListener): StepListener {
+  if (!others) return progress
+  return {
+    update: text => progress.update(`${name}: ${text}`),
+    line: text => progress.line(text.startsWith(name) ? text : `${name}: ${text}`),
   }
 }
 
