@@ -1,6 +1,5 @@
 // What a `restart` does to a stopped node: it changes files and runs commands (docs/guides/experiments.md).
 import { z } from 'zod'
-import { ANY_VALUE } from '../foundation/any-value.ts'
 import { MAX_OUTPUT_CHARS } from './commands.ts'
 import { clientPath, clientText } from './exec.ts'
 
@@ -19,7 +18,6 @@ export const maintenanceFields = {
     ),
   files: z
     .record(clientPath, z.union([z.string().max(MAX_FILE_CHARS), z.record(z.string().max(256), z.unknown())]))
-    .meta({ [ANY_VALUE]: true })
     .optional()
     .describe(
       'Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON or .conf file. They stay changed at later starts.',

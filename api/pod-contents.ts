@@ -1,11 +1,10 @@
 // The fields of `pod` that an image needs: its user, its registry, variables, volumes, and connections to the outside
 // (docs/guides/kubernetes/own-image.md). They have the names and forms of Kubernetes.
 import { z } from 'zod'
-import { ANY_VALUE } from '../foundation/any-value.ts'
 import { objectName, subdomainName } from './metadata.ts'
 
 /** The API server checks it in the object that the operator makes. */
-const kubernetesObject = z.record(z.string(), z.unknown()).meta({ [ANY_VALUE]: true })
+const kubernetesObject = z.record(z.string(), z.unknown())
 
 const pullPolicies = ['Always', 'IfNotPresent', 'Never'] as const
 

@@ -1,12 +1,11 @@
 // `pod`: where Kubernetes puts the pods of nodes and runners, and what it calls them (docs/guides/kubernetes/platform.md). On one machine and in the
 // simulator there are no pods, and these settings are ignored.
 import { z } from 'zod'
-import { ANY_VALUE } from '../foundation/any-value.ts'
 import { annotationsSchema, labelsSchema, subdomainName } from './metadata.ts'
 import { podContents } from './pod-contents.ts'
 
 /** An object of Kubernetes, whose whole schema would double the size of our definitions. The API server checks it in the pod. */
-export const kubernetesObject = z.record(z.string(), z.unknown()).meta({ [ANY_VALUE]: true })
+export const kubernetesObject = z.record(z.string(), z.unknown())
 
 const toleration = z.strictObject({
   key: z.string().max(317).optional().describe('Key of the taint. Default: any key, with the operator `Exists`.'),

@@ -9,7 +9,6 @@ import {
   protocolSpecs,
   releasedPrograms,
 } from '../clients/families/specs.ts'
-import { ANY_VALUE } from '../foundation/any-value.ts'
 import { clientPath, clientText, environment, execSettings } from './exec.ts'
 import { image } from './pod-settings.ts'
 
@@ -122,6 +121,9 @@ export type ClientSettings = z.infer<typeof clientSettings>
 /** The settings of a group that names no client. */
 export const presetAlone: ClientSettings = clientSettings.parse({})
 
+/** The keyword of a schema that lists the names which the parser turns into its object. */
+export const SHORT_FORMS = 'x-short-forms'
+
 /** A name is short for `{ preset: NAME }`. */
 export const client = z
   .preprocess((value, context) => {
@@ -135,5 +137,5 @@ export const client = z
     examples: [...presetNames],
     description:
       "The program that the nodes run, with a `chain.protocol` other than `trellis`, or their execution client (docs/guides/presets/README.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client.",
-    [ANY_VALUE]: true,
+    [SHORT_FORMS]: presetNames,
   })

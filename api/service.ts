@@ -1,7 +1,6 @@
 // `spec.services`: programs that run beside the chain, such as indexers, relayers and load balancers (docs/guides/services.md).
 
 import { z } from 'zod'
-import { ANY_VALUE } from '../foundation/any-value.ts'
 import { OWN_NODE } from '../foundation/own-node-word.ts'
 import { clientPath, clientText, environment, execSettings, shortName } from './exec.ts'
 import { MAX_HASH_CHARS } from './hash.ts'
@@ -71,7 +70,6 @@ export const serviceSchema = z.strictObject({
     .meta({
       description:
         'The node that it uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready.',
-      [ANY_VALUE]: true,
     }),
   image: image
     .optional()
@@ -108,11 +106,9 @@ export const serviceSchema = z.strictObject({
   stopTimeout: stopTimeout.describe('How long it may take to end after its `stopSignal`. Default: `30s`.'),
   stopSignal: stopSignal.describe('The signal that asks it to shut down. Default: `SIGTERM`.'),
   cleanExitCodes,
-  alarms: alarms
-    .unwrap()
-    .meta({ [ANY_VALUE]: true })
-    .optional()
-    .describe('The lines of its output that fail a run, as in `client.exec.alarms` (docs/guides/assertions.md).'),
+  alarms: alarms.describe(
+    'The lines of its output that fail a run, as in `client.exec.alarms` (docs/guides/assertions.md).',
+  ),
   ...podSettings,
 })
 export type ServiceSettings = z.infer<typeof serviceSchema>

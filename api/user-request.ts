@@ -1,16 +1,12 @@
 // A request of the user, as a check and a service have it. clients/checks/user-requests.ts sends it.
 import { z } from 'zod'
-import { ANY_VALUE } from '../foundation/any-value.ts'
 import { requestFields } from './client-api.ts'
 
 const text = z.string().min(1).max(4_096)
 
-/** Unlike those in `client`, each of these fields is checked by the API server. */
 export const userRequestSchema = z.strictObject({
   ...requestFields,
   rpc: requestFields.rpc.describe('The JSON-RPC method to call. The answer is its `result`.'),
-  params: requestFields.params.meta({ ...requestFields.params.meta(), [ANY_VALUE]: true }),
-  body: requestFields.body.meta({ ...requestFields.body.meta(), [ANY_VALUE]: true }),
   headers: z
     .record(z.string().regex(/^[\w-]{1,128}$/, 'expected the name of an HTTP header'), text)
     .optional()

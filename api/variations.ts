@@ -1,7 +1,6 @@
 // `spec.variations`: what differs from run to run. An experiment runs every combination of its values
 // (docs/guides/matrix.md), and a search draws those of a Testnet or a preset at random (docs/guides/search.md).
 import { z } from 'zod'
-import { ANY_VALUE } from '../foundation/any-value.ts'
 import { valueAt } from './explain.ts'
 import { percent } from './units.ts'
 
@@ -63,7 +62,6 @@ const variation = z.strictObject({
 export const variationsSchema = named(z.union([fieldValues, z.boolean(), variation])).meta({
   description:
     'Changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset.',
-  [ANY_VALUE]: true,
 })
 
 /** As a file or a preset writes them, without defaults. */

@@ -6,7 +6,7 @@ import { dashboardFiles } from '../dashboards/source/dashboards.ts'
 import { chartPage } from './generate/chart-page.ts'
 import { chartValuesFiles } from './generate/chart-values.ts'
 import { commandPage } from './generate/command-page.ts'
-import { crdTemplates } from './generate/crds.ts'
+import { crdTemplates, fieldPolicyTemplate } from './generate/crds.ts'
 import { decisionIndex } from './generate/decision-index.ts'
 import { editorFiles } from './generate/editor-schemas.ts'
 import { faultPages } from './generate/fault-pages.ts'
@@ -35,6 +35,7 @@ const files: Record<string, string> = {
   'node/stacks/kademlia/protocol/protocol.json': grpcProtocol(),
   ...chartValuesFiles(),
   ...crdTemplates(),
+  'charts/trellis/templates/crds/field-policies.yaml': fieldPolicyTemplate(),
   ...(await editorFiles()),
   ...dashboardFiles(),
 }

@@ -6,7 +6,6 @@ import { isProducer } from '../roles.ts'
 import { builtInSettings } from '../settings.ts'
 import { protocolOf, type Testnet, type TestnetGroup } from '../testnet.ts'
 import { fractionParts } from '../units.ts'
-import { isProducerInCel, type Rule } from './rules.ts'
 
 export function checkJoins({ spec }: Testnet): RuleViolation[] {
   const violations = spec.groups.flatMap(({ joins, role }, index): RuleViolation[] => {
@@ -62,25 +61,3 @@ function checkQuorum({ groups, defaults, chain }: Testnet['spec']): RuleViolatio
     },
   ]
 }
-
-/** The same rules for the API server, except the quorum: weights of overrides need three nested lists. */
-export const joinRules: readonly Rule[] = [
-  {
-    path: 'spec.groups[].joins',
-    rule: 'has(self.height) != has(self.after)',
-    message: 'needs either height or after, for example height: 100',
-  },
-  {
-    path: 'spec.groups[]',
-    rule: "self.role != 'bootstrap' || !has(self.joins)",
-    message: 'bootstrap nodes cannot join later: the others find each other through them',
-    fieldPath: '.joins',
-  },
-  {
-    path: 'spec',
-    rule: `!self.groups.exists(g, ${isProducerInCel('g')}) || self.groups.exists(g, ${isProducerInCel('g')} && !has(g.joins))`,
-    message:
-      'all validators join later, so no node would produce the first block: add a group of validators without joins',
-    fieldPath: '.groups',
-  },
-]

@@ -199,7 +199,7 @@ function checkClient(client: ClientSettings | undefined, at: Path, protocol: For
 }
 
 /** A CEL expression, with the spec as `self`, that is true when the nodes are clients of other projects. */
-export const isForeignInCel = "self.chain.?protocol.orValue('trellis') != 'trellis'"
+const isForeignInCel = "self.chain.?protocol.orValue('trellis') != 'trellis'"
 const published = namesIn(protocolSpecs).filter(name => describeProtocol(name).hasImage)
 
 /** The rules for the API server. On one machine no image is needed. */

@@ -2,7 +2,6 @@
 import type { RuleViolation } from '../errors.ts'
 import { expectedJoinMs } from '../join-time.ts'
 import { blockIntervalOf, runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
-import type { Rule } from './rules.ts'
 
 type Problem = Pick<RuleViolation, 'message' | 'fix'>
 
@@ -74,27 +73,3 @@ function undialledPair(
       return pairAmong([peered[(at + 1) % peered.length]!])
   }
 }
-
-const textOf = ({ message, fix }: Problem): string => `${message}: ${fix}`.replaceAll('`', '')
-
-/** The same rules for the API server, except those of static topologies, which depend on the order of joining. */
-export const reachableRules: readonly Rule[] = [
-  ...(['bootstrap', 'light'] as const).map(role => ({
-    path: 'spec.groups[]',
-    rule: `self.role != '${role}' || self.?reachable.orValue(true)`,
-    message: textOf(problems[role]),
-    fieldPath: '.reachable',
-  })),
-  {
-    path: 'spec',
-    rule: "self.groups.all(g, g.?reachable.orValue(true)) || (self.chain.?protocol.orValue('trellis') == 'trellis' && !has(self.chain.execution))",
-    message: textOf(problems.clients),
-    fieldPath: '.groups',
-  },
-  {
-    path: 'spec',
-    rule: "self.groups.all(g, g.?reachable.orValue(true)) || self.groups.exists(g, g.?reachable.orValue(true) && g.role != 'light' && !has(g.joins))",
-    message: textOf(problems.nobody),
-    fieldPath: '.groups',
-  },
-]

@@ -1,7 +1,13 @@
 // The command and the library put the presets into a Testnet when they read its file. One that still names a preset came another way.
+
 import type { RuleViolation } from '../errors.ts'
 import { splitClient } from '../preset.ts'
+import { presetFiles } from '../protocols.ts'
 import type { Testnet } from '../testnet.ts'
+import type { PolicyValidation } from './rules.ts'
+
+const HOW_TO_RESOLVE =
+  'use `trellis up FILE`, or give kubectl, Helm or Argo CD what `trellis plan FILE --resolved` prints'
 
 export const checkResolved = ({ spec }: Testnet): RuleViolation[] =>
   spec.groups.flatMap(({ client }, index) => {
@@ -10,6 +16,17 @@ export const checkResolved = ({ spec }: Testnet): RuleViolation[] =>
     return {
       path: ['spec', 'groups', index, 'client', ...named.field],
       message: `names the preset ${named.from}, which is read only together with the file of a Testnet`,
-      fix: 'use `trellis up FILE`, or give kubectl, Helm or Argo CD what `trellis plan FILE --resolved` prints',
+      fix: HOW_TO_RESOLVE,
     }
   })
+
+const CLIENTS = 'dyn(object.spec).groups.filter(group, has(group.client)).map(group, group.client)'
+const NAMES = `${CLIENTS}.map(client, type(client) == map ? client.?preset.orValue('') : client)`
+const OUR_FILES = `${NAMES}.filter(name, name in ['${presetFiles.join("', '")}'])`
+const OTHER_FILES = `${CLIENTS}.filter(client, type(client) == map && has(client.from)).map(client, client.from)`
+
+/** The same for the API server. */
+export const resolvedValidations: readonly PolicyValidation[] = [OUR_FILES, OTHER_FILES].map(presets => ({
+  expression: `size(${presets}) == 0`,
+  messageExpression: `'the preset ' + string(${presets}[0]) + ' must be resolved first: ${HOW_TO_RESOLVE}'`,
+}))

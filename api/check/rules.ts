@@ -1,6 +1,6 @@
 // Rules between fields as an API server can judge them: CEL (https://kubernetes.io/docs/reference/using-api/cel/) in the
-// custom resource definitions. Each repeats a rule of the check functions in this folder, which are complete. An API server
-// refuses rules whose cost it cannot bound, so the operator alone checks rules that need three nested lists.
+// custom resource definitions. An API server refuses rules whose cost it cannot bound, and they cannot read a field that has
+// several forms, such as `client`.
 import { producerRoles } from '../roles.ts'
 
 export interface Rule {
@@ -22,8 +22,18 @@ export const isGiven = (object: string, field: string): string => {
 export const isProducerInCel = (group: string): string =>
   `(${producerRoles.map(role => `${group}.role == '${role}'`).join(' || ')})`
 
+/** A rule of an admission policy, which can read all of `object`. Both fields are CEL. */
+export interface PolicyValidation {
+  readonly expression: string
+  readonly messageExpression: string
+}
+
 export interface KindRules {
   readonly rules: readonly Rule[]
+  /** The rules that read a field with several forms. */
+  readonly validations?: readonly PolicyValidation[]
+  /** The paths of the objects and lists of objects that a rule refuses in a cluster. The definition omits their fields. */
+  readonly localFields?: readonly string[]
   /** The fix for each list that was removed, by its path. An API server would silently drop a field that it does not know. */
   readonly formerFields?: ReadonlyMap<string, string>
   /**

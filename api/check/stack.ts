@@ -4,7 +4,6 @@ import { valueAt } from '../explain.ts'
 import type { SettingsLayer } from '../settings.ts'
 import type { StackName } from '../stacks.ts'
 import type { Testnet } from '../testnet.ts'
-import { isGiven, type Rule } from './rules.ts'
 
 const owned: readonly { readonly stack: StackName; readonly field: string }[] = [
   { stack: 'gossipsub', field: 'network.gossipsub' },
@@ -38,26 +37,3 @@ export function checkStack({ spec }: Testnet): RuleViolation[] {
       })),
   )
 }
-
-/** The same rules for the API server. */
-export const stackRules: readonly Rule[] = owned.flatMap(({ stack, field }) => {
-  const none = (layer: string): string => `!(${isGiven(layer, field)})`
-  const inGroups = field.split('.').at(-1) !== stack || stack === 'gossipsub'
-  const message = `applies to the stack ${stack} only`
-  const own = `self.network.stack == '${stack}'`
-  return [
-    field === 'websocket'
-      ? { path: 'spec', rule: `${own} || ${none('self.defaults')}`, message, fieldPath: '.defaults.websocket' }
-      : { path: 'spec', rule: `${own} || ${none('self')}`, message, fieldPath: `.${field}` },
-    ...(inGroups
-      ? [
-          {
-            path: 'spec',
-            rule: `${own} || self.groups.all(g, ${none('g')} && g.overrides.all(o, ${none('o')}))`,
-            message: `${field} ${message}`,
-            fieldPath: '.groups',
-          },
-        ]
-      : []),
-  ]
-})

@@ -2,9 +2,8 @@
 
 import { describeProtocol, executionSpecs } from '../../clients/families/specs.ts'
 import type { RuleViolation } from '../errors.ts'
-import { firstSnapshotHeight, hasStateSync, stateSyncProtocols } from '../state-sync.ts'
+import { firstSnapshotHeight, hasStateSync } from '../state-sync.ts'
 import { protocolOf, runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
-import type { Rule } from './rules.ts'
 
 const OF_CLIENTS = 'of the clients of other projects, only geth, CometBFT and Cosmos nodes can start from a snapshot'
 const OF_LIGHT_NODES = 'a light node keeps no state, so it cannot start from a snapshot'
@@ -57,21 +56,3 @@ function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
     return [{ path: [...path, 'joins', 'height'], message, fix: `write ${first} or more, or remove \`sync\`` }]
   })
 }
-
-const fromSnapshot = "has(g.sync) && g.sync == 'snapshot'"
-
-/** The rules of protocols and of light nodes, for the API server. */
-export const syncRules: readonly Rule[] = [
-  {
-    path: 'spec',
-    rule: `self.chain.?protocol.orValue('trellis') in ['trellis', '${stateSyncProtocols.join("', '")}'] || !self.groups.exists(g, ${fromSnapshot})`,
-    message: `${OF_CLIENTS}: remove sync`,
-    fieldPath: '.groups',
-  },
-  {
-    path: 'spec',
-    rule: `!self.groups.exists(g, g.role == 'light' && ${fromSnapshot})`,
-    message: `${OF_LIGHT_NODES}: remove sync`,
-    fieldPath: '.groups',
-  },
-]

@@ -1,7 +1,6 @@
 // What a Testnet can say of a Cosmos SDK chain, and what follows from it (docs/guides/presets/cosmos.md).
 
 import { z } from 'zod'
-import { ANY_VALUE } from '../../foundation/any-value.ts'
 import { cometbftApiSpec, cometbftConsensus, cometbftPorts } from '../cometbft/spec.ts'
 import { settingIn } from '../spec/setting-in.ts'
 import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
@@ -12,14 +11,10 @@ export const USUAL_SNAPSHOT_INTERVAL = 20
 
 export const cosmosSettings = z
   .strictObject({
-    genesis: z
-      .record(z.string().max(256), z.unknown())
-      .optional()
-      .meta({
-        description:
-          "Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none.",
-        [ANY_VALUE]: true,
-      }),
+    genesis: z.record(z.string().max(256), z.unknown()).optional().meta({
+      description:
+        "Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none.",
+    }),
     genesisFile: z
       .string()
       .max(1_024)

@@ -29,7 +29,7 @@ function testChart(helm: string, line: (typeof helmLines)[number]): void {
   test.each(valueSets)('renders as before with the values %s', async set => {
     const yaml = await rendered(set)
     // Generated from the schemas, which have tests of their own.
-    const documents = yaml.split(/^---\n/m).filter(document => !/^kind: CustomResourceDefinition$/m.test(document))
+    const documents = yaml.split(/^---\n/m).filter(document => !document.includes('/templates/crds/'))
     // Versions of Helm differ in the empty lines that they leave after a document.
     await expect(documents.map(document => document.replace(/\s+$/, '\n')).join('---\n')).toMatchFileSnapshot(
       `golden/${set}.yaml`,

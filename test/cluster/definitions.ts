@@ -1,5 +1,7 @@
 // Our custom resource definitions on a server, ready to be used.
-import { customResourceDefinitions } from '../../tools/generate/crds.ts'
+
+import { customResourceDefinitions, fieldPolicies } from '../../tools/generate/crds.ts'
+import { testnetText } from '../fixtures/api/testnet-cases.ts'
 import { askApi } from './api-request.ts'
 import type { ApiAddress } from './api-tier.ts'
 import { until } from './until.ts'
@@ -31,4 +33,24 @@ export async function installDefinitions(
       return conditions.some(({ type, status }) => type === 'Established' && status === 'True') && served.status === 200
     })
   }
+}
+
+/** Applies the policies that complete the definitions, and waits until the server enforces them. */
+export async function installFieldPolicies(address: ApiAddress): Promise<void> {
+  for (const object of fieldPolicies()) {
+    const plural = `${object.kind.toLowerCase().replace(/y$/, 'ie')}s`
+    const at = `/apis/${object.apiVersion}/${plural}/${object.metadata.name}`
+    const { status, body } = await askApi(address, `${at}?fieldManager=tests&force=true&fieldValidation=Strict`, {
+      method: 'PATCH',
+      contentType: 'application/apply-patch+yaml',
+      body: object,
+    })
+    if (status >= 300) throw new Error(`${object.metadata.name}: ${status} ${body.message}`)
+  }
+  const body = testnetText({ groups: [{ name: 'a', role: 'miner', client: { misspelt: 1 } }] })
+  const testnets = '/apis/trellis.dev/v1alpha1/namespaces/default/testnets?dryRun=All'
+  await until('the policies are enforced', { withinMs: 20_000 }, async () => {
+    const { status } = await askApi(address, testnets, { method: 'POST', body })
+    return status === 422
+  })
 }

@@ -1,49 +1,16 @@
-// Testnets are judged alike by the parser (api/check/testnet.test.ts) and by a real API server with the generated
-// definitions: the same table, both judges.
+// What the parser refuses (api/check/testnet.test.ts) is also refused in a cluster: by a real API server with the generated
+// definitions, or else by the operator's check of the object that this server would store.
+
 import { beforeAll, describe, expect, inject, test } from 'vitest'
+import { checkStored } from '../../operator/testnet/stored-testnet.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { bad, changes, good, testnetText } from '../fixtures/api/testnet-cases.ts'
 import { type ApiAnswer, askApi } from './api-request.ts'
-import { installDefinitions } from './definitions.ts'
+import { installDefinitions, installFieldPolicies } from './definitions.ts'
 
 const tier = inject('apiTier')
 const testnets = '/apis/trellis.dev/v1alpha1/namespaces/default/testnets'
 
-const namesLike = (pattern: RegExp): string[] => bad.map(({ name }) => name).filter(name => pattern.test(name))
-
-/** What the API server takes although the parser does not, and why that is right. */
-const taken: Readonly<Record<string, string>> = {
-  'a status': 'objects of a cluster have one; the server ignores it where it is not its place',
-  'regions without a known delay':
-    'whether a region name is a known place needs the table of places; the operator says it in a condition',
-  'too few miners at the beginning to finalize':
-    'weights of single nodes stand in lists within lists, which cost the server too much; the operator says it in a condition',
-  'a link twice': 'each with each would cost too much; the operator says it in a condition',
-  'static peers that are both behind NAT':
-    'its rules cannot order groups by their joining; the operator says it in a condition',
-  'what does not work with an execution client': 'the operator says it in a condition',
-  'seeds in a static topology': 'the operator says it in a condition',
-  'what only our own chain has': 'the operator says it in a condition',
-  'an execution client below another protocol': 'the operator says it in a condition',
-  'a correlation of no jitter': 'it changes nothing; the operator says it in a condition',
-  'transactions that no block has room for':
-    'its rules cannot compare sizes such as 64KiB; the operator says it in a condition',
-  ...Object.fromEntries(
-    namesLike(/^peers: |^a snap sync of geth: /).map(name => [name, 'the operator says it in a condition']),
-  ),
-  ...Object.fromEntries(
-    [
-      'a client of another project for our own chain',
-      'an unknown client',
-      'a client of another protocol',
-      ...namesLike(/^a preset whose exec\.|^a version that cannot run/),
-      'two different setups',
-      'a file outside the data of a node',
-    ].map(name => [
-      name,
-      'its rules cannot read a field that is either text or fields; the operator says it in a condition',
-    ]),
-  ),
-}
 /**
  * Refused as well, but for another reason: by the path of the request, by the decoder, which stops at its first complaint, or
  * because a cluster needs the image of such a client.
@@ -56,6 +23,7 @@ const refusedEarlier: ReadonlySet<string> = new Set([
   'an invalid namespace',
   'all at once',
   'a client without commands',
+  'a snapshot for clients of another project',
   'a client that cannot be asked',
   'another word for the status command',
   'a preset that was not resolved',
@@ -71,7 +39,10 @@ const create = (text: string): Promise<ApiAnswer> =>
   askApi(tier.address!, `${testnets}?dryRun=All&fieldValidation=Strict`, { method: 'POST', body: text })
 
 describe.skipIf(tier.missing !== undefined)('the API server', () => {
-  beforeAll(() => installDefinitions(tier.address!))
+  beforeAll(async () => {
+    await installDefinitions(tier.address!)
+    await installFieldPolicies(tier.address!)
+  })
 
   test.each(good)('takes %s', async (_name, text) => {
     const { status, body } = await create(text)
@@ -79,22 +50,26 @@ describe.skipIf(tier.missing !== undefined)('the API server', () => {
     expect(status).toBe(201)
   })
 
-  test.each(bad.filter(({ name }) => !(name in taken)))('refuses $name', async ({ name, text, problems }) => {
-    const { status, body } = await create(text)
-    expect(status, body.message).toBeGreaterThanOrEqual(400)
-    expect(status, body.message).toBeLessThan(500)
-    if (refusedEarlier.has(name)) return
-    // Every field that the parser blames is named, or one around it.
-    for (const [path] of problems) {
-      const names = path.split('.').slice(0, 2).join('.')
-      expect(body.message).toContain(names.replace(/\[\d+\]$/, ''))
-    }
-  })
-
-  test.each(Object.entries(taken))('takes %s: %s', async name => {
-    const { status, body } = await create(bad.find(item => item.name === name)!.text)
-    expect(status, body.message).toBe(201)
-  })
+  // The objects of a cluster have a status, and the server ignores one that is written with the spec.
+  test.each(bad.filter(({ name }) => name !== 'a status'))(
+    'or the operator refuses $name',
+    async ({ name, text, problems }) => {
+      const { status, body } = await create(text)
+      if (status === 201) {
+        const reported = checkStored(body as unknown as StoredTestnet).problems?.join('\n')
+        for (const [path] of problems) expect(reported).toContain(path)
+        return
+      }
+      expect(status, body.message).toBeGreaterThanOrEqual(400)
+      expect(status, body.message).toBeLessThan(500)
+      if (refusedEarlier.has(name)) return
+      // Every field that the parser blames is named, or one around it.
+      for (const [path] of problems) {
+        const names = path.split('.').slice(0, 2).join('.')
+        expect(body.message).toContain(names.replace(/\[\d+\]$/, ''))
+      }
+    },
+  )
 
   test('takes an execution client', async () => {
     const { status, body } = await create(

@@ -1,13 +1,15 @@
 // Our kinds as a person with kubectl meets them.
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { beforeAll, describe, expect, inject, test } from 'vitest'
+import { beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { $ } from 'zx'
 import type { TestnetStatus } from '../../api/status.ts'
+import { MAX_GROUPS } from '../../api/testnet.ts'
 import { readTestnet } from '../../sdk/documents.ts'
 import { askApi } from '../cluster/api-request.ts'
-import { installDefinitions } from '../cluster/definitions.ts'
+import { installDefinitions, installFieldPolicies } from '../cluster/definitions.ts'
 import { testnetText } from '../fixtures/api/testnet-cases.ts'
 
 const tier = inject('apiTier')
@@ -45,8 +47,19 @@ const experiment = (fault: object, spec: object = {}) => ({
 const limited = (limit: object) => experiment({ kill: {} }, { limits: [{ during: 'a', ...limit }] })
 const halves = { partition: { shape: 'halves' } }
 
+const kubectl = (args: readonly string[], input = '') => {
+  const { kubeconfig, binaries } = tier.address!
+  return $({ input, quiet: true, nothrow: true })`${binaries}/kubectl --kubeconfig ${kubeconfig} ${args}`
+}
+
+const withClient = (client: unknown, spec: object = {}): string =>
+  testnetText({ chain: { protocol: 'cometbft' }, groups: [{ name: 'a', role: 'validator', client }], ...spec })
+
 describe.skipIf(tier.missing !== undefined)('the kinds', () => {
-  beforeAll(() => installDefinitions(tier.address!))
+  beforeAll(async () => {
+    await installDefinitions(tier.address!)
+    await installFieldPolicies(tier.address!)
+  })
 
   test('the server takes an experiment without faults', async () => {
     const { status, body } = await create(experiment({}, { faults: [] }), 'ChaosExperiment')
@@ -55,7 +68,9 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
 
   test.each(withPresetFile)('%s is refused with the way to resolve it, and taken once it is resolved', async file => {
     const [, written] = documents.find(([name]) => name === file)!
-    expect((await create(written, 'Testnet')).body.message).toContain('trellis plan FILE --resolved')
+    expect((await create(written, 'Testnet')).body.message).toMatch(
+      /denied request: the preset \w+ must be resolved first: .*trellis plan FILE --resolved/,
+    )
     const testnet = readTestnet(join(examples, file), undefined)
     const spec = { ...testnet.spec, image: 'registry.example.com/client:1' }
     const { status, body } = await create({ ...testnet, spec }, 'Testnet')
@@ -87,6 +102,68 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       expect((await create({ ...document, spec }, document.kind)).status).toBe(201)
     },
   )
+
+  const service = { name: 'indexer', image: 'indexer:1', command: ['index'], uses: 'a-0' }
+  test.each([
+    ['client.arg', withClient({ arg: ['-v'] })],
+    ['client.exec.apy', withClient({ exec: { apy: 'cometbft' } })],
+    ['client.exec.api.standart', withClient({ exec: { api: { standart: 'cometbft' } } })],
+    ['client.exec.api.head.heigth', withClient({ exec: { api: { head: { heigth: 'a' } } } })],
+    ['client.exec.submit.psot', withClient({ exec: { submit: { psot: '/' } } })],
+    ['client.exec.produce.wen', withClient({ exec: { produce: { wen: 'a' } } })],
+    ['client.exec.alarms.own.mach', withClient({ exec: { alarms: { race: false, own: { mach: 'a' } } } })],
+    ['processes[0].listen', withClient({ exec: { processes: [{ name: 'b', command: ['b'], listen: 'api' }] } })],
+    [
+      'services[indexer].alarms.own.mach',
+      withClient({}, { services: [{ ...service, alarms: { own: { mach: 'a' } } }] }),
+    ],
+    ['variations.own.shar', withClient({}, { variations: { size: true, own: { oneOf: {}, shar: '5%' } } })],
+  ])('kubectl apply refuses the unknown field %s', async (path, text) => {
+    const { stderr } = await kubectl(['apply', '--dry-run=server', '-f', '-'], text)
+    expect(stderr).toMatch(new RegExp(`unknown field "spec[^"]*${RegExp.escape(path)}"`))
+  })
+
+  test('kubectl explain describes the fields of a client', async () => {
+    const explain = async (path: string) => (await kubectl(['explain', `tn.spec.groups.${path}`])).stdout
+    await expect.poll(() => explain('client'), { timeout: 20_000 }).toMatch(/^ +dataPaths\s+<\[\]string>/m)
+    expect(await explain('client.exec.api.head.height')).toContain('The height of the head.')
+  })
+
+  test('a client is stored as it is written, and can change between its forms', async () => {
+    const path = `${base}/testnets/forms`
+    onTestFinished(async () => void (await askApi(tier.address!, path, { method: 'DELETE' })))
+    for (const client of [
+      'cometbft',
+      { exec: { api: 'cometbft', submit: ['send'], alarms: { race: false, own: 'a' } }, files: { a: 'text' } },
+      {
+        exec: {
+          api: { standard: 'cometbft' },
+          submit: { rpc: 'a', params: [{ b: null }] },
+          alarms: { own: { match: 'a' } },
+        },
+        files: { a: { b: { c: null } } },
+      },
+      { exec: { api: 'cometbft', submit: ['send'] } },
+      'cometbft',
+    ]) {
+      const { body } = await askApi(tier.address!, `${path}?fieldManager=tests&fieldValidation=Strict`, {
+        method: 'PATCH',
+        contentType: 'application/apply-patch+yaml',
+        body: { ...JSON.parse(withClient(client)), metadata: { name: 'forms' } },
+      })
+      expect(body.spec, body.message).toHaveProperty('groups.0.client', client)
+    }
+  })
+
+  test('the policy can afford the most groups with the most alarms', async () => {
+    const alarms = Object.fromEntries(
+      Array.from({ length: 16 }, (_, index) => [`a${index}`, { match: 'a', except: 'b' }]),
+    )
+    const group = { role: 'validator', client: { exec: { alarms } } }
+    const groups = Array.from({ length: MAX_GROUPS }, (_, index) => ({ ...group, name: `g${index}` }))
+    const { status, body } = await create(withClient({}, { groups }), 'Testnet')
+    expect(status, body.message).toBe(201)
+  })
 
   test.each([
     ['./exported.json', 422],
@@ -252,8 +329,6 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
   })
 
   test('kubectl get tn shows the state in one line', async () => {
-    const { kubeconfig, binaries } = tier.address!
-    const kubectl = $({ env: { ...process.env, KUBECONFIG: kubeconfig }, quiet: true })
     const name = 'in-one-line'
     const made = await askApi(tier.address!, `${base}/testnets`, {
       method: 'POST',
@@ -277,7 +352,7 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       const put = await askApi(tier.address!, path, { method: 'PATCH', contentType, body: document })
       expect(put.status, put.body.message).toBe(200)
       const lines = async (...args: string[]) =>
-        (await kubectl`${binaries}/kubectl get ${args}`).stdout
+        (await kubectl(['get', ...args])).stdout
           .trimEnd()
           .split('\n')
           .map(line => line.split(/ {2,}/).map(cell => cell.trim()))

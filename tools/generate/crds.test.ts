@@ -6,7 +6,7 @@ import { crdTemplates, customResourceDefinitions } from './crds.ts'
 const none = { rules: [], listKeys: {} }
 
 test.each([
-  ['a union of other types', { anyOf: [{ type: 'boolean' }, { type: 'string' }] }, 'union'],
+  ['a union of two objects', { anyOf: [{ type: 'object' }, { type: 'object' }] }, 'union'],
   ['a reference', { $ref: '#/x' }, '$ref'],
   ['a condition', { type: 'object', not: { required: ['a'] } }, 'not'],
   [
@@ -72,9 +72,9 @@ function* fieldsOf(schema: Record<string, unknown>, path: string): Generator<[st
   }
 }
 
-test('each definition fits into the annotation in which `kubectl apply` stores it', () => {
+test('each definition stays below 200 kB, well within the annotation in which `kubectl apply` stores it', () => {
   for (const definition of customResourceDefinitions())
-    expect(Buffer.byteLength(JSON.stringify(definition)), definition.metadata.name).toBeLessThan(250 * 1_024)
+    expect(Buffer.byteLength(JSON.stringify(definition)), definition.metadata.name).toBeLessThan(200_000)
 })
 
 test("the templates depend on the chart's values", () => {

@@ -1,4 +1,5 @@
 // Generates the custom resource definitions in charts/trellis/templates/crds/ from the schemas that parse files.
+
 import { stringify } from 'yaml'
 import type { z } from 'zod'
 import type { KindRules } from '../../api/check/rules.ts'
@@ -7,6 +8,8 @@ import { experimentStatusSchema, testnetStatusSchema } from '../../api/status.ts
 import { testnetSchema } from '../../api/testnet.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { experimentRules } from '../../chaos/experiment/server-rules.ts'
+import { fieldPolicy, unknownFieldValidations } from './crd/field-policy.ts'
+import { withoutLengths, withoutRepeatedTexts } from './crd/short-texts.ts'
 import { type Schema, structural } from './crd/structural.ts'
 import { toDocumentedSchema } from './documented.ts'
 
@@ -104,7 +107,7 @@ function openApi({ kind, schema, status, rules }: KindDefinition): Schema {
       status: { ...toDocumentedSchema(status, `${kind}.status`, 'openapi-3.0'), default: { observedGeneration: 0 } },
     },
   }
-  return structural(top, rules)
+  return withoutRepeatedTexts(withoutLengths(structural(top, rules)))
 }
 
 /** The definitions as objects, for `apply`. */
@@ -133,6 +136,23 @@ export const customResourceDefinitions = () =>
       },
     }
   })
+
+/** Returns the admission policies that complete the definitions, with their bindings. */
+export const fieldPolicies = () =>
+  definitions.flatMap(definition => {
+    const { spec } = openApi(definition).properties as { spec: Schema }
+    const { validations = [] } = definition.rules
+    return fieldPolicy(GROUP, definition.plural, [...validations, ...unknownFieldValidations(spec)])
+  })
+
+/** Returns the same as a template of the chart. */
+export function fieldPolicyTemplate(): string {
+  const documents = fieldPolicies().map(object => stringify(object, { lineWidth: 0 }))
+  return `# Generated from the schemas in api/ by \`npm run generate\`.
+{{- if .Values.crds.enabled }}
+${documents.join('---\n')}{{- end }}
+`
+}
 
 /** The definitions as templates of the chart, by file. */
 export function crdTemplates(): Record<string, string> {

@@ -1,6 +1,8 @@
 // Converts a schema to JSON Schema in which each field has its complete text. The reference, the custom resource definitions, the
 // schemas for editors and the library's types all take their texts from here.
+
 import { z } from 'zod'
+import { SHORT_FORMS } from '../../api/protocols.ts'
 import { RANGE, type UnitRange } from '../../api/units.ts'
 
 export interface FieldSchema {
@@ -21,6 +23,7 @@ export interface FieldSchema {
   readonly required?: readonly string[]
   readonly items?: FieldSchema
   readonly anyOf?: readonly FieldSchema[]
+  readonly [SHORT_FORMS]?: readonly string[]
   readonly [RANGE]?: UnitRange
 }
 
@@ -96,3 +99,19 @@ function describeBounds(
 }
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
+/** Returns the schema with each schema directly below it changed. `field` is the name of a property. */
+export function mapChildren(
+  node: FieldSchema,
+  change: (child: FieldSchema, field?: string) => FieldSchema,
+): FieldSchema {
+  const { properties, additionalProperties: values, items, anyOf } = node
+  const fields = Object.entries(properties ?? {}).map(([name, field]) => [name, change(field, name)])
+  return {
+    ...node,
+    ...(properties && { properties: Object.fromEntries(fields) }),
+    ...(typeof values === 'object' && { additionalProperties: change(values) }),
+    ...(items && { items: change(items) }),
+    ...(anyOf && { anyOf: anyOf.map(child => change(child)) }),
+  }
+}

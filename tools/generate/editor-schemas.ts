@@ -1,12 +1,11 @@
 // Generates the JSON Schemas for editors in schemas/, and from them the types of the library's documents.
 import { compile, type JSONSchema } from 'json-schema-to-typescript'
 import type { z } from 'zod'
-import { presetNames } from '../../api/protocols.ts'
+import { SHORT_FORMS } from '../../api/protocols.ts'
 import { testnetSchema } from '../../api/testnet.ts'
 import { RANGE } from '../../api/units.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
-import { ANY_VALUE } from '../../foundation/any-value.ts'
-import { type FieldSchema, toDocumentedSchema } from './documented.ts'
+import { type FieldSchema, mapChildren, toDocumentedSchema } from './documented.ts'
 
 const STYLE = { singleQuote: true, semi: false, printWidth: 120 }
 
@@ -58,23 +57,10 @@ const toEditorSchema = (schema: z.ZodType, kind: string): FieldSchema =>
 
 /** Removes our own keywords, and the titles: the descriptions include them, and each would become a named type. */
 function withStandardKeywords(node: FieldSchema): FieldSchema {
-  const { title: _title, [RANGE]: _range, [ANY_VALUE]: isOpen, ...rest } = node
+  const { title: _title, [RANGE]: _range, [SHORT_FORMS]: names, ...rest } = node
   const standard = mapChildren(rest, withStandardKeywords)
-  if (!isOpen || !node.properties) return standard
+  if (!names) return standard
   // zod describes only the long form of a client, into which the parser turns a name.
   const { description, examples: _examples, ...longForm } = standard
-  return { description, anyOf: [{ type: 'string', enum: presetNames }, longForm] }
-}
-
-/** Returns the schema with each schema directly below it changed. `field` is the name of a property. */
-function mapChildren(node: FieldSchema, change: (child: FieldSchema, field?: string) => FieldSchema): FieldSchema {
-  const { properties, additionalProperties: values, items, anyOf } = node
-  const fields = Object.entries(properties ?? {}).map(([name, field]) => [name, change(field, name)])
-  return {
-    ...node,
-    ...(properties && { properties: Object.fromEntries(fields) }),
-    ...(typeof values === 'object' && { additionalProperties: change(values) }),
-    ...(items && { items: change(items) }),
-    ...(anyOf && { anyOf: anyOf.map(child => change(child)) }),
-  }
+  return { description, anyOf: [{ type: 'string', enum: names }, longForm] }
 }

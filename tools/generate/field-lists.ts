@@ -1,7 +1,8 @@
 // Writes the fields of a schema as Markdown: lists, with a heading for each larger object, so that a search leads close to a field.
+
 import { dirname, relative } from 'node:path/posix'
+import { SHORT_FORMS } from '../../api/protocols.ts'
 import { RANGE } from '../../api/units.ts'
-import { ANY_VALUE } from '../../foundation/any-value.ts'
 import { asCode, type FieldSchema } from './documented.ts'
 
 /** An object with more fields than this, at any depth, gets a heading of its own. */
@@ -97,7 +98,7 @@ function withChoices({ text, choices }: Field, indent: string): string {
 }
 
 function describeValue(field: FieldSchema): string {
-  if (field[ANY_VALUE] && field.properties) return 'name or object'
+  if (field[SHORT_FORMS]) return 'name or object'
   if (field[RANGE]) return field[RANGE].unit
   if (field.enum) return field.enum.map(asCode).join(', ')
   if (field.anyOf) return field.anyOf.map(describeValue).join(' or ')

@@ -1,12 +1,15 @@
 // Converts zod's JSON Schema to the structural OpenAPI v3 schema that an API server accepts.
 import type { KindRules } from '../../../api/check/rules.ts'
+import { SHORT_FORMS } from '../../../api/protocols.ts'
 import { RANGE, type UnitRange } from '../../../api/units.ts'
-import { ANY_VALUE } from '../../../foundation/any-value.ts'
 import { rangeRules, type Validation } from './range-rules.ts'
 
 export interface Schema {
   readonly [keyword: string]: unknown
 }
+
+/** With this keyword a field needs no type, and the API server keeps the unknown fields directly below it. */
+export const KEEPS_UNKNOWN = 'x-kubernetes-preserve-unknown-fields'
 
 /** Keywords that an API server understands. It refuses or ignores all others. */
 const keywords: ReadonlySet<string> = new Set([
@@ -39,31 +42,41 @@ const dropped: ReadonlySet<string> = new Set(['title', 'examples', RANGE, 'anyOf
  * The schema of a kind or of a part of it; `path` is empty at the top. Throws for schemas without a structural form, and for
  * rules with unknown paths.
  */
-export function structural(json: Schema, { rules, listKeys, formerFields }: KindRules, path = ''): Schema {
+export function structural(json: Schema, { rules, listKeys, formerFields, localFields }: KindRules, path = ''): Schema {
   const used = new Set<string>()
   const schema = convert(json, path)
   for (const at of [...rules.map(rule => rule.path), ...Object.keys(listKeys)])
     if (within(at, path) && !used.has(at)) throw new Error(`a rule names ${at}, which the schema does not have`)
   return schema
 
-  function convert(node: Schema, at: string): Schema {
-    used.add(at)
-    // A client has properties, and may also be a name.
-    if (node[ANY_VALUE])
-      return { ...(!node.properties && { type: node.type }), description: node.description, [ANY_VALUE]: true }
+  /** CEL cannot read what lies in a union, and the parser alone fills in the defaults there. */
+  function convert(node: Schema, at: string, isInUnion = false): Schema {
+    if (!isInUnion) used.add(at)
+    const { description } = node
+    if (localFields?.includes(at)) return outline(node)
+    const forms = formsOf(node)
+    if (forms)
+      return {
+        ...joinForms(
+          forms.map(form => convert(form, at, true)),
+          at,
+        ),
+        description,
+      }
     const keep = Object.entries(node).filter(
       ([key, value]) => !dropped.has(key) && !(key === 'additionalProperties' && value === false),
     )
     for (const [key] of keep)
       if (!keywords.has(key)) throw new Error(`${at || 'the top'}: ${key} has no structural form`)
     const converted: Record<string, unknown> = Object.fromEntries(keep)
-    if (Array.isArray(node.anyOf)) Object.assign(converted, intOrString(node.anyOf as Schema[], at))
+    if (Array.isArray(node.anyOf)) Object.assign(converted, intOrString(node.anyOf as Schema[]))
+    else if (Object.keys(node).every(key => key === 'description')) return { description, [KEEPS_UNKNOWN]: true }
     else if (typeof node.type !== 'string') throw new Error(`${at || 'the top'}: has no type`)
     if (node.properties) {
       converted.properties = Object.fromEntries(
         Object.entries(node.properties as Record<string, Schema>).map(([name, field]) => [
           name,
-          convert(field, at === '' ? name : `${at}.${name}`),
+          convert(field, at === '' ? name : `${at}.${name}`, isInUnion),
         ]),
       )
     }
@@ -71,15 +84,19 @@ export function structural(json: Schema, { rules, listKeys, formerFields }: Kind
       const name = former.split('.').at(-1)!
       if (former === `${at}.${name}`) Object.assign(converted.properties as object, { [name]: refusedList(fix) })
     }
-    if (node.items) converted.items = convert(node.items as Schema, `${at}[]`)
-    if (converted.additionalProperties)
-      converted.additionalProperties = convert(node.additionalProperties as Schema, `${at}{}`)
-    if ('default' in node) converted.default = filled(node.default, converted)
-    if (node.type === 'array') {
-      const keys = listKeys[at]
-      converted['x-kubernetes-list-type'] = !keys ? 'atomic' : keys.length === 0 ? 'set' : 'map'
-      if (keys?.length) converted['x-kubernetes-list-map-keys'] = keys
+    if (node.items) converted.items = convert(node.items as Schema, `${at}[]`, isInUnion)
+    if (converted.additionalProperties) {
+      const values = convert(node.additionalProperties as Schema, `${at}{}`, isInUnion)
+      const isFree = values[KEEPS_UNKNOWN] && !values.properties
+      // With a schema for the values, the API server would drop those that are null.
+      if (isFree) return { type: 'object', description, [KEEPS_UNKNOWN]: true }
+      converted.additionalProperties = values
     }
+    if (isInUnion) return { ...converted, default: undefined }
+    if ('default' in node) converted.default = filled(node.default, converted)
+    const keys = listKeys[at]
+    if (keys) converted['x-kubernetes-list-type'] = keys.length === 0 ? 'set' : 'map'
+    if (keys?.length) converted['x-kubernetes-list-map-keys'] = keys
     const range = node[RANGE] as UnitRange | undefined
     const validations: Validation[] = [
       ...(range ? rangeRules(range) : []),
@@ -90,11 +107,16 @@ export function structural(json: Schema, { rules, listKeys, formerFields }: Kind
   }
 }
 
+const outline = ({ type, description }: Schema): Schema => ({
+  type,
+  description: `Not in a cluster. ${description}`,
+  ...(type === 'array' ? { items: { type: 'object', [KEEPS_UNKNOWN]: true } } : { [KEEPS_UNKNOWN]: true }),
+})
+
 const refusedList = (fix: string): Schema => ({
   type: 'array',
   description: `This field was removed: ${fix}.`,
-  items: { type: 'object', [ANY_VALUE]: true },
-  'x-kubernetes-list-type': 'atomic',
+  items: { type: 'object', [KEEPS_UNKNOWN]: true },
   'x-kubernetes-validations': [{ rule: 'false', message: `was removed: ${fix}` }],
 })
 
@@ -108,11 +130,30 @@ function filled(value: unknown, { properties }: Schema): unknown {
 
 const within = (at: string, path: string): boolean => path === '' || at === path || at.startsWith(`${path}.`)
 
-/** An integer or string, the only union in a structural schema. Bounds apply only to values of their type. */
-function intOrString(choices: readonly Schema[], at: string): Schema {
-  const types = choices.map(({ type }) => type).sort()
-  if (types.join() !== 'integer,string')
-    throw new Error(`${at}: a union of ${types.join(' and ')} has no structural form`)
+/** Returns the forms of a union; undefined for any other field, and for the one union that has a structural type. */
+function formsOf({ [SHORT_FORMS]: names, ...node }: Schema): readonly Schema[] | undefined {
+  if (names) return [{ type: 'string', enum: names }, node]
+  const forms = node.anyOf as readonly Schema[] | undefined
+  const types = forms?.map(({ type }) => type).sort()
+  return types?.join() === 'integer,string' ? undefined : forms
+}
+
+/**
+ * Returns a schema without a type that has the keywords of all forms, since each applies only to values of its own type.
+ * The API server then checks everything below the field, except for the names of its own fields: see field-policy.ts.
+ */
+function joinForms(forms: readonly Schema[], at: string): Schema {
+  if (new Set(forms.map(({ type }) => type)).size < forms.length)
+    throw new Error(`${at}: a union with two forms of one type has no structural form`)
+  // An `enum` would refuse the values of the other types too.
+  const parts = forms.map(({ type, enum: values, ...rest }) =>
+    type === 'string' && Array.isArray(values) ? { ...rest, pattern: `^(${values.join('|')})$` } : rest,
+  )
+  return Object.assign({ [KEEPS_UNKNOWN]: true }, ...parts)
+}
+
+/** Returns the schema of an integer or string. Bounds apply only to values of their type. */
+function intOrString(choices: readonly Schema[]): Schema {
   const bounds = choices.flatMap(choice =>
     Object.entries(choice).filter(([key]) => key !== 'type' && keywords.has(key)),
   )

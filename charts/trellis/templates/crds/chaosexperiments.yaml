@@ -80,7 +80,7 @@ spec:
                   type: string
                   maxLength: 50
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                  description: "Name of the experiment: lowercase letters, digits and dashes. With `schedule`, `repeat` or `variations` it may have only 44 characters. For example `halves`. At most 50 characters."
+                  description: "Name of the experiment: lowercase letters, digits and dashes. With `schedule`, `repeat` or `variations` it may have only 44 characters. For example `halves`."
             spec:
               type: object
               properties:
@@ -88,17 +88,17 @@ spec:
                   type: string
                   maxLength: 63
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                  description: Name of the testnet on which the experiment runs. On Kubernetes it must be in the same namespace. For example `quickstart`. At most 63 characters.
+                  description: Name of the testnet on which the experiment runs. On Kubernetes it must be in the same namespace. For example `quickstart`.
                 portable:
                   description: "With `true` the experiment is written for any testnet (examples/chaos/README.md). The times of its faults and `heal.within` grow with a block interval above 1s, and clients get at least the time that they need to reconnect. A limit that the chain does not promise under these faults is left out, with a warning. A chain that need not survive the faults refuses the experiment. Default: `false`."
                   type: boolean
                 testnetVersion:
-                  description: "On Kubernetes: waits until the Testnet has this value in its annotation `trellis.dev/version`. An experiment that is applied together with a change of its Testnet needs it, or it may run before the change (docs/guides/kubernetes/gitops.md). At most 128 characters."
+                  description: "On Kubernetes: waits until the Testnet has this value in its annotation `trellis.dev/version`. An experiment that is applied together with a change of its Testnet needs it, or it may run before the change (docs/guides/kubernetes/gitops.md)."
                   type: string
                   minLength: 1
                   maxLength: 128
                 seed:
-                  description: "Every random choice derives from it, such as the targets of a fault. Default: the experiment's name. At most 128 characters."
+                  description: "Every random choice derives from it, such as the targets of a fault. Default: the experiment's name."
                   type: string
                   minLength: 1
                   maxLength: 128
@@ -149,7 +149,7 @@ spec:
                         type: string
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        description: Name of the fault, unique in the experiment. The fault's random choices derive from it and the seed. For example `halves`. At most 63 characters.
+                        description: Name of the fault, unique in the experiment. The fault's random choices derive from it and the seed. For example `halves`.
                       stage:
                         description: "A stage begins when the faults of the one before are over and the network has healed. After a failure no further stage begins (docs/guides/timing.md). Default: `1`. From 1 to 64."
                         type: integer
@@ -168,7 +168,7 @@ spec:
                         type: object
                         properties:
                           after:
-                            description: The name of another fault. This one waits until that has ended, with all its repetitions, and only then for a `height` or an `event`. An `upgrade` ends when all its targets are upgraded. For example `halves`. At most 63 characters.
+                            description: The name of another fault. This one waits until that has ended, with all its repetitions, and only then for a `height` or an `event`. An `upgrade` ends when all its targets are upgraded. For example `halves`.
                             type: string
                             maxLength: 63
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -196,7 +196,7 @@ spec:
                               - sync
                               - rename
                           file:
-                            description: "For the event `disk`: a path below the node's data folder or a volume. `*` matches any text, also with slashes. Default: `*`. For example `*.wal`. At most 255 characters."
+                            description: "For the event `disk`: a path below the node's data folder or a volume. `*` matches any text, also with slashes. Default: `*`. For example `*.wal`."
                             type: string
                             maxLength: 255
                             pattern: ^[^/\n][^\n]*$
@@ -220,7 +220,7 @@ spec:
                               - run
                               - stop
                           line:
-                            description: "For the event `log`: a text in a line of the client's output. At most 256 characters."
+                            description: "For the event `log`: a text in a line of the client's output."
                             type: string
                             minLength: 1
                             maxLength: 256
@@ -237,7 +237,6 @@ spec:
                                   type: string
                                   minLength: 1
                                   maxLength: 253
-                                x-kubernetes-list-type: atomic
                               roles:
                                 description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
                                 minItems: 1
@@ -247,7 +246,6 @@ spec:
                                   type: string
                                   minLength: 1
                                   maxLength: 253
-                                x-kubernetes-list-type: atomic
                               regions:
                                 description: Only nodes in these regions. From 1 to 1024 items.
                                 minItems: 1
@@ -257,7 +255,6 @@ spec:
                                   type: string
                                   minLength: 1
                                   maxLength: 253
-                                x-kubernetes-list-type: atomic
                               names:
                                 description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
                                 minItems: 1
@@ -267,7 +264,6 @@ spec:
                                   type: string
                                   minLength: 1
                                   maxLength: 253
-                                x-kubernetes-list-type: atomic
                           delay:
                             description: "How long after the height, the event or the other fault this fault begins. Default: `0s`. A duration, at most `1h`."
                             type: string
@@ -332,7 +328,7 @@ spec:
                         type: object
                         properties:
                           testnet:
-                            description: "The testnet that the fault hits, if its file has several. `when` refers to that one too. Default: `spec.testnet`. For example `hub`. At most 63 characters."
+                            description: "The testnet that the fault hits, if its file has several. `when` refers to that one too. Default: `spec.testnet`. For example `hub`."
                             type: string
                             maxLength: 63
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -345,7 +341,6 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
-                            x-kubernetes-list-type: atomic
                           roles:
                             description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
                             minItems: 1
@@ -355,7 +350,6 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
-                            x-kubernetes-list-type: atomic
                           regions:
                             description: Only nodes in these regions. From 1 to 1024 items.
                             minItems: 1
@@ -365,7 +359,6 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
-                            x-kubernetes-list-type: atomic
                           names:
                             description: Only the nodes with these names, such as `miner-0`, or these services. From 1 to 1024 items.
                             minItems: 1
@@ -375,9 +368,8 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
-                            x-kubernetes-list-type: atomic
                           process:
-                            description: "Hits only this process of each node: one of `client.exec.processes`, `main`, or `geth`. In `names` and in the `groups` of a partition, `NODE/PROCESS` says the same. For `kill`, `pause`, `restart` and `partition` (docs/guides/experiments.md). For example `app`. At most 63 characters."
+                            description: "Hits only this process of each node: one of `client.exec.processes`, `main`, or `geth`. In `names` and in the `groups` of a partition, `NODE/PROCESS` says the same. For `kill`, `pause`, `restart` and `partition` (docs/guides/experiments.md). For example `app`."
                             type: string
                             maxLength: 63
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -404,7 +396,7 @@ spec:
                             minimum: 1
                             maximum: 10000
                           seed:
-                            description: "Faults with the same `select` and the same value here choose the same nodes. Default: the fault's name. For example `halves`. At most 63 characters."
+                            description: "Faults with the same `select` and the same value here choose the same nodes. Default: the fault's name. For example `halves`."
                             type: string
                             maxLength: 63
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -449,7 +441,6 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                               x-kubernetes-list-type: set
-                            x-kubernetes-list-type: atomic
                           each:
                             description: "For the shape `isolate`: the selected nodes still reach each other (`together`), or each is `alone`. Default: `together`."
                             type: string
@@ -518,8 +509,6 @@ spec:
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
-                              x-kubernetes-list-type: atomic
-                            x-kubernetes-list-type: atomic
                           files:
                             type: object
                             description: "Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON or .conf file. They stay changed at later starts."
@@ -539,7 +528,7 @@ spec:
                             type: object
                             properties:
                               blocks:
-                                description: The number of its newest blocks, as in a rollback, or `all`, as in a restore. At most 3 characters.
+                                description: The number of its newest blocks, as in a rollback, or `all`, as in a restore.
                                 minimum: 1
                                 maximum: 1000000
                                 maxLength: 3
@@ -617,7 +606,7 @@ spec:
                                 type: string
                                 maxLength: 253
                                 pattern: ^\.?[\w*?-][\w*?.-]*(\/\.?[\w*?-][\w*?.-]*)*$
-                                description: A path below the node's data folder (in a container, also below a volume or one of `client.dataPaths`), with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged. For example `*.log` or `data/**/*.ldb`. At most 253 characters.
+                                description: A path below the node's data folder (in a container, also below a volume or one of `client.dataPaths`), with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged. For example `*.log` or `data/**/*.ldb`.
                               how:
                                 type: string
                                 enum:
@@ -810,7 +799,6 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
-                            x-kubernetes-list-type: atomic
                           together:
                             default: 5s
                             description: "How long the twins still run after the partition, so that nodes hear both copies. Default: `5s`. A duration, at most `1h`."
@@ -925,12 +913,12 @@ spec:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
                           command:
-                            description: "For nodes that are processes: the other binary, a name in PATH or a path relative to this file. At most 4096 characters."
+                            description: "For nodes that are processes: the other binary, a name in PATH or a path relative to this file."
                             type: string
                             minLength: 1
                             maxLength: 4096
                           image:
-                            description: "For nodes in containers or pods: the other image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            description: "For nodes in containers or pods: the other image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
                             type: string
                             minLength: 1
                             maxLength: 512
@@ -943,7 +931,6 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 4096
-                            x-kubernetes-list-type: atomic
                           keep:
                             description: "On one machine only: the nodes keep the other build after the run. Not with a `duration`. Default: `false`."
                             type: boolean
@@ -967,7 +954,7 @@ spec:
                             minimum: 1
                             maximum: 1000000000
                           plan:
-                            description: "On a Cosmos SDK chain: proposes a software upgrade of this name, votes with all validators, and checks at the end that the plan was applied. For example `v2`. At most 63 characters."
+                            description: "On a Cosmos SDK chain: proposes a software upgrade of this name, votes with all validators, and checks at the end that the plan was applied. For example `v2`."
                             type: string
                             maxLength: 63
                             pattern: ^[A-Za-z0-9][-A-Za-z0-9_.+]*$
@@ -978,12 +965,12 @@ spec:
                               - approve
                               - reject
                           command:
-                            description: "For nodes that are processes: the other binary, a name in PATH or a path relative to this file. At most 4096 characters."
+                            description: "For nodes that are processes: the other binary, a name in PATH or a path relative to this file."
                             type: string
                             minLength: 1
                             maxLength: 4096
                           image:
-                            description: "For nodes in containers or pods: the other image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            description: "For nodes in containers or pods: the other image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
                             type: string
                             minLength: 1
                             maxLength: 512
@@ -996,7 +983,6 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 4096
-                            x-kubernetes-list-type: atomic
                           within:
                             description: "Time limit for the vote and for the halt of all targets, after which the run is inconclusive. Default: twice the usual time to `height`, plus the time of the other faults, plus 128 block intervals or `2m`, whichever is longer. A duration, from `1s` to `12h`."
                             type: string
@@ -1032,7 +1018,7 @@ spec:
                             type: string
                             minLength: 1
                             maxLength: 63
-                            description: The testnet at the other end. For example `hub`. At most 63 characters.
+                            description: The testnet at the other end. For example `hub`.
                           delay:
                             description: "Delay that is added in each direction. Default: nothing passes until the fault ends. A duration, from `1ms` to `60s`."
                             type: string
@@ -1057,9 +1043,8 @@ spec:
                               type: string
                               maxLength: 16384
                             description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
-                            x-kubernetes-list-type: atomic
                           image:
-                            description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
                             type: string
                             minLength: 1
                             maxLength: 512
@@ -1146,7 +1131,7 @@ spec:
                           - metric
                         description: What is measured (docs/reference/figures.md).
                       metric:
-                        description: 'With `figure: metric`: its name, and optionally labels. All series that match are added up. For example `go_goroutines` or `queue_length{kind="votes"}`. At most 200 characters.'
+                        description: 'With `figure: metric`: its name, and optionally labels. All series that match are added up. For example `go_goroutines` or `queue_length{kind="votes"}`.'
                         type: string
                         maxLength: 200
                         pattern: ^[a-zA-Z_:][\w:]*(\{\w+="[^"\\]*"(, ?\w+="[^"\\]*")*\})?$
@@ -1155,7 +1140,7 @@ spec:
                         minLength: 1
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        description: "When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`. At most 63 characters."
+                        description: "When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`."
                       select:
                         description: "Each node that matches all criteria must keep the limit by itself. Default: all nodes, or for the `lag` during one fault its targets."
                         type: object
@@ -1169,7 +1154,6 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
-                            x-kubernetes-list-type: atomic
                           roles:
                             description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
                             minItems: 1
@@ -1179,7 +1163,6 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
-                            x-kubernetes-list-type: atomic
                           regions:
                             description: Only nodes in these regions. From 1 to 1024 items.
                             minItems: 1
@@ -1189,7 +1172,6 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
-                            x-kubernetes-list-type: atomic
                           names:
                             description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
                             minItems: 1
@@ -1199,15 +1181,14 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
-                            x-kubernetes-list-type: atomic
                       atLeast:
-                        description: Lowest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `0.8x`. For example `3` or `10s`. At most 32 characters.
+                        description: Lowest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `0.8x`. For example `3` or `10s`.
                         minimum: 0
                         maximum: 9007199254740991
                         maxLength: 32
                         x-kubernetes-int-or-string: true
                       atMost:
-                        description: Highest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `1.5x`. For example `3` or `10s`. At most 32 characters.
+                        description: Highest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `1.5x`. For example `3` or `10s`.
                         minimum: 0
                         maximum: 9007199254740991
                         maxLength: 32
@@ -1219,7 +1200,7 @@ spec:
                           - advances
                           - stalls
                       name:
-                        description: "The name by which `variations` address this limit. Default: its figure. A name, such as `rpc-lag`. At most 63 characters."
+                        description: "The name by which `variations` address this limit. Default: its figure. A name, such as `rpc-lag`."
                         type: string
                         minLength: 1
                         maxLength: 63
@@ -1242,7 +1223,6 @@ spec:
                         fieldPath: .select
                       - rule: has(self.atLeast) || has(self.atMost) || has(self.is)
                         message: "a limit needs a bound: give one of atLeast, atMost, is"
-                  x-kubernetes-list-type: atomic
                 checks:
                   description: Your own commands or requests (docs/guides/own-checks.md). Each runs once at the end, or with `every` throughout the run. An exit code from 1 to 124, or a wrong answer, fails the run. At most 24 items.
                   maxItems: 24
@@ -1254,7 +1234,7 @@ spec:
                         type: string
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        description: Name of the check, unique among the checks. For example `halves`. At most 63 characters.
+                        description: Name of the check, unique among the checks. For example `halves`.
                       command:
                         description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
                         minItems: 1
@@ -1263,9 +1243,8 @@ spec:
                         items:
                           type: string
                           maxLength: 16384
-                        x-kubernetes-list-type: atomic
                       image:
-                        description: "On Kubernetes, where a `command` requires it: the container image in which it runs. With `every` it must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                        description: "On Kubernetes, where a `command` requires it: the container image in which it runs. With `every` it must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
                         type: string
                         minLength: 1
                         maxLength: 512
@@ -1275,7 +1254,7 @@ spec:
                         type: object
                         properties:
                           rpc:
-                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            description: The JSON-RPC method to call. The answer is its `result`.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -1283,12 +1262,12 @@ spec:
                             description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
                             x-kubernetes-preserve-unknown-fields: true
                           get:
-                            description: The path of a GET request. At most 4096 characters.
+                            description: The path of a GET request.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           post:
-                            description: The path of a POST request. At most 4096 characters.
+                            description: The path of a POST request.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -1303,27 +1282,27 @@ spec:
                               minLength: 1
                               maxLength: 4096
                           value:
-                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer."
                             type: string
                             minLength: 1
                             maxLength: 4096
                           url:
-                            description: The http or https URL of another server. Not with `node`. At most 4096 characters.
+                            description: The http or https URL of another server. Not with `node`.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           endpoint:
-                            description: "The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`. At most 15 characters."
+                            description: "The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`."
                             type: string
                             minLength: 1
                             maxLength: 15
                           expect:
-                            description: "A JSONata expression that must be true for the answer. `$previous` is the answer before it, and in the first try the same one. Default: any answer that is no error. At most 4096 characters."
+                            description: "A JSONata expression that must be true for the answer. `$previous` is the answer before it, and in the first try the same one. Default: any answer that is no error."
                             type: string
                             minLength: 1
                             maxLength: 4096
                       node:
-                        description: "The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. While a fault keeps it down, and until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node. At most 253 characters."
+                        description: "The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. While a fault keeps it down, and until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node."
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -1370,9 +1349,8 @@ spec:
                         type: string
                         maxLength: 16384
                       description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
-                      x-kubernetes-list-type: atomic
                     image:
-                      description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                      description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
                       type: string
                       minLength: 1
                       maxLength: 512
@@ -1489,7 +1467,6 @@ spec:
                       items:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
-                      x-kubernetes-list-type: atomic
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "was removed: move its items to `spec.checks`"
@@ -1516,13 +1493,13 @@ spec:
                       type: string
                       minLength: 9
                       maxLength: 128
-                      description: "When runs start: minute, hour, day of month, month and day of week. A cron expression, such as `30 3 * * *`. At most 128 characters."
+                      description: "When runs start: minute, hour, day of month, month and day of week. A cron expression, such as `30 3 * * *`."
                       x-kubernetes-validations:
                         - rule: self.lowerAscii().matches('^ *((([*?]|0*[0-5]?[0-9]-0*[0-5]?[0-9])(/[0-9]+)?|0*[0-5]?[0-9])(,(([*?]|0*[0-5]?[0-9]-0*[0-5]?[0-9])(/[0-9]+)?|0*[0-5]?[0-9]))* +(([*?]|0*([01]?[0-9]|2[0-3])-0*([01]?[0-9]|2[0-3]))(/[0-9]+)?|0*([01]?[0-9]|2[0-3]))(,(([*?]|0*([01]?[0-9]|2[0-3])-0*([01]?[0-9]|2[0-3]))(/[0-9]+)?|0*([01]?[0-9]|2[0-3])))* +(([*?]|(0*([1-9]|[12][0-9]|3[01])w?|lw?)-(0*([1-9]|[12][0-9]|3[01])w?|lw?))(/[0-9]+)?|(0*([1-9]|[12][0-9]|3[01])w?|lw?))(,(([*?]|(0*([1-9]|[12][0-9]|3[01])w?|lw?)-(0*([1-9]|[12][0-9]|3[01])w?|lw?))(/[0-9]+)?|(0*([1-9]|[12][0-9]|3[01])w?|lw?)))* +(([*?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)-(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(/[0-9]+)?|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(,(([*?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)-(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(/[0-9]+)?|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))* +(([*?]|(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?-(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?)(/[0-9]+)?|(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?)(,(([*?]|(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?-(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?)(/[0-9]+)?|(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?))*|@(annually|monthly|weekly|yearly|daily|hourly)) *$')
                           message: write minute, hour, day of month, month and day of week, for example 30 3 * * *
                     timeZone:
                       default: UTC
-                      description: "The IANA time zone in which `cron` is read. Default: `UTC`. For example `Europe/Berlin`. At most 64 characters."
+                      description: "The IANA time zone in which `cron` is read. Default: `UTC`. For example `Europe/Berlin`."
                       type: string
                       minLength: 1
                       maxLength: 64
@@ -1548,7 +1525,6 @@ spec:
                       minLength: 1
                       maxLength: 128
                       x-kubernetes-int-or-string: true
-                    x-kubernetes-list-type: atomic
                   description: "Lists of values by the path of their field, such as `faults.far.duration: [10s, 60s]`. The experiment runs once for each combination, up to 64 in all (docs/guides/matrix.md). A path begins below `spec`, and addresses the items of lists by their names. Write booleans and decimals in quotes. The prefix `testnet.` addresses the Testnet: each run then gets its own, which needs `trellis chaos run --on FILE`."
                   maxProperties: 32
                   x-kubernetes-validations:
@@ -1570,7 +1546,6 @@ spec:
                   items:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
-                  x-kubernetes-list-type: atomic
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "was removed: move its items to `spec.checks`, and add `every: 1s` to each one that has no `every`"
@@ -1580,7 +1555,6 @@ spec:
                   items:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
-                  x-kubernetes-list-type: atomic
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "was removed: write `variations` with a list for each field, such as `variations: { faults.far.duration: [10s, 60s] }`"
@@ -1625,7 +1599,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: What the condition is about. At most 316 characters.
+                        description: What the condition is about.
                       status:
                         type: string
                         enum:
@@ -1643,17 +1617,17 @@ spec:
                         maxLength: 64
                         format: date-time
                         pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
-                        description: When `status` last changed. At most 64 characters.
+                        description: When `status` last changed.
                       reason:
                         type: string
                         minLength: 1
                         maxLength: 1024
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: The cause of the status as one word in camel case, for programs. At most 1024 characters.
+                        description: The cause of the status as one word in camel case, for programs.
                       message:
                         type: string
                         maxLength: 2048
-                        description: The cause of the status, for people. At most 2048 characters.
+                        description: The cause of the status, for people.
                     required:
                       - type
                       - status
@@ -1677,34 +1651,34 @@ spec:
                     - Inconclusive
                     - Aborted
                 reason:
-                  description: The cause of the phase as one word in camel case, for programs (docs/guides/kubernetes/not-ready.md). At most 64 characters.
+                  description: The cause of the phase as one word in camel case, for programs (docs/guides/kubernetes/not-ready.md).
                   type: string
                   maxLength: 64
                   pattern: ^[A-Za-z][A-Za-z0-9]*$
                 message:
-                  description: The cause of the phase, for people. At most 2048 characters.
+                  description: The cause of the phase, for people.
                   type: string
                   maxLength: 2048
                 startedAt:
-                  description: When the faults began. At most 64 characters.
+                  description: When the faults began.
                   type: string
                   maxLength: 64
                   format: date-time
                   pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                 dueAt:
-                  description: When the wait that `message` names ends or times out, if that is known. At most 64 characters.
+                  description: When the wait that `message` names ends or times out, if that is known.
                   type: string
                   maxLength: 64
                   format: date-time
                   pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                 endedAt:
-                  description: When the experiment ended. At most 64 characters.
+                  description: When the experiment ended.
                   type: string
                   maxLength: 64
                   format: date-time
                   pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                 waitingSince:
-                  description: When the experiment began to wait for its testnet. At most 64 characters.
+                  description: When the experiment began to wait for its testnet.
                   type: string
                   maxLength: 64
                   format: date-time
@@ -1716,15 +1690,15 @@ spec:
                     seed:
                       type: string
                       maxLength: 256
-                      description: The seed from which all random choices derive. At most 256 characters.
+                      description: The seed from which all random choices derive.
                     endsBy:
                       type: string
                       maxLength: 64
                       format: date-time
                       pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
-                      description: "The deadline of the run: no fault lasts longer, and no runner starts after it. At most 64 characters."
+                      description: "The deadline of the run: no fault lasts longer, and no runner starts after it."
                     healWithin:
-                      description: The time limit for the heal, if the clients of the testnet need more than the usual default of `spec.heal.within`. At most 16 characters.
+                      description: The time limit for the heal, if the clients of the testnet need more than the usual default of `spec.heal.within`.
                       type: string
                       maxLength: 16
                     testnet:
@@ -1734,9 +1708,9 @@ spec:
                         uid:
                           type: string
                           maxLength: 64
-                          description: The `metadata.uid` of the Testnet. At most 64 characters.
+                          description: The `metadata.uid` of the Testnet.
                         spec:
-                          description: Its spec as JSON. A longer spec is omitted, and changes are then not held back. At most 262144 characters.
+                          description: Its spec as JSON. A longer spec is omitted, and changes are then not held back.
                           type: string
                           maxLength: 262144
                       required:
@@ -1751,19 +1725,18 @@ spec:
                           uid:
                             type: string
                             maxLength: 64
-                            description: The `metadata.uid` of the Testnet. At most 64 characters.
+                            description: The `metadata.uid` of the Testnet.
                           spec:
-                            description: Its spec as JSON. A longer spec is omitted, and changes are then not held back. At most 262144 characters.
+                            description: Its spec as JSON. A longer spec is omitted, and changes are then not held back.
                             type: string
                             maxLength: 262144
                           name:
                             type: string
                             maxLength: 63
-                            description: Its name. At most 63 characters.
+                            description: Its name.
                         required:
                           - uid
                           - name
-                      x-kubernetes-list-type: atomic
                     faults:
                       maxItems: 64
                       type: array
@@ -1773,11 +1746,11 @@ spec:
                           name:
                             type: string
                             maxLength: 63
-                            description: Name of the fault. At most 63 characters.
+                            description: Name of the fault.
                           action:
                             type: string
                             maxLength: 63
-                            description: Kind of the fault. At most 63 characters.
+                            description: Kind of the fault.
                           targets:
                             type: integer
                             minimum: 0
@@ -1786,11 +1759,11 @@ spec:
                           at:
                             type: string
                             maxLength: 16
-                            description: Its earliest start, counted from `startedAt`, such as `5s`. At most 16 characters.
+                            description: Its earliest start, counted from `startedAt`, such as `5s`.
                           until:
                             type: string
                             maxLength: 16
-                            description: Its latest end, or that of its last repetition, counted from `startedAt`, such as `25s`. At most 16 characters.
+                            description: Its latest end, or that of its last repetition, counted from `startedAt`, such as `25s`.
                         required:
                           - name
                           - action
@@ -1798,7 +1771,6 @@ spec:
                           - at
                           - until
                       description: The planned faults. At most 64 items.
-                      x-kubernetes-list-type: atomic
                   required:
                     - seed
                     - endsBy
@@ -1813,18 +1785,18 @@ spec:
                       name:
                         type: string
                         maxLength: 63
-                        description: Name of the fault. At most 63 characters.
+                        description: Name of the fault.
                       targets:
                         type: integer
                         minimum: 0
                         maximum: 5000
                         description: Number of nodes that it targets. From 0 to 5000.
                       testnet:
-                        description: "With several testnets: the one that it hits. At most 63 characters."
+                        description: "With several testnets: the one that it hits."
                         type: string
                         maxLength: 63
                       linkTo:
-                        description: "With `link`: the testnet at the other end. At most 63 characters."
+                        description: "With `link`: the testnet at the other end."
                         type: string
                         maxLength: 63
                       state:
@@ -1838,7 +1810,7 @@ spec:
                           - over
                           - failed
                       dueAt:
-                        description: When an active fault is to be lifted. At most 64 characters.
+                        description: When an active fault is to be lifted.
                         type: string
                         maxLength: 64
                         format: date-time
@@ -1855,7 +1827,6 @@ spec:
                         items:
                           type: string
                           maxLength: 253
-                        x-kubernetes-list-type: atomic
                       injected:
                         type: integer
                         minimum: 0
@@ -1871,7 +1842,6 @@ spec:
                       - targets
                       - injected
                       - recovered
-                  x-kubernetes-list-type: atomic
                 traffic:
                   description: Throughput, errors and waiting times of the workload over the run.
                   type: object
@@ -1957,7 +1927,6 @@ spec:
                           - errors
                           - included
                       description: The run so far, oldest first. At most 40 items.
-                      x-kubernetes-list-type: atomic
                   required:
                     - intervalMs
                     - intervals
@@ -1971,17 +1940,17 @@ spec:
                       bridge:
                         type: string
                         maxLength: 63
-                        description: Name of the bridge. At most 63 characters.
+                        description: Name of the bridge.
                       from:
                         type: string
                         minLength: 1
                         maxLength: 63
-                        description: The source. At most 63 characters.
+                        description: The source.
                       to:
                         type: string
                         minLength: 1
                         maxLength: 63
-                        description: The destination. At most 63 characters.
+                        description: The destination.
                       sent:
                         type: integer
                         minimum: 0
@@ -2014,9 +1983,8 @@ spec:
                       - refunded
                       - pending
                       - isStale
-                  x-kubernetes-list-type: atomic
                 healTime:
-                  description: Time from the end of the last fault until all nodes had the same head, such as `6.7s`. At most 16 characters.
+                  description: Time from the end of the last fault until all nodes had the same head, such as `6.7s`.
                   type: string
                   maxLength: 16
                 deepestReorg:
@@ -2070,7 +2038,7 @@ spec:
                     finding:
                       type: string
                       maxLength: 128
-                      description: Its id, such as `halt` (docs/guides/reports.md). At most 128 characters.
+                      description: Its id, such as `halt` (docs/guides/reports.md).
                     kind:
                       type: string
                       enum:
@@ -2100,7 +2068,6 @@ spec:
                   items:
                     type: string
                     maxLength: 512
-                  x-kubernetes-list-type: atomic
                 fidelity:
                   description: Whether the kernel or the nodes themselves injected the link faults.
                   type: string
@@ -2108,11 +2075,11 @@ spec:
                     - kernel
                     - userspace
                 record:
-                  description: Name of the run in the store of results, which `trellis chaos report` also takes (docs/guides/kubernetes/results.md). At most 253 characters.
+                  description: Name of the run in the store of results, which `trellis chaos report` also takes (docs/guides/kubernetes/results.md).
                   type: string
                   maxLength: 253
                 evidence:
-                  description: What was not kept of the run, or will not last, and why. Absent when all of it is kept. At most 2048 characters.
+                  description: What was not kept of the run, or will not last, and why. Absent when all of it is kept.
                   type: string
                   maxLength: 2048
                 runs:
@@ -2151,7 +2118,6 @@ spec:
                         type: string
                         maxLength: 63
                       description: Names of the finished runs that still exist, the newest first. At most 101 items.
-                      x-kubernetes-list-type: atomic
                     schedule:
                       description: The schedule in force; absent while it is suspended or invalid.
                       type: object
@@ -2159,29 +2125,29 @@ spec:
                         cron:
                           type: string
                           maxLength: 128
-                          description: As in `spec.schedule`. At most 128 characters.
+                          description: As in `spec.schedule`.
                         timeZone:
                           type: string
                           maxLength: 64
-                          description: As in `spec.schedule`. At most 64 characters.
+                          description: As in `spec.schedule`.
                         since:
                           type: string
                           maxLength: 64
                           format: date-time
                           pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
-                          description: When it came into force. Scheduled times before that start no run. At most 64 characters.
+                          description: When it came into force. Scheduled times before that start no run.
                       required:
                         - cron
                         - timeZone
                         - since
                     lastTime:
-                      description: The most recent scheduled time. At most 64 characters.
+                      description: The most recent scheduled time.
                       type: string
                       maxLength: 64
                       format: date-time
                       pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                     nextTime:
-                      description: The next scheduled time. At most 64 characters.
+                      description: The next scheduled time.
                       type: string
                       maxLength: 64
                       format: date-time

@@ -92,151 +92,27 @@ spec:
                   minLength: 1
                   maxLength: 30
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
-                  description: "Name of the testnet: lowercase letters, digits and dashes, beginning with a letter. A name, such as `quickstart`. At most 30 characters."
+                  description: "Name of the testnet: lowercase letters, digits and dashes, beginning with a letter. A name, such as `quickstart`."
             spec:
               type: object
               properties:
                 seed:
-                  description: "The random seed. The same seed gives the same keys, genesis and topology. Default: the testnet's name. A seed, such as `spring` or `42`. At most 128 characters."
+                  description: "The random seed. The same seed gives the same keys, genesis and topology. Default: the testnet's name. A seed, such as `spring` or `42`."
                   minimum: -9007199254740991
                   maximum: 9007199254740991
                   minLength: 1
                   maxLength: 128
                   x-kubernetes-int-or-string: true
                 image:
-                  description: "The container image of all nodes. On one machine, a Testnet that names an image runs in Docker or Podman (docs/guides/containers.md). Default on Kubernetes: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                  description: "The container image of all nodes. On one machine, a Testnet that names an image runs in Docker or Podman (docs/guides/containers.md). Default on Kubernetes: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
                   type: string
                   minLength: 1
                   maxLength: 512
                   pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                 compose:
                   type: object
-                  properties:
-                    files:
-                      minItems: 1
-                      maxItems: 16
-                      type: array
-                      items:
-                        type: string
-                        minLength: 1
-                        maxLength: 1024
-                      description: The Compose files, relative to this file. Later ones override earlier ones. From 1 to 16 items.
-                      x-kubernetes-list-type: atomic
-                    profiles:
-                      description: The profiles to enable. From 1 to 256 items.
-                      minItems: 1
-                      maxItems: 256
-                      type: array
-                      items:
-                        type: string
-                        minLength: 1
-                        maxLength: 253
-                      x-kubernetes-list-type: atomic
-                    envFiles:
-                      description: "Files with the variables that the Compose files use. Default: `.env`. From 1 to 16 items."
-                      minItems: 1
-                      maxItems: 16
-                      type: array
-                      items:
-                        type: string
-                        minLength: 1
-                        maxLength: 1024
-                      x-kubernetes-list-type: atomic
-                    services:
-                      description: "If several Testnets have the same `files`: the services besides its nodes that belong to this one. By default, a service belongs to the last Testnet that it needs, by `depends_on` or an address, or else to the first that needs it. Testnets are ordered by `dependsOn`, and then by name. From 1 to 256 items."
-                      minItems: 1
-                      maxItems: 256
-                      type: array
-                      items:
-                        type: string
-                        minLength: 1
-                        maxLength: 253
-                      x-kubernetes-list-type: atomic
-                    relayers:
-                      description: "The services that carry transfers to other Testnets of the project, each with the services that it uses on both chains, such as `{ hermes: [hub1, zone1] }`. They belong to this Testnet."
-                      type: object
-                      additionalProperties:
-                        minItems: 1
-                        maxItems: 256
-                        type: array
-                        items:
-                          type: string
-                          minLength: 1
-                          maxLength: 253
-                        x-kubernetes-list-type: atomic
-                    allowExits:
-                      description: The services that may end or crash, such as a load tool or a periodic job. From 1 to 256 items.
-                      minItems: 1
-                      maxItems: 256
-                      type: array
-                      items:
-                        type: string
-                        minLength: 1
-                        maxLength: 253
-                      x-kubernetes-list-type: atomic
-                    connectOutside:
-                      description: Lets all services reach your network and the internet.
-                      type: boolean
-                    others:
-                      description: "Trellis fills this in: the services that are no nodes. At most 64 items."
-                      maxItems: 64
-                      type: array
-                      items:
-                        type: object
-                        properties:
-                          name:
-                            type: string
-                            maxLength: 63
-                            description: Its name in faults and verdicts. At most 63 characters.
-                          neededBy:
-                            maxItems: 256
-                            type: array
-                            items:
-                              type: string
-                              maxLength: 63
-                            description: The nodes that depend on it or name its address. At most 256 items.
-                            x-kubernetes-list-type: atomic
-                          uses:
-                            description: "For one of `relayers`: what it uses. At most 1024 items."
-                            maxItems: 1024
-                            type: array
-                            items:
-                              type: string
-                              maxLength: 127
-                            x-kubernetes-list-type: atomic
-                          mayFinish:
-                            type: boolean
-                            description: Whether its restart policy lets it end with exit code 0.
-                          allowsExits:
-                            type: boolean
-                            description: Whether `allowExits` names it.
-                          sharesNetwork:
-                            type: boolean
-                            description: Whether another container has the same network namespace.
-                        required:
-                          - name
-                          - neededBy
-                          - mayFinish
-                          - allowsExits
-                          - sharesNetwork
-                      x-kubernetes-list-type: atomic
-                    startedBy:
-                      description: "Trellis fills this in: the Testnet that starts a shared project. At most 63 characters."
-                      type: string
-                      maxLength: 63
-                    subnets:
-                      description: "Trellis fills this in: the fixed subnets, which allow one run at a time. From 1 to 256 items."
-                      minItems: 1
-                      maxItems: 256
-                      type: array
-                      items:
-                        type: string
-                        minLength: 1
-                        maxLength: 253
-                      x-kubernetes-list-type: atomic
-                  required:
-                    - files
-                  description: The Compose project that starts the nodes. Trellis changes none of its files and volumes.
+                  description: Not in a cluster. The Compose project that starts the nodes. Trellis changes none of its files and volumes.
+                  x-kubernetes-preserve-unknown-fields: true
                 chain:
                   description: "The blockchain: its protocol, block interval, finality and genesis. It cannot change in a live testnet."
                   default:
@@ -312,7 +188,7 @@ spec:
                       properties:
                         time:
                           default: 2026-01-01T00:00:00Z
-                          description: "Timestamp of the genesis block, in UTC. It is not the start of the testnet, so the same file always gives the same genesis. Default: `2026-01-01T00:00:00Z`. A time, such as `2026-01-01T00:00:00Z`. At most 32 characters."
+                          description: "Timestamp of the genesis block, in UTC. It is not the start of the testnet, so the same file always gives the same genesis. Default: `2026-01-01T00:00:00Z`. A time, such as `2026-01-01T00:00:00Z`."
                           type: string
                           maxLength: 32
                           format: date-time
@@ -335,7 +211,7 @@ spec:
                                 type: string
                                 maxLength: 64
                                 pattern: ^[0-9a-f]{64}$
-                                description: The ed25519 public key of the account, as 64 lowercase hex digits. At most 64 characters.
+                                description: The ed25519 public key of the account, as 64 lowercase hex digits.
                               balance:
                                 type: integer
                                 minimum: 0
@@ -355,17 +231,17 @@ spec:
                           description: "Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none."
                           x-kubernetes-preserve-unknown-fields: true
                         genesisFile:
-                          description: "The output of the program's `export`. The chain begins with that state at its height, and the validators of this testnet get all voting power. The path is relative to this file; in a cluster it is an absolute path in the image. Default: a new chain. A path, such as `./exported.json`. At most 1024 characters."
+                          description: "The output of the program's `export`. The chain begins with that state at its height, and the validators of this testnet get all voting power. The path is relative to this file; in a cluster it is an absolute path in the image. Default: a new chain. A path, such as `./exported.json`."
                           type: string
                           maxLength: 1024
                           pattern: ^\.{0,2}\/.
                         gasPrice:
-                          description: "The gas price that the nodes demand and Trellis' transfers pay. All accounts get funds in its denomination. Default: that of the genesis or of the program's app.toml, if there is one. A price, such as `0.025uatom`. At most 256 characters."
+                          description: "The gas price that the nodes demand and Trellis' transfers pay. All accounts get funds in its denomination. Default: that of the genesis or of the program's app.toml, if there is one. A price, such as `0.025uatom`."
                           type: string
                           maxLength: 256
                           pattern: ^([0-9]+(?:\.[0-9]+)?)([a-zA-Z][a-zA-Z0-9/:._-]{2,127})$
                         stake:
-                          description: 'The tokens that a validator bonds for each unit of its `weight`. Every funded account gets a billion times this amount. Default: 10^6, which is usually one unit of voting power, or 10^18 if the staking coin is also the coin of an EVM. An amount in quotes, such as `"1000000"`. At most 40 characters.'
+                          description: 'The tokens that a validator bonds for each unit of its `weight`. Every funded account gets a billion times this amount. Default: 10^6, which is usually one unit of voting power, or 10^18 if the staking coin is also the coin of an EVM. An amount in quotes, such as `"1000000"`.'
                           type: string
                           maxLength: 40
                           pattern: ^[1-9][0-9]*$
@@ -441,7 +317,6 @@ spec:
                               - restart
                               - full-mempool
                               - reorg
-                          x-kubernetes-list-type: atomic
                         offersTransactionsOnce:
                           description: "Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`."
                           type: boolean
@@ -502,7 +377,7 @@ spec:
                           minimum: 0
                           maximum: 1000000000
                         haltMessage:
-                          description: "A regular expression for the message with which a release halts at the height of an upgrade. Case is ignored, and the message must also name the height. Default: `\\b(halt|upgrade)`. At most 200 characters."
+                          description: "A regular expression for the message with which a release halts at the height of an upgrade. Case is ignored, and the message must also name the height. Default: `\\b(halt|upgrade)`."
                           type: string
                           minLength: 1
                           maxLength: 200
@@ -540,17 +415,15 @@ spec:
                                   minLength: 1
                                   maxLength: 64
                                 description: The releases that have the bug, as the nodes report them. `v0.38` stands for every `0.38.x`, and `"*"` for any release, also one that reports no version. From 1 to 32 items.
-                                x-kubernetes-list-type: atomic
                               issue:
                                 type: string
                                 maxLength: 200
                                 pattern: ^https?:\/\/\S+$
-                                description: The public report of the bug. A URL, such as `https://example.org/issues/1`. At most 200 characters.
+                                description: The public report of the bug. A URL, such as `https://example.org/issues/1`.
                             required:
                               - symptom
                               - versions
                               - issue
-                          x-kubernetes-list-type: atomic
                         acceptGaps:
                           description: "Promises that may stay untested, by the ids of their findings, such as `[durability]`. A run is inconclusive if one of its faults tests a promise and Trellis could not check it. With this field the run can pass, and its sentence names the gap. A violation that Trellis does see still fails the run. Default: none. At most 32 items."
                           maxItems: 32
@@ -559,7 +432,6 @@ spec:
                             type: string
                             maxLength: 80
                             pattern: ^(fork|state|signing|results|reads|durability|history|transactions|lookups|crash|alarms|halt|responsive|healed|finalizing|validators|pace|attack|limits|conditions|effect|(service|check)-.+)$
-                          x-kubernetes-list-type: atomic
                       description: What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin`, `respondsWithin` and `acceptGaps`.
                     maxBlockBytes:
                       default: 1MiB
@@ -614,12 +486,6 @@ spec:
                           type: integer
                           minimum: 2
                           maximum: 32
-                      x-kubernetes-validations:
-                        - rule: "!has(self.degree) || self.shape == 'random'"
-                          message: applies to shape random only
-                          fieldPath: .degree
-                        - rule: has(self.degree) || self.shape != 'random'
-                          message: shape random needs a degree, for example 4
                     regions:
                       default: []
                       description: "Where the nodes are. Two regions need coordinates, or a delay in `links`. Default: one region, named `default`. At most 64 items."
@@ -633,7 +499,7 @@ spec:
                             minLength: 1
                             maxLength: 63
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                            description: Name of the region, by which groups, links and faults refer to it. A name, such as `frankfurt`. At most 63 characters.
+                            description: Name of the region, by which groups, links and faults refer to it. A name, such as `frankfurt`.
                           place:
                             description: "A city or cloud region that gives the region its coordinates. Not with `latitude` and `longitude`. Default: the region's name, if that is one of the places."
                             type: string
@@ -716,12 +582,6 @@ spec:
                             maximum: 180
                         required:
                           - name
-                        x-kubernetes-validations:
-                          - rule: has(self.latitude) == has(self.longitude)
-                            message: give both latitude and longitude, or a place
-                          - rule: "!has(self.place) || !has(self.latitude)"
-                            message: "cannot be combined with coordinates: keep one of the two"
-                            fieldPath: .place
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
@@ -734,12 +594,12 @@ spec:
                         type: object
                         properties:
                           from:
-                            description: Region of the sender. The entry also applies in the opposite direction, unless another entry sets the same property there. An entry without `from` and `to` sets the defaults of all links. At most 63 characters.
+                            description: Region of the sender. The entry also applies in the opposite direction, unless another entry sets the same property there. An entry without `from` and `to` sets the defaults of all links.
                             type: string
                             minLength: 1
                             maxLength: 63
                           to:
-                            description: Region of the receiver. It may equal `from`, for the links within a region. At most 63 characters.
+                            description: Region of the receiver. It may equal `from`, for the links within a region.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -785,12 +645,6 @@ spec:
                                 message: must be at least 8bit/s
                               - rule: "self.endsWith('bit/s') ? quantity(self.replace('bit/s', '')).compareTo(quantity('100000000000')) <= 0 : quantity(self.replace('/s', '').replace('KB', 'kB').replace('B', '')).compareTo(quantity('12500000000')) <= 0"
                                 message: must be at most 100Gbit/s
-                        x-kubernetes-validations:
-                          - rule: has(self.from) == has(self.to)
-                            message: give both from and to, or none so that the entry applies to all links
-                          - rule: "[has(self.delay), has(self.jitter), has(self.correlation), has(self.loss), has(self.rate)].exists(given, given)"
-                            message: "sets no property of the links: add for example a delay"
-                      x-kubernetes-list-type: atomic
                     discovery:
                       type: object
                       properties:
@@ -977,15 +831,6 @@ spec:
                               message: must be at most 99%
                       description: Parameters of the stack kademlia, which relays items to peers at all distances of its routing table. Other stacks refuse them.
                   x-kubernetes-validations:
-                    - rule: self.links.all(l, !has(l.from) || self.regions.exists(r, r.name == l.from))
-                      message: spec.network.regions lacks the region that `from` names
-                      fieldPath: .links
-                    - rule: self.links.all(l, !has(l.to) || self.regions.exists(r, r.name == l.to))
-                      message: spec.network.regions lacks the region that `to` names
-                      fieldPath: .links
-                    - rule: self.topology.shape != 'discovered' || self.?discovery.?bootstrap.orValue(true)
-                      message: "nodes cannot find each other: write true, or a static topology"
-                      fieldPath: .discovery
                     - rule: (has(self.stack)) == (has(oldSelf.stack)) && (!(has(self.stack)) || !(has(oldSelf.stack)) || self.stack == oldSelf.stack)
                       message: "is the protocol that all nodes share and cannot change: create a new testnet"
                       fieldPath: .stack
@@ -995,7 +840,7 @@ spec:
                   type: object
                   properties:
                     region:
-                      description: "Region of the node, one of `spec.network.regions`. Default: the nodes of a group are spread evenly over all regions. At most 63 characters."
+                      description: "Region of the node, one of `spec.network.regions`. Default: the nodes of a group are spread evenly over all regions."
                       type: string
                       minLength: 1
                       maxLength: 63
@@ -1091,7 +936,7 @@ spec:
                             - rule: quantity(string(self)).compareTo(quantity('64Ti')) <= 0
                               message: must be at most 64Ti
                         className:
-                          description: "Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`. At most 253 characters."
+                          description: "Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -1133,7 +978,7 @@ spec:
                             type: object
                             properties:
                               key:
-                                description: "Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters."
+                                description: "Key of the taint. Default: any key, with the operator `Exists`."
                                 type: string
                                 maxLength: 317
                               operator:
@@ -1143,7 +988,7 @@ spec:
                                   - Equal
                                   - Exists
                               value:
-                                description: Value of the taint. At most 63 characters.
+                                description: Value of the taint.
                                 type: string
                                 maxLength: 63
                               effect:
@@ -1158,7 +1003,6 @@ spec:
                                 type: integer
                                 minimum: -9007199254740991
                                 maximum: 9007199254740991
-                          x-kubernetes-list-type: atomic
                         affinity:
                           type: object
                           description: As `affinity` in the spec of a pod.
@@ -1170,15 +1014,14 @@ spec:
                           items:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                          x-kubernetes-list-type: atomic
                         priorityClassName:
-                          description: The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`. At most 253 characters.
+                          description: The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`.
                           type: string
                           minLength: 1
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         serviceAccountName:
-                          description: "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `limits.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters."
+                          description: "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `limits.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -1220,10 +1063,9 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                description: A Secret in the namespace of the testnet. A name, such as `registry`. At most 253 characters.
+                                description: A Secret in the namespace of the testnet. A name, such as `registry`.
                             required:
                               - name
-                          x-kubernetes-list-type: atomic
                         imagePullPolicy:
                           description: "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. On one machine the default is `IfNotPresent`."
                           type: string
@@ -1242,9 +1084,9 @@ spec:
                                 type: string
                                 minLength: 1
                                 maxLength: 256
-                                description: Name of the variable. At most 256 characters.
+                                description: Name of the variable.
                               value:
-                                description: Its value. Not with `valueFrom`. At most 4096 characters.
+                                description: Its value. Not with `valueFrom`.
                                 type: string
                                 maxLength: 4096
                               valueFrom:
@@ -1260,7 +1102,7 @@ spec:
                                         minLength: 1
                                         maxLength: 253
                                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                        description: A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                        description: A Secret in the namespace of the testnet. A name, such as `signer`.
                                       optional:
                                         description: With `true` the pod also starts without it.
                                         type: boolean
@@ -1268,7 +1110,7 @@ spec:
                                         type: string
                                         minLength: 1
                                         maxLength: 253
-                                        description: The key whose value the variable gets. At most 253 characters.
+                                        description: The key whose value the variable gets.
                                     required:
                                       - name
                                       - key
@@ -1281,7 +1123,7 @@ spec:
                                         minLength: 1
                                         maxLength: 253
                                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                        description: A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                        description: A ConfigMap in the namespace of the testnet. A name, such as `signer`.
                                       optional:
                                         description: With `true` the pod also starts without it.
                                         type: boolean
@@ -1289,13 +1131,12 @@ spec:
                                         type: string
                                         minLength: 1
                                         maxLength: 253
-                                        description: The key whose value the variable gets. At most 253 characters.
+                                        description: The key whose value the variable gets.
                                     required:
                                       - name
                                       - key
                             required:
                               - name
-                          x-kubernetes-list-type: atomic
                         envFrom:
                           description: Whole Secrets and ConfigMaps as variables. Ignored outside a cluster. At most 16 items.
                           maxItems: 16
@@ -1304,7 +1145,7 @@ spec:
                             type: object
                             properties:
                               prefix:
-                                description: A prefix for the name of each variable. At most 64 characters.
+                                description: A prefix for the name of each variable.
                                 type: string
                                 minLength: 1
                                 maxLength: 64
@@ -1317,7 +1158,7 @@ spec:
                                     minLength: 1
                                     maxLength: 253
                                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                    description: A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                    description: A Secret in the namespace of the testnet. A name, such as `signer`.
                                   optional:
                                     description: With `true` the pod also starts without it.
                                     type: boolean
@@ -1332,13 +1173,12 @@ spec:
                                     minLength: 1
                                     maxLength: 253
                                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                    description: A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                    description: A ConfigMap in the namespace of the testnet. A name, such as `signer`.
                                   optional:
                                     description: With `true` the pod also starts without it.
                                     type: boolean
                                 required:
                                   - name
-                          x-kubernetes-list-type: atomic
                         volumes:
                           description: Further volumes, each with one of configMap, secret, emptyDir, persistentVolumeClaim, ephemeral. Ignored outside a cluster. At most 16 items.
                           maxItems: 16
@@ -1351,7 +1191,7 @@ spec:
                                 minLength: 1
                                 maxLength: 50
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                                description: The name by which `volumeMounts` refers to it. A name, such as `certificates`. At most 50 characters.
+                                description: The name by which `volumeMounts` refers to it. A name, such as `certificates`.
                               configMap:
                                 type: object
                                 description: As in a volume of a pod.
@@ -1374,7 +1214,6 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
                               - name
-                          x-kubernetes-list-type: atomic
                         volumeMounts:
                           description: Where the entries of `volumes` are mounted in the containers of a node. Ignored outside a cluster. At most 16 items.
                           maxItems: 16
@@ -1387,14 +1226,14 @@ spec:
                                 minLength: 1
                                 maxLength: 50
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                                description: One of `volumes`. A name, such as `certificates`. At most 50 characters.
+                                description: One of `volumes`. A name, such as `certificates`.
                               mountPath:
                                 type: string
                                 maxLength: 512
                                 pattern: ^\/.
-                                description: Where it appears. It must lie outside of the node's folder. At most 512 characters.
+                                description: Where it appears. It must lie outside of the node's folder.
                               subPath:
-                                description: "The file or folder of the volume. Default: all of it. At most 512 characters."
+                                description: "The file or folder of the volume. Default: all of it."
                                 type: string
                                 minLength: 1
                                 maxLength: 512
@@ -1404,7 +1243,6 @@ spec:
                             required:
                               - name
                               - mountPath
-                          x-kubernetes-list-type: atomic
                         egress:
                           description: What the pods may connect to besides their peers and DNS, such as another chain or a signer. Ignored outside a cluster. At most 16 items.
                           maxItems: 16
@@ -1420,7 +1258,6 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 description: "The destinations: `podSelector`, `namespaceSelector` or `ipBlock`, as in a NetworkPolicy. From 1 to 16 items."
-                                x-kubernetes-list-type: atomic
                               ports:
                                 description: "As in a NetworkPolicy. Default: all. From 1 to 16 items."
                                 minItems: 1
@@ -1429,17 +1266,9 @@ spec:
                                 items:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
-                                x-kubernetes-list-type: atomic
                             required:
                               - to
-                          x-kubernetes-list-type: atomic
                   x-kubernetes-validations:
-                    - rule: "(has(self.resources) && has(self.resources.requests) && has(self.resources.requests.cpu) ? quantity(string(self.resources.requests.cpu)) : quantity('0')).compareTo((has(self.resources) && has(self.resources.limits) && has(self.resources.limits.cpu) ? quantity(string(self.resources.limits.cpu)) : quantity('1E'))) <= 0"
-                      message: "requests more cpu than its limit: lower requests.cpu, or raise limits.cpu"
-                      fieldPath: .resources
-                    - rule: "(has(self.resources) && has(self.resources.requests) && has(self.resources.requests.memory) ? quantity(string(self.resources.requests.memory)) : quantity('0')).compareTo((has(self.resources) && has(self.resources.limits) && has(self.resources.limits.memory) ? quantity(string(self.resources.limits.memory)) : quantity('1E'))) <= 0"
-                      message: "requests more memory than its limit: lower requests.memory, or raise limits.memory"
-                      fieldPath: .resources
                     - rule: (has(self.weight)) == (has(oldSelf.weight)) && (!(has(self.weight)) || !(has(oldSelf.weight)) || self.weight == oldSelf.weight)
                       message: "is part of the genesis and cannot change: create a new testnet"
                       fieldPath: .weight
@@ -1461,7 +1290,7 @@ spec:
                         minLength: 1
                         maxLength: 20
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        description: Name of the group. Its nodes are called NAME-0, NAME-1 and so on. A name, such as `miners`. At most 20 characters.
+                        description: Name of the group. Its nodes are called NAME-0, NAME-1 and so on. A name, such as `miners`.
                       role:
                         type: string
                         enum:
@@ -1481,92 +1310,15 @@ spec:
                         minimum: 1
                         maximum: 5000
                       nodes:
-                        minItems: 1
-                        maxItems: 256
                         type: array
+                        description: Not in a cluster. Nodes that already run. Trellis starts nothing, and reads them as `client.exec.api` says (docs/guides/attach.md). Not on Kubernetes. From 1 to 256 items.
                         items:
                           type: object
-                          properties:
-                            name:
-                              type: string
-                              minLength: 1
-                              maxLength: 63
-                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                              description: Name of the node in faults and verdicts. A name, such as `node0`. At most 63 characters.
-                            url:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                              description: "Where the node serves its API: an http or https URL, with a path, a user and a password if it needs them. At most 4096 characters."
-                            validator:
-                              description: "The address or key by which blocks name this node's validator. Default: what its API says, or else its name. At most 128 characters."
-                              type: string
-                              minLength: 1
-                              maxLength: 128
-                            weight:
-                              description: "The weight of its validator, where the API reports none. Default: the group's. At least 1."
-                              type: integer
-                              minimum: 1
-                              maximum: 9007199254740991
-                            peerId:
-                              description: "The id by which its peers list it. Default: what its API says, or else its name. At most 128 characters."
-                              type: string
-                              minLength: 1
-                              maxLength: 128
-                            source:
-                              description: "Set by Trellis: the selected container, service or pod. At most 253 characters."
-                              type: string
-                              minLength: 1
-                              maxLength: 253
-                          required:
-                            - name
-                            - url
-                        description: Nodes that already run. Trellis starts nothing, and reads them as `client.exec.api` says (docs/guides/attach.md). Not on Kubernetes. From 1 to 256 items.
-                        x-kubernetes-list-type: atomic
+                          x-kubernetes-preserve-unknown-fields: true
                       containers:
                         type: object
-                        properties:
-                          names:
-                            description: The names of containers that already run. From 1 to 256 items.
-                            minItems: 1
-                            maxItems: 256
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 253
-                            x-kubernetes-list-type: atomic
-                          labels:
-                            description: Selects the containers that have all of these labels. Each of them must run.
-                            type: object
-                            additionalProperties:
-                              type: string
-                              maxLength: 253
-                          services:
-                            description: The names of services in `spec.compose`. From 1 to 256 items.
-                            minItems: 1
-                            maxItems: 256
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 253
-                            x-kubernetes-list-type: atomic
-                          port:
-                            type: integer
-                            minimum: 1
-                            maximum: 65535
-                            description: The port at which each node serves its API inside its container. It need not be published. From 1 to 65535.
-                          validators:
-                            description: By the name of each node, the address or key by which blocks name its validator, if its API does not say.
-                            type: object
-                            additionalProperties:
-                              type: string
-                              minLength: 1
-                              maxLength: 128
-                        required:
-                          - port
-                        description: The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.
+                        description: Not in a cluster. The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.
+                        x-kubernetes-preserve-unknown-fields: true
                       pods:
                         type: object
                         properties:
@@ -1577,7 +1329,7 @@ spec:
                               maxLength: 253
                             description: Selects the pods of the Testnet's namespace that have all of these labels.
                           container:
-                            description: The container of the node, if the pods have several. At most 63 characters.
+                            description: The container of the node, if the pods have several.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -1603,85 +1355,15 @@ spec:
                             fieldPath: .labels
                       commands:
                         type: object
-                        properties:
-                          kill:
-                            description: Ends the node without warning, for the fault `kill`. Needs `start`. From 1 to 64 items.
-                            minItems: 1
-                            maxItems: 64
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                            x-kubernetes-list-type: atomic
-                          stop:
-                            description: Shuts the node down and waits until it has ended, for the fault `restart`. Needs `start`. From 1 to 64 items.
-                            minItems: 1
-                            maxItems: 64
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                            x-kubernetes-list-type: atomic
-                          start:
-                            description: Starts the node in the background, with its data. It must do nothing to a node that runs. From 1 to 64 items.
-                            minItems: 1
-                            maxItems: 64
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                            x-kubernetes-list-type: atomic
-                          pause:
-                            description: Freezes the node, for the fault `pause`. Needs `resume`. From 1 to 64 items.
-                            minItems: 1
-                            maxItems: 64
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                            x-kubernetes-list-type: atomic
-                          resume:
-                            description: Lets a frozen node continue. From 1 to 64 items.
-                            minItems: 1
-                            maxItems: 64
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                            x-kubernetes-list-type: atomic
-                          cut:
-                            description: Cuts the node from the node `{other.name}`, for the fault `partition`; it runs for both ends of each link. Without a placeholder `{other.*}`, it cuts the node from all others. Needs `heal`. From 1 to 64 items.
-                            minItems: 1
-                            maxItems: 64
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                            x-kubernetes-list-type: atomic
-                          heal:
-                            description: Undoes `cut`, with the same placeholders. From 1 to 64 items.
-                            minItems: 1
-                            maxItems: 64
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                            x-kubernetes-list-type: atomic
-                        description: "With `nodes`: your commands, through which faults act on one node. They run in the folder of this file, and may contain the node's `{name}`, `{index}`, `{url}`, `{host}` and `{port}`."
+                        description: "Not in a cluster. With `nodes`: your commands, through which faults act on one node. They run in the folder of this file, and may contain the node's `{name}`, `{index}`, `{url}`, `{host}` and `{port}`."
+                        x-kubernetes-preserve-unknown-fields: true
                       identities:
                         description: "For attackers: the number of peers that each node appears as (docs/guides/byzantine.md). Default: `1`. From 1 to 32."
                         type: integer
                         minimum: 1
                         maximum: 32
                       twinOf:
-                        description: "Required for twins: the group of validators whose keys they have. The first twin copies the first validator, and so on. A name, such as `miners`. At most 20 characters."
+                        description: "Required for twins: the group of validators whose keys they have. The first twin copies the first validator, and so on. A name, such as `miners`."
                         type: string
                         minLength: 1
                         maxLength: 20
@@ -1703,9 +1385,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: duration(self) <= duration('24h')
                                 message: must be at most 24h
-                        x-kubernetes-validations:
-                          - rule: has(self.height) != has(self.after)
-                            message: "needs either height or after, for example height: 100"
                       sync:
                         description: "How a node of Trellis, geth, CometBFT or Cosmos catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state at a final block and executes the blocks above it (docs/how-it-works/built-in-node.md). Default: `full`."
                         type: string
@@ -1725,18 +1404,781 @@ spec:
                           minLength: 1
                           maxLength: 20
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        x-kubernetes-list-type: atomic
                       image:
-                        description: "The container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                        description: "The container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
                         type: string
                         minLength: 1
                         maxLength: 512
                         pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                       client:
-                        description: "The program that the nodes run, with a `chain.protocol` other than `trellis`, or their execution client (docs/guides/presets/README.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client."
                         x-kubernetes-preserve-unknown-fields: true
+                        pattern: ^(cometbft|cosmos|btcd|geth|bitcoind|etcd|monero)$
+                        description: "The program that the nodes run, with a `chain.protocol` other than `trellis`, or their execution client (docs/guides/presets/README.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client."
+                        properties:
+                          preset:
+                            description: "A client that Trellis knows; the other fields adjust it. Default: `cometbft` and `cosmos` for those protocols, `btcd` for bitcoin, or the client in `chain.execution`."
+                            type: string
+                            enum:
+                              - cometbft
+                              - cosmos
+                              - btcd
+                              - geth
+                              - bitcoind
+                              - etcd
+                              - monero
+                          from:
+                            description: "A file of `kind: Preset`: its path relative to this file, or the name of an npm package. The other fields and `spec.chain` override its fields. For a cluster, `trellis up` and `trellis plan --resolved` replace it with them (docs/guides/write-a-preset.md)."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          exec:
+                            description: "How to start and query the program. `protocol: exec` requires it. With a preset, each field replaces that part of the preset (docs/guides/own-client.md)."
+                            type: object
+                            properties:
+                              command:
+                                description: The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file, and the program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/guides/own-client.md). From 1 to 64 items.
+                                minItems: 1
+                                maxItems: 64
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 4096
+                              processes:
+                                description: Further processes of the node, such as an execution client or a signer. They start in order before `command`. When one of them crashes, the node ends. At most 8 items.
+                                maxItems: 8
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      maxLength: 15
+                                      pattern: ^[a-z][a-z0-9]*(-[a-z0-9]+)*$
+                                      description: The name of the process in errors, in faults (`NODE/NAME`), and before its lines in the node's log.
+                                    command:
+                                      minItems: 1
+                                      maxItems: 64
+                                      type: array
+                                      items:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      description: The program and its arguments, as in `exec.command`. From 1 to 64 items.
+                                    image:
+                                      description: "The image of this process, which then has a container of its own. Other commands of the same program run there too (docs/guides/kubernetes/own-image.md). Default: the node's image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 512
+                                      pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                                    env:
+                                      description: Environment variables besides those of `client.env`.
+                                      type: object
+                                      additionalProperties:
+                                        type: string
+                                        maxLength: 4096
+                                    peer:
+                                      description: "How each peer is written in `{peers}` of this process. Default: as in `exec.peer`."
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 4096
+                                    listens:
+                                      description: "The name of a TCP port. The next process starts once this one accepts connections there. Default: the next one starts immediately."
+                                      type: string
+                                      maxLength: 15
+                                      pattern: ^[a-z][a-z0-9]*(-[a-z0-9]+)*$
+                                    connects:
+                                      description: The name of a TCP port of another process to which this one connects, as a remote signer does. A partition of this process cuts that port and the one of `listens`.
+                                      type: string
+                                      maxLength: 15
+                                      pattern: ^[a-z][a-z0-9]*(-[a-z0-9]+)*$
+                                  required:
+                                    - name
+                                    - command
+                              ports:
+                                description: "Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because on one machine Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`."
+                                type: object
+                                additionalProperties:
+                                  minimum: -9007199254740991
+                                  maximum: 9007199254740991
+                                  maxLength: 9
+                                  pattern: ^\d{1,5}\/(tcp|udp)$
+                                  x-kubernetes-int-or-string: true
+                              endpoints:
+                                description: "The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`, and with `api: ethereum` Trellis looks there for a full mempool that the answers hide. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md)."
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 512
+                              closedMethods:
+                                description: "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. With this field those ports carry only JSON-RPC, without TLS unless the preset sets it up, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items."
+                                maxItems: 128
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 128
+                              accounts:
+                                description: "The accounts that your genesis funds, for `trellis env` and the library; the first group that lists any counts. With `api: ethereum`, and with `api: cometbft` on a chain of the Cosmos SDK, the richest one moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. Default: the preset's. At most 64 items."
+                                maxItems: 64
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    address:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 4096
+                                      description: The address of the account.
+                                    privateKey:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 4096
+                                      description: Its private key, as the chain's tools import it.
+                                  required:
+                                    - address
+                                    - privateKey
+                              setup:
+                                description: Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. `{nodes}` is a JSON file with a list of all nodes. Each has `name`, `group`, `index`, `weight`, a field for each placeholder of a key, an id or the validator (`key`, `id.enode`, `validator.index` and so on), on a twin `twinOf`, and with direct connections or in pods `host`, `port` and `port.NAME`. All values but `weight` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md). At most 16 items.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  minItems: 1
+                                  maxItems: 64
+                                  type: array
+                                  items:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                              prepare:
+                                description: Commands that run in order in each node before its first start, and again after a wipe. At most 16 items.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  minItems: 1
+                                  maxItems: 64
+                                  type: array
+                                  items:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                              startTimeout:
+                                description: "How long the client may take from its start to its first answer, and each command of `setup` and `prepare` to end. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`."
+                                type: string
+                                maxLength: 32
+                                pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                              stopTimeout:
+                                description: "How long the processes of a node may take together to end after their `stopSignal`. Those that still run then are killed, which fails a run. Default: `30s`. A duration, from `1s` to `4m`."
+                                type: string
+                                maxLength: 32
+                                pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                              stopSignal:
+                                description: "The signal that asks the processes of a node to shut down. Default: `SIGTERM`."
+                                type: string
+                                enum:
+                                  - SIGTERM
+                                  - SIGINT
+                                  - SIGQUIT
+                                  - SIGHUP
+                                  - SIGUSR1
+                                  - SIGUSR2
+                              cleanExitCodes:
+                                description: The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  type: integer
+                                  minimum: 1
+                                  maximum: 255
+                              alarms:
+                                description: "The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in (docs/guides/assertions.md)."
+                                type: object
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  minLength: 1
+                                  maxLength: 512
+                                  properties:
+                                    match:
+                                      description: A regular expression for the first line of a report.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 512
+                                    except:
+                                      description: A regular expression. A report is ignored if one of its lines matches.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 512
+                              status:
+                                description: The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/guides/own-client.md). It runs about every second and must finish within 3s. Without a preset, one of `status`, `watch` and `api` is required. From 1 to 64 items.
+                                minItems: 1
+                                maxItems: 64
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 4096
+                              watch:
+                                description: "Like `status`, but the command keeps running: for each line with a height on its standard input, it prints the JSON as one line. From 1 to 64 items."
+                                minItems: 1
+                                maxItems: 64
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 4096
+                              stored:
+                                description: The command that reads the data of the stopped client, and prints the height of the newest block in it, or JSON with `height` and `hash`. It runs before each start on old data, must end within `startTimeout`, and must not change the data. Blocks in a write-ahead log count. With it, Trellis measures the durability of a client that does not answer without its peers. From 1 to 64 items.
+                                minItems: 1
+                                maxItems: 64
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 4096
+                              api:
+                                x-kubernetes-preserve-unknown-fields: true
+                                pattern: ^(ethereum|bitcoin|cometbft|beacon)$
+                                properties:
+                                  standard:
+                                    description: The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API. With it, they replace single fields, apart from `height`, `hash` and `parent`. Their expressions then read the block at `$height` and `$hash` (from `eth_getBlockByHash`, `getblock`, `block` or `/eth/v2/beacon/blocks`), unless they have a request of their own.
+                                    type: string
+                                    enum:
+                                      - ethereum
+                                      - bitcoin
+                                      - cometbft
+                                      - beacon
+                                  url:
+                                    description: "Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep its query. Default: `http://{host}:{port.api}`."
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  headers:
+                                    description: HTTP headers of every request.
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 4096
+                                  tls:
+                                    description: The certificates for an https URL.
+                                    type: object
+                                    properties:
+                                      ca:
+                                        description: The PEM file with the issuer of the server's certificate, or with that certificate if it is self-signed. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                        pattern: ^[^-][^\n]*$
+                                      cert:
+                                        description: The PEM file with the client certificate that Trellis presents. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                        pattern: ^[^-][^\n]*$
+                                      key:
+                                        description: The PEM file with the key of `cert`, unless that file contains it. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                        pattern: ^[^-][^\n]*$
+                                      serverName:
+                                        description: "The name in the server's certificate. Default: the host of an attached node, and otherwise any name."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      verify:
+                                        description: "Whether Trellis verifies the server's certificate. Default: only with `ca`, and for attached nodes."
+                                        type: boolean
+                                  cookieFile:
+                                    description: The file in which the client writes `user:password`. Trellis reads it for each request. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                    pattern: ^[^-][^\n]*$
+                                  startingBlocks:
+                                    description: "With `standard: bitcoin` on regtest: Trellis gives every node the same 101 first blocks, and its transactions spend their coins. Default: the node's wallet pays."
+                                    type: boolean
+                                  notReady:
+                                    description: A JSONata expression that is true for an answer which means that the client is not ready yet. It applies to every request. With `standard`, it tests only the answer to `eth_syncing`, `getblockchaininfo`, `status` or `/eth/v1/node/syncing`.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  head:
+                                    description: The request for the head, and JSONata expressions that take its fields from the answer.
+                                    type: object
+                                    properties:
+                                      rpc:
+                                        description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      params:
+                                        description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      get:
+                                        description: The path of a GET request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      post:
+                                        description: The path of a POST request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      body:
+                                        description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      height:
+                                        description: "The height of the head. Default: `height`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      hash:
+                                        description: "The hash of the head. Default: that of the block at this height."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      finalized:
+                                        description: The height of the newest final block, or an object with its `height` and `hash`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      peers:
+                                        description: "The names, ids or addresses of the peers. Default: the open TCP connections."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      version:
+                                        description: The version of the client.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      chainId:
+                                        description: The id of the chain, for applications.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      stateRoot:
+                                        description: A text that identifies the state after the head.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      validators:
+                                        description: An object with the weight of each validator.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      consensus:
+                                        description: An object with the `round` of the next block, and optionally its `height`, the `step`, and the validators whose votes are `missing`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      now:
+                                        description: "The time by the client's clock. Default: the `Date` header of the answer."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      problem:
+                                        description: Why the client does not work although it answers, or `null`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                  block:
+                                    description: The request for the block of the main chain at `$height`, and expressions for its fields.
+                                    type: object
+                                    properties:
+                                      rpc:
+                                        description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      params:
+                                        description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      get:
+                                        description: The path of a GET request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      post:
+                                        description: The path of a POST request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      body:
+                                        description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      absent:
+                                        description: "A JSONata expression that is true for an answer which says that there is no such block, because its height was skipped or pruned. Default: HTTP 404, or `null`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      height:
+                                        description: "The height of the block. Default: `$height` in `block`, and `height` in `blocks`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      hash:
+                                        description: "Its hash. Default: `hash`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      parent:
+                                        description: "The hash of its parent. Default: `parent`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      time:
+                                        description: "Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      producer:
+                                        description: The name or public key of the validator that produced it.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      transactions:
+                                        description: The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      signers:
+                                        description: The validators that signed it.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      doubleSigners:
+                                        description: The validators against which it contains a proof of double signing.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      nextProposer:
+                                        description: The validator whose turn follows it.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                  blocks:
+                                    description: The request for the blocks from `$from` to `$to`, at most `$limit`, and expressions for their fields.
+                                    type: object
+                                    properties:
+                                      rpc:
+                                        description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      params:
+                                        description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      get:
+                                        description: The path of a GET request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      post:
+                                        description: The path of a POST request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      body:
+                                        description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      absent:
+                                        description: "A JSONata expression that is true for an answer which says that there is no such block, because its height was skipped or pruned. Default: HTTP 404, or `null`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      each:
+                                        description: "The list of blocks in the answer. The other expressions get one block. Default: the answer."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      height:
+                                        description: "The height of the block. Default: `$height` in `block`, and `height` in `blocks`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      hash:
+                                        description: "Its hash. Default: `hash`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      parent:
+                                        description: "The hash of its parent. Default: `parent`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      time:
+                                        description: "Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`."
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      producer:
+                                        description: The name or public key of the validator that produced it.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      transactions:
+                                        description: The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      signers:
+                                        description: The validators that signed it.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      doubleSigners:
+                                        description: The validators against which it contains a proof of double signing.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      nextProposer:
+                                        description: The validator whose turn follows it.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                description: "How Trellis reads the client over HTTP, instead of `status` or `watch`: the name of a standard API, or a mapping of requests and fields (docs/guides/json-apis.md). A name is short for `{ standard: NAME }`."
+                              submit:
+                                x-kubernetes-preserve-unknown-fields: true
+                                minItems: 1
+                                maxItems: 64
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 4096
+                                properties:
+                                  rpc:
+                                    description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  params:
+                                    description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  get:
+                                    description: The path of a GET request.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  post:
+                                    description: The path of a POST request.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  body:
+                                    description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  id:
+                                    description: "The id of the transaction, as blocks list it. Default: the answer. Computed from `$transaction` alone, it is also known after a timeout."
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  refused:
+                                    description: "True for an answer which says that the transaction will never be executed. It also gets `$status` and the `$error` of JSON-RPC. Default: HTTP 400, 413, 422 or 429. After any other error the outcome is unknown."
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  full:
+                                    description: "True for an answer which says that the mempool is full. Default: an error with the words `pool is full`."
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  height:
+                                    description: The height at which the transaction was executed, for a node that answers only then. `promises.freshReads` needs it.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                description: "The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions."
+                              lookup:
+                                description: "The request that finds the transaction `$id`, and expressions for its answer (docs/guides/workload.md). Default: that of the standard API."
+                                type: object
+                                properties:
+                                  rpc:
+                                    description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  params:
+                                    description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  get:
+                                    description: The path of a GET request.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  post:
+                                    description: The path of a POST request.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  body:
+                                    description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  absent:
+                                    description: "True for an answer which says that the node does not know it. Default: HTTP 404, or `null`."
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  height:
+                                    description: "The height of its block, or `null` while it is pending. Default: `height`."
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  hash:
+                                    description: The hash of its block.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  failed:
+                                    description: True if its execution failed, and false if it succeeded.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                              read:
+                                description: The request that reads the newest value of `$key`, which `submit` writes (docs/guides/workload.md).
+                                type: object
+                                properties:
+                                  rpc:
+                                    description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  params:
+                                    description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  get:
+                                    description: The path of a GET request.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  post:
+                                    description: The path of a POST request.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  body:
+                                    description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  absent:
+                                    description: "True for an answer which says that the key does not exist. Default: HTTP 404, or `null`."
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  value:
+                                    description: "The value as `exec.submit` got it in `$value`, or `null`. Default: the answer."
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                              produce:
+                                x-kubernetes-preserve-unknown-fields: true
+                                minItems: 1
+                                maxItems: 64
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 4096
+                                properties:
+                                  rpc:
+                                    description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  params:
+                                    description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  get:
+                                    description: The path of a GET request.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  post:
+                                    description: The path of a POST request.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  body:
+                                    description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  when:
+                                    description: The request is sent only while this is true, for example while the node is the leader.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                  hash:
+                                    description: "The hash of the new block. Default: the answer, if that is a hash or a list with one."
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 4096
+                                description: "The command or request that makes one block. Trellis calls it on the producers by their weight, and can then force a `reorg` (docs/guides/json-apis.md). Default: the client makes blocks by itself."
+                              peer:
+                                description: "How each peer is written in `{peers}` and `{peer}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{index}`, `{validator.index}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`."
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                              dials:
+                                description: "Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer; pods with direct connections ignore that. Default: `once` with the presets cometbft, cosmos, btcd and geth, otherwise `all`."
+                                type: string
+                                enum:
+                                  - all
+                                  - once
+                              member:
+                                description: "How each node is written in `{members}` and `{member}`, with the same placeholders. Default: as in `peer`."
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                              keep:
+                                description: The files and folders in the node's folder that a wipe keeps, besides those of the preset. Name what keeps a validator from signing twice. A wipe deletes everything else. At most 64 items.
+                                maxItems: 64
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 512
+                                  pattern: ^\.?[A-Za-z0-9_-][A-Za-z0-9._-]*(\/\.?[A-Za-z0-9_-][A-Za-z0-9._-]*)*$
+                          command:
+                            description: "Another build of the program of the preset or of `exec.command`: a name in PATH, or a path relative to this file. Default: that program."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          version:
+                            description: Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. For processes Trellis builds it once, with Go. For containers and pods it replaces the tag of the image. Not with `command`.
+                            type: string
+                            maxLength: 64
+                            pattern: ^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$
+                          image:
+                            description: "The container image with the client. Default: the group's `image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
+                            type: string
+                            minLength: 1
+                            maxLength: 512
+                            pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                          dataPaths:
+                            description: "In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`. At most 8 items."
+                            maxItems: 8
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 512
+                              pattern: ^(\/\.?[A-Za-z0-9_{}@+-][A-Za-z0-9_{}@+.-]*)+$
+                          args:
+                            description: Further arguments, after those of the preset or of `exec.command`. They, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                          env:
+                            description: Environment variables of the client.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                          files:
+                            type: object
+                            description: "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup."
+                            x-kubernetes-preserve-unknown-fields: true
                       region:
-                        description: "Region of the node, one of `spec.network.regions`. Default: the nodes of a group are spread evenly over all regions. At most 63 characters."
+                        description: "Region of the node, one of `spec.network.regions`. Default: the nodes of a group are spread evenly over all regions."
                         type: string
                         minLength: 1
                         maxLength: 63
@@ -1760,11 +2202,11 @@ spec:
                         type: object
                         properties:
                           requests:
-                            description: What Kubernetes reserves for each node. It must not exceed `limits`.
+                            description: What Kubernetes reserves for each node.
                             type: object
                             properties:
                               cpu:
-                                description: CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
+                                description: CPU time in cores; `250m` is a quarter of a core.
                                 minimum: 0
                                 maximum: 9007199254740991
                                 maxLength: 32
@@ -1776,7 +2218,7 @@ spec:
                                   - rule: quantity(string(self)).compareTo(quantity('1024')) <= 0
                                     message: must be at most 1024
                               memory:
-                                description: Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
+                                description: Memory as a Kubernetes quantity; a plain number counts bytes.
                                 minimum: 0
                                 maximum: 9007199254740991
                                 maxLength: 32
@@ -1788,11 +2230,11 @@ spec:
                                   - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
                                     message: must be at most 16Ti
                           limits:
-                            description: What each node may use at most, also on one machine. There a limit on CPU needs Linux.
+                            description: What each node may use at most, also on one machine.
                             type: object
                             properties:
                               cpu:
-                                description: CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
+                                description: CPU time in cores; `250m` is a quarter of a core.
                                 minimum: 0
                                 maximum: 9007199254740991
                                 maxLength: 32
@@ -1804,7 +2246,7 @@ spec:
                                   - rule: quantity(string(self)).compareTo(quantity('1024')) <= 0
                                     message: must be at most 1024
                               memory:
-                                description: Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
+                                description: Memory as a Kubernetes quantity; a plain number counts bytes.
                                 minimum: 0
                                 maximum: 9007199254740991
                                 maxLength: 32
@@ -1815,7 +2257,7 @@ spec:
                                     message: must be at least 1Mi
                                   - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
                                     message: must be at most 16Ti
-                        description: "CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits."
+                        description: "CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits. `spec.defaults.resources` describes these fields in full."
                       storage:
                         type: object
                         properties:
@@ -1832,7 +2274,7 @@ spec:
                               - rule: quantity(string(self)).compareTo(quantity('64Ti')) <= 0
                                 message: must be at most 64Ti
                           className:
-                            description: "Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`. At most 253 characters."
+                            description: "Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`."
                             type: string
                             minLength: 1
                             maxLength: 253
@@ -1845,17 +2287,17 @@ spec:
                               - Delete
                         description: "On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod."
                       pod:
-                        description: "On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs."
+                        description: "On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs. `spec.defaults.pod` describes these fields in full."
                         type: object
                         properties:
                           labels:
-                            description: Further labels. The operator's chart must allow their keys in `limits.podLabels`.
+                            description: Further labels.
                             type: object
                             additionalProperties:
                               type: string
                               maxLength: 63
                           annotations:
-                            description: Further annotations. The chart must allow their keys in `limits.podAnnotations`.
+                            description: Further annotations.
                             type: object
                             additionalProperties:
                               type: string
@@ -1867,90 +2309,88 @@ spec:
                               type: string
                               maxLength: 63
                           tolerations:
-                            description: Taints of machines that the pods tolerate. The chart must allow their keys in `limits.tolerations`. At most 32 items.
+                            description: Taints of machines that the pods tolerate.
                             maxItems: 32
                             type: array
                             items:
                               type: object
                               properties:
                                 key:
-                                  description: "Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters."
+                                  description: Key of the taint.
                                   type: string
                                   maxLength: 317
                                 operator:
-                                  description: "`Exists` accepts any value. Default: `Equal`."
+                                  description: "`Exists` accepts any value."
                                   type: string
                                   enum:
                                     - Equal
                                     - Exists
                                 value:
-                                  description: Value of the taint. At most 63 characters.
+                                  description: Value of the taint.
                                   type: string
                                   maxLength: 63
                                 effect:
-                                  description: "Effect of the taint. Default: any."
+                                  description: Effect of the taint.
                                   type: string
                                   enum:
                                     - NoSchedule
                                     - PreferNoSchedule
                                     - NoExecute
                                 tolerationSeconds:
-                                  description: "With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever."
+                                  description: "With `NoExecute`: how long the pod stays on a tainted machine."
                                   type: integer
                                   minimum: -9007199254740991
                                   maximum: 9007199254740991
-                            x-kubernetes-list-type: atomic
                           affinity:
                             type: object
                             description: As `affinity` in the spec of a pod.
                             x-kubernetes-preserve-unknown-fields: true
                           topologySpreadConstraints:
-                            description: "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
+                            description: As in a pod.
                             maxItems: 8
                             type: array
                             items:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
-                            x-kubernetes-list-type: atomic
                           priorityClassName:
-                            description: The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`. At most 253 characters.
+                            description: The PriorityClass of the pods.
                             type: string
                             minLength: 1
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           serviceAccountName:
-                            description: "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `limits.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters."
+                            description: The ServiceAccount of the pods, whose token is not mounted.
                             type: string
                             minLength: 1
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           securityContext:
-                            description: The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the default is the image's user, and processes have yours.
+                            description: The user of the pods.
                             type: object
                             properties:
                               runAsUser:
-                                description: "The user's number. Default: the one that the platform assigns, or else the image's. From 0 to 2147483647."
+                                description: The user's number.
                                 type: integer
                                 minimum: 0
                                 maximum: 2147483647
                               runAsGroup:
-                                description: "The group's number. Default: the image's. From 0 to 2147483647."
+                                description: The group's number.
                                 type: integer
                                 minimum: 0
                                 maximum: 2147483647
                               fsGroup:
-                                description: The group that owns the volumes. A user other than root usually needs one for `storage`. From 0 to 2147483647.
+                                description: The group that owns the volumes.
                                 type: integer
                                 minimum: 0
                                 maximum: 2147483647
                               runAsNonRoot:
-                                description: "`false` allows root, and an image that names its user instead of giving a number. A `restricted` namespace refuses that. Default: `true`."
+                                description: "`false` allows root, and an image that names its user instead of giving a number."
                                 type: boolean
                               readOnlyRootFilesystem:
-                                description: "With `false` a client may write wherever its user may. Default: `true`."
+                                description: With `false` a client may write wherever its user may.
                                 type: boolean
                           imagePullSecrets:
-                            description: The credentials of registries, besides those of the operator's chart. Ignored outside a cluster. At most 16 items.
+                            description: The credentials of registries, besides those of the operator's chart.
                             maxItems: 16
                             type: array
                             items:
@@ -1961,19 +2401,18 @@ spec:
                                   minLength: 1
                                   maxLength: 253
                                   pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                  description: A Secret in the namespace of the testnet. A name, such as `registry`. At most 253 characters.
+                                  description: A Secret in the namespace of the testnet.
                               required:
                                 - name
-                            x-kubernetes-list-type: atomic
                           imagePullPolicy:
-                            description: "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. On one machine the default is `IfNotPresent`."
+                            description: When machines pull the images of a node and its processes.
                             type: string
                             enum:
                               - Always
                               - IfNotPresent
                               - Never
                           env:
-                            description: Variables from Secrets and ConfigMaps, for all commands of a node. On one machine, containers get those with a `value`, and processes have the variables of `trellis up` instead. At most 64 items.
+                            description: Variables from Secrets and ConfigMaps, for all commands of a node.
                             maxItems: 64
                             type: array
                             items:
@@ -1983,9 +2422,9 @@ spec:
                                   type: string
                                   minLength: 1
                                   maxLength: 256
-                                  description: Name of the variable. At most 256 characters.
+                                  description: Name of the variable.
                                 value:
-                                  description: Its value. Not with `valueFrom`. At most 4096 characters.
+                                  description: Its value.
                                   type: string
                                   maxLength: 4096
                                 valueFrom:
@@ -2001,7 +2440,7 @@ spec:
                                           minLength: 1
                                           maxLength: 253
                                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                          description: A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                          description: A Secret in the namespace of the testnet.
                                         optional:
                                           description: With `true` the pod also starts without it.
                                           type: boolean
@@ -2009,7 +2448,7 @@ spec:
                                           type: string
                                           minLength: 1
                                           maxLength: 253
-                                          description: The key whose value the variable gets. At most 253 characters.
+                                          description: The key whose value the variable gets.
                                       required:
                                         - name
                                         - key
@@ -2022,7 +2461,7 @@ spec:
                                           minLength: 1
                                           maxLength: 253
                                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                          description: A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                          description: A ConfigMap in the namespace of the testnet.
                                         optional:
                                           description: With `true` the pod also starts without it.
                                           type: boolean
@@ -2030,22 +2469,21 @@ spec:
                                           type: string
                                           minLength: 1
                                           maxLength: 253
-                                          description: The key whose value the variable gets. At most 253 characters.
+                                          description: The key whose value the variable gets.
                                       required:
                                         - name
                                         - key
                               required:
                                 - name
-                            x-kubernetes-list-type: atomic
                           envFrom:
-                            description: Whole Secrets and ConfigMaps as variables. Ignored outside a cluster. At most 16 items.
+                            description: Whole Secrets and ConfigMaps as variables.
                             maxItems: 16
                             type: array
                             items:
                               type: object
                               properties:
                                 prefix:
-                                  description: A prefix for the name of each variable. At most 64 characters.
+                                  description: A prefix for the name of each variable.
                                   type: string
                                   minLength: 1
                                   maxLength: 64
@@ -2058,7 +2496,7 @@ spec:
                                       minLength: 1
                                       maxLength: 253
                                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                      description: A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                      description: A Secret in the namespace of the testnet.
                                     optional:
                                       description: With `true` the pod also starts without it.
                                       type: boolean
@@ -2073,15 +2511,14 @@ spec:
                                       minLength: 1
                                       maxLength: 253
                                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                      description: A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                      description: A ConfigMap in the namespace of the testnet.
                                     optional:
                                       description: With `true` the pod also starts without it.
                                       type: boolean
                                   required:
                                     - name
-                            x-kubernetes-list-type: atomic
                           volumes:
-                            description: Further volumes, each with one of configMap, secret, emptyDir, persistentVolumeClaim, ephemeral. Ignored outside a cluster. At most 16 items.
+                            description: Further volumes, each with one of configMap, secret, emptyDir, persistentVolumeClaim, ephemeral.
                             maxItems: 16
                             type: array
                             items:
@@ -2092,7 +2529,7 @@ spec:
                                   minLength: 1
                                   maxLength: 50
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                                  description: The name by which `volumeMounts` refers to it. A name, such as `certificates`. At most 50 characters.
+                                  description: The name by which `volumeMounts` refers to it.
                                 configMap:
                                   type: object
                                   description: As in a volume of a pod.
@@ -2115,9 +2552,8 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                               required:
                                 - name
-                            x-kubernetes-list-type: atomic
                           volumeMounts:
-                            description: Where the entries of `volumes` are mounted in the containers of a node. Ignored outside a cluster. At most 16 items.
+                            description: Where the entries of `volumes` are mounted in the containers of a node.
                             maxItems: 16
                             type: array
                             items:
@@ -2128,14 +2564,14 @@ spec:
                                   minLength: 1
                                   maxLength: 50
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                                  description: One of `volumes`. A name, such as `certificates`. At most 50 characters.
+                                  description: One of `volumes`.
                                 mountPath:
                                   type: string
                                   maxLength: 512
                                   pattern: ^\/.
-                                  description: Where it appears. It must lie outside of the node's folder. At most 512 characters.
+                                  description: Where it appears.
                                 subPath:
-                                  description: "The file or folder of the volume. Default: all of it. At most 512 characters."
+                                  description: The file or folder of the volume.
                                   type: string
                                   minLength: 1
                                   maxLength: 512
@@ -2145,9 +2581,8 @@ spec:
                               required:
                                 - name
                                 - mountPath
-                            x-kubernetes-list-type: atomic
                           egress:
-                            description: What the pods may connect to besides their peers and DNS, such as another chain or a signer. Ignored outside a cluster. At most 16 items.
+                            description: What the pods may connect to besides their peers and DNS, such as another chain or a signer.
                             maxItems: 16
                             type: array
                             items:
@@ -2160,20 +2595,17 @@ spec:
                                   items:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                  description: "The destinations: `podSelector`, `namespaceSelector` or `ipBlock`, as in a NetworkPolicy. From 1 to 16 items."
-                                  x-kubernetes-list-type: atomic
+                                  description: "The destinations: `podSelector`, `namespaceSelector` or `ipBlock`, as in a NetworkPolicy."
                                 ports:
-                                  description: "As in a NetworkPolicy. Default: all. From 1 to 16 items."
+                                  description: As in a NetworkPolicy.
                                   minItems: 1
                                   maxItems: 16
                                   type: array
                                   items:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                  x-kubernetes-list-type: atomic
                               required:
                                 - to
-                            x-kubernetes-list-type: atomic
                       expose:
                         type: object
                         properties:
@@ -2214,7 +2646,7 @@ spec:
                                       type: string
                                       maxLength: 43
                                       pattern: ^[0-9a-fA-F.:]+\/\d{1,3}$
-                                      description: The addresses that may connect. A range of addresses, such as `10.0.0.0/8`. At most 43 characters.
+                                      description: The addresses that may connect. A range of addresses, such as `10.0.0.0/8`.
                                     except:
                                       description: Those among them that may not. At most 16 items.
                                       maxItems: 16
@@ -2223,10 +2655,8 @@ spec:
                                         type: string
                                         maxLength: 43
                                         pattern: ^[0-9a-fA-F.:]+\/\d{1,3}$
-                                      x-kubernetes-list-type: atomic
                                   required:
                                     - cidr
-                            x-kubernetes-list-type: atomic
                           ingress:
                             description: An Ingress to the Service. `from` must admit the pods of its controller.
                             type: object
@@ -2240,13 +2670,13 @@ spec:
                                   pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: "The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`. The chart must allow it in `limits.hosts`."
                               className:
-                                description: "The IngressClass. Default: the cluster's default class. A name, such as `nginx`. At most 253 characters."
+                                description: "The IngressClass. Default: the cluster's default class. A name, such as `nginx`."
                                 type: string
                                 minLength: 1
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               tlsSecretName:
-                                description: "The Secret with a certificate for the hosts. Default: no TLS. A name, such as `rpc-tls`. At most 253 characters."
+                                description: "The Secret with a certificate for the hosts. Default: no TLS. A name, such as `rpc-tls`."
                                 type: string
                                 minLength: 1
                                 maxLength: 253
@@ -2283,15 +2713,15 @@ spec:
                                       minLength: 1
                                       maxLength: 253
                                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                      description: Name of the Gateway. A name, such as `public`. At most 253 characters.
+                                      description: Name of the Gateway. A name, such as `public`.
                                     namespace:
-                                      description: "Its namespace. Default: that of the testnet. A name, such as `gateways`. At most 63 characters."
+                                      description: "Its namespace. Default: that of the testnet. A name, such as `gateways`."
                                       type: string
                                       minLength: 1
                                       maxLength: 63
                                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                     sectionName:
-                                      description: "One of its listeners. Default: all. A name, such as `https`. At most 253 characters."
+                                      description: "One of its listeners. Default: all. A name, such as `https`."
                                       type: string
                                       minLength: 1
                                       maxLength: 253
@@ -2299,7 +2729,6 @@ spec:
                                   required:
                                     - name
                                 description: The Gateways that serve the routes. From 1 to 8 items.
-                                x-kubernetes-list-type: atomic
                               annotations:
                                 description: Annotations of the HTTPRoutes.
                                 type: object
@@ -2350,37 +2779,37 @@ spec:
                             type: object
                             properties:
                               d:
-                                description: "Target number of peers in the mesh of a topic. It must be between `dLow` and `dHigh`. Default: `6`. From 0 to 64."
+                                description: Target number of peers in the mesh of a topic.
                                 type: integer
                                 minimum: 0
                                 maximum: 64
                               dLow:
-                                description: "With fewer mesh peers than this, the node grafts more. Default: `5`. From 0 to 64."
+                                description: With fewer mesh peers than this, the node grafts more.
                                 type: integer
                                 minimum: 0
                                 maximum: 64
                               dHigh:
-                                description: "With more mesh peers than this, the node prunes some. Default: `12`. From 0 to 64."
+                                description: With more mesh peers than this, the node prunes some.
                                 type: integer
                                 minimum: 0
                                 maximum: 64
                               dLazy:
-                                description: "Minimum number of peers outside the mesh that learn of new messages at each heartbeat. Default: `6`. From 0 to 64."
+                                description: Minimum number of peers outside the mesh that learn of new messages at each heartbeat.
                                 type: integer
                                 minimum: 0
                                 maximum: 64
                               dOut:
-                                description: "Minimum number of outbound connections in the mesh. It must be 0, or below `dLow` and at most half of `d`. Default: `2`. From 0 to 64."
+                                description: Minimum number of outbound connections in the mesh.
                                 type: integer
                                 minimum: 0
                                 maximum: 64
                               dScore:
-                                description: "Number of mesh peers that are kept for their score when the mesh is pruned. It must not exceed `d`. Default: `4`. From 0 to 64."
+                                description: Number of mesh peers that are kept for their score when the mesh is pruned.
                                 type: integer
                                 minimum: 0
                                 maximum: 64
                               heartbeat:
-                                description: "Interval at which the node maintains its mesh and announces recent messages. Default: `700ms`. A duration, from `50ms` to `60s`."
+                                description: Interval at which the node maintains its mesh and announces recent messages.
                                 type: string
                                 maxLength: 32
                                 pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -2390,7 +2819,7 @@ spec:
                                   - rule: duration(self) <= duration('60s')
                                     message: must be at most 60s
                               fanoutTtl:
-                                description: "How long the node keeps the peers of a topic that it publishes to without subscribing. Default: `60s`. A duration, from `1s` to `1h`."
+                                description: How long the node keeps the peers of a topic that it publishes to without subscribing.
                                 type: string
                                 maxLength: 32
                                 pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -2399,7 +2828,7 @@ spec:
                                     message: must be at least 1s
                                   - rule: duration(self) <= duration('1h')
                                     message: must be at most 1h
-                            description: Parameters of the stack gossipsub, named as in its specification. Other stacks refuse them.
+                            description: Parameters of the stack gossipsub, named as in its specification. Other stacks refuse them. `spec.network.gossipsub` describes these fields in full.
                       overrides:
                         default: []
                         description: Settings of single nodes. They override the group's. At most 1024 items.
@@ -2414,7 +2843,7 @@ spec:
                               maximum: 4999
                               description: Number of the node in its group. It must be below the group's `count`. From 0 to 4999.
                             region:
-                              description: "Region of the node, one of `spec.network.regions`. Default: the nodes of a group are spread evenly over all regions. At most 63 characters."
+                              description: "Region of the node, one of `spec.network.regions`. Default: the nodes of a group are spread evenly over all regions."
                               type: string
                               minLength: 1
                               maxLength: 63
@@ -2435,37 +2864,37 @@ spec:
                               description: "The node also accepts libp2p connections over WebSocket. For the stack gossipsub only. Default: `false`."
                               type: boolean
                             network:
-                              description: Network settings of this node. They override the group's, field by field.
+                              description: Network settings of this node. They override the group's, field by field. `spec.groups.network` describes these fields in full.
                               type: object
                               properties:
                                 discovery:
                                   type: object
                                   properties:
                                     bootstrap:
-                                      description: "The node dials the nodes of role `bootstrap`. Default: `true`, or `false` with fixed peers (`topology.shape`)."
+                                      description: The node dials the nodes of role `bootstrap`.
                                       type: boolean
                                     dht:
-                                      description: "The node looks for peers in the distributed hash table. For the stack gossipsub only. Default: `true`, or `false` with fixed peers (`topology.shape`)."
+                                      description: The node looks for peers in the distributed hash table.
                                       type: boolean
                                     exchange:
-                                      description: "The node requests addresses from its peers. Default: `true`, or `false` with fixed peers (`topology.shape`)."
+                                      description: The node requests addresses from its peers.
                                       type: boolean
                                   description: How Trellis' own nodes find peers.
                                 limits:
                                   type: object
                                   properties:
                                     outbound:
-                                      description: "Number of connections that the node opens and keeps, besides those to fixed peers. Default: `8`; `125` with the stack casper; `0` with fixed peers (`topology.shape`). From 0 to 125."
+                                      description: Number of connections that the node opens and keeps, besides those to fixed peers.
                                       type: integer
                                       minimum: 0
                                       maximum: 125
                                     inbound:
-                                      description: "Maximum number of connections that the node accepts. Default: `125`. From 0 to 1000."
+                                      description: Maximum number of connections that the node accepts.
                                       type: integer
                                       minimum: 0
                                       maximum: 1000
                                     perHost:
-                                      description: "Maximum number of connections with one IP address. Default: `8`. From 1 to 1000."
+                                      description: Maximum number of connections with one IP address.
                                       type: integer
                                       minimum: 1
                                       maximum: 1000
@@ -2474,37 +2903,37 @@ spec:
                                   type: object
                                   properties:
                                     d:
-                                      description: "Target number of peers in the mesh of a topic. It must be between `dLow` and `dHigh`. Default: `6`. From 0 to 64."
+                                      description: Target number of peers in the mesh of a topic.
                                       type: integer
                                       minimum: 0
                                       maximum: 64
                                     dLow:
-                                      description: "With fewer mesh peers than this, the node grafts more. Default: `5`. From 0 to 64."
+                                      description: With fewer mesh peers than this, the node grafts more.
                                       type: integer
                                       minimum: 0
                                       maximum: 64
                                     dHigh:
-                                      description: "With more mesh peers than this, the node prunes some. Default: `12`. From 0 to 64."
+                                      description: With more mesh peers than this, the node prunes some.
                                       type: integer
                                       minimum: 0
                                       maximum: 64
                                     dLazy:
-                                      description: "Minimum number of peers outside the mesh that learn of new messages at each heartbeat. Default: `6`. From 0 to 64."
+                                      description: Minimum number of peers outside the mesh that learn of new messages at each heartbeat.
                                       type: integer
                                       minimum: 0
                                       maximum: 64
                                     dOut:
-                                      description: "Minimum number of outbound connections in the mesh. It must be 0, or below `dLow` and at most half of `d`. Default: `2`. From 0 to 64."
+                                      description: Minimum number of outbound connections in the mesh.
                                       type: integer
                                       minimum: 0
                                       maximum: 64
                                     dScore:
-                                      description: "Number of mesh peers that are kept for their score when the mesh is pruned. It must not exceed `d`. Default: `4`. From 0 to 64."
+                                      description: Number of mesh peers that are kept for their score when the mesh is pruned.
                                       type: integer
                                       minimum: 0
                                       maximum: 64
                                     heartbeat:
-                                      description: "Interval at which the node maintains its mesh and announces recent messages. Default: `700ms`. A duration, from `50ms` to `60s`."
+                                      description: Interval at which the node maintains its mesh and announces recent messages.
                                       type: string
                                       maxLength: 32
                                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -2514,7 +2943,7 @@ spec:
                                         - rule: duration(self) <= duration('60s')
                                           message: must be at most 60s
                                     fanoutTtl:
-                                      description: "How long the node keeps the peers of a topic that it publishes to without subscribing. Default: `60s`. A duration, from `1s` to `1h`."
+                                      description: How long the node keeps the peers of a topic that it publishes to without subscribing.
                                       type: string
                                       maxLength: 32
                                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -2523,7 +2952,7 @@ spec:
                                           message: must be at least 1s
                                         - rule: duration(self) <= duration('1h')
                                           message: must be at most 1h
-                                  description: Parameters of the stack gossipsub, named as in its specification. Other stacks refuse them.
+                                  description: Parameters of the stack gossipsub, named as in its specification.
                           required:
                             - index
                         x-kubernetes-list-type: map
@@ -2542,35 +2971,6 @@ spec:
                       - rule: "!has(self.containers)"
                         message: "`nodes`, `commands`, `containers` and `compose` do not work in a cluster: select pods with `pods`, or run `trellis up` without a cluster"
                         fieldPath: .containers
-                      - rule: (self.role == 'miner' || self.role == 'validator') || self.role == 'attacker' || !has(self.weight)
-                        message: applies to role miner or validator only, or to attackers
-                        fieldPath: .weight
-                      - rule: (self.role == 'miner' || self.role == 'validator') || self.overrides.all(o, !has(o.weight))
-                        message: weight applies to role miner or validator only
-                        fieldPath: .overrides
-                      - rule: self.overrides.all(o, o.index < self.count)
-                        message: "an index is out of range: write 0 to count - 1, or raise the count"
-                        fieldPath: .overrides
-                      - rule: self.role != 'bootstrap' || !has(self.joins)
-                        message: "bootstrap nodes cannot join later: the others find each other through them"
-                        fieldPath: .joins
-                      - rule: self.role == 'attacker' || !has(self.identities)
-                        message: applies to attackers only
-                        fieldPath: .identities
-                      - rule: self.role != 'attacker' || !has(self.joins)
-                        message: "does not apply to attackers: delay the attack with at"
-                        fieldPath: .joins
-                      - rule: (self.role == 'twin') == has(self.twinOf)
-                        message: a group of role twin names its validators here, and no other group does
-                        fieldPath: .twinOf
-                      - rule: self.role != 'twin' || !(has(self.joins) || has(self.peers) || has(self.reachable) || has(self.expose))
-                        message: "twins have none of joins, peers, reachable, expose: remove it"
-                      - rule: self.role != 'bootstrap' || self.?reachable.orValue(true)
-                        message: "bootstrap nodes must be reachable, because the others dial them first: remove reachable, or write another role"
-                        fieldPath: .reachable
-                      - rule: self.role != 'light' || self.?reachable.orValue(true)
-                        message: "light nodes do not listen, so a NAT changes nothing for them: remove reachable"
-                        fieldPath: .reachable
                       - rule: ((self.role == 'miner' || self.role == 'validator') && (oldSelf.role == 'miner' || oldSelf.role == 'validator')) || ((has(self.role)) == (has(oldSelf.role)) && (!(has(self.role)) || !(has(oldSelf.role)) || self.role == oldSelf.role))
                         message: "cannot change: add a group of the other role"
                         fieldPath: .role
@@ -2602,9 +3002,9 @@ spec:
                         minLength: 1
                         maxLength: 20
                         pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
-                        description: Name of the service, by which faults and `trellis logs` refer to it. It must not end with a dash and a number. A name, such as `indexer`. At most 20 characters.
+                        description: Name of the service, by which faults and `trellis logs` refer to it. It must not end with a dash and a number. A name, such as `indexer`.
                       from:
-                        description: "A file of `kind: Preset` whose `service` gives the other fields, named as in `client.from`. At most 4096 characters."
+                        description: "A file of `kind: Preset` whose `service` gives the other fields, named as in `client.from`."
                         type: string
                         minLength: 1
                         maxLength: 4096
@@ -2617,12 +3017,19 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 4096
-                        x-kubernetes-list-type: atomic
                       uses:
-                        description: The node that it uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready. At most 127 characters.
                         x-kubernetes-preserve-unknown-fields: true
+                        minLength: 1
+                        maxLength: 127
+                        minItems: 1
+                        maxItems: 16
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 127
+                        description: The node that it uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready.
                       image:
-                        description: The container image in which it runs. It is required if the nodes are containers or pods. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+                        description: The container image in which it runs. It is required if the nodes are containers or pods. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
                         type: string
                         minLength: 1
                         maxLength: 512
@@ -2658,14 +3065,12 @@ spec:
                             type: string
                             minLength: 1
                             maxLength: 4096
-                          x-kubernetes-list-type: atomic
-                        x-kubernetes-list-type: atomic
                       progress:
                         description: How Trellis reads how far the service has got, because it must catch up after the faults. Write a request or a command, and JSONata expressions that take `height`, `hash` or `pending` from the answer. Without any expression, the answer itself must have such fields.
                         type: object
                         properties:
                           rpc:
-                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            description: The JSON-RPC method to call. The answer is its `result`.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -2673,12 +3078,12 @@ spec:
                             description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
                             x-kubernetes-preserve-unknown-fields: true
                           get:
-                            description: The path of a GET request. At most 4096 characters.
+                            description: The path of a GET request.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           post:
-                            description: The path of a POST request. At most 4096 characters.
+                            description: The path of a POST request.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -2693,7 +3098,7 @@ spec:
                               minLength: 1
                               maxLength: 4096
                           value:
-                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer."
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -2706,19 +3111,18 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 4096
-                            x-kubernetes-list-type: atomic
                           height:
-                            description: The height of the newest block that the service has processed. At most 4096 characters.
+                            description: The height of the newest block that the service has processed.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           hash:
-                            description: The hash of that block. At most 4096 characters.
+                            description: The hash of that block.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           pending:
-                            description: The number of jobs that it has not finished. At most 4096 characters.
+                            description: The number of jobs that it has not finished.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -2730,7 +3134,7 @@ spec:
                             type: object
                             properties:
                               rpc:
-                                description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                                description: The JSON-RPC method to call. The answer is its `result`.
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
@@ -2738,12 +3142,12 @@ spec:
                                 description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
                                 x-kubernetes-preserve-unknown-fields: true
                               get:
-                                description: The path of a GET request. At most 4096 characters.
+                                description: The path of a GET request.
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
                               post:
-                                description: The path of a POST request. At most 4096 characters.
+                                description: The path of a POST request.
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
@@ -2758,7 +3162,7 @@ spec:
                                   minLength: 1
                                   maxLength: 4096
                               value:
-                                description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                                description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer."
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
@@ -2767,7 +3171,7 @@ spec:
                             type: object
                             properties:
                               rpc:
-                                description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                                description: The JSON-RPC method to call. The answer is its `result`.
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
@@ -2775,12 +3179,12 @@ spec:
                                 description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
                                 x-kubernetes-preserve-unknown-fields: true
                               get:
-                                description: The path of a GET request. At most 4096 characters.
+                                description: The path of a GET request.
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
                               post:
-                                description: The path of a POST request. At most 4096 characters.
+                                description: The path of a POST request.
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
@@ -2795,7 +3199,7 @@ spec:
                                   minLength: 1
                                   maxLength: 4096
                               value:
-                                description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                                description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer."
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
@@ -2841,20 +3245,33 @@ spec:
                           type: integer
                           minimum: 1
                           maximum: 255
-                        x-kubernetes-list-type: atomic
                       alarms:
-                        type: object
                         description: The lines of its output that fail a run, as in `client.exec.alarms` (docs/guides/assertions.md).
-                        x-kubernetes-preserve-unknown-fields: true
+                        type: object
+                        additionalProperties:
+                          x-kubernetes-preserve-unknown-fields: true
+                          minLength: 1
+                          maxLength: 512
+                          properties:
+                            match:
+                              description: A regular expression for the first line of a report.
+                              type: string
+                              minLength: 1
+                              maxLength: 512
+                            except:
+                              description: A regular expression. A report is ignored if one of its lines matches.
+                              type: string
+                              minLength: 1
+                              maxLength: 512
                       resources:
                         type: object
                         properties:
                           requests:
-                            description: What Kubernetes reserves for each node. It must not exceed `limits`.
+                            description: What Kubernetes reserves for each node.
                             type: object
                             properties:
                               cpu:
-                                description: CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
+                                description: CPU time in cores; `250m` is a quarter of a core.
                                 minimum: 0
                                 maximum: 9007199254740991
                                 maxLength: 32
@@ -2866,7 +3283,7 @@ spec:
                                   - rule: quantity(string(self)).compareTo(quantity('1024')) <= 0
                                     message: must be at most 1024
                               memory:
-                                description: Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
+                                description: Memory as a Kubernetes quantity; a plain number counts bytes.
                                 minimum: 0
                                 maximum: 9007199254740991
                                 maxLength: 32
@@ -2878,11 +3295,11 @@ spec:
                                   - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
                                     message: must be at most 16Ti
                           limits:
-                            description: What each node may use at most, also on one machine. There a limit on CPU needs Linux.
+                            description: What each node may use at most, also on one machine.
                             type: object
                             properties:
                               cpu:
-                                description: CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
+                                description: CPU time in cores; `250m` is a quarter of a core.
                                 minimum: 0
                                 maximum: 9007199254740991
                                 maxLength: 32
@@ -2894,7 +3311,7 @@ spec:
                                   - rule: quantity(string(self)).compareTo(quantity('1024')) <= 0
                                     message: must be at most 1024
                               memory:
-                                description: Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
+                                description: Memory as a Kubernetes quantity; a plain number counts bytes.
                                 minimum: 0
                                 maximum: 9007199254740991
                                 maxLength: 32
@@ -2905,7 +3322,7 @@ spec:
                                     message: must be at least 1Mi
                                   - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
                                     message: must be at most 16Ti
-                        description: "CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits."
+                        description: "CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits. `spec.defaults.resources` describes these fields in full."
                       storage:
                         type: object
                         properties:
@@ -2922,7 +3339,7 @@ spec:
                               - rule: quantity(string(self)).compareTo(quantity('64Ti')) <= 0
                                 message: must be at most 64Ti
                           className:
-                            description: "Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`. At most 253 characters."
+                            description: "Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`."
                             type: string
                             minLength: 1
                             maxLength: 253
@@ -2959,7 +3376,6 @@ spec:
                     type: string
                     maxLength: 127
                     pattern: ^[^/]+\/[^/]+$
-                  x-kubernetes-list-type: atomic
                 bridges:
                   description: The ways on which money moves between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md). At most 8 items.
                   maxItems: 8
@@ -2972,14 +3388,14 @@ spec:
                         minLength: 1
                         maxLength: 20
                         pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
-                        description: Name of the bridge, unique in the file. A name, such as `deposits`. At most 20 characters.
+                        description: Name of the bridge, unique in the file. A name, such as `deposits`.
                       from:
-                        description: "The testnet on which transfers are sent. Default: this one. At most 63 characters."
+                        description: "The testnet on which transfers are sent. Default: this one."
                         type: string
                         minLength: 1
                         maxLength: 63
                       to:
-                        description: "The testnet on which they arrive. Default: this one. At most 63 characters."
+                        description: "The testnet on which they arrive. Default: this one."
                         type: string
                         minLength: 1
                         maxLength: 63
@@ -2998,7 +3414,7 @@ spec:
                         type: object
                         properties:
                           channel:
-                            description: "The channel on the chain `from`. Default: its first open one to the other chain. At most 64 characters."
+                            description: "The channel on the chain `from`. Default: its first open one to the other chain."
                             type: string
                             maxLength: 64
                             pattern: ^channel-\d+$
@@ -3014,11 +3430,10 @@ spec:
                               type: string
                               maxLength: 16384
                             description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
-                            x-kubernetes-list-type: atomic
                         required:
                           - command
                       image:
-                        description: "In a cluster, the image of the pod in which its commands run. Default: `spec.image`, or one that has only `{node}`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                        description: "In a cluster, the image of the pod in which its commands run. Default: `spec.image`, or one that has only `{node}`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
                         type: string
                         minLength: 1
                         maxLength: 512
@@ -3028,7 +3443,7 @@ spec:
                         type: object
                         properties:
                           rpc:
-                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            description: The JSON-RPC method to call. The answer is its `result`.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3036,12 +3451,12 @@ spec:
                             description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
                             x-kubernetes-preserve-unknown-fields: true
                           get:
-                            description: The path of a GET request. At most 4096 characters.
+                            description: The path of a GET request.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           post:
-                            description: The path of a POST request. At most 4096 characters.
+                            description: The path of a POST request.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3056,7 +3471,7 @@ spec:
                               minLength: 1
                               maxLength: 4096
                           value:
-                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer."
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3068,13 +3483,12 @@ spec:
                             items:
                               type: string
                               maxLength: 16384
-                            x-kubernetes-list-type: atomic
                       arrived:
                         description: Lists each credit on the chain `to` in the same form, with the `id` of its transfer.
                         type: object
                         properties:
                           rpc:
-                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            description: The JSON-RPC method to call. The answer is its `result`.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3082,12 +3496,12 @@ spec:
                             description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
                             x-kubernetes-preserve-unknown-fields: true
                           get:
-                            description: The path of a GET request. At most 4096 characters.
+                            description: The path of a GET request.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           post:
-                            description: The path of a POST request. At most 4096 characters.
+                            description: The path of a POST request.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3102,7 +3516,7 @@ spec:
                               minLength: 1
                               maxLength: 4096
                           value:
-                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer."
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3114,13 +3528,12 @@ spec:
                             items:
                               type: string
                               maxLength: 16384
-                            x-kubernetes-list-type: atomic
                       refunded:
                         description: "Lists each refund on the chain `from` in the same form. Default: there are none."
                         type: object
                         properties:
                           rpc:
-                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            description: The JSON-RPC method to call. The answer is its `result`.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3128,12 +3541,12 @@ spec:
                             description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
                             x-kubernetes-preserve-unknown-fields: true
                           get:
-                            description: The path of a GET request. At most 4096 characters.
+                            description: The path of a GET request.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           post:
-                            description: The path of a POST request. At most 4096 characters.
+                            description: The path of a POST request.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3148,7 +3561,7 @@ spec:
                               minLength: 1
                               maxLength: 4096
                           value:
-                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer."
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3160,13 +3573,12 @@ spec:
                             items:
                               type: string
                               maxLength: 16384
-                            x-kubernetes-list-type: atomic
                       locked:
                         description: Gives the amount that the bridge holds for transfers on the chain `from`, without any funds of its own. Only with `issued`.
                         type: object
                         properties:
                           rpc:
-                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            description: The JSON-RPC method to call. The answer is its `result`.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3174,12 +3586,12 @@ spec:
                             description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
                             x-kubernetes-preserve-unknown-fields: true
                           get:
-                            description: The path of a GET request. At most 4096 characters.
+                            description: The path of a GET request.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           post:
-                            description: The path of a POST request. At most 4096 characters.
+                            description: The path of a POST request.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3194,7 +3606,7 @@ spec:
                               minLength: 1
                               maxLength: 4096
                           value:
-                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer."
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3206,13 +3618,12 @@ spec:
                             items:
                               type: string
                               maxLength: 16384
-                            x-kubernetes-list-type: atomic
                       issued:
                         description: Gives the amount that the bridge has issued for it on the chain `to`.
                         type: object
                         properties:
                           rpc:
-                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            description: The JSON-RPC method to call. The answer is its `result`.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3220,12 +3631,12 @@ spec:
                             description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
                             x-kubernetes-preserve-unknown-fields: true
                           get:
-                            description: The path of a GET request. At most 4096 characters.
+                            description: The path of a GET request.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           post:
-                            description: The path of a POST request. At most 4096 characters.
+                            description: The path of a POST request.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3240,7 +3651,7 @@ spec:
                               minLength: 1
                               maxLength: 4096
                           value:
-                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer."
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3252,10 +3663,8 @@ spec:
                             items:
                               type: string
                               maxLength: 16384
-                            x-kubernetes-list-type: atomic
                     required:
                       - name
-                  x-kubernetes-list-type: atomic
                 scripts:
                   description: Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). At most 128 items.
                   maxItems: 128
@@ -3267,9 +3676,9 @@ spec:
                         type: string
                         maxLength: 512
                         pattern: ^\.\.?\/.
-                        description: The path relative to this file, as commands write it. Without `text` it may be that of a folder. At most 512 characters.
+                        description: The path relative to this file, as commands write it. Without `text` it may be that of a folder.
                       text:
-                        description: "The content. Default: `trellis up` and `trellis plan --resolved` read it from the file. At most 200000 characters."
+                        description: "The content. Default: `trellis up` and `trellis plan --resolved` read it from the file."
                         type: string
                         maxLength: 200000
                       executable:
@@ -3277,7 +3686,6 @@ spec:
                         type: boolean
                     required:
                       - path
-                  x-kubernetes-list-type: atomic
                 load:
                   description: The workload of each run, whose operations are all checked. Without this field, a run sends up to 5 transactions per second, and none to nodes that already run. Between runs, the nodes of role `load` send this load unchecked. In a testnet of other clients that Trellis starts and that has no such group, the first 16 nodes do (docs/guides/applications.md).
                   type: object
@@ -3316,7 +3724,7 @@ spec:
                           minimum: 1
                           maximum: 1000000000
                         fees:
-                          description: Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. On an EVM, up to half of it moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`. At most 40 characters.
+                          description: Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. On an EVM, up to half of it moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`.
                           type: string
                           maxLength: 40
                           pattern: ^[0-9]+$
@@ -3360,7 +3768,7 @@ spec:
                             type: object
                             properties:
                               key:
-                                description: "Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters."
+                                description: "Key of the taint. Default: any key, with the operator `Exists`."
                                 type: string
                                 maxLength: 317
                               operator:
@@ -3370,7 +3778,7 @@ spec:
                                   - Equal
                                   - Exists
                               value:
-                                description: Value of the taint. At most 63 characters.
+                                description: Value of the taint.
                                 type: string
                                 maxLength: 63
                               effect:
@@ -3385,7 +3793,6 @@ spec:
                                 type: integer
                                 minimum: -9007199254740991
                                 maximum: 9007199254740991
-                          x-kubernetes-list-type: atomic
                         affinity:
                           type: object
                           description: As `affinity` in the spec of a pod.
@@ -3397,17 +3804,49 @@ spec:
                           items:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                          x-kubernetes-list-type: atomic
                         priorityClassName:
-                          description: The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`. At most 253 characters.
+                          description: The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`.
                           type: string
                           minLength: 1
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                 variations:
                   type: object
+                  additionalProperties:
+                    x-kubernetes-preserve-unknown-fields: true
+                    minItems: 1
+                    maxItems: 64
+                    items:
+                      minimum: -9007199254740991
+                      maximum: 9007199254740991
+                      minLength: 1
+                      maxLength: 128
+                      x-kubernetes-int-or-string: true
+                    properties:
+                      oneOf:
+                        type: object
+                        description: The alternatives, each under a name that reports show. An alternative sets fields of a group, such as `client`, and overrides them in the groups of the testnet. Within `client`, objects are merged and `args` are added.
+                        x-kubernetes-preserve-unknown-fields: true
+                      share:
+                        description: "Share of the runs that get one of the alternatives. Default: `50%`. A percentage, at most `100%`."
+                        type: string
+                        maxLength: 32
+                        pattern: ^\d{1,3}(\.\d+)?%$
+                      nodes:
+                        description: "Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions; Trellis may split a group for that. With `late` only the groups that have `joins` do. Default: `all`."
+                        type: string
+                        enum:
+                          - all
+                          - some
+                          - late
+                      since:
+                        description: The first release of the client that supports these settings. A search skips the variation if a `client.version` is older. A release, such as `v0.38.0`.
+                        type: string
+                        maxLength: 32
+                        pattern: ^v?\d+(\.\d+){0,2}$
+                    required:
+                      - oneOf
                   description: "Changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset."
-                  x-kubernetes-preserve-unknown-fields: true
                 suspend:
                   default: false
                   description: "On Kubernetes: `true` stops all nodes and keeps their volumes, and `false` continues the same chain. `trellis up` on one machine refuses `true`; use `trellis down --keep-data` there. Default: `false`."
@@ -3438,126 +3877,6 @@ spec:
                 - rule: "!has(self.groups[0].pods) || self.chain.?protocol.orValue('') == 'exec'"
                   message: "must be exec with `pods`: write that, or apply what `trellis plan FILE --resolved` prints"
                   fieldPath: .chain.protocol
-                - rule: self.groups.all(g, !has(g.region) || self.network.regions.exists(r, r.name == g.region))
-                  message: spec.network.regions lacks the region of a group
-                  fieldPath: .groups
-                - rule: "!has(self.defaults.region) || self.network.regions.exists(r, r.name == self.defaults.region)"
-                  message: spec.network.regions has no such region
-                  fieldPath: .defaults.region
-                - rule: self.groups.map(g, g.count).sum() <= 5000
-                  message: more than 5000 nodes
-                  fieldPath: .groups
-                - rule: has(self.groups[0].pods) || self.groups.exists(g, (g.role == 'miner' || g.role == 'validator'))
-                  message: "no group produces blocks: add a group of role miner or validator"
-                  fieldPath: .groups
-                - rule: self.groups.filter(g, (g.role == 'miner' || g.role == 'validator')).map(g, g.count).sum() <= 4096
-                  message: more than 4096 validators
-                  fieldPath: .groups
-                - rule: "!self.groups.exists(g, (g.role == 'miner' || g.role == 'validator')) || self.groups.exists(g, (g.role == 'miner' || g.role == 'validator') && !has(g.joins))"
-                  message: "all validators join later, so no node would produce the first block: add a group of validators without joins"
-                  fieldPath: .groups
-                - rule: "self.groups.all(g, (has(g.resources) && has(g.resources.requests) && has(g.resources.requests.cpu) ? quantity(string(g.resources.requests.cpu)) : (has(self.defaults.resources) && has(self.defaults.resources.requests) && has(self.defaults.resources.requests.cpu) ? quantity(string(self.defaults.resources.requests.cpu)) : quantity('0'))).compareTo((has(g.resources) && has(g.resources.limits) && has(g.resources.limits.cpu) ? quantity(string(g.resources.limits.cpu)) : (has(self.defaults.resources) && has(self.defaults.resources.limits) && has(self.defaults.resources.limits.cpu) ? quantity(string(self.defaults.resources.limits.cpu)) : quantity('1E')))) <= 0)"
-                  message: "a group requests more cpu than its limit: lower requests.cpu, or raise limits.cpu"
-                  fieldPath: .groups
-                - rule: "self.groups.all(g, (has(g.resources) && has(g.resources.requests) && has(g.resources.requests.memory) ? quantity(string(g.resources.requests.memory)) : (has(self.defaults.resources) && has(self.defaults.resources.requests) && has(self.defaults.resources.requests.memory) ? quantity(string(self.defaults.resources.requests.memory)) : quantity('0'))).compareTo((has(g.resources) && has(g.resources.limits) && has(g.resources.limits.memory) ? quantity(string(g.resources.limits.memory)) : (has(self.defaults.resources) && has(self.defaults.resources.limits) && has(self.defaults.resources.limits.memory) ? quantity(string(self.defaults.resources.limits.memory)) : quantity('1E')))) <= 0)"
-                  message: "a group requests more memory than its limit: lower requests.memory, or raise limits.memory"
-                  fieldPath: .groups
-                - rule: self.network.?gossipsub.?dLow.orValue(5) <= self.network.?gossipsub.?d.orValue(6) && self.network.?gossipsub.?d.orValue(6) <= self.network.?gossipsub.?dHigh.orValue(12) && (self.network.?gossipsub.?dOut.orValue(2) == 0 || (self.network.?gossipsub.?dOut.orValue(2) < self.network.?gossipsub.?dLow.orValue(5) && self.network.?gossipsub.?dOut.orValue(2) * 2 <= self.network.?gossipsub.?d.orValue(6))) && self.network.?gossipsub.?dScore.orValue(4) <= self.network.?gossipsub.?d.orValue(6)
-                  message: keep dLow <= d <= dHigh, dOut < dLow, dOut <= d/2, dScore <= d
-                  fieldPath: .network.gossipsub
-                - rule: self.groups.all(g, !has(g.network) || !has(g.network.gossipsub) || (g.network.?gossipsub.?dLow.orValue(self.network.?gossipsub.?dLow.orValue(5)) <= g.network.?gossipsub.?d.orValue(self.network.?gossipsub.?d.orValue(6)) && g.network.?gossipsub.?d.orValue(self.network.?gossipsub.?d.orValue(6)) <= g.network.?gossipsub.?dHigh.orValue(self.network.?gossipsub.?dHigh.orValue(12)) && (g.network.?gossipsub.?dOut.orValue(self.network.?gossipsub.?dOut.orValue(2)) == 0 || (g.network.?gossipsub.?dOut.orValue(self.network.?gossipsub.?dOut.orValue(2)) < g.network.?gossipsub.?dLow.orValue(self.network.?gossipsub.?dLow.orValue(5)) && g.network.?gossipsub.?dOut.orValue(self.network.?gossipsub.?dOut.orValue(2)) * 2 <= g.network.?gossipsub.?d.orValue(self.network.?gossipsub.?d.orValue(6)))) && g.network.?gossipsub.?dScore.orValue(self.network.?gossipsub.?dScore.orValue(4)) <= g.network.?gossipsub.?d.orValue(self.network.?gossipsub.?d.orValue(6))))
-                  message: "mesh degrees of a group are out of order: keep dLow <= d <= dHigh, dOut < dLow, dOut <= d/2, dScore <= d"
-                  fieldPath: .groups
-                - rule: self.network.topology.shape != 'random' || self.network.topology.?degree.orValue(0) < self.groups.filter(g, g.role != 'light').map(g, g.count).sum()
-                  message: must be below the number of nodes
-                  fieldPath: .network.topology.degree
-                - rule: self.network.topology.shape != 'ring' || has(self.groups[0].pods) || self.groups.filter(g, g.role != 'light').map(g, g.count).sum() >= 3
-                  message: "a ring needs 3 nodes: add nodes or write full"
-                  fieldPath: .network.topology.shape
-                - rule: "!(self.network.topology.shape in ['full', 'star']) || self.groups.filter(g, g.role != 'light').map(g, g.count).sum() <= 65"
-                  message: "gives a node more than 64 static peers: write random with a degree, or lower the counts"
-                  fieldPath: .network.topology.shape
-                - rule: self.groups.filter(g, g.role == 'bootstrap').map(g, g.count).sum() <= 64
-                  message: more than 64 bootstrap nodes
-                  fieldPath: .groups
-                - rule: self.network.topology.shape != 'discovered' || self.chain.?protocol.orValue('trellis') != 'trellis' || has(self.chain.execution) || self.groups.map(g, g.count).sum() == 1 || self.groups.exists(g, g.role == 'bootstrap')
-                  message: "nodes cannot find each other: add a group of role bootstrap, or a static topology; if a group names a preset file, apply what `trellis plan FILE --resolved` prints"
-                  fieldPath: .groups
-                - rule: self.network.stack == 'gossipsub' || !(has(self.network) && has(self.network.gossipsub))
-                  message: applies to the stack gossipsub only
-                  fieldPath: .network.gossipsub
-                - rule: self.network.stack == 'gossipsub' || self.groups.all(g, !(has(g.network) && has(g.network.gossipsub)) && g.overrides.all(o, !(has(o.network) && has(o.network.gossipsub))))
-                  message: network.gossipsub applies to the stack gossipsub only
-                  fieldPath: .groups
-                - rule: self.network.stack == 'gossipsub' || !(has(self.network) && has(self.network.discovery) && has(self.network.discovery.dht))
-                  message: applies to the stack gossipsub only
-                  fieldPath: .network.discovery.dht
-                - rule: self.network.stack == 'gossipsub' || self.groups.all(g, !(has(g.network) && has(g.network.discovery) && has(g.network.discovery.dht)) && g.overrides.all(o, !(has(o.network) && has(o.network.discovery) && has(o.network.discovery.dht))))
-                  message: network.discovery.dht applies to the stack gossipsub only
-                  fieldPath: .groups
-                - rule: self.network.stack == 'gossipsub' || !(has(self.defaults.websocket))
-                  message: applies to the stack gossipsub only
-                  fieldPath: .defaults.websocket
-                - rule: self.network.stack == 'gossipsub' || self.groups.all(g, !(has(g.websocket)) && g.overrides.all(o, !(has(o.websocket))))
-                  message: websocket applies to the stack gossipsub only
-                  fieldPath: .groups
-                - rule: self.network.stack == 'casper' || !(has(self.network) && has(self.network.casper))
-                  message: applies to the stack casper only
-                  fieldPath: .network.casper
-                - rule: self.network.stack == 'kademlia' || !(has(self.network) && has(self.network.kademlia))
-                  message: applies to the stack kademlia only
-                  fieldPath: .network.kademlia
-                - rule: "!(self.network.stack in ['casper','kademlia']) || !self.groups.exists(g, g.role == 'light')"
-                  message: "light nodes need the stack gossipsub or websocket: write role full, or another stack"
-                  fieldPath: .groups
-                - rule: self.chain.?protocol.orValue('trellis') in ['trellis', 'cometbft', 'cosmos'] || !self.groups.exists(g, has(g.sync) && g.sync == 'snapshot')
-                  message: "of the clients of other projects, only geth, CometBFT and Cosmos nodes can start from a snapshot: remove sync"
-                  fieldPath: .groups
-                - rule: "!self.groups.exists(g, g.role == 'light' && has(g.sync) && g.sync == 'snapshot')"
-                  message: "a light node keeps no state, so it cannot start from a snapshot: remove sync"
-                  fieldPath: .groups
-                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || !has(self.network.defences)"
-                  message: "applies to Trellis' own nodes only: remove it"
-                  fieldPath: .network.defences
-                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis' || has(self.chain.execution)) || self.groups.all(g, g.role != 'attacker')"
-                  message: "attackers test Trellis' own nodes only: remove them"
-                  fieldPath: .groups
-                - rule: self.groups.all(g, g.role != 'attacker') || self.groups.all(g, !has(g.reachable) || g.reachable)
-                  message: "attackers do not punch holes: remove reachable, or the attackers"
-                  fieldPath: .groups
-                - rule: "!self.groups.exists(g, g.role == 'attacker' && has(g.weight)) || !self.groups.exists(g, (g.role == 'miner' || g.role == 'validator') && has(g.joins))"
-                  message: "no validator can join later while attackers vote: remove joins, or the weight of the attackers"
-                  fieldPath: .groups
-                - rule: self.groups.all(g, g.role != 'attacker') || self.network.topology.shape == 'discovered'
-                  message: "attackers do not follow a static topology: write discovered"
-                  fieldPath: .network.topology.shape
-                - rule: self.groups.all(g, g.role != 'attacker') || self.groups.map(g, g.count).sum() <= 1000
-                  message: a testnet with attackers has at most 1000 nodes
-                  fieldPath: .groups
-                - rule: self.groups.all(t, !has(t.twinOf) || self.groups.exists(g, g.name == t.twinOf && (g.role == 'miner' || g.role == 'validator') && t.count <= g.count))
-                  message: twinOf must name a group of validators with at least as many nodes
-                  fieldPath: .groups
-                - rule: self.chain.?protocol.orValue('') != 'bitcoin' || self.groups.all(g, g.role != 'twin')
-                  message: "Bitcoin miners sign nothing, so they have no twins: remove them"
-                  fieldPath: .groups
-                - rule: self.groups.all(g, g.?reachable.orValue(true)) || (self.chain.?protocol.orValue('trellis') == 'trellis' && !has(self.chain.execution))
-                  message: "clients of other projects cannot be put behind NAT: remove reachable, or protocol and execution in spec.chain"
-                  fieldPath: .groups
-                - rule: self.groups.all(g, g.?reachable.orValue(true)) || self.groups.exists(g, g.?reachable.orValue(true) && g.role != 'light' && !has(g.joins))
-                  message: "no node can be dialled when the testnet starts: add a group without reachable: false and joins, for example of role bootstrap"
-                  fieldPath: .groups
-                - rule: self.chain.?consensus.orValue('chain') != 'dag' || self.network.stack == 'kademlia'
-                  message: "the stack synchronises chains only: write chain, or set network.stack to kademlia"
-                  fieldPath: .chain.consensus
-                - rule: "!has(self.load) || (self.groups.filter(g, g.role == 'load').map(g, g.count).sum() * self.?load.?accounts.orValue(32) + 64) + size(self.chain.genesis.accounts) <= 65536"
-                  message: "more than 65536 accounts in genesis: lower load.accounts or the count of load nodes"
-                  fieldPath: .load
-                - rule: has(self.load) || (self.groups.filter(g, g.role == 'load').map(g, g.count).sum() * self.?load.?accounts.orValue(32) + 64) + size(self.chain.genesis.accounts) <= 65536
-                  message: "more than 65536 accounts in genesis: lower load.accounts or the count of load nodes"
-                  fieldPath: .groups
-                - rule: (self.groups.filter(g, g.role == 'load').map(g, g.count).sum() * self.?load.?accounts.orValue(32) + 64) * self.chain.genesis.balance + self.chain.genesis.accounts.map(a, a.balance).sum() <= 9007199254740991
-                  message: "the balances of all accounts add up to more than 9007199254740991: lower the balances"
-                  fieldPath: .chain.genesis
                 - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image) || has(group.pods))"
                   message: "is missing: in a cluster, this protocol needs an image with the client"
                   fieldPath: .image
@@ -3589,7 +3908,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: What the condition is about. At most 316 characters.
+                        description: What the condition is about.
                       status:
                         type: string
                         enum:
@@ -3607,17 +3926,17 @@ spec:
                         maxLength: 64
                         format: date-time
                         pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
-                        description: When `status` last changed. At most 64 characters.
+                        description: When `status` last changed.
                       reason:
                         type: string
                         minLength: 1
                         maxLength: 1024
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: The cause of the status as one word in camel case, for programs. At most 1024 characters.
+                        description: The cause of the status as one word in camel case, for programs.
                       message:
                         type: string
                         maxLength: 2048
-                        description: The cause of the status, for people. At most 2048 characters.
+                        description: The cause of the status, for people.
                     required:
                       - type
                       - status
@@ -3628,7 +3947,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 specDigest:
-                  description: Digest of the spec from which the nodes are made. During an experiment that may be an earlier one. At most 64 characters.
+                  description: Digest of the spec from which the nodes are made. During an experiment that may be an earlier one.
                   type: string
                   maxLength: 64
                 nodes:
@@ -3648,7 +3967,7 @@ spec:
                     summary:
                       type: string
                       maxLength: 16
-                      description: Both numbers as `ready/desired`. At most 16 characters.
+                      description: Both numbers as `ready/desired`.
                   required:
                     - desired
                     - ready
@@ -3663,7 +3982,7 @@ spec:
                       name:
                         type: string
                         maxLength: 63
-                        description: Name of the group. At most 63 characters.
+                        description: Name of the group.
                       desired:
                         type: integer
                         minimum: 0
@@ -3687,16 +4006,14 @@ spec:
                         items:
                           type: string
                           maxLength: 253
-                        x-kubernetes-list-type: atomic
                       secret:
-                        description: The Secret with its URLs, the chain id and funded keys. It is created when the first node answers. At most 253 characters.
+                        description: The Secret with its URLs, the chain id and funded keys. It is created when the first node answers.
                         type: string
                         maxLength: 253
                     required:
                       - name
                       - desired
                       - ready
-                  x-kubernetes-list-type: atomic
                 members:
                   description: The pods that `groups[].pods` selects. No node joins or leaves this list during an experiment. At most 256 items.
                   maxItems: 256
@@ -3707,25 +4024,25 @@ spec:
                       name:
                         type: string
                         maxLength: 63
-                        description: Name of the node in faults and verdicts, which is that of its first pod. At most 63 characters.
+                        description: Name of the node in faults and verdicts, which is that of its first pod.
                       group:
                         type: string
                         maxLength: 63
-                        description: The group that selects it. At most 63 characters.
+                        description: The group that selects it.
                       pod:
                         type: string
                         maxLength: 253
-                        description: Name of its latest pod. At most 253 characters.
+                        description: Name of its latest pod.
                       uid:
                         type: string
                         maxLength: 64
-                        description: The uid of that pod. At most 64 characters.
+                        description: The uid of that pod.
                       owner:
-                        description: The controller that would replace the pod under another name. At most 320 characters.
+                        description: The controller that would replace the pod under another name.
                         type: string
                         maxLength: 320
                       goneSince:
-                        description: Since when it has had no pod. At most 64 characters.
+                        description: Since when it has had no pod.
                         type: string
                         maxLength: 64
                         format: date-time
@@ -3735,12 +4052,12 @@ spec:
                         type: object
                         properties:
                           peerId:
-                            description: The id by which its peers list it, if its API says. At most 128 characters.
+                            description: The id by which its peers list it, if its API says.
                             type: string
                             minLength: 1
                             maxLength: 128
                           validator:
-                            description: The address or key of its validator, if its API says. At most 128 characters.
+                            description: The address or key of its validator, if its API says.
                             type: string
                             minLength: 1
                             maxLength: 128
@@ -3754,7 +4071,6 @@ spec:
                       - group
                       - pod
                       - uid
-                  x-kubernetes-list-type: atomic
                 height:
                   description: Block heights of the nodes that answer. While nothing else changes, they are updated every 5s, and up to every 30s if the operator serves more than ten testnets.
                   type: object
@@ -3787,7 +4103,7 @@ spec:
                       hash:
                         type: string
                         maxLength: 128
-                        description: Hash of the head of this chain. At most 128 characters.
+                        description: Hash of the head of this chain.
                       height:
                         type: integer
                         minimum: 0
@@ -3802,7 +4118,6 @@ spec:
                       - hash
                       - height
                       - members
-                  x-kubernetes-list-type: atomic
                 headCount:
                   description: Number of different chains, including those that `heads` has no room for. From 0 to 5000.
                   type: integer
