@@ -107,11 +107,6 @@ export const fileLossSchema = z.discriminatedUnion('kind', [
 ])
 export type FileLoss = Readonly<z.infer<typeof fileLossSchema>>
 
-/** What a kill does to the data of the node while it is down. */
-export type DataLoss =
-  /** The node starts without its chain; keys and configuration stay (api/wipe.ts). */
-  { readonly kind: 'wipe' } | FileLoss
-
 /** Offset of the first damaged byte in a file of this size, which must not be 0. */
 export const damagedOffset = (at: number, size: number): number => Math.min(size - 1, Math.floor(at * size))
 

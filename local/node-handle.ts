@@ -1,12 +1,14 @@
 // How the supervisor of a testnet reaches a node. A built-in node is its child; sidecars.ts has the handle of a client.
+
 import { spawn } from 'node:child_process'
 import { closeSync, fstatSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import type { OtherBuild } from '../api/node-action.ts'
 import { exitLine, LAST_WORDS_LINES, type ProcessExit } from '../api/node-exit.ts'
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import { NATIVE_PROBLEM_VARIABLE } from '../foundation/native-program.ts'
 import { type Readiness, readinessOf } from '../runtime/readiness.ts'
-import { commandLine, type OtherBuild, withOtherBuild } from '../runtime/supervisor/command-line.ts'
+import { commandLine, withOtherBuild } from '../runtime/supervisor/command-line.ts'
 import { daemonMark, killDaemons } from '../runtime/supervisor/daemons.ts'
 import { childLife, type NodeLife } from '../runtime/supervisor/node-life.ts'
 import { niceSession } from '../runtime/supervisor/priority.ts'

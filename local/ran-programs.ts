@@ -1,10 +1,12 @@
 // Which programs the processes of a node ran. They are hashed at each start, because a team rebuilds them under a running testnet.
+
 import { isAbsolute } from 'node:path'
+import type { OtherBuild } from '../api/node-action.ts'
 import type { RanImage } from '../api/ran-images.ts'
 import { SCRIPT_NAME } from '../api/scripts.ts'
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import { fileDigest } from '../foundation/file-digest.ts'
-import { type OtherBuild, withOtherBuild } from '../runtime/supervisor/command-line.ts'
+import { withOtherBuild } from '../runtime/supervisor/command-line.ts'
 import type { NodeReports } from './node-handle.ts'
 import { hasSidecar } from './program.ts'
 import { MAX_RECORDED_PROGRAMS, type NodeRecord, type TestnetRecord } from './record.ts'

@@ -2,6 +2,7 @@
 
 import { statSync } from 'node:fs'
 import { z } from 'zod'
+import { lacksSchema } from '../api/abilities.ts'
 import { type JoinTime, joinTimeSchema } from '../api/join-time.ts'
 import { linkSchema } from '../api/link.ts'
 import { exitSchema } from '../api/node-exit.ts'
@@ -77,8 +78,8 @@ const node = z.object({
   inside: z.object({ host: z.string(), udpPorts: z.array(z.int()) }).optional(),
   /** Present once its container is known. `host`: the address at which its peers reach it. */
   container: z.object({ id: z.string(), host: z.string() }).optional(),
-  /** Why a fault must not pause or end an attached container. */
-  refusals: z.object({ pause: z.string().optional(), end: z.string().optional() }).optional(),
+  /** The abilities that the settings of an attached container rule out. */
+  lacks: lacksSchema.optional(),
   /** The last times that the engine or a person kept its container from running. */
   interruptions: z.array(interruptionSchema).max(MAX_RECORDED_EXITS).optional(),
   /** Program and first arguments of its process, where they are not those of the testnet's nodes. */

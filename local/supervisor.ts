@@ -1,8 +1,7 @@
 // Supervises all node processes of a testnet and writes its record. Requests of other processes arrive through control.ts.
 
+import type { ActionOptions, NodeAction, ProcessAct } from '../api/node-action.ts'
 import { followsChain } from '../api/roles.ts'
-import type { ProcessAct } from '../chaos/target/target.ts'
-import type { ActionOptions, NodeAction } from '../runtime/supervisor/supervised-process.ts'
 import { AttachedNode } from './attached/node.ts'
 import { LocalError } from './errors.ts'
 import { identityOf } from './process-identity.ts'

@@ -1,9 +1,9 @@
 // The files of all hosts, and what a power loss or damage does to them. Creating, renaming and removing a file count as synced.
 import { matchesGlob, relative, sep } from 'node:path'
-import { type DataLoss, damagedOffset, type LostData, MAX_NAMED_FILES } from '../api/host-faults.ts'
+import { damagedOffset, type FileLoss, type LostData, MAX_NAMED_FILES } from '../api/host-faults.ts'
 import { runMap } from './run-map.ts'
 
-type Damage = Extract<DataLoss, { readonly kind: 'damage' }>
+type Damage = Extract<FileLoss, { readonly kind: 'damage' }>
 
 export interface SimulatedFile {
   readonly size: number
@@ -47,7 +47,7 @@ export class TextFile implements SimulatedFile {
 }
 
 /** Call it when no process uses the folder. */
-export function loseData(folder: string, loss: Exclude<DataLoss, { readonly kind: 'wipe' }>): LostData {
+export function loseData(folder: string, loss: FileLoss): LostData {
   const changed = [...files].flatMap(([path, file]) => {
     if (!path.startsWith(folder + sep)) return []
     const name = relative(folder, path)

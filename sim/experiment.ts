@@ -7,10 +7,11 @@ import type { JournalEntry, JournalSink } from '../chaos/journal/entries.ts'
 import { journalInto } from '../chaos/journal/lines.ts'
 import type { Experiment } from '../chaos/model/values.ts'
 import { recordExperiment } from '../chaos/runner/chains/run.ts'
-import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import type { SimulationJob } from '../chaos/runner/simulation-job.ts'
+import { buildTarget } from '../chaos/target/build.ts'
+import type { TargetNode } from '../chaos/target/node.ts'
 import { NodeClient, type NodeEndpoint } from '../chaos/target/node-client.ts'
-import type { ChaosTarget, Lifecycle } from '../chaos/target/target.ts'
+import type { ChaosTarget } from '../chaos/target/target.ts'
 import { pause } from '../foundation/pause.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
@@ -35,9 +36,9 @@ export class NodeNotReady extends Error {
 /** Passes the journal to `write` as the run goes. @throws PreflightFailed when it cannot begin, NodeNotReady */
 export async function runInWorld(world: World, job: SimulationJob, write: (text: string) => void): Promise<void> {
   const target = targetOf(world)
-  const start = (name: string): void => void world.command(name, { kind: 'start' })
+  const start = (name: string): void => void world.command(name, { kind: 'revive' })
   const later = new Map(target.testnet.nodes.flatMap(({ name, joins }) => (joins ? [[name, joins] as const] : [])))
-  const first = target.nodes.filter(({ name }) => !later.has(name))
+  const first = target.nodes.filter(({ name }) => !later.has(name)).map(({ endpoint }) => endpoint)
   for (const { name } of first) start(name)
   await Promise.all(first.map(ready))
   void join(later, first, start)
@@ -77,32 +78,25 @@ function seededExperiment({ testnet, experiment, seed }: SimulationJob): Experim
 function targetOf(world: World): ChaosTarget {
   const { configs, testnet } = world
   const addresses = new Map(configs.map(({ name, listen }) => [name, listen.host]))
-  const nodes = configs.map(({ name, listen: { host, http, admin } }) => ({
+  const endpoints = configs.map(({ name, listen: { host, http, admin } }) => ({
     name,
     statusUrl: `http://${host}:${http}`,
     adminUrl: `http://${host}:${admin}`,
     request: simulatedRequest,
   }))
-  return {
+  const nodes = endpoints.map(
+    (endpoint): TargetNode => ({
+      name: endpoint.name,
+      endpoint,
+      act: (kind, options) => world.command(endpoint.name, { kind, ...options }),
+    }),
+  )
+  return buildTarget(nodes, {
     testnet: testnetFacts(testnet, name => addresses.get(name)!, Date.now()),
-    nodes,
     fidelity: 'userspace',
-    ...nodeFaultStores(nodes),
-    wallet: walletsOf(testnet, nodes),
-    lifecycle: lifecycleOf(world),
-  }
+    wallet: walletsOf(testnet, endpoints),
+  })
 }
-
-const lifecycleOf = (world: World): Lifecycle => ({
-  kill: (name, { until, loss }) => world.command(name, { kind: 'kill', until, loss }),
-  revive: async name => void (await world.command(name, { kind: 'start' })),
-  pause: (name, until) => world.command(name, { kind: 'pause', until }),
-  resume: async name => void (await world.command(name, { kind: 'resume' })),
-  restart: async (name, _signal, build) => {
-    if (build !== undefined) throw new Error('simulated nodes have only one build')
-    return await world.command(name, { kind: 'restart' })
-  },
-})
 
 async function ready({ name, statusUrl }: NodeEndpoint): Promise<void> {
   const limits = { withinMs: READY_WITHIN_MS, maxBytes: 65_536 }

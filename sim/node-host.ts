@@ -1,5 +1,7 @@
 // The host of one node. Each start of the node is a process of the simulation; its data stay.
+
 import { join } from 'node:path'
+import { type ActionOptions, noProcess, type ProcessAct } from '../api/node-action.ts'
 import type { NodeConfig } from '../api/node-config.ts'
 import { isTwin } from '../api/roles.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
@@ -8,6 +10,7 @@ import { Attacker } from '../node/attacker/attacker.ts'
 import { Node } from '../node/node.ts'
 import { stayDormant } from '../runtime/dormant.ts'
 import type { Log } from '../runtime/observe/log.ts'
+import { type EndingAction, NodeHold } from '../runtime/supervisor/hold.ts'
 import {
   createProcess,
   endProcess,
@@ -15,7 +18,6 @@ import {
   pauseProcess,
   resumeProcess,
   type SimulatedProcess,
-  type SimulatedTimer,
   schedule,
 } from './clock.ts'
 import { loseData } from './disk.ts'
@@ -37,8 +39,12 @@ export class NodeHost {
   #process: SimulatedProcess | undefined
   /** Undefined until the first event of the process. */
   #node: Node | Attacker | undefined
-  /** Ends the last kill or pause. */
-  #undo: SimulatedTimer | undefined
+  readonly #hold = new NodeHold({
+    end: (action, options) => this.#end(action, options),
+    start: () => this.#start(),
+    freeze: async () => this.#freeze(),
+    thaw: () => this.#process && resumeProcess(this.#process),
+  })
 
   constructor(host: number, config: NodeConfig, log: Log) {
     this.#kernel = kernelOf(host)
@@ -47,42 +53,27 @@ export class NodeHost {
   }
 
   /** Call it in the host's kernel. Resolves to the value of the `result` packet. */
-  async execute(command: HostCommand): Promise<HostResult> {
-    const process = this.#process
-    switch (command.kind) {
-      case 'start':
-        this.#undo?.close()
-        this.#start()
-        return { pid: null }
-      case 'kill': {
-        const { until, loss } = command
-        const { dataDir } = this.#config
-        this.#undoAt(until, () => this.#start())
-        const pid = this.#kill()
-        if (loss?.kind !== 'wipe') return { pid, ...(loss && { lost: loseData(dataDir, loss) }) }
-        await writeFile(join(dataDir, WIPE_FILE), '')
-        this.#log.info(WITNESSED, { moment: 'wiped' })
-        return { pid }
-      }
-      case 'pause':
-        this.#undoAt(command.until, () => process && resumeProcess(process))
-        if (process?.state !== 'running') return { pid: null }
-        pauseProcess(process)
-        return { pid: process.id }
-      case 'resume':
-        this.#undo?.close()
-        if (process) resumeProcess(process)
-        return { pid: null }
-      case 'restart': {
-        if (process) await this.#stop(process)
-        const ended = this.#kill()
-        this.#start()
-        return { pid: ended }
-      }
-      case 'checksum':
-        this.#witness('last')
-        return { pid: null, checksum: receivedChecksum() }
+  async execute({ kind, ...options }: HostCommand): Promise<HostResult> {
+    if (kind !== 'checksum') return await this.#hold.act(kind, options)
+    this.#witness('last')
+    return { pid: null, checksum: receivedChecksum() }
+  }
+
+  async #end(action: EndingAction, { wipe, loss }: ActionOptions): Promise<ProcessAct> {
+    const { dataDir } = this.#config
+    if (action !== 'kill' && this.#process) await this.#stop(this.#process)
+    const pid = this.#kill()
+    if (wipe) {
+      await writeFile(join(dataDir, WIPE_FILE), '')
+      this.#log.info(WITNESSED, { moment: 'wiped' })
     }
+    return { pid, ...(loss && { lost: loseData(dataDir, loss) }) }
+  }
+
+  #freeze(): ProcessAct {
+    if (this.#process?.state !== 'running') return noProcess
+    pauseProcess(this.#process)
+    return { pid: this.#process.id }
   }
 
   /** A node that cannot start ends the simulation, by an unhandled rejection. */
@@ -124,10 +115,5 @@ export class NodeHost {
   #witness(moment: Exclude<WitnessedChain['moment'], 'wiped'>): void {
     if (this.#process && this.#config.role !== 'attacker' && !isTwin(this.#config))
       witness(this.#log, this.#process.id, moment)
-  }
-
-  #undoAt(until: number, undo: () => void): void {
-    this.#undo?.close()
-    this.#undo = schedule(this.#kernel, Math.max(0, until - Date.now()), undo)
   }
 }

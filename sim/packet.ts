@@ -1,5 +1,5 @@
 // What hosts send each other.
-import type { DataLoss, LostData } from '../api/host-faults.ts'
+import type { ActionOptions, NodeAction, ProcessAct } from '../api/node-action.ts'
 
 /** What travels from one end of a connection to the other. */
 export type Segment =
@@ -7,16 +7,12 @@ export type Segment =
   /** `full`: the receiver has so many unread bytes that the sender must wait for `drained`. */
   | { readonly kind: 'accepted' | 'full' | 'drained' | 'closed' | 'reset' }
 
-/** A command from the runner to the host of a node. `until`: when the host undoes it, in milliseconds since the epoch. */
-export type HostCommand =
-  | { readonly kind: 'kill'; readonly until: number; readonly loss?: DataLoss | undefined }
-  | { readonly kind: 'pause'; readonly until: number }
-  | { readonly kind: 'start' | 'resume' | 'restart' | 'checksum' }
+/** A command from the runner to the host of a node. */
+export interface HostCommand extends ActionOptions {
+  readonly kind: NodeAction | 'checksum'
+}
 
-export interface HostResult {
-  /** The process that the command ended or paused. */
-  readonly pid: number | null
-  readonly lost?: LostData
+export interface HostResult extends ProcessAct {
   readonly checksum?: number
 }
 

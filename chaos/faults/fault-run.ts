@@ -2,6 +2,7 @@
 
 import type { UserCommand } from '../../api/commands.ts'
 import type { Maintenance } from '../../api/maintenance.ts'
+import type { ProcessAct } from '../../api/node-action.ts'
 import type { Halt } from '../history/halts.ts'
 import type { RunRound } from '../history/rounds.ts'
 import type { FaultEvidence, StartEvidence } from '../journal/entries.ts'
@@ -10,7 +11,7 @@ import type { CompiledFault } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { Experiment } from '../model/values.ts'
 import type { Processes } from '../target/processes.ts'
-import type { ChaosTarget, FaultStore, NodeControls, ProcessAct } from '../target/target.ts'
+import type { ChaosTarget, FaultStore, NodeControls } from '../target/target.ts'
 export interface FaultActuator {
   readonly targets: readonly string[]
   /** Runs right before these nodes get the fault together. Never rejects. */

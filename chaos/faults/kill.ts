@@ -4,8 +4,7 @@ import { z } from 'zod'
 import { restartPromises, resyncPromises } from '../model/traits.ts'
 import { faultOn, inTurn } from './choices.ts'
 import { processEffect } from './families/process-effect.ts'
-import type { Stagger } from './families/processes.ts'
-import { holdDown, plainKill, stagger, staggered } from './families/processes.ts'
+import { holdDown, plainKill, type Stagger, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
 
 const schema = z.strictObject({
@@ -77,7 +76,7 @@ export const killFault: FaultType<typeof schema, KillAction> = {
   command: ({ fault: { action } }) => (action.wipe || action.how ? undefined : 'kill'),
   act: (compiled, run) => {
     const { how, wipe } = compiled.fault.action
-    return holdDown(compiled, run, { how, loss: wipe && { kind: 'wipe' } })
+    return holdDown(compiled, run, { how, wipe })
   },
   effect: processEffect,
   search: {

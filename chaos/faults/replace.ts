@@ -2,8 +2,8 @@
 // findings: a release that does not start fails them.
 
 import { z } from 'zod'
+import type { OtherBuild } from '../../api/node-action.ts'
 import { restartPromises } from '../model/traits.ts'
-import type { Build } from '../target/target.ts'
 import {
   buildFields,
   buildServerRules,
@@ -13,8 +13,7 @@ import {
   withBuildPrograms,
 } from './families/builds.ts'
 import { processEffect } from './families/process-effect.ts'
-import type { Stagger } from './families/processes.ts'
-import { holdProcesses, stagger, staggered } from './families/processes.ts'
+import { holdProcesses, type Stagger, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
 
 const schema = z.strictObject({
@@ -28,7 +27,7 @@ const schema = z.strictObject({
     ),
 })
 
-export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly kind: 'replace' }> = {
+export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { readonly kind: 'replace' }> = {
   meaning:
     'Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.',
   page: {

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { rowOf } from '../../test/fixtures/chaos/agent-rows.ts'
-import type { FaultStore } from '../target/target.ts'
 import { CommonStart } from './common-start.ts'
 
 const cut = rowOf('cut', 'out', { drop: true }, '10.0.0.2')
@@ -27,16 +26,9 @@ test('rows that kernels cannot postpone start at once', () => {
   expect(start.of(rowOf('lossy', 'out', { loss: 0.1 }, '10.0.0.2'))).toBe(1_000)
 })
 
-test('a put resolves when the row is in force', async () => {
-  const put: string[] = []
-  const holder: FaultStore<typeof cut> = {
-    put: async node => void put.push(node),
-    end: async () => undefined,
-    inForce: async () => [],
-  }
+test('waits until the row is in force', async () => {
   const start = new CommonStart(1)
   const { signal } = new AbortController()
-  await start.awaitedBy(holder).put('a', cut, { signal })
-  expect(put).toEqual(['a'])
+  await start.reached(cut, signal)
   expect(Date.now()).toBeGreaterThanOrEqual(start.of(cut)!)
 })

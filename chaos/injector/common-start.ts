@@ -4,7 +4,6 @@
 import type { LinkRow } from '../../api/link.ts'
 import { pause } from '../../foundation/pause.ts'
 import { hasRules } from '../../runtime/network/steering.ts'
-import type { FaultStore } from '../target/target.ts'
 
 /** Time for all agents to apply their rows; on two busy cores ten took 0.3 s. A row of a slower agent starts late. */
 const LEAD_MS = 500
@@ -45,17 +44,10 @@ export class CommonStart {
     return moment
   }
 
-  /** The same store, whose `put` resolves when the row is in force. */
-  awaitedBy(holder: FaultStore<LinkRow>): FaultStore<LinkRow> {
-    return {
-      put: async (node, row, options) => {
-        await holder.put(node, row, options)
-        const start = this.of(row) ?? 0
-        // A timer counts from the event loop's last look at its own clock, so it can fire early by the wall clock.
-        while (this.#now() < start && !options.signal?.aborted) await pause(start - this.#now(), options.signal)
-      },
-      end: (node, id, options) => holder.end(node, id, options),
-      inForce: (node, options) => holder.inForce(node, options),
-    }
+  /** Resolves when a row that was put is in force, or the signal aborts. */
+  async reached(row: LinkRow, signal: AbortSignal): Promise<void> {
+    const start = this.of(row) ?? 0
+    // A timer counts from the event loop's last look at its own clock, so it can fire early by the wall clock.
+    while (this.#now() < start && !signal.aborted) await pause(start - this.#now(), signal)
   }
 }

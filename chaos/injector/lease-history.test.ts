@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { reportingLapses } from './lease-history.ts'
+import type { Report } from '../../runtime/network/protocol.ts'
+import { agentLinks } from './agent-links.ts'
 
 const options = { signal: new AbortController().signal }
 
@@ -13,18 +14,15 @@ interface Story {
 async function failureOf({ puts, liftedAt, answers = true }: Story): Promise<string | undefined> {
   let now = 0
   let pod = ''
-  const end = async () => (answers ? undefined : Promise.reject(new Error('no answer')))
-  const store = reportingLapses(
-    { put: async () => {}, end, inForce: async () => [] },
-    () => pod,
-    () => now,
-  )
+  const report = async () => ({ rows: [] }) as unknown as Report
+  const end = answers ? report : () => Promise.reject(new Error('no answer'))
+  const store = agentLinks({ client: { put: report, report, end }, place: () => pod, run: 'run', ids: [] }, () => now)
   for (const [at, place] of puts) {
     now = at * 1_000
     pod = place
-    await store.put('a', { id: 'cut', endsAt: now + 10_000, classes: [] }, options)
+    await store.put({ id: 'cut', endsAt: now + 10_000, classes: [] }, options)
   }
-  return (await store.end('a', 'cut', { ...options, liftedAt: liftedAt * 1_000 }))?.failure
+  return (await store.end('cut', { ...options, liftedAt: liftedAt * 1_000 }))?.failure
 }
 
 test.each<[string, Story, RegExp | undefined]>([

@@ -12,9 +12,8 @@ import { LinkRows } from '../../runtime/links/link-rows.ts'
 import { Events } from '../../runtime/observe/events.ts'
 import { SimulatedChain } from '../../test/support/simulated-chain.ts'
 import { NodeClient, type NodeEndpoint } from '../target/node-client.ts'
-import { CompactReaders, withCompactRows } from './compact-nodes.ts'
+import { CompactReaders, compactLinks } from './compact-nodes.ts'
 import { collectEvents } from './event-collector.ts'
-import { nodeFaultStores } from './node-fault-stores.ts'
 
 const options = { signal: new AbortController().signal }
 const peers = Array.from({ length: 200 }, (_, at) => ({
@@ -57,7 +56,7 @@ async function startNode(readers = new CompactReaders(), known = peers) {
   const statusUrl = `http://127.0.0.1:${open.port}`
   const adminUrl = `http://127.0.0.1:${admin.port}`
   const endpoint: NodeEndpoint = { name: 'v-0', statusUrl, adminUrl, ...readers.forNode(() => statusUrl) }
-  const store = withCompactRows(nodeFaultStores([endpoint]).links, [endpoint])
+  const store = compactLinks(endpoint)
   return { links, events, state, bytesOf, store, client: new NodeClient(endpoint) }
 }
 
@@ -123,23 +122,23 @@ test('packs a row, renews it without its content, and sends it again when it was
   const { store, links, bytesOf } = await startNode()
   const isCut = (remote: { host: string; peerId?: string }) => links.effect(remote, 'out').link.drop
   const classes = cutFrom(peers.slice(1))
-  expect(await bytesOf(() => store.put('v-0', rowUntil(10_000, classes), options))).toBeLessThan(2_500)
+  expect(await bytesOf(() => store.put(rowUntil(10_000, classes), options))).toBeLessThan(2_500)
   expect([{ host: '10.0.0.7' }, { ...peers[7]!, host: '' }, peers[0]!].map(isCut)).toEqual([true, true, false])
   const renewed = rowUntil(20_000, classes)
-  expect(await bytesOf(() => store.put('v-0', renewed, options))).toBeLessThan(500)
+  expect(await bytesOf(() => store.put(renewed, options))).toBeLessThan(500)
   expect(links.find('cut')?.endsAt).toBe(renewed.endsAt)
   links.remove('cut')
-  await store.put('v-0', renewed, options)
+  await store.put(renewed, options)
   expect(isCut(peers[7]!)).toBe(true)
-  await store.put('v-0', rowUntil(20_000, cutFrom(peers.slice(8))), options)
+  await store.put(rowUntil(20_000, cutFrom(peers.slice(8))), options)
   expect(isCut(peers[7]!)).toBe(false)
   links.effect(peers[9]!, 'out').entries[0]!.counts.heldBytes = 5
-  expect((await store.end('v-0', 'cut', options))?.links).toMatchObject([{ peer: 'v-9', heldBytes: 5 }])
+  expect((await store.end('cut', options))?.links).toMatchObject([{ peer: 'v-9', heldBytes: 5 }])
 })
 
 test('sends the whole row to a node that does not know all its peers', async () => {
   const { store, links } = await startNode(undefined, peers.slice(0, -1))
-  await store.put('v-0', rowUntil(10_000, cutFrom(peers)), options)
+  await store.put(rowUntil(10_000, cutFrom(peers)), options)
   expect(links.effect({ ...peers.at(-1)!, host: '' }, 'out').link.drop).toBe(true)
   links.stop()
 })

@@ -8,14 +8,16 @@ import { checkedNodeStatus, consensusRoundSchema, validatorSetSchema } from '../
 import { dropOldest, RecentMap } from '../../foundation/bounded-map.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { isPacked, packText, streamUnpacker, textDigest, unpackText } from '../../foundation/packed-text.ts'
+import { adminLinks } from '../target/admin-port.ts'
+import type { NodeStore } from '../target/node.ts'
 import {
   CALL_TIMEOUT_MS,
   callNode,
   type NodeCallOptions,
+  NodeClient,
   type NodeEndpoint,
   NodeRefused,
 } from '../target/node-client.ts'
-import type { FaultStore } from '../target/target.ts'
 
 const MAX_STATUS_BYTES = 1_024 * 1_024
 const MAX_KEPT_LISTS = 256
@@ -106,18 +108,19 @@ function within<T>(ms: number, promise: Promise<T>): Promise<T | undefined> {
   })
 }
 
-/** Returns the same store of rows that nodes apply. It packs long rows, and renews a row without sending it again. */
-export function withCompactRows(plain: FaultStore<LinkRow>, nodes: readonly NodeEndpoint[]): FaultStore<LinkRow> {
-  const endpoints = new Map(nodes.map(node => [node.name, node]))
-  /** The classes that each node has accepted, by node and id. */
+/** Many nodes may get the same classes. */
+const packed = new WeakMap<readonly LinkClass[], ReturnType<typeof packedClasses>>()
+
+/** Returns the store of the rows that a node applies itself. It packs long rows, and renews a row without sending it again. */
+export function compactLinks(endpoint: NodeEndpoint): NodeStore<LinkRow> {
+  const plain = adminLinks(new NodeClient(endpoint))
+  /** The classes that the node has accepted, by id. */
   const accepted = new Map<string, readonly LinkClass[]>()
-  const packed = new WeakMap<readonly LinkClass[], ReturnType<typeof packedClasses>>()
   return {
-    put: async (node, row, options) => {
+    put: async (row, options) => {
       const { id, endsAt, classes } = row
-      const key = `${node} ${id}`
       const isAccepted = async (method: string, rest: string, body: object): Promise<boolean> => {
-        const { adminUrl: base, adminToken: token } = endpoints.get(node)!
+        const { adminUrl: base, adminToken: token } = endpoint
         try {
           await callNode({ base, token, method, path: `/v1/faults/${encodeURIComponent(id)}${rest}`, body }, options)
           return true
@@ -126,18 +129,18 @@ export function withCompactRows(plain: FaultStore<LinkRow>, nodes: readonly Node
           throw error
         }
       }
-      if (accepted.get(key) === classes && (await isAccepted('POST', '/lease', { endsAt }))) return
+      if (accepted.get(id) === classes && (await isAccepted('POST', '/lease', { endsAt }))) return
       // A request without an answer may have changed the row.
-      accepted.delete(key)
+      accepted.delete(id)
       const short = packed.getOrInsertComputed(classes, packedClasses)
-      if (!short || !(await isAccepted('PUT', '', { id, endsAt, ...short }))) await plain.put(node, row, options)
-      accepted.set(key, classes)
+      if (!short || !(await isAccepted('PUT', '', { id, endsAt, ...short }))) await plain.put(row, options)
+      accepted.set(id, classes)
     },
-    end: (node, id, options) => {
-      accepted.delete(`${node} ${id}`)
-      return plain.end(node, id, options)
+    end: (id, options) => {
+      accepted.delete(id)
+      return plain.end(id, options)
     },
-    inForce: (node, options) => plain.inForce(node, options),
+    inForce: plain.inForce,
   }
 }
 

@@ -1,5 +1,6 @@
 // Lifts the faults that a lost runner has left in force. Each would also end by itself, but a kill only after its whole duration.
 
+import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import { compile } from '../faults/compile.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { rowId } from '../model/link-rules.ts'
@@ -14,7 +15,7 @@ export async function liftLeftovers(
   isTruncated = false,
 ): Promise<string[]> {
   const { experiment, testnet, windows, starts } = record
-  const { lifecycle, maintenance, links, machines } = target
+  const { act, maintenance, links, machines } = target
   const faults = compile(experiment, testnet.nodes, starts)
   // A stored journal names every hit, but may lack a leased fault of its last moments.
   const ids = experiment.faults.flatMap(fault => [fault.name, writtenName(fault)].map(it => rowId(experiment.name, it)))
@@ -24,14 +25,14 @@ export async function liftLeftovers(
     const held = faults.filter(({ fault, traits }) =>
       isTruncated ? traits.process : open.some(window => window.fault === fault.name),
     )
-    if (held.some(({ traits }) => traits.process === 'replace')) await lifecycle?.restart(node, signal, null)
+    if (held.some(({ traits }) => traits.process === 'replace')) await unlessAborted(act(node, 'restore'), signal)
     if (held.length > 0) {
-      await lifecycle?.revive(node, signal)
-      await lifecycle?.resume(node, signal)
+      await unlessAborted(act(node, 'revive'), signal)
+      await unlessAborted(act(node, 'resume'), signal)
     }
     // A node that does not answer, as one that is starting, loses these with their leases.
     await Promise.allSettled([
-      ...held.map(({ fault }) => maintenance?.end(node, rowId(experiment.name, fault.name), { signal })),
+      ...held.map(({ fault }) => maintenance?.(node).end(rowId(experiment.name, fault.name), { signal })),
       ...[links, machines].map(async store => {
         for (const id of await store.inForce(node, { signal }))
           if (ids.includes(id)) await store.end(node, id, { signal })

@@ -1,13 +1,14 @@
 // A node that applies its link rows itself loses them and their counters with its process, and gets the rows again once it answers.
 // A cut is in the rows of both ends, so it stays closed as long as nodes on its two sides do not start at the same time.
 
+import type { ProcessAct } from '../../api/node-action.ts'
 import { pause } from '../../foundation/pause.ts'
 import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import { linkEvidence } from '../faults/families/links.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { type CompiledFault, linkUnder, rowId } from '../model/link-rules.ts'
 import type { NodeClient } from '../target/node-client.ts'
-import type { ChaosTarget, Lifecycle } from '../target/target.ts'
+import type { ActOnNodes, ChaosTarget } from '../target/target.ts'
 import type { Recorder } from './recorder.ts'
 
 /** The longest that a node waits for others. It is below ALLOWANCE_MS, after which the supervisor starts a killed node by itself. */
@@ -29,10 +30,10 @@ interface LiveRun {
 }
 
 /**
- * The same lifecycle, but it records the counters of a process before it ends it, and does not start a node while another one
+ * Returns the same `act`, which records the counters of a process before it ends it, and does not start a node while another one
  * across a cut has started and lacks its rows.
  */
-export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lifecycle {
+export function withLostRowsCovered(act: ActOnNodes, session: LiveRun): ActOnNodes {
   /** The starts that others must wait for. A node may be started again before it has its rows. */
   const starting = new Set<{ readonly node: string }>()
 
@@ -76,11 +77,12 @@ export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lif
     return await started
   }
 
-  return {
-    kill: (node, options) => recordCounters(node).then(() => lifecycle.kill(node, options)),
-    revive: (node, signal) => inTurn(node, () => lifecycle.revive(node, signal)),
-    pause: (...args) => lifecycle.pause(...args),
-    resume: (...args) => lifecycle.resume(...args),
-    restart: (node, ...args) => inTurn(node, () => recordCounters(node).then(() => lifecycle.restart(node, ...args))),
+  return (node, action, options) => {
+    const restarts = action === 'restart' || action === 'restore'
+    async function countAndAct(): Promise<ProcessAct> {
+      if (restarts || action === 'kill' || action === 'halt') await recordCounters(node)
+      return await act(node, action, options)
+    }
+    return restarts || action === 'revive' ? inTurn(node, countAndAct) : countAndAct()
   }
 }

@@ -18,7 +18,7 @@ export function maintenanceActuator(
   session: Session,
 ): Omit<FaultActuator, 'targets'> {
   const { record, signal } = session
-  const orders = target.maintenance!
+  const ordersOf = target.maintenance!
   // An order must be withdrawn even when the run was aborted.
   const always = { signal: new AbortController().signal }
   const startsWithinMs = (target.stopsWithinMs ?? 0) + COMMAND_START_MS
@@ -31,7 +31,9 @@ export function maintenanceActuator(
     const deadline = now() + startsWithinMs + maintenance.timeoutMs
     for (; ; await pause(POLL_MS, signal)) {
       // The node does not answer while it restarts.
-      const report = await orders.report(node, id, always).catch(() => undefined)
+      const report = await ordersOf(node)
+        .report(id, always)
+        .catch(() => undefined)
       if (report?.endedAt) return report
       if (now() < deadline && !signal.aborted) continue
       const problem = signal.aborted ? 'had not ended when the run was aborted' : `got no report from ${node}`
@@ -43,11 +45,14 @@ export function maintenanceActuator(
     inject: async node => {
       const failed = known()
       if (failed && failed.exitCode !== 0) throw new Error(`it has already failed at ${failed.node}`)
-      await orders.put(node, { ...maintenance, id, endsAt: now() + startsWithinMs }, always)
+      await ordersOf(node).put({ ...maintenance, id, endsAt: now() + startsWithinMs }, always)
       const acted = await processes.restart(node)
       if (acted.pid !== null) restarted.add(node)
       // A node that another fault keeps down must not carry it out later.
-      else await orders.end(node, id, always).catch(() => {})
+      else
+        await ordersOf(node)
+          .end(id, always)
+          .catch(() => {})
       return acted
     },
     // So the heal begins when the commands have ended.
@@ -60,7 +65,9 @@ export function maintenanceActuator(
         const before = known()
         if (!before || before.exitCode === 0) session.recorder.append({ kind: 'command', command: run })
       }
-      await orders.end(node, id, always).catch(() => {})
+      await ordersOf(node)
+        .end(id, always)
+        .catch(() => {})
     },
   }
 }

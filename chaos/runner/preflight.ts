@@ -13,7 +13,6 @@ import { isOverdue } from '../history/newcomers.ts'
 import { withServicesAsNodes } from '../history/services.ts'
 import { type CompiledFault, rowId } from '../model/link-rules.ts'
 import { servicesOf } from '../model/select.ts'
-import { actsOnProcesses } from '../model/traits.ts'
 import { writtenName } from '../model/values.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
@@ -108,15 +107,12 @@ export function faultProblems(target: ChaosTarget, all: readonly CompiledFault[]
     const { fault, traits, targets } = own[0]!
     const reasons = [
       // The seed gives each repetition other targets.
-      own.map(each => whyImpossible(each, target.testnet) ?? target.whyNoFault?.(each)).find(Boolean),
+      own.map(each => whyImpossible(each, target.testnet)).find(Boolean),
       traits.commands === 'beside-nodes' &&
         (target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'),
       traits.commands === 'in-nodes' &&
         !target.maintenance &&
         'a script in a cluster cannot run commands in nodes or change their files',
-      actsOnProcesses(traits) &&
-        !target.lifecycle &&
-        'it needs access to the processes of the nodes; run the experiment where the testnet was started',
       target.fidelity === 'userspace' && whyOnlyKernel(fault),
     ]
     problems.push(...reasons.flatMap(why => (why ? `fault ${name}: ${why}` : [])))
@@ -150,7 +146,7 @@ async function inspect(session: Session): Promise<Inspection> {
     [...testnet.nodes, ...withServicesAsNodes(testnet).nodes].map(async ({ name, peerId, joins }) => {
       const client = clients.get(name)
       const mayFinish = servicesOf(testnet.nodes).some(each => each.name === name && each.mayFinish)
-      if (mayFinish && hasFinishedTask(target.exits?.().filter(({ node }) => node === name) ?? [])) {
+      if (mayFinish && hasFinishedTask(target.exits().filter(({ node }) => node === name))) {
         const isHit = compiled.some(({ targets }) => targets.includes(name))
         return isHit && problems.push(`${name} has finished, so no fault can hit it; select a service that runs`)
       }

@@ -8,7 +8,7 @@ import { type Halt, haltsOf } from '../history/halts.ts'
 import { neverUpgraded, type RunHistory } from '../history/history.ts'
 import type { RunRound } from '../history/rounds.ts'
 import type { JournalSink, StartEvidence } from '../journal/entries.ts'
-import type { FaultStart, PhaseName, RunRecord } from '../journal/record.ts'
+import { type FaultStart, MAX_NODE_ERRORS, type PhaseName, type RunRecord } from '../journal/record.ts'
 import { type CompiledFault, stopsForGood } from '../model/link-rules.ts'
 import { healLimitMs, runLength, SAMPLE_MS, sampleIntervalMs } from '../model/run-length.ts'
 import { servicesOf } from '../model/select.ts'
@@ -102,17 +102,14 @@ export class Session implements LiveTestnet {
     this.now = now
     this.#journal = journal
     this.abort = abort
-    const endpoints = new Map(target.nodes.map(node => [node.name, node]))
+    const endpoints = new Map(target.nodes.map(node => [node.name, node.endpoint]))
     const clientsOf = (some: readonly { readonly name: string }[]): Map<string, NodeClient> =>
       new Map(some.flatMap(({ name }) => (endpoints.has(name) ? [[name, new NodeClient(endpoints.get(name)!)]] : [])))
     this.clients = clientsOf(testnet.nodes)
     const ofServices = clientsOf(servicesOf(testnet.nodes))
     this.processClients = new Map([...this.clients, ...ofServices])
-    const { lifecycle, fidelity } = target
-    this.processes = new Processes(
-      lifecycle && fidelity === 'userspace' ? withLostRowsCovered(lifecycle, this) : lifecycle,
-      now,
-    )
+    const { act, fidelity } = target
+    this.processes = new Processes(fidelity === 'userspace' ? withLostRowsCovered(act, this) : act, now)
     this.recorder = startRecording({ experiment, testnet, injector: fidelity }, now, journal, onProgress)
     this.recorder.beforeProcessEnd = () => this.noteExits()
     this.revise(experiment)
@@ -173,7 +170,7 @@ export class Session implements LiveTestnet {
 
   /** Returns a client of any node, also of an attacker or a twin, which are not among `clients`. */
   clientOf(node: string): NodeClient {
-    const endpoint = this.target.nodes.find(({ name }) => name === node)
+    const endpoint = this.target.nodes.find(({ name }) => name === node)?.endpoint
     if (!endpoint) throw new Error(`the address of ${node} is unknown`)
     return new NodeClient(endpoint)
   }
@@ -308,7 +305,6 @@ export class Session implements LiveTestnet {
   async pollExits(nodes: Iterable<string> = this.processClients.keys()): Promise<void> {
     this.#mayHaveEnded = new Set()
     this.noteExits()
-    if (!this.target.pollExits) return
     await this.target.pollExits([...nodes])
     this.noteExits()
   }
@@ -320,9 +316,9 @@ export class Session implements LiveTestnet {
     try {
       const until = this.enteredAt('done') ?? Infinity
       // The user's last checks run after that, and an interruption can explain their failure.
-      const interruptions = this.target.interruptions?.().filter(it => (it.to ?? Infinity) >= since)
-      if (interruptions) this.recorder.interruptions(interruptions)
-      const exits = (this.target.exits?.() ?? []).filter(({ at }) => at >= since && at <= until)
+      const interruptions = this.target.interruptions().filter(it => (it.to ?? Infinity) >= since)
+      this.recorder.interruptions(interruptions.slice(0, MAX_NODE_ERRORS))
+      const exits = this.target.exits().filter(({ at }) => at >= since && at <= until)
       for (const exit of exits) if (this.clients.has(exit.node)) this.recorder.exit(exit)
       for (const exit of exits) if (this.services.clients.has(exit.node)) this.services.recorder.exit(exit)
     } catch (error) {

@@ -1,29 +1,23 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import type { ProcessAct } from '../../api/node-action.ts'
 import { Processes } from './processes.ts'
-import type { KillOptions, Lifecycle, ProcessAct } from './target.ts'
+import type { ActOnNodes } from './target.ts'
 
 /** Like a real node, it refuses to be paused while it is down. */
-class Model implements Lifecycle {
+class Model {
   state: 'up' | 'still' | 'down' = 'up'
   starts = 0
   until = 0
-  async kill(_node: string, { until }: Pick<KillOptions, 'until'>): Promise<ProcessAct> {
-    this.state = 'down'
-    this.until = until
+  readonly act: ActOnNodes = async (_node, action, { until = 0 } = {}) => {
+    if (action === 'restart' || (action === 'revive' && this.state === 'down')) return await this.restart()
+    if (action === 'pause' && this.state === 'down') throw new Error('is down, it cannot be paused')
+    if (action === 'resume' && this.state === 'still') this.state = 'up'
+    if (action === 'kill' || action === 'pause') {
+      this.state = action === 'kill' ? 'down' : 'still'
+      this.until = until
+    }
     return { pid: 1 }
-  }
-  async revive(): Promise<void> {
-    if (this.state === 'down') await this.restart()
-  }
-  async pause(_node: string, until: number): Promise<ProcessAct> {
-    if (this.state === 'down') throw new Error('is down, it cannot be paused')
-    this.state = 'still'
-    this.until = until
-    return { pid: 1 }
-  }
-  async resume(): Promise<void> {
-    if (this.state === 'still') this.state = 'up'
   }
   async restart(): Promise<ProcessAct> {
     this.state = 'up'
@@ -41,7 +35,7 @@ test('with overlapping faults, a node is down during any kill and otherwise paus
       }),
       async steps => {
         const model = new Model()
-        const processes = new Processes(model, () => 0)
+        const processes = new Processes(model.act, () => 0)
         const inForce: { kind: 'kill' | 'pause'; until: number }[] = []
         for (const { begin, fault: kind, until, pick, restart } of steps) {
           if (restart) await processes.restart('n')
@@ -68,7 +62,7 @@ test('with overlapping faults, a node is down during any kill and otherwise paus
 test('acts on a node one action at a time, and continues after a failure', async () => {
   const model = new Model()
   model.state = 'down'
-  const processes = new Processes(model, () => 0)
+  const processes = new Processes(model.act, () => 0)
   const [pause, kill] = await Promise.allSettled([processes.pause('n', 5), processes.kill('n', 5)])
   expect([pause.status, kill.status]).toEqual(['rejected', 'fulfilled'])
   expect(model.state).toBe('down')
@@ -83,7 +77,7 @@ test.each(['kill', 'pause'] as const)(
       now += 20_000
       return { pid: 1 }
     }
-    const processes = new Processes(model, () => now)
+    const processes = new Processes(model.act, () => now)
     await Promise.all([processes.restart('n'), processes[kind]('n', 5_000)])
     expect(model.until).toBe(25_000)
   },

@@ -1,9 +1,8 @@
 // Combines overlapping faults on processes: a node is down while any fault kills it, and paused while any other fault pauses
 // it. Their supervisor gets only the changes, one at a time for each node.
-import type { Build, KillOptions, Lifecycle, ProcessAct } from './target.ts'
 
-/** The result for a node that is down already. */
-const noProcess: ProcessAct = { pid: null }
+import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from '../../api/node-action.ts'
+import type { ActOnNodes } from './target.ts'
 
 interface Holds {
   /** The time at which the supervisor ends each kill and each pause in force. */
@@ -14,81 +13,79 @@ interface Holds {
 }
 
 export class Processes {
-  readonly #lifecycle: Lifecycle | undefined
+  readonly #act: ActOnNodes
   readonly #now: () => number
   readonly #holds = new Map<string, Holds>()
-  // Faults must be undone even when the run was aborted.
-  readonly #always = new AbortController().signal
 
-  constructor(lifecycle: Lifecycle | undefined, now: () => number) {
+  constructor(act: ActOnNodes, now: () => number) {
     this.#now = now
-    this.#lifecycle = lifecycle
+    this.#act = act
   }
 
-  kill(node: string, until: number, options: Pick<KillOptions, 'how' | 'loss'> = {}): Promise<ProcessAct> {
+  kill(node: string, until: number, options: Pick<ActionOptions, 'how' | 'wipe' | 'loss'> = {}): Promise<ProcessAct> {
     const end = this.#delayed(until)
-    return this.#next(node, async (lifecycle, { kills }) => {
+    return this.#next(node, async ({ kills }) => {
       kills.push(until)
-      return await lifecycle.kill(node, { until: Math.max(...kills, end()), signal: this.#always, ...options })
+      return await this.#act(node, 'kill', { until: Math.max(...kills, end()), ...options })
     })
   }
 
   /** Lifts the kill with this end. */
   revive(node: string, until: number): Promise<void> {
-    return this.#next(node, async (lifecycle, { kills, pauses }) => {
+    return this.#next(node, async ({ kills, pauses }) => {
       remove(kills, until)
       if (kills.length > 0) return
-      await lifecycle.revive(node, this.#always)
-      if (pauses.length > 0) await lifecycle.pause(node, Math.max(...pauses), this.#always)
+      await this.#act(node, 'revive')
+      if (pauses.length > 0) await this.#act(node, 'pause', { until: Math.max(...pauses) })
     })
   }
 
   /** Starts a node whose process has ended by itself, unless a fault stops it. Never rejects: the verdict names a node that stays down. */
   async reviveCrashed(node: string): Promise<void> {
-    await this.#next(node, async (lifecycle, { kills, pauses }) => {
-      if (kills.length + pauses.length === 0) await lifecycle.revive(node, this.#always)
+    await this.#next(node, async ({ kills, pauses }) => {
+      if (kills.length + pauses.length === 0) await this.#act(node, 'revive')
     }).catch(() => {})
   }
 
   pause(node: string, until: number): Promise<ProcessAct> {
     const end = this.#delayed(until)
-    return this.#next(node, async (lifecycle, { kills, pauses }) => {
+    return this.#next(node, async ({ kills, pauses }) => {
       pauses.push(until)
-      return kills.length === 0 ? await lifecycle.pause(node, Math.max(...pauses, end()), this.#always) : noProcess
+      return kills.length === 0 ? await this.#act(node, 'pause', { until: Math.max(...pauses, end()) }) : noProcess
     })
   }
 
   /** Lifts the pause with this end. */
   resume(node: string, until: number): Promise<void> {
-    return this.#next(node, async (lifecycle, { kills, pauses }) => {
+    return this.#next(node, async ({ kills, pauses }) => {
       remove(pauses, until)
-      if (pauses.length === 0 && kills.length === 0) await lifecycle.resume(node, this.#always)
+      if (pauses.length === 0 && kills.length === 0) await this.#act(node, 'resume')
     })
   }
 
   /** Does nothing to a node that is down: it gets a new process anyway. */
   restart(node: string): Promise<ProcessAct> {
-    return this.#startAgain(node, lifecycle => lifecycle.restart(node, this.#always))
+    return this.#startAgain(node, {})
   }
 
   /** As `restart`, with another build until it is restored. */
-  replace(node: string, until: number, build: Build): Promise<ProcessAct> {
-    return this.#startAgain(node, lifecycle => lifecycle.restart(node, this.#always, { ...build, until }))
+  replace(node: string, until: number, { command, image, args, keep }: OtherBuild): Promise<ProcessAct> {
+    return this.#startAgain(node, { build: { command, image, args, keep }, until })
   }
 
   restore(node: string): Promise<void> {
-    return this.#next(node, async (lifecycle, { pauses }) => {
-      await lifecycle.restart(node, this.#always, null)
-      if (pauses.length > 0) await lifecycle.pause(node, Math.max(...pauses), this.#always)
+    return this.#next(node, async ({ pauses }) => {
+      await this.#act(node, 'restore')
+      if (pauses.length > 0) await this.#act(node, 'pause', { until: Math.max(...pauses) })
     })
   }
 
   /** Starts another process, which is paused if the node is to be. */
-  #startAgain(node: string, start: (lifecycle: Lifecycle) => Promise<ProcessAct>): Promise<ProcessAct> {
-    return this.#next(node, async (lifecycle, { kills, pauses }) => {
+  #startAgain(node: string, options: ActionOptions): Promise<ProcessAct> {
+    return this.#next(node, async ({ kills, pauses }) => {
       if (kills.length > 0) return noProcess
-      const acted = await start(lifecycle)
-      if (pauses.length > 0) await lifecycle.pause(node, Math.max(...pauses), this.#always)
+      const acted = await this.#act(node, 'restart', options)
+      if (pauses.length > 0) await this.#act(node, 'pause', { until: Math.max(...pauses) })
       return acted
     })
   }
@@ -107,11 +104,9 @@ export class Processes {
     return holds
   }
 
-  async #next<T>(node: string, act: (lifecycle: Lifecycle, holds: Holds) => Promise<T>): Promise<T> {
-    const lifecycle = this.#lifecycle
-    if (!lifecycle) throw new Error('the processes of these nodes cannot be killed, paused or restarted')
+  async #next<T>(node: string, change: (holds: Holds) => Promise<T>): Promise<T> {
     const holds = this.#of(node)
-    const done = holds.running.then(() => act(lifecycle, holds))
+    const done = holds.running.then(() => change(holds))
     holds.running = done.then(
       () => {},
       () => {},

@@ -1,21 +1,18 @@
 // The process that supervises and observes all clients of a testnet on one machine. local/sidecars.ts starts and calls
 // it. It runs in the testnet's namespaces, but the pids in its calls are the machine's.
+
 import { fstatSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Server } from 'node:net'
 import { setFlagsFromString } from 'node:v8'
 import { logStamp, printable } from '../../api/log-line.ts'
+import type { ActionOptions, NodeAction } from '../../api/node-action.ts'
 import { exitLine, type ProcessExit } from '../../api/node-exit.ts'
 import { MAX_CONNECTIONS } from '../../foundation/http-listener.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
 import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
-import {
-  type ActionOptions,
-  type NodeAction,
-  type ProcessStatus,
-  SupervisedProcess,
-} from '../../runtime/supervisor/supervised-process.ts'
+import { type ProcessStatus, SupervisedProcess } from '../../runtime/supervisor/supervised-process.ts'
 import { SupervisedClient, type SupervisedClientParts } from './supervised-client.ts'
 
 /** In namespaces, this process inherits the machine's /proc as the descriptor after its channel. */

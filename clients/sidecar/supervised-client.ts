@@ -1,9 +1,11 @@
 // The sidecar of one node. It lasts as long as its supervisor, and keeps the node's ports, observer and workload while
 // the client is killed, paused and started again. client-life.ts has what belongs to one start.
+
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { RequestListener, Server } from 'node:http'
 import { flushCompileCache } from 'node:module'
 import type { Socket } from 'node:net'
+import type { OtherBuild } from '../../api/node-action.ts'
 import { isTwin } from '../../api/roles.ts'
 import { RELAY_ROWS_ROUTE } from '../../api/several-testnets.ts'
 import { type SidecarConfig, sidecarConfigSchema, sidecarRosterSchema } from '../../api/sidecar-config.ts'
@@ -20,7 +22,7 @@ import { createMetrics, createSharedMetrics, type Metrics, markStart } from '../
 import { type Readiness, readinessIn } from '../../runtime/readiness.ts'
 import { RosterWatch } from '../../runtime/roster-watch.ts'
 import { logFailure } from '../../runtime/start-errors.ts'
-import { type OtherBuild, withOtherBuild } from '../../runtime/supervisor/command-line.ts'
+import { withOtherBuild } from '../../runtime/supervisor/command-line.ts'
 import { lastLinesOf } from '../../runtime/supervisor/container.ts'
 import { type GroupPlace, ProgramGroup } from '../../runtime/supervisor/program-group.ts'
 import { loadApi } from '../families/readers.ts'

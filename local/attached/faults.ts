@@ -1,13 +1,16 @@
 // Makes the faults of an experiment with the user's commands.
+
 import { dirname } from 'node:path'
 import pLimit from 'p-limit'
 import { cutsOneLink, type FaultCommand, type NodeCommands, undoCommands } from '../../api/attached.ts'
 import type { LinkRow } from '../../api/link.ts'
+import { noProcess, type ProcessAct } from '../../api/node-action.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { fill } from '../../api/placeholders.ts'
-import type { ChaosTarget, FaultStore, Lifecycle, ProcessAct } from '../../chaos/target/target.ts'
+import type { NodeStore, TargetNode } from '../../chaos/target/node.ts'
 import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import { withNode } from '../../foundation/node-command.ts'
+import { NodeHold } from '../../runtime/supervisor/hold.ts'
 import { attachedValues } from '../../testnet/attached.ts'
 import type { NodeSpec } from '../../testnet/spec.ts'
 import { controlNode } from '../control-client.ts'
@@ -16,7 +19,7 @@ import { runUndoable, type Undoable } from './undoable.ts'
 
 type RunCommand = (command: FaultCommand, node: string, other?: string) => Undoable
 
-/** Returns the parts of a target that act on attached nodes. `file`: that of the testnet. */
+/** Returns the function that gives an attached node its actions and links. `file`: that of the testnet. */
 export function commandFaults(folder: string, file: string, nodes: readonly NodeSpec[]) {
   const byName = new Map(nodes.map(node => [node.name, node]))
   const run: RunCommand = (command, name, other) => {
@@ -28,49 +31,48 @@ export function commandFaults(folder: string, file: string, nodes: readonly Node
     })
     return runUndoable(named(command), named(undoCommands[command]), dirname(file), nodeLogFile(folder, name))
   }
-  return {
-    fidelity: 'commands',
-    lifecycle: commandLifecycle(folder, run),
-    links: commandCuts(byName, run),
-  } satisfies Partial<ChaosTarget>
+  const linksOf = commandCuts(byName, run)
+  return (node: string): Pick<TargetNode, 'act' | 'links'> => {
+    const hold = commandHold(folder, node, run)
+    return { act: (action, options) => hold.act(action, options), links: linksOf(node) }
+  }
 }
 
-/** These leases need no time, because the shell of an `Undoable` notices when the runner dies. */
-const keepUndoables = <More>() => new LeaseKeeper<Undoable & More>({ undo: held => held.undo() })
+function commandHold(folder: string, node: string, run: RunCommand): NodeHold {
+  let last: Undoable | undefined
 
-/** The runner makes one call at a time for each node. */
-function commandLifecycle(folder: string, run: RunCommand): Lifecycle {
-  const held = keepUndoables<{ readonly command: FaultCommand }>()
-
-  async function release(node: string): Promise<void> {
-    await held.end(node)
+  async function undo(): Promise<void> {
+    const undone = last?.undo()
+    last = undefined
+    await undone
   }
 
-  async function silence(command: FaultCommand, node: string): Promise<ProcessAct> {
-    if (held.get(node)?.command === command) return { pid: null }
+  async function silence(command: FaultCommand): Promise<ProcessAct> {
     // A frozen node cannot shut down.
-    await release(node)
-    const hold = { ...run(command, node), command }
-    held.keep(node, hold)
-    await hold.done
+    await undo()
+    last = run(command, node)
+    await last.done
     const acted = await controlNode(folder, node, command === 'pause' ? 'pause' : 'kill').catch((error: Error) => {
       throw new Error(`after the command \`${command}\`: ${error.message}`)
     })
     return { ...acted, at: Date.now() }
   }
 
-  return {
-    kill: node => silence('kill', node),
-    revive: release,
-    pause: node => silence('pause', node),
-    resume: release,
-    restart: node => silence('stop', node).finally(() => release(node)),
-  }
+  return new NodeHold({
+    end: async (action, { was }) => (was === 'down' ? noProcess : await silence(action === 'kill' ? 'kill' : 'stop')),
+    freeze: async ({ was }) => (was === 'frozen' ? noProcess : await silence('pause')),
+    start: undo,
+    thaw: undo,
+    endsElsewhere: true,
+  })
 }
 
 /** A link stays cut while any fault cuts it. The commands run in turn, as a firewall needs it. */
-function commandCuts(nodes: ReadonlyMap<string, NodeSpec>, run: RunCommand): FaultStore<LinkRow> {
-  const cuts = keepUndoables<{ readonly node: string; readonly ids: Set<string> }>()
+function commandCuts(nodes: ReadonlyMap<string, NodeSpec>, run: RunCommand): (node: string) => NodeStore<LinkRow> {
+  // These leases need no time, because the shell of an `Undoable` notices when the runner dies.
+  const cuts = new LeaseKeeper<Undoable & { readonly node: string; readonly ids: Set<string> }>({
+    undo: cut => cut.undo(),
+  })
   const inTurn = pLimit(1)
 
   async function put(node: string, { id, classes }: LinkRow): Promise<void> {
@@ -96,9 +98,9 @@ function commandCuts(nodes: ReadonlyMap<string, NodeSpec>, run: RunCommand): Fau
     return failure === undefined ? undefined : { id, endsAt: Date.now(), links: [], failure }
   }
 
-  return {
-    put: (node, row) => inTurn(put, node, row),
-    end: (node, id) => inTurn(end, node, id),
+  return node => ({
+    put: row => inTurn(put, node, row),
+    end: id => inTurn(end, node, id),
     inForce: async () => [],
-  }
+  })
 }

@@ -1,11 +1,10 @@
 // A node that already runs, in the place of a supervised one. Its observer runs in the supervisor's own process.
 
+import type { ActionOptions, NodeAction, ProcessAct } from '../../api/node-action.ts'
 import { UNKNOWN_PID } from '../../api/observation.ts'
-import type { ProcessAct } from '../../chaos/target/target.ts'
 import type { AttachedObserver } from '../../clients/observer/attached-observer.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
 import { pause } from '../../foundation/pause.ts'
-import type { ActionOptions, NodeAction } from '../../runtime/supervisor/supervised-process.ts'
 import type { NodeRecord } from '../record.ts'
 import { nodeConfigFile, readJson } from '../state-folder.ts'
 import type { SupervisedNodeOptions } from '../supervised-node.ts'

@@ -5,6 +5,7 @@ import { createServer, type Server } from 'node:net'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import type Dockerode from 'dockerode'
+import { type Lacks, refusalsOf, refusalText } from '../../api/abilities.ts'
 import { pause } from '../../foundation/pause.ts'
 import { LocalError } from '../errors.ts'
 import type { LinkedTestnet } from '../network/links.ts'
@@ -177,32 +178,41 @@ export class EngineAgent {
     },
   }
 
-  /** Returns why `hold` would refuse the container. */
-  async whyNoHold(id: string, how: HoldKind): Promise<string | undefined> {
+  /** Returns the abilities for which `hold` would refuse the container. */
+  async lacksOf(id: string): Promise<Lacks> {
     const { docker, socket } = this.#engine
-    if (!this.#agent.hasEngine)
-      return `the fault would not end if Trellis were killed, because its agent cannot reach the engine at ${socket}; set TRELLIS_ENGINE_SOCKET to the path of the socket on the engine's host`
-    if (how === 'pause') return undefined
+    const noEnd = (reason: string, fix: string): Lacks => ({ kill: { reason, fix }, restart: { reason, fix } })
+    if (!this.#agent.hasEngine) {
+      const reason = `its agent cannot reach the engine at ${socket}, so the fault would not end if Trellis were killed`
+      const fix = "set TRELLIS_ENGINE_SOCKET to the path of the socket on the engine's host"
+      return { ...noEnd(reason, fix), pause: { reason, fix } }
+    }
     const [{ Id, Name, HostConfig }, running] = await Promise.all([
       docker.getContainer(id).inspect(),
       docker.listContainers(),
     ])
     const name = Name.slice(1)
     if (HostConfig.AutoRemove)
-      return `the engine would delete the container ${name} when it ends; start it without --rm`
+      return noEnd(`the engine would delete the container ${name} when it ends`, 'start it without --rm')
     const modes = [Id, name].map(each => `container:${each}`)
     // Podman's list does not have the mode.
     const foreign = running.filter(({ Labels }) => !Labels?.[OWNER_LABEL])
     const others = await Promise.all(foreign.map(each => unlessMissing(docker.getContainer(each.Id).inspect())))
     const guest = others.find(each => modes.includes(each?.HostConfig.NetworkMode ?? ''))
-    return guest && `the container ${guest.Name.slice(1)} uses the network of ${name}, and would lose it for good`
+    if (!guest) return {}
+    return noEnd(
+      `the container ${guest.Name.slice(1)} uses the network of ${name}, and would lose it for good`,
+      'use `pause`',
+    )
   }
 
   /** Keeps a running container paused or down until `release`, or else until that time. A second call renews the lease. */
   async hold(id: string, how: HoldKind, until: number, stopTimeoutMs?: number): Promise<void> {
     const before = this.#held.get(id)
-    const refusal = before !== how && (await this.whyNoHold(id, how))
-    if (refusal) throw new Error(refusal)
+    // Containers may have changed since the run began. That cannot rule out a pause, which need not wait for the check.
+    const isSafe = before === how || (how === 'pause' && this.#agent.hasEngine)
+    const [refusal] = isSafe ? [] : refusalsOf([how === 'halt' ? 'restart' : how], await this.lacksOf(id))
+    if (refusal) throw new Error(refusalText(refusal))
     const { State } = await this.#engine.docker.getContainer(id).inspect()
     if (State.Status === 'running' || before === 'pause') this.#held.set(id, how)
     await this.#agent.rpc.call.hold(id, how, until - Date.now(), stopTimeoutMs)

@@ -1,23 +1,23 @@
 // The handle of a container whose first process is the supervisor of a pod. It also does what a kubelet would: it starts the
 // container again after an end, and replaces it for another image. Those times are on the record as interruptions.
+
 import { once } from 'node:events'
 import { request } from 'node:http'
 import type { ContainerInspectInfo } from 'dockerode'
+import type { ActionOptions, NodeAction, OtherBuild, ProcessAct } from '../../api/node-action.ts'
 import { exitSchema } from '../../api/node-exit.ts'
 import { memoryExit, readMemoryKill, SUPERVISOR_BYTES } from '../../api/out-of-memory.ts'
 import { POD_CALLS, SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { Interruption } from '../../chaos/journal/record.ts'
-import type { ProcessAct } from '../../chaos/target/target.ts'
-import { alarmAt } from '../../foundation/alarm.ts'
+import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import { pause } from '../../foundation/pause.ts'
 import { socketChannel } from '../../foundation/rpc/channels.ts'
 import { ConnectionLost, connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { readinessOf, readyPollMs } from '../../runtime/readiness.ts'
-import type { OtherBuild } from '../../runtime/supervisor/command-line.ts'
 import type { FollowerCalls, FollowerReports } from '../../runtime/supervisor/pod-supervisor.ts'
 import { decideRestart, MAX_CRASHES } from '../../runtime/supervisor/restart-policy.ts'
-import type { ActionOptions, NodeAction, ProcessStatus } from '../../runtime/supervisor/supervised-process.ts'
+import type { ProcessStatus } from '../../runtime/supervisor/supervised-process.ts'
 import { sizeOf, tailLog } from '../log-file.ts'
 import type { NodeReports, SupervisedHandle } from '../node-handle.ts'
 import { withPresentPrograms } from '../ran-programs.ts'
@@ -64,7 +64,8 @@ export class SupervisedContainer implements SupervisedHandle {
   #interruptions: Interruption[] = []
   #programs: NodeRecord['programs']
   #builds: { other?: OtherBuild | undefined; kept?: OtherBuild | undefined } = {}
-  #cancelRestore = (): void => {}
+  /** Ends another build. */
+  readonly #leases = new LeaseKeeper({ undo: () => this.act('restore').catch(() => {}) })
 
   constructor(session: EngineSession, node: NodeRecord, reports: NodeReports, hooks: ContainerHooks) {
     this.#session = session
@@ -134,7 +135,7 @@ export class SupervisedContainer implements SupervisedHandle {
   /** Shuts the node down. Its site removes the container. */
   async stop(force: boolean): Promise<void> {
     this.#phase = 'over'
-    this.#cancelRestore()
+    this.#leases.forget('build')
     const late = once(AbortSignal.timeout(SETTLES_MS + (force ? 0 : stopGraceMs([this.#node]))), 'abort')
     await Promise.race([this.#rpc?.call.stop(force).catch(() => {}), late])
     // A replacement that is under way must not create a container after the removal.
@@ -250,7 +251,7 @@ export class SupervisedContainer implements SupervisedHandle {
     const began = Date.now()
     // The supervisor shuts the node down, so that its end is recorded as in any restart.
     const halted = await rpc?.call.act('halt', { until: began + stopGraceMs([this.#node]) + CONTAINER_START_MS })
-    this.#cancelRestore()
+    this.#leases.forget('build')
     this.#builds = build?.keep ? { kept: whole } : { kept, other: whole }
     this.#rpc = undefined
     rpc?.close()
@@ -266,10 +267,9 @@ export class SupervisedContainer implements SupervisedHandle {
     } catch (error) {
       throw new Error(`the engine cannot start its container: ${engineMessage(error)}`)
     } finally {
-      const restore = (): void => void this.act('restore').catch(() => {})
       // The fault begins when its last target has the other build.
       if (until && this.#builds.other && this.#phase !== 'over')
-        this.#cancelRestore = alarmAt(until + 2 * (Date.now() - began), restore)
+        this.#leases.keep('build', undefined, until + 2 * (Date.now() - began))
     }
   }
 

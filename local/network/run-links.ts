@@ -6,8 +6,8 @@ import { chooseInjector, rowsNeeded } from '../../chaos/injector/injector.ts'
 import { hasForeignGenesis, type TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import type { NodeStore } from '../../chaos/target/node.ts'
 import { reasonOf } from '../../chaos/target/reason.ts'
-import type { FaultStore } from '../../chaos/target/target.ts'
 import { primitivesFor } from '../../runtime/network/preflight.ts'
 import { askNetwork } from '../control-client.ts'
 import { OPT_OUT } from './support.ts'
@@ -15,8 +15,8 @@ import { OPT_OUT } from './support.ts'
 const USE_RELAYS = `start the testnet with ${OPT_OUT} in its spec, so that relays inject the faults`
 
 export interface RunLinks {
-  /** Returns the store of the testnet in this folder. The rows of all such stores start together. */
-  readonly linksAt: (folder: string) => FaultStore<LinkRow>
+  /** Returns the store of a node of the testnet in this folder. The rows of all such stores start together. */
+  readonly linksAt: (folder: string, node: string) => NodeStore<LinkRow>
   /** Whether a fault of the experiment needs the delay line. */
   readonly usesDelayLine: boolean
 }
@@ -35,9 +35,12 @@ export async function runLinks(folder: string, experiment: Experiment, facts: Te
   const { reasons } = chooseInjector('kernel', needed, agents)
   if (reasons.length > 0) throw new PreflightFailed([`${reasons.join('; ')}; ${otherwise}`])
   const start = new CommonStart(needed.size)
-  const storeAt = (folder: string): FaultStore<LinkRow> => ({
-    put: async (node, row) => void (await askNetwork(folder, 'put', { node, row, startsAt: start.of(row) })),
-    end: (node, id, { liftedAt }) =>
+  const linksAt = (folder: string, node: string): NodeStore<LinkRow> => ({
+    put: async (row, { signal }) => {
+      await askNetwork(folder, 'put', { node, row, startsAt: start.of(row) })
+      await start.reached(row, signal)
+    },
+    end: (id, { liftedAt }) =>
       askNetwork(folder, 'end', { node, id, liftedAt }).catch(error => ({
         id,
         endsAt: 0,
@@ -48,5 +51,5 @@ export async function runLinks(folder: string, experiment: Experiment, facts: Te
   })
   const classes = [...needed.values()].flat().flatMap(row => row.classes)
   const needsNetem = classes.some(({ link, direction }) => primitivesFor(link, direction).includes('netem'))
-  return { linksAt: at => start.awaitedBy(storeAt(at)) ?? storeAt(at), usesDelayLine: hasDelayLine && needsNetem }
+  return { linksAt, usesDelayLine: hasDelayLine && needsNetem }
 }

@@ -70,7 +70,10 @@ export async function variablesInPods(chains: readonly Chain[], namespace: strin
 }
 
 function askPods({ given: { testnet, expanded }, target }: Chain, namespace: string, signal: AbortSignal) {
-  const asked = processesIn(expanded).map((each, index) => ({ ...each, statusUrl: target.nodes[index]!.statusUrl }))
+  const asked = processesIn(expanded).map((each, index) => ({
+    ...each,
+    statusUrl: target.nodes[index]!.endpoint.statusUrl,
+  }))
   return readPodAccess(testnet, namespace, asked, signal)
 }
 

@@ -1,10 +1,10 @@
 // The chaos runner's ChaosTarget for a testnet of pods.
 
+import type { Lack, Lacks } from '../../api/abilities.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { isNodeName } from '../../api/service.ts'
 import { commandsOf } from '../../chaos/experiment/resolve.ts'
-import { testnetLinkOf } from '../../chaos/faults/link.ts'
 import type { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentLinks } from '../../chaos/injector/agent-links.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
@@ -16,15 +16,14 @@ import {
   rowsNeeded,
   whyUnsupported,
 } from '../../chaos/injector/injector.ts'
-import { reportingLapses } from '../../chaos/injector/lease-history.ts'
-import { MAX_NODE_ERRORS } from '../../chaos/journal/record.ts'
-import { actsOnLinks, type CompiledFault, rowId } from '../../chaos/model/link-rules.ts'
+import { rowId } from '../../chaos/model/link-rules.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
-import { CompactReaders, withCompactRows } from '../../chaos/runner/compact-nodes.ts'
-import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
+import { CompactReaders, compactLinks } from '../../chaos/runner/compact-nodes.ts'
+import { buildTarget } from '../../chaos/target/build.ts'
+import type { NodeStore, TargetNode } from '../../chaos/target/node.ts'
 import type { NodeEndpoint } from '../../chaos/target/node-client.ts'
 import { reasonOf } from '../../chaos/target/reason.ts'
-import type { ChaosTarget, FaultStore } from '../../chaos/target/target.ts'
+import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { processesIn } from '../../testnet/services.ts'
 import { longestStartMs, longestStopMs } from '../../testnet/start-timeout.ts'
@@ -34,18 +33,16 @@ import { OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Api } from '../runtime/api.ts'
 import { ifFound } from '../runtime/api-error.ts'
-import { objectPath, resources } from '../runtime/resource.ts'
+import { objectPath, type Pod, resources } from '../runtime/resource.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
-import { doneUntil, heldUntil } from './absolute-end.ts'
 import { agentClients, installGates } from './agent-access.ts'
-import { CoveringLinks } from './covering-links.ts'
-import { type NodeLifecycleOptions, nodeLifecycle } from './node-lifecycle.ts'
 import { inUrl, type NodePods, type PodAddress } from './pod-addresses.ts'
+import { podLinks } from './pod-links.ts'
+import { type PodNodeOptions, podNode } from './pod-node.ts'
 import { podRelayRows } from './relay-rows.ts'
-import { selectedLifecycle } from './selected/lifecycle.ts'
-import { deletesPods, whyPermanent } from './selected/pod-facts.ts'
+import { selectedNode } from './selected/lifecycle.ts'
+import { lacksOfPod } from './selected/pod-facts.ts'
 import { SelectedPods } from './selected/pods.ts'
-import { throughServices } from './selected/service-links.ts'
 import type { RunInput, Secrets } from './stored.ts'
 import { Supervisors } from './supervisors.ts'
 import { changesSince, followChanges } from './testnet-changes.ts'
@@ -57,6 +54,13 @@ const NOWHERE_PORT = 1
 const POD_GRACE_SECONDS = 1
 /** Long, because an agent on a busy machine may be slow. */
 const PREFLIGHT_TIMEOUT_MS = 15_000
+
+const NO_AGENTS: Lack = { reason: 'the cluster has no net agents', fix: INSTALL_AGENTS }
+const OPTED_OUT: Lack = { reason: 'the Testnet says `chaos.kernel: false`', fix: 'remove that line' }
+const KEEPS_ADDRESSES: Lack = {
+  reason: 'commands have the addresses of pods, which that would change',
+  fix: 'remove `how: pod`, or write checks as `request`',
+}
 
 export interface ClusterTargetOptions {
   readonly api: Api
@@ -91,7 +95,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
   }
   const facts = testnetFacts(expanded, hostOf, given.startedAt)
   const readers = new CompactReaders()
-  const nodes = processesIn(expanded).map(
+  const endpoints = processesIn(expanded).map(
     ({ name }): NodeEndpoint => ({
       name,
       // A replaced pod has another address.
@@ -112,9 +116,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
   } = options
   const clientOf = agentClients(pods, agentPort ?? NOWHERE_PORT, endsBy)
   const noAgents =
-    given.testnet.spec.chaos?.kernel === false
-      ? 'the Testnet says `chaos.kernel: false`'
-      : agentPort === undefined && `the cluster has no net agents; ${INSTALL_AGENTS}`
+    given.testnet.spec.chaos?.kernel === false ? OPTED_OUT : agentPort === undefined ? NO_AGENTS : undefined
   if (direct && !noAgents) await installGates(expanded, pods, clientOf, signal)
   const needed = rowsNeeded(experiment, facts)
   const choose = async (): Promise<InjectorChoice> => {
@@ -125,7 +127,11 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     const found = await Promise.all(
       wanted.map(([node, rows]) =>
         noAgents
-          ? { node, primitives: undefined, reason: noAgents }
+          ? {
+              node,
+              primitives: undefined,
+              reason: noAgents === NO_AGENTS ? `${noAgents.reason}; ${noAgents.fix}` : noAgents.reason,
+            }
           : findAgent(node, rows, { pods, clientOf, signal }),
       ),
     )
@@ -138,23 +144,27 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
   }
   const asked = performance.now()
   const choice = options.before ? { fidelity: options.before, reasons: [] } : await choose()
-  const holders = nodeFaultStores(nodes)
   const ids = experiment.faults.map(({ name }) => rowId(experiment.name, name))
   const byKernel = choice.fidelity === 'kernel'
   const start = new CommonStart(needed.size, performance.now() - asked)
-  const inner: FaultStore<LinkRow> = byKernel
-    ? onlyWhereNeeded(
-        reportingLapses(agentLinks({ clientOf, run, ids, startOf: row => start.of(row) }), node => pods.of(node)?.uid),
-        needed,
-      )
-    : selected
-      ? onlyWhereNeeded(holders.links, new Map())
-      : withCompactRows(holders.links, nodes)
-  const covering = new CoveringLinks(
-    selected ? throughServices(inner, selected.routes) : inner,
-    { hostOf, onChange: listener => pods.onChange(listener) },
+  const linksOf = podLinks(
+    {
+      hostOf,
+      onChange: listener => pods.onChange(listener),
+      routes: selected?.routes,
+      start: byKernel ? start : undefined,
+    },
     signal,
   )
+  const agentLinksOf = (node: string): NodeStore<LinkRow> =>
+    agentLinks({
+      client: clientOf(node),
+      place: () => pods.of(node)?.uid,
+      run,
+      // A node that gets no rows may have no agent.
+      ids: byKernel && needed.has(node) ? ids : [],
+      startOf: row => start.of(row),
+    })
   const { history } = pods
   const supervisors = new Supervisors({
     podOf: node => pods.of(node) && { uid: pods.of(node)!.uid, url: url(node, SUPERVISOR_PORT) },
@@ -162,15 +172,20 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     stopsWithinMs: longestStopMs(expanded),
     history,
   })
-  const acts: NodeLifecycleOptions = {
+  const acts: PodNodeOptions = {
     supervisors,
     history,
     stop: options.stop,
-    deletePod: async (node, signal) => {
+    signal,
+    deletePod: async node => {
       const pod = pods.of(node)
       if (!pod) throw new Error('the node has no pod')
       await selected?.checkConsent(signal)
-      await deletePod(api, { namespace, ...pod }, signal)
+      const takeBack = history.expectDeletion(node, Date.now())
+      await deletePod(api, { namespace, ...pod }, signal).catch(error => {
+        takeBack()
+        throw error
+      })
       const reason = `lost its pod, whose processes got SIGTERM and ${POD_GRACE_SECONDS} s to end`
       history.addExits(node, [{ at: Date.now(), askedBy: 'experiment', code: null, reason }])
     },
@@ -178,54 +193,60 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       const pod = pods.of(node)
       if (!pod) throw new Error('the node has no pod')
       const hasIt = (image ?? pod.ownImage ?? pod.image) === pod.image
-      return hasIt ? undefined : signal => changeImage(api, namespace, pod, image, signal)
+      return hasIt ? undefined : () => changeImage(api, namespace, pod, image, signal)
     },
   }
-  const lifecycle = selected ? selectedLifecycle({ ...acts, pods: selected, clientOf, signal }) : nodeLifecycle(acts)
   const agents = await Promise.all(
-    (selected && !noAgents ? nodes : []).map(({ name }) => findAgent(name, [], { pods, clientOf, signal })),
+    (selected && !noAgents ? endpoints : []).map(({ name }) => findAgent(name, [], { pods, clientOf, signal })),
   )
-  function whyNotOnSelected(compiled: CompiledFault, node: string): string | undefined {
-    const { traits } = compiled
-    const pod = selected!.podOf(node)
-    if (deletesPods(traits) && commandsOf(experiment).length > 0)
-      return 'commands have the addresses of pods, which it would change: remove `how: pod`, or write checks as `request`'
-    const needsAgent = actsOnLinks(compiled) || (traits.process && !deletesPods(traits))
-    const lack = needsAgent && (noAgents || agents.find(each => each.node === node)?.reason)
-    if (lack) return `only a net agent can make and end it in ${node}: ${lack}`
-    if (actsOnLinks(compiled) && !byKernel)
-      return `only the kernel can make it in these pods: ${choice.reasons.join('; ') || 'remove `injector: userspace`'}`
-    return pod && whyPermanent(traits, pod)
+  function lacksOfSelected(node: string, pod: Pod | undefined): Lacks {
+    const problem = agents.find(each => each.node === node)?.reason
+    const unreached = {
+      reason: `no net agent reaches ${node} (${problem})`,
+      fix: 'check its pod, and the agent on its machine',
+    }
+    const noAgent = problem ? unreached : noAgents
+    const noKernel = {
+      reason: `only the kernel can do that in these pods, but ${choice.reasons.join('; ') || 'the experiment says `injector: userspace`'}`,
+      fix: choice.reasons.length > 0 ? 'choose other faults' : 'remove that line',
+    }
+    const noRules = noAgent ?? (byKernel ? undefined : noKernel)
+    return {
+      ...(pod && lacksOfPod(pod)),
+      ...(commandsOf(experiment).length > 0 && { deletePod: KEEPS_ADDRESSES }),
+      ...(noAgent && { kill: noAgent, pause: noAgent, restart: noAgent }),
+      ...(noRules && { isolate: noRules, split: noRules, linkRules: noRules, packets: noRules }),
+    }
   }
+  const nodes = endpoints.map((endpoint): TargetNode => {
+    const { name } = endpoint
+    return {
+      name,
+      endpoint,
+      lacks: selected && lacksOfSelected(name, selected.podOf(name)),
+      ...(selected ? selectedNode(name, { ...acts, pods: selected, clientOf }) : podNode(name, acts)),
+      links: linksOf(name, byKernel || selected ? agentLinksOf(name) : compactLinks(endpoint)),
+      exits: () => history.exitsOf(name),
+      interruptions: () => history.interruptionsOf(name),
+    }
+  })
   const usesOthers = (name: string) => expanded.uses?.some(({ by }) => (by ? by === name : isNodeName(name)))
   const begun = { names: expanded.nodes.map(({ name }) => name), generation: given.testnetGeneration }
   const readTestnet = () => api.get(testnets, { namespace, name: facts.name }, signal)
   const changes = followChanges(async () => changesSince(begun, await readTestnet()), signal)
-  const target: ChaosTarget = {
+  const target = buildTarget(nodes, {
     testnet: facts,
-    nodes,
     fidelity: choice.fidelity,
-    links: heldUntil(byKernel ? start.awaitedBy(covering) : covering, endsBy),
-    linksToOthers: podRelayRows(() => nodes.filter(({ name }) => usesOthers(name) && pods.of(name)), endsBy),
+    endsBy,
+    linksToOthers: podRelayRows(() => endpoints.filter(({ name }) => usesOthers(name) && pods.of(name)), endsBy),
     reportsUsage: !selected,
-    whyNoFault: compiled =>
-      selected &&
-      (testnetLinkOf(compiled)
-        ? 'selected pods do not reach other testnets through relays of Trellis: use `partition`, `kill` or `pause`'
-        : compiled.targets.map(node => whyNotOnSelected(compiled, node)).find(Boolean)),
-    machines: { ...heldUntil(holders.machines, endsBy), ...(selected && { inForce: async () => [] }) },
-    maintenance: holders.maintenance,
-    lifecycle: doneUntil(lifecycle, endsBy, Date.now),
-    wallet: walletsOf(expanded, nodes),
+    wallet: walletsOf(expanded, endpoints),
     startsWithinMs: longestStartMs(expanded),
     stopsWithinMs: longestStopMs(expanded),
-    exits: () => history.exits,
-    pollExits: names => selected?.settle() ?? supervisors.poll(names),
-    interruptions: () =>
-      [...history.interruptions, ...(selected?.interruptions ?? []), ...changes].slice(0, MAX_NODE_ERRORS),
+    changes: () => [...(selected?.interruptions ?? []), ...changes],
     images: () => pods.images.all,
     gone: () => whyGone(api, namespace, facts, given.testnetUid, signal),
-  }
+  })
   return { target, choice }
 }
 
@@ -261,13 +282,6 @@ async function findAgent(
     return { node, primitives: undefined, reason: `the net agent: ${reasonOf(error)}` }
   }
 }
-
-/** Ignores nodes that get no rows, because they may have no agent. */
-const onlyWhereNeeded = (links: FaultStore<LinkRow>, needed: ReadonlyMap<string, unknown>): FaultStore<LinkRow> => ({
-  put: (node, row, options) => links.put(node, row, options),
-  end: (node, id, options) => links.end(node, id, options),
-  inForce: async (node, options) => (needed.has(node) ? await links.inForce(node, options) : []),
-})
 
 async function deletePod(
   api: Api,

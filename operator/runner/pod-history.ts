@@ -64,6 +64,10 @@ export class PodHistory {
     return this.#interruptions
   }
 
+  interruptionsOf(node: string): Interruption[] {
+    return this.#interruptions.filter(each => each.node === node)
+  }
+
   lastOf(node: string): Interruption | undefined {
     return this.#interruptions.findLast(each => each.node === node && !isWait(each))
   }

@@ -381,7 +381,10 @@ async function completeTarget(
           ofOthers,
           runner: { namespace: name.namespace, name: holder },
           prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}${ofOthers ? `-${testnet.metadata.name}` : ''}`,
-          ...(pods instanceof SelectedPods && { selectedUrl: node => pods.urlOf(node), observers: target.nodes }),
+          ...(pods instanceof SelectedPods && {
+            selectedUrl: node => pods.urlOf(node),
+            observers: target.nodes.map(({ endpoint }) => endpoint),
+          }),
           onPod: (id, pod) => pods.images.note(id, pod),
           endsBy,
           signal,

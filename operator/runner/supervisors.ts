@@ -1,6 +1,7 @@
 // Requests to the supervisors in the pods of a testnet (api/pod-supervisor.ts).
 
 import type { Duplex } from 'node:stream'
+import type { ActionOptions, NodeAction, ProcessAct } from '../../api/node-action.ts'
 import { USUAL_STOP_TIMEOUT_MS } from '../../api/node-exit.ts'
 import {
   POD_CALLS,
@@ -9,13 +10,11 @@ import {
   supervisorReportSchema,
 } from '../../api/pod-supervisor.ts'
 import { NodeRefused } from '../../chaos/target/node-client.ts'
-import type { ProcessAct } from '../../chaos/target/target.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { socketChannel } from '../../foundation/rpc/channels.ts'
 import { ConnectionLost, connectRpc, type RemoteCalls } from '../../foundation/rpc/connection.ts'
 import type { PodCalls } from '../../runtime/supervisor/pod-supervisor.ts'
-import type { ActionOptions, NodeAction } from '../../runtime/supervisor/supervised-process.ts'
 import type { PodHistory } from './pod-history.ts'
 
 /** A supervisor that does not answer within this time counts as unreachable. */
@@ -37,7 +36,6 @@ export class Supervisors {
   readonly #options: SupervisorsOptions
   /** By node, the time of the last end that its supervisor has reported. */
   readonly #seen = new Map<string, number>()
-  readonly #polls = new Map<string, Promise<unknown>>()
 
   constructor(options: SupervisorsOptions) {
     this.#options = options
@@ -73,12 +71,6 @@ export class Supervisors {
       if (code === 'ECONNREFUSED' || code === 'ECONNRESET' || error instanceof ConnectionLost) return undefined
       throw error
     }
-  }
-
-  /** Reads these nodes, with one request at a time for each. Never rejects. */
-  async poll(nodes: readonly string[]): Promise<void> {
-    const start = (node: string) => Promise.allSettled([this.read(node)]).then(() => this.#polls.delete(node))
-    await Promise.all(nodes.map(node => this.#polls.getOrInsertComputed(node, start)))
   }
 
   /** Always opens a new connection, because the container may have been replaced. */

@@ -1,19 +1,10 @@
 // Builds the command lines with which a supervisor starts the programs of a node.
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import type { OtherBuild } from '../../api/node-action.ts'
 import { SCRIPTS_FOLDER } from '../../api/pod-layout.ts'
 import { isPathWord } from '../../api/scripts.ts'
-
-/** Another build of a node, for `replace` and `upgrade`. What is absent stays as it is. */
-export interface OtherBuild {
-  readonly command?: string | undefined
-  /** For a container, which the supervisor of the testnet replaces. */
-  readonly image?: string | undefined
-  /** All arguments of the client; for a container, only those of `client.args`. */
-  readonly args?: readonly string[] | undefined
-  /** It becomes the node's own build, until the testnet is stopped. */
-  readonly keep?: boolean | undefined
-}
 
 /** Where the programs of a node run. */
 export interface ProgramPlacement {

@@ -5,6 +5,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { z } from 'zod'
 import { fileLossSchema } from '../../api/host-faults.ts'
+import type { ActionOptions, NodeAction, ProcessAct } from '../../api/node-action.ts'
 import { hasFinishedTask, type ProcessExit } from '../../api/node-exit.ts'
 import {
   entrypointSchema,
@@ -29,14 +30,7 @@ import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.t
 import { addressWaitFile, emptyMount, killFile, terminationLog, watchMemory } from './container.ts'
 import { killDaemons } from './daemons.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
-import {
-  type ActionOptions,
-  type NodeAction,
-  type ProcessSite,
-  type ProcessStatus,
-  SupervisedProcess,
-  type SupervisorAct,
-} from './supervised-process.ts'
+import { type ProcessSite, type ProcessStatus, SupervisedProcess } from './supervised-process.ts'
 import { explainTrouble } from './trouble.ts'
 
 /**
@@ -67,7 +61,7 @@ const termsSchema = z.object({ until: z.number(), wipe: z.boolean().optional(), 
 
 export interface PodCalls {
   /** Resolves when the action is done. A kill also lasts in the next container, but a halt does not. */
-  act(action: NodeAction, options?: ActionOptions): Promise<SupervisorAct>
+  act(action: NodeAction, options?: ActionOptions): Promise<ProcessAct>
   /** Returns the state, with the ends of processes after this time. */
   read(since: number): SupervisorReport
 }

@@ -3,8 +3,14 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { FileLoss, LostData } from '../../api/host-faults.ts'
 import { lastWords } from '../../api/json-log.ts'
+import {
+  type ActionOptions,
+  type NodeAction,
+  noProcess,
+  type OtherBuild,
+  type ProcessAct,
+} from '../../api/node-action.ts'
 import { type EndRequest, type ProcessExit, readExits, USUAL_STOP_TIMEOUT_MS } from '../../api/node-exit.ts'
 import { memoryExit } from '../../api/out-of-memory.ts'
 import { memoryBytes } from '../../api/quantity.ts'
@@ -12,7 +18,7 @@ import { WIPE_FILE } from '../../api/wipe.ts'
 import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import type { DataPaths } from '../host/data-files.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
-import type { OtherBuild } from './command-line.ts'
+import { type EndingAction, NodeHold } from './hold.ts'
 import { limitedMemoryBytes, oomKills } from './memory.ts'
 import type { LifeEnd, NodeLife } from './node-life.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE, STOP_GRACE_MS } from './restart-policy.ts'
@@ -66,35 +72,6 @@ interface ProgramSite<Life> extends Pick<ProcessSite<Life>, 'begin'> {
   onCrash(exit: ProcessExit, life: Life, wasRunning: boolean): void
 }
 
-/**
- * kill: SIGKILL; the node stays down until `revive`. restart: clean end, then
- * start. restore: the same for a node that runs another build, which then runs its own. pause, resume: SIGSTOP, SIGCONT.
- * halt: a kill with a clean end.
- */
-export type NodeAction = 'kill' | 'halt' | 'revive' | 'restart' | 'restore' | 'pause' | 'resume'
-
-export interface ActionOptions {
-  /** When a kill, a pause or another build ends by itself, milliseconds since the epoch; without it, it ends only on request. */
-  readonly until?: number | undefined
-  /** The build that runs after a restart. */
-  readonly build?: OtherBuild | undefined
-  /** After a kill or a restart, the node starts without its chain (api/wipe.ts). */
-  readonly wipe?: boolean | undefined
-  /** What a kill does to the node's files. */
-  readonly loss?: FileLoss | undefined
-  /** The time that a halt waits before it kills, if not that of a node. */
-  readonly graceMs?: number | undefined
-  /** True when a person wants the action, and no experiment. */
-  readonly byHand?: boolean | undefined
-}
-
-/** `pid`: the process that was ended or stopped; null when there was none. */
-export interface SupervisorAct {
-  readonly pid: number | null
-  readonly lost?: LostData | undefined
-  readonly runningThreads?: number | undefined
-}
-
 export class SupervisedProcess<Life extends NodeLife = NodeLife> {
   /** How its last life has ended. */
   exits: readonly ProcessExit[] = []
@@ -112,8 +89,14 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
   #keptBuild: OtherBuild | undefined
   #exited: Promise<void> = Promise.resolve()
   #restartTimer: NodeJS.Timeout | undefined
-  /** The lease `hold` ends a kill or a pause, and `build` ends another build. */
-  readonly #leases = new LeaseKeeper<() => unknown>({ undo: undo => undo() })
+  readonly #hold = new NodeHold({
+    end: (action, options) => this.#takeDown(action, options),
+    start: was => (was === 'down' ? this.#startAgain() : this.#reviveCrashed()),
+    freeze: ({ until }) => this.#freeze(until),
+    thaw: () => this.#thaw(),
+  })
+  /** Ends another build. */
+  readonly #leases = new LeaseKeeper({ undo: () => this.#restore() })
   #cancelWake: (() => void) | undefined
   #crashes: number[] = []
   #restarts = 0
@@ -154,6 +137,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     if (this.#life !== undefined) return
     this.#exceededLimit = undefined
     this.#oomKillsAtStart = oomKills()
+    this.#hold.forget()
     const { dataDir, onCrash } = this.#site
     try {
       if (dataDir) mkdirSync(dataDir, { recursive: true, mode: 0o700 })
@@ -170,6 +154,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
   async stop(force = false): Promise<void> {
     this.#isOver = true
     this.#leases.forget('build')
+    this.#hold.forget()
     this.#release()
     await this.#end('user', force ? 0 : STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
     if (this.#state !== 'failed') this.#set('stopped')
@@ -179,16 +164,9 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
    * Resolves when the action is done, without waiting until the node is ready. Killing a killed node or pausing a paused
    * one only changes the end. @throws the system's error for a file
    */
-  async act(action: NodeAction, options: ActionOptions = {}): Promise<SupervisorAct> {
-    if (action === 'kill') return await this.#keepDown(0, options)
-    if (action === 'halt') return await this.#keepDown(options.graceMs ?? this.#graceMs, options)
-    if (action === 'restart') return await this.#restart(options)
-    if (action === 'restore') return await this.#restore()
-    if (action === 'pause') return await this.#pause(options.until)
-    if (action === 'revive') this.#revive()
-    else if (action === 'resume') this.#resume()
-    else throw new Error(`there is no action ${JSON.stringify(action)}`)
-    return { pid: null }
+  async act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
+    if (this.#isOver) return noProcess
+    return action === 'restore' ? await this.#restore() : await this.#hold.act(action, options)
   }
 
   /** Kills the node like a crash if it has more memory than this quantity. */
@@ -201,40 +179,25 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     life?.kill()
   }
 
-  /** Starts a node that is down, and does nothing to another. */
-  #revive(): void {
+  /** Starts a node that has ended by itself, and does nothing to another. */
+  #reviveCrashed(): void {
     // Earlier crashes may be due to the fault that has just ended.
     this.#crashes = []
-    if (['killed', 'waiting', 'failed'].includes(this.#state)) this.#startAgain()
+    if (this.#state === 'waiting' || this.#state === 'failed') this.#startAgain()
   }
 
-  /** Starts the process on request, whatever keeps it down. @throws the system's error when the wipe cannot be requested */
-  #startAgain(wipe = false): void {
+  /** Starts the process on request, whatever keeps it down. */
+  #startAgain(): void {
     if (this.#isOver) return
-    this.#release()
     if (this.#life === undefined) this.#restarts++
     this.#crashes = []
-    try {
-      if (wipe) this.#wipe()
-    } finally {
-      this.start()
-    }
+    this.start()
   }
 
-  /** Shuts the node down, paused or not, and starts it again. */
-  async #restart({ byHand, wipe, build, until }: ActionOptions): Promise<SupervisorAct> {
-    const { pid } = this
-    this.#release()
-    await this.#end(byHand ? 'user' : 'experiment', this.#graceMs)
-    if (build && !this.#isOver) this.#setBuild(build, until)
-    this.#startAgain(wipe)
-    return { pid }
-  }
-
-  async #restore(): Promise<SupervisorAct> {
+  async #restore(): Promise<ProcessAct> {
     const hasOther = this.#otherBuild !== undefined
     this.#setBuild(undefined)
-    return hasOther && this.#state !== 'killed' ? await this.#restart({}) : { pid: null }
+    return hasOther && this.#state !== 'killed' ? await this.#hold.act('restart') : noProcess
   }
 
   /** Makes the next start run this build, or the node's own. */
@@ -243,23 +206,24 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     const whole = build && { ...this.#keptBuild, ...build }
     if (build?.keep) this.#keptBuild = whole
     this.#otherBuild = build?.keep ? undefined : whole
-    if (this.#otherBuild) this.#leases.keep('build', () => this.#restore(), until)
+    if (this.#otherBuild) this.#leases.keep('build', undefined, until)
   }
 
   /** Stops all threads. It does so again for a paused program, which the end of its node's pause has continued. */
-  async #pause(until: number | undefined): Promise<SupervisorAct> {
+  async #freeze(until: number | undefined): Promise<ProcessAct> {
     const life = this.#life
     const pid = this.#state === 'paused' ? null : this.pid
     if (pid !== null) this.#set('paused')
-    if (this.#state === 'paused') this.#undoAt(until, () => this.#resume())
+    this.#cancelWake?.()
     if (this.pid === null) return { pid }
+    if (until !== undefined) this.#cancelWake = this.#site.wakeAt?.(this.pid, until)
     const isPaused = (): boolean => this.#running === life && this.#state === 'paused' && this.#isWanted
     return { pid, runningThreads: (await life!.pause(isPaused)) || undefined }
   }
 
-  #resume(): void {
+  #thaw(): void {
     if (this.#state !== 'paused') return
-    this.#callOff()
+    this.#cancelWake?.()
     this.#running?.resume()
     this.#set('running')
   }
@@ -269,12 +233,16 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     return Math.max(USUAL_STOP_TIMEOUT_MS, STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
   }
 
-  async #keepDown(graceMs: number, { byHand, until, wipe, loss }: ActionOptions): Promise<SupervisorAct> {
+  async #takeDown(
+    action: EndingAction,
+    { byHand, graceMs, wipe, loss, build, until }: ActionOptions,
+  ): Promise<ProcessAct> {
     const { pid } = this
     this.#release()
-    await this.#end(byHand ? 'user' : 'experiment', graceMs)
-    this.#set('killed')
-    if (!this.#isOver) this.#undoAt(until, () => this.#revive())
+    await this.#end(byHand ? 'user' : 'experiment', action === 'kill' ? 0 : (graceMs ?? this.#graceMs))
+    if (this.#isOver) return { pid }
+    if (action !== 'restart') this.#set('killed')
+    if (build) this.#setBuild(build, until)
     if (wipe) this.#wipe()
     return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir!, loss, Date.now(), this.#site) }) }
   }
@@ -284,25 +252,11 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     writeFileSync(join(this.#site.dataDir!, WIPE_FILE), '')
   }
 
-  #undoAt(until: number | undefined, undo: () => void): void {
-    this.#callOff()
-    if (until === undefined) return
-    const { pid } = this
-    this.#leases.keep('hold', undo, until)
-    if (pid !== null) this.#cancelWake = this.#site.wakeAt?.(pid, until)
-  }
-
-  #callOff(): void {
-    this.#leases.forget('hold')
-    this.#cancelWake?.()
-    this.#cancelWake = undefined
-  }
-
   /** Cancels all that would start or continue the process. */
   #release(): void {
     this.#isWanted = false
     clearTimeout(this.#restartTimer)
-    this.#callOff()
+    this.#cancelWake?.()
   }
 
   /** Sends the stop signal, and SIGKILL after the grace period. Without one it only kills. */

@@ -2,7 +2,6 @@
 // kill. Reads one line of JSON from stdin; prints `injecting`, `active`, `lifting` and `over`.
 
 import { createInterface } from 'node:readline'
-import type { LinkRow } from '../../api/link.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import { compile } from '../../chaos/faults/compile.ts'
 import { AgentClient } from '../../chaos/injector/agent-client.ts'
@@ -12,10 +11,10 @@ import type { FaultWindow } from '../../chaos/journal/record.ts'
 import { lengthOf } from '../../chaos/model/link-rules.ts'
 import type { ExperimentFault } from '../../chaos/model/values.ts'
 import { type LeaseTiming, runFault } from '../../chaos/runner/fault.ts'
-import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import type { Session } from '../../chaos/runner/session.ts'
+import { buildTarget } from '../../chaos/target/build.ts'
+import type { TargetNode } from '../../chaos/target/node.ts'
 import { Processes } from '../../chaos/target/processes.ts'
-import type { FaultStore } from '../../chaos/target/target.ts'
 import { ANY_POD, tokenFor } from './running-agent.ts'
 
 export interface RunnerOrders {
@@ -60,29 +59,36 @@ export async function runFaultOf({
     failures: [],
     counters: [],
   }
-  const links = hasAgents ? overAgents(nodes, { run, id, notAfter }) : overNodes(nodes)
+  const token = async () => tokenFor(run, notAfter)
+  const reached = nodes.map(({ name, url }): TargetNode => {
+    const client = new AgentClient({ place: () => ({ url, pod: ANY_POD }), token, notAfter })
+    return {
+      name,
+      endpoint: { name, statusUrl: url, adminUrl: url },
+      act: () => Promise.reject(new Error('this runner only makes faults of links')),
+      links: hasAgents && agentLinks({ client, place: () => url, run, ids: [id] }),
+    }
+  })
+  const target = buildTarget(reached, {
+    testnet: {
+      name: 'campaign',
+      seed: run,
+      blockIntervalMs: 1_000,
+      checkpointInterval: 4,
+      quorum: { numerator: 2, denominator: 3 },
+      ...promisesOfProtocol.trellis,
+      nodes: facts,
+    },
+    fidelity: hasAgents ? 'kernel' : 'userspace',
+  })
   console.log('injecting')
   await runFault(
     compiled!,
     {
-      target: {
-        testnet: {
-          name: 'campaign',
-          seed: run,
-          blockIntervalMs: 1_000,
-          checkpointInterval: 4,
-          quorum: { numerator: 2, denominator: 3 },
-          ...promisesOfProtocol.trellis,
-          nodes: facts,
-        },
-        nodes: [],
-        machines: nodeFaultStores([]).machines,
-        fidelity: hasAgents ? 'kernel' : 'userspace',
-        links,
-      },
+      target,
       // Faults of links need nothing of the session.
       session: {} as Session,
-      processes: new Processes(undefined, Date.now),
+      processes: new Processes(target.act, Date.now),
       window,
       id,
       lease,
@@ -100,20 +106,6 @@ export async function runFaultOf({
     new AbortController().signal,
   )
   return window
-}
-
-const overNodes = (nodes: RunnerOrders['nodes']): FaultStore<LinkRow> =>
-  nodeFaultStores(nodes.map(({ name, url }) => ({ name, statusUrl: url, adminUrl: url }))).links
-
-function overAgents(
-  nodes: RunnerOrders['nodes'],
-  { run, id, notAfter }: { run: string; id: string; notAfter: number },
-): FaultStore<LinkRow> {
-  const token = async () => tokenFor(run, notAfter)
-  const clients = new Map(
-    nodes.map(({ name, url }) => [name, new AgentClient({ place: () => ({ url, pod: ANY_POD }), token, notAfter })]),
-  )
-  return agentLinks({ clientOf: node => clients.get(node)!, run, ids: [id] })
 }
 
 for await (const line of createInterface({ input: process.stdin })) {

@@ -185,7 +185,7 @@ describe.skipIf('missing' in programs).each([chosenEngine])('%s', { timeout }, k
 
   test('a container that the user has stopped stays stopped', async () => {
     await b.stop()
-    await expect(agent.hold(b.id, 'stop', later())).rejects.toThrow(/is (exited|stopped)/)
+    await expect(agent.hold(b.id, 'halt', later())).rejects.toThrow(/is (exited|stopped)/)
     await agent.release(b.id)
     expect(await statusOf(b)).not.toBe('running')
     await b.start()
@@ -221,7 +221,7 @@ describe.skipIf('missing' in programs).each([chosenEngine])('%s', { timeout }, k
     await Promise.all([doomed.track('a', a.id), doomed.track('b', b.id)])
     await doomed.links.begin({ nodes: ['a'] })
     await put('a', 'b', { drop: false, delayMs: 100, loss: 1 }, { through: doomed })
-    await doomed.hold(b.id, 'stop', later())
+    await doomed.hold(b.id, 'halt', later())
     const [found] = await docker.listContainers({ filters: { name: ['trellis-agent-doomed'] } })
     await docker.getContainer(found!.Id).kill()
     expect(await lost.promise).toMatch(/agent of Trellis .* is gone/)

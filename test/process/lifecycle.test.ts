@@ -13,8 +13,8 @@ import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { NodeClient } from '../../chaos/target/node-client.ts'
 import { askNode } from '../../chaos/target/node-watcher.ts'
 import { findNativeTracer, NATIVE_PROGRAM } from '../../foundation/native-program.ts'
-import { nodeLifecycle } from '../../operator/runner/node-lifecycle.ts'
 import { PodHistory } from '../../operator/runner/pod-history.ts'
+import { podNode } from '../../operator/runner/pod-node.ts'
 import { Supervisors } from '../../operator/runner/supervisors.ts'
 import { shadowOf } from '../../runtime/host/shadows.ts'
 import { supervisorEnvironment } from '../../runtime/supervisor/become-supervisor.ts'
@@ -70,7 +70,7 @@ async function startContainer(folder: string, { script = main, more = {} } = {})
     status,
     waitFor,
     log: () => log,
-    lifecycle: nodeLifecycle({ supervisors, history, deletePod: unused, imageChange: unused, stop: signal }),
+    node: podNode(NODE, { signal, supervisors, history, deletePod: unused, imageChange: unused, stop: signal }),
     read: () => supervisors.read(NODE),
     exits: () => supervisors.read(NODE).then(() => history.exits),
     interruptions: () => supervisors.read(NODE).then(() => history.interruptions),
@@ -80,16 +80,16 @@ async function startContainer(folder: string, { script = main, more = {} } = {})
 }
 
 test('a paused node stays live, and continues on request or at the end of the pause', async () => {
-  const { lifecycle, untilAnswers, status, isLive } = await startContainer(await temporaryFolder())
+  const { node, untilAnswers, status, isLive } = await startContainer(await temporaryFolder())
   const { pid, startedAt } = await untilAnswers()
-  expect(await lifecycle.pause(NODE, farAhead(), signal)).toEqual({ pid })
+  expect(await node.act('pause', { until: farAhead() })).toEqual({ pid })
   expect([await status(), await isLive()]).toEqual([undefined, true])
-  await lifecycle.resume(NODE, signal)
+  await node.act('resume')
   await untilAnswers()
 
-  await lifecycle.pause(NODE, farAhead(), signal)
+  await node.act('pause', { until: farAhead() })
   const end = Date.now() + 1_000
-  expect(await lifecycle.pause(NODE, end, signal)).toEqual({ pid: null })
+  expect(await node.act('pause', { until: end })).toEqual({ pid: null })
   expect(await untilAnswers()).toMatchObject({ pid, startedAt })
   expect(Date.now()).toBeGreaterThanOrEqual(end)
 })
@@ -101,11 +101,10 @@ test('a kill lasts until its end, also in another container, and a wipe leaves t
     const status = await first.status()
     return status && status.head.height >= 10 && status
   })
-  const loss = { kind: 'wipe' } as const
   // A sidecar writes this while it waits for DNS, and the end of its process ends the wait.
   addressWaitFile(join(folder, 'data')).write({ from: 1, to: null, nodes: 'miner-1' })
   expect(await first.interruptions()).toMatchObject([{ from: 1, to: null, reasons: [{ reason: 'DNS' }] }])
-  expect(await first.lifecycle.kill(NODE, { until: farAhead(), signal, loss })).toEqual({ pid: before.pid })
+  expect(await first.node.act('kill', { until: farAhead(), wipe: true })).toEqual({ pid: before.pid })
   expect(await first.interruptions()).toMatchObject([{ from: 1, to: expect.any(Number) }])
   expect(await first.exits()).toMatchObject([{ askedBy: 'experiment', sent: ['SIGKILL'] }])
   expect([await first.isLive(), await first.stop()]).toEqual([true, 0])
@@ -113,7 +112,7 @@ test('a kill lasts until its end, also in another container, and a wipe leaves t
   const second = await startContainer(folder)
   expect(await second.waitFor('its supervisor answers', second.read)).toMatchObject({ state: 'killed' })
   const end = Date.now() + 1_000
-  expect(await second.lifecycle.kill(NODE, { until: end, signal })).toEqual({ pid: null })
+  expect(await second.node.act('kill', { until: end })).toEqual({ pid: null })
   const after = await second.untilAnswers()
   expect(after.startedAt).toBeGreaterThanOrEqual(end)
   expect(after).toMatchObject({ peerId: before.peerId, genesis: before.genesis })
@@ -121,10 +120,10 @@ test('a kill lasts until its end, also in another container, and a wipe leaves t
 })
 
 test('a restart of a paused node is a clean end, and a crash is reported and followed by a start', async () => {
-  const { lifecycle, untilAnswers, exits, waitFor, status } = await startContainer(await temporaryFolder())
+  const { node, untilAnswers, exits, waitFor, status } = await startContainer(await temporaryFolder())
   const { pid } = await untilAnswers()
-  await lifecycle.pause(NODE, farAhead(), signal)
-  expect(await lifecycle.restart(NODE, signal)).toEqual({ pid })
+  await node.act('pause', { until: farAhead() })
+  expect(await node.act('restart')).toEqual({ pid })
   const second = await untilAnswers()
   process.kill(second.pid, 'SIGKILL')
   await waitFor('a third process answers', async () => ((await status())?.pid ?? second.pid) !== second.pid)
@@ -147,7 +146,7 @@ test('a node with the tracer beside its bundle loses power and has its files dam
   await cp(dirname(main), join(folder, 'app'), { recursive: true })
   await cp(tracer.program, join(folder, 'app', NATIVE_PROGRAM))
   for (const name of ['node_modules', 'package.json']) await symlink(join(main, '../..', name), join(folder, name))
-  const { lifecycle, untilAnswers, waitFor } = await startContainer(folder, { script: join(folder, 'app/node.js') })
+  const { node, untilAnswers, waitFor } = await startContainer(folder, { script: join(folder, 'app/node.js') })
   const { pid } = await untilAnswers()
   const client = new NodeClient({ name: NODE, statusUrl: '', adminUrl: `http://${host}:${ports.admin}`, adminToken })
 
@@ -165,15 +164,15 @@ test('a node with the tracer beside its bundle loses power and has its files dam
       return stats && stats.size > (shadowOf(data, stats)?.size ?? stats.size)
     })
   })
-  const power = await lifecycle.kill(NODE, { until: end, signal, loss: { kind: 'powerLoss' } })
+  const power = await node.act('kill', { until: end, loss: { kind: 'powerLoss' } })
   expect(power).toMatchObject({ pid, lost: { files: expect.arrayContaining([expect.any(String)]) } })
   const loss = { kind: 'damage', file: 'LOG', how: 'flip', at: 0 } as const
-  expect(await lifecycle.kill(NODE, { until: end, signal, loss })).toEqual({
+  expect(await node.act('kill', { until: end, loss })).toEqual({
     pid: null,
     lost: { bytes: 1, files: ['LOG'] },
   })
 
-  await lifecycle.revive(NODE, signal)
+  await node.act('revive')
   await untilAnswers()
   expect((await client.machine({ signal })).faults.map(({ id }) => id)).toEqual(['watch'])
 })

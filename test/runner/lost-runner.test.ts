@@ -46,7 +46,7 @@ function mortal(target: ChaosTarget): { target: ChaosTarget; die: () => void } {
   const guarded = <A extends unknown[], R>(act: (...args: A) => Promise<R>) => {
     return async (...args: A): Promise<R> => (dead ? await new Promise<never>(() => {}) : await act(...args))
   }
-  const { links, lifecycle } = target
+  const { links, act } = target
   return {
     die: () => {
       dead = true
@@ -54,13 +54,7 @@ function mortal(target: ChaosTarget): { target: ChaosTarget; die: () => void } {
     target: {
       ...target,
       links: { put: guarded(links.put), end: guarded(links.end), inForce: links.inForce },
-      lifecycle: lifecycle && {
-        kill: guarded(lifecycle.kill),
-        pause: guarded(lifecycle.pause),
-        resume: guarded(lifecycle.resume),
-        revive: guarded(lifecycle.revive),
-        restart: guarded(lifecycle.restart),
-      },
+      act: guarded(act),
     },
   }
 }

@@ -11,11 +11,11 @@ import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
-import type { ChaosTarget, Lifecycle } from '../../chaos/target/target.ts'
+import type { ActOnNodes } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { findingIn, passedById } from '../support/findings.ts'
 import { type OneChainOptions, runAndJudge } from './judged-run.ts'
-import { startToyNetwork, type ToyNetwork } from './toy-network.ts'
+import { startToyNetwork, type ToyChanges, type ToyNetwork } from './toy-network.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
 
@@ -37,11 +37,11 @@ const experiment = (changes: Partial<Experiment> = {}): Experiment => ({
   heal: { withinMs: 3_000, samples: 2, lostTransactions: 0, lostBlocks: 0, observeMs: 1_000 },
   ...changes,
 })
-type Options = Partial<Omit<OneChainOptions, 'target'>> & Partial<ChaosTarget>
-const run = (toy: ToyNetwork, { nodes, lifecycle, gone, ...options }: Options = {}, calls: string[] = []) =>
+type Options = Partial<Omit<OneChainOptions, 'target'>> & ToyChanges
+const run = (toy: ToyNetwork, { nodes, act, gone, ...options }: Options = {}, calls: string[] = []) =>
   runAndJudge({
     experiment: experiment(),
-    target: toy.target({ ...(nodes && { nodes }), ...(lifecycle && { lifecycle }), ...(gone && { gone }) }, calls),
+    target: toy.target({ ...(nodes && { nodes }), ...(act && { act }), ...(gone && { gone }) }, calls),
     ...options,
   })
 const rowsLeft = (toy: ToyNetwork): number => toy.nodes.reduce((sum, { rows }) => sum + rows.size, 0)
@@ -263,18 +263,15 @@ test('staggered kills go from node to node, each down for its time', async () =>
 test('a staggered fault stops at a failure and resumes the nodes it paused', async () => {
   const toy = startToyNetwork()
   const calls: string[] = []
-  const { lifecycle } = toy.target({}, calls)
+  const { act } = toy.target({}, calls)
   const faults: ExperimentFault[] = [
     { name: 'roll', atMs: 0, durationMs: 2_000, select: {}, action: { kind: 'pause', staggerMs: 500 } },
   ]
-  const vanishes: Lifecycle = {
-    ...lifecycle!,
-    pause: async (node, until, signal) => {
-      if (node === 'b') throw new Error('there is no node b any more')
-      return await lifecycle!.pause(node, until, signal)
-    },
+  const vanishes: ActOnNodes = async (node, action, options) => {
+    if (node === 'b' && action === 'pause') throw new Error('there is no node b any more')
+    return await act(node, action, options)
   }
-  const { record, verdict } = await run(toy, { lifecycle: vanishes, experiment: experiment({ faults }) })
+  const { record, verdict } = await run(toy, { act: vanishes, experiment: experiment({ faults }) })
   expect(calls).toEqual(['pause a', 'resume a'])
   expect(record.windows[0]!.failures).toEqual([{ node: 'b', message: 'there is no node b any more' }])
   expect(verdict).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('could not be injected') })
@@ -431,13 +428,6 @@ test('preflight names every node that is missing or has another name, and inject
       expect.stringContaining('d: http://127.0.0.1:9 does not answer'),
     ],
   })
-  const { lifecycle: _, ...driverless } = toy.target()
-  await expect(
-    runAndJudge({
-      target: driverless,
-      experiment: experiment({ faults: [{ ...halves, action: { kind: 'kill' } }] }),
-    }),
-  ).rejects.toThrow('needs access to the processes')
   await expect(
     run(toy, { experiment: experiment({ faults: [{ ...halves, action: { kind: 'clock', offsetMs: 500 } }] }) }),
   ).rejects.toThrow(/fault \S+: a: a toy has no clock/)

@@ -10,9 +10,10 @@ import type { NodeStatus } from '../../api/observation.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import type { Wallet } from '../../api/wallet.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
-import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
+import { buildTarget } from '../../chaos/target/build.ts'
+import type { TargetNode } from '../../chaos/target/node.ts'
 import type { NodeEndpoint } from '../../chaos/target/node-client.ts'
-import type { ChaosTarget, ProcessAct } from '../../chaos/target/target.ts'
+import type { ChaosTarget } from '../../chaos/target/target.ts'
 import type { BoundedRequest } from '../../foundation/http-request.ts'
 import { setTimeout as virtualDelay } from '../../sim/stubs/timers.ts'
 
@@ -350,38 +351,24 @@ export class ToyNetwork {
   }
 
   /** The network as a target; every call on its processes is noted in `calls`. */
-  target(more: Partial<ChaosTarget> = {}, calls: string[] = []): ChaosTarget {
-    const { nodes = this.endpoints } = more
-    const on =
-      (verb: string, act: (node: ToyNode) => void) =>
-      async (name: string, ..._: unknown[]): Promise<ProcessAct> => {
-        calls.push(`${verb} ${name}`)
-        act(this.node(name))
-        this.flush()
-        return { pid: 1 }
-      }
-    const quietly = (done: (name: string) => Promise<ProcessAct>) => async (name: string) => void (await done(name))
-    return {
-      testnet: this.facts,
-      nodes,
-      fidelity: 'userspace',
-      ...nodeFaultStores(nodes),
-      wallet: name => this.node(name).wallet(this),
-      lifecycle: {
-        kill: on('kill', node => node.kill()),
-        pause: on('pause', node => {
-          node.paused = true
-        }),
-        resume: quietly(
-          on('resume', node => {
-            node.paused = false
-          }),
-        ),
-        revive: quietly(on('revive', node => node.restart())),
-        restart: on('restart', node => node.restart()),
-      },
-      ...more,
-    }
+  target({ nodes: endpoints = this.endpoints, ...more }: ToyChanges = {}, calls: string[] = []): ChaosTarget {
+    const nodes = endpoints.map(
+      (endpoint): TargetNode => ({
+        name: endpoint.name,
+        endpoint,
+        act: async action => {
+          const node = this.node(endpoint.name)
+          calls.push(`${action} ${node.name}`)
+          if (action === 'kill') node.kill()
+          else if (action === 'pause' || action === 'resume') node.paused = action === 'pause'
+          else node.restart()
+          this.flush()
+          return { pid: 1 }
+        },
+      }),
+    )
+    const wallet = (name: string) => this.node(name).wallet(this)
+    return { ...buildTarget(nodes, { testnet: this.facts, fidelity: 'userspace', wallet }), ...more }
   }
 
   node(name: string): ToyNode {
@@ -436,3 +423,6 @@ export class ToyNetwork {
       to.pool.add(message.transaction)
   }
 }
+
+/** What a test replaces in the target of a toy network. */
+export type ToyChanges = Partial<Omit<ChaosTarget, 'nodes'>> & { readonly nodes?: readonly NodeEndpoint[] }

@@ -2,13 +2,13 @@
 
 import { z } from 'zod'
 import type { Rule } from '../../../api/check/rules.ts'
+import type { OtherBuild } from '../../../api/node-action.ts'
 import { image } from '../../../api/pod-settings.ts'
 import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { haltHeightOf } from '../../history/halts.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
-import type { Build } from '../../target/target.ts'
 import type { FaultRule, ProgramFinder } from '../fault-type.ts'
 
 export const buildFields = {
@@ -28,7 +28,7 @@ export const buildFields = {
     ),
 }
 
-export const namesBuild = ({ command, image, args }: Build): boolean => Boolean(command ?? image ?? args)
+export const namesBuild = ({ command, image, args }: OtherBuild): boolean => Boolean(command ?? image ?? args)
 
 /** Returns the rules of an API server for the build in this field. `needsImage` is in CEL. */
 export const buildServerRules = (field: string, needsImage: string): Rule[] => [
@@ -50,18 +50,19 @@ export const localBuildRules = ({ kind }: { readonly kind: string }, isSimulated
   [isSimulated, kind, 'runs another build of the nodes, which cannot be simulated', 'leave out --simulated'],
 ]
 
-export const withBuildPrograms = <Fields extends Build>(fields: Fields, find: ProgramFinder): Fields => ({
+export const withBuildPrograms = <Fields extends OtherBuild>(fields: Fields, find: ProgramFinder): Fields => ({
   ...fields,
   ...(fields.args && { args: find.buildArguments(fields.args) }),
   ...find.build(fields),
 })
 
 /** Returns the images that these faults give to nodes. */
-export const buildImagesOf = (faults: readonly { replace?: Build | undefined; upgrade?: Build | undefined }[]) =>
-  new Set(faults.flatMap(({ replace, upgrade }) => (replace ?? upgrade)?.image ?? []))
+export const buildImagesOf = (
+  faults: readonly { replace?: OtherBuild | undefined; upgrade?: OtherBuild | undefined }[],
+) => new Set(faults.flatMap(({ replace, upgrade }) => (replace ?? upgrade)?.image ?? []))
 
 /** Says which targets had halted and where, and what they ran afterwards; undefined when none had, and none was expected to. */
-export function haltStory(history: RunHistory, { compiled, record, from }: Window<Build>): string | undefined {
+export function haltStory(history: RunHistory, { compiled, record, from }: Window<OtherBuild>): string | undefined {
   const halts = history.halts.filter(({ fault }) => fault === record.fault)
   if (halts.length === 0) {
     if (haltHeightOf(compiled, history.record) === undefined) return undefined
@@ -83,7 +84,7 @@ export function haltStory(history: RunHistory, { compiled, record, from }: Windo
   return `${listed(halted)} halted at height ${heights}, and ${then}${others.length > 0 ? `; ${listed(others)} had not halted` : ''}`
 }
 
-function buildText({ command, image, args }: Build): string {
+function buildText({ command, image, args }: OtherBuild): string {
   const program = [command, image].filter(Boolean).join(' or ')
   return [program, args && `the arguments [${args.join(' ')}]`].filter(Boolean).join(' and ')
 }

@@ -1,11 +1,11 @@
 // What faults that end or stop processes share. They have no lease, so the record names each hit before it is made.
 
+import type { ActionOptions } from '../../../api/node-action.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
-import type { KillOptions } from '../../target/target.ts'
 import type { FaultEffect } from '../effect.ts'
 import type { FaultActuator, FaultRun } from '../fault-run.ts'
 import type { SimplerFault } from '../fault-type.ts'
@@ -58,7 +58,7 @@ const refreshNodes = ({ net }: FaultRun, nodes: readonly string[]) =>
 export function holdDown(
   compiled: CompiledFault,
   run: FaultRun,
-  options: Pick<KillOptions, 'how' | 'loss'> = {},
+  options: Pick<ActionOptions, 'how' | 'wipe' | 'loss'> = {},
 ): Promise<void> {
   const { processes } = run
   const kills = compiled.traits.process === 'kill'

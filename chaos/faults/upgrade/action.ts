@@ -1,11 +1,11 @@
 // The values of an upgrade, and its time limit.
 
 import type { ProposalVote } from '../../../api/governance.ts'
+import type { OtherBuild } from '../../../api/node-action.ts'
 import { LATE_HEIGHT_FACTOR, MAX_FAULT_MS, usualWaitMs } from '../../model/run-length.ts'
 import type { Pace } from '../../model/testnet-facts.ts'
-import type { Build } from '../../target/target.ts'
 
-export interface UpgradeAction extends Build {
+export interface UpgradeAction extends OtherBuild {
   readonly kind: 'upgrade'
   readonly height?: number | undefined
   readonly plan?: string | undefined

@@ -1,8 +1,10 @@
 // The supervisor and the agent speak HTTP/2 over the agent's standard input and output. The stream of `/` carries these calls,
 // and each stream of `/NODE/PORT` carries one TCP connection. A stream of `/*/PORT` waits for one that a node opens to
 // a relay port. Times are on the engine's clock.
+
 import type { Socket } from 'node:net'
 import { type Duplex, finished } from 'node:stream'
+import type { NodeAction } from '../../../api/node-action.ts'
 import type { LinkedTestnet } from '../../network/links.ts'
 import type { LinkCalls } from '../../network/protocol.ts'
 
@@ -19,7 +21,7 @@ export const TUNNEL_LIMITS = {
   settings: { maxConcurrentStreams: 8_192, initialWindowSize: 256 * 1_024 },
 }
 
-export type HoldKind = 'pause' | 'kill' | 'stop'
+export type HoldKind = Extract<NodeAction, 'pause' | 'kill' | 'halt'>
 
 export interface EngineAgentSettings {
   /** The name of the agent's container. */

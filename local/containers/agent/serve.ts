@@ -1,16 +1,19 @@
 // Serves the supervisor's calls and tunnels, and cleans up when the supervisor is gone.
+
 import { EventEmitter, once } from 'node:events'
 import { performServerHandshake } from 'node:http2'
 import type { Socket } from 'node:net'
 import Dockerode from 'dockerode'
+import { monotonicNow } from '../../../foundation/alarm.ts'
 import { duplexFrom } from '../../../foundation/duplex-from.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { socketChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { type MachineLine, startMachineLine } from '../../../runtime/network/pod-delays.ts'
+import type { NodeHold } from '../../../runtime/supervisor/hold.ts'
 import type { LinkedTestnet, Links } from '../../network/links.ts'
 import { OWNER_LABEL, removeOwned } from '../labels.ts'
-import { ContainerHolds } from './holds.ts'
+import { containerHold } from './holds.ts'
 import { enterNetwork } from './network.ts'
 import {
   AGENT_HEARTBEAT_MS,
@@ -38,7 +41,8 @@ const self = docker
   .getContainer(name)
   .inspect()
   .catch(() => undefined)
-const holds = new ContainerHolds(docker)
+/** By the id of the container. */
+const holds = new Map<string, NodeHold>()
 const nodes = new Map<string, ContainerRules>()
 const rulesOf = (node: string) => nodes.getOrInsertComputed(node, () => new ContainerRules(node, nodes))
 let started: Promise<Links> | undefined
@@ -98,9 +102,12 @@ const calls: EngineAgentCalls = {
   },
   put: async request => (await links()).put(request),
   end: async request => (await links()).end(request),
-  hold: (...args) => holds.hold(...args),
-  release: id => holds.release(id),
-  undoAll: async () => (await Promise.all([holds.releaseAll(), ...nodes.values().map(rules => rules.move())]))[0],
+  async hold(id, action, forMs, graceMs) {
+    const hold = holds.getOrInsertComputed(id, () => containerHold(docker.getContainer(id)))
+    await hold.act(action, { until: monotonicNow() + forMs, graceMs })
+  },
+  release: async id => (await holds.get(id)?.release()) ?? false,
+  undoAll: async () => (await Promise.all([releaseAll(), ...nodes.values().map(rules => rules.move())]))[0],
 }
 
 const session = performServerHandshake(duplexFrom(process.stdin, process.stdout), TUNNEL_LIMITS)
@@ -129,7 +136,7 @@ for (let sweep = 0, quiet = 0; own && sweep < SWEEPS.max && quiet < (hasTools ? 
   if (sweep > 0) await pause(SWEEPS.pauseMs)
   try {
     const found = await docker.listContainers({ all: true, filters: { label: [`${OWNER_LABEL}=${owner}`] } })
-    quiet = (await holds.releaseAll()) && found.length === 1 ? quiet + 1 : 0
+    quiet = (await releaseAll()) && found.length === 1 ? quiet + 1 : 0
     // The engine removes the agent and its volume when this process ends.
     await removeOwned({ docker }, owner, { keepVolumes, except: [own.Id, ...own.Mounts.map(({ Name = '' }) => Name)] })
   } catch {
@@ -137,3 +144,9 @@ for (let sweep = 0, quiet = 0; own && sweep < SWEEPS.max && quiet < (hasTools ? 
   }
 }
 process.exit()
+
+/** Ends all holds, and returns whether all containers run again. */
+async function releaseAll(): Promise<boolean> {
+  const results = await Promise.allSettled(holds.values().map(hold => hold.release()))
+  return results.every(({ status }) => status === 'fulfilled')
+}

@@ -2,13 +2,12 @@
 
 import { constants } from 'node:os'
 import { ASSERTION_ALARM } from '../../../api/alarm.ts'
+import type { ActionOptions, NodeAction, ProcessAct } from '../../../api/node-action.ts'
 import { describeExit, exitLine, LAST_WORDS_LINES, type ProcessExit, type stopSignals } from '../../../api/node-exit.ts'
 import { UNKNOWN_PID } from '../../../api/observation.ts'
 import type { TestnetGroup } from '../../../api/testnet.ts'
-import type { ProcessAct } from '../../../chaos/target/target.ts'
 import { Alarms } from '../../../clients/sidecar/alarms/alarms.ts'
 import { pause } from '../../../foundation/pause.ts'
-import type { ActionOptions, NodeAction } from '../../../runtime/supervisor/supervised-process.ts'
 import { alarmSettingsOf } from '../../../testnet/client-config.ts'
 import { AttachedNode, type AttachedNodeOptions } from '../../attached/node.ts'
 import { LocalError } from '../../errors.ts'
@@ -82,7 +81,7 @@ export class AttachedContainer extends AttachedNode {
     this.update({
       container: containerPlace(info),
       programs: [{ path: Config.Image, digest: (await findImage(engine, info.Image))?.digest ?? info.Image }],
-      refusals: { pause: await agent.whyNoHold(id, 'pause'), end: await agent.whyNoHold(id, 'kill') },
+      lacks: await agent.lacksOf(id),
     })
     const env = Object.fromEntries((Config.Env ?? []).map(variable => variable.split(/=(.*)/s, 2)))
     return { command: [info.Path, ...(info.Args ?? [])], env }
@@ -156,7 +155,7 @@ export class AttachedContainer extends AttachedNode {
     // Behind an init, the signal ends the shell, and then the kernel kills the client.
     const isShellBehindInit = INIT.test(first) && SHELL.test(second)
     const isDeaf = !this.attached?.observer.watch.startedWith || SHELL.test(first) || isShellBehindInit
-    const { pid } = await this.#begin('stop', Date.now() + this.record.stopTimeoutMs! + EVENT_WITHIN_MS, isDeaf)
+    const { pid } = await this.#begin('halt', Date.now() + this.record.stopTimeoutMs! + EVENT_WITHIN_MS, isDeaf)
     if (pid === null) return { pid }
     await this.#exitNoted
     const { signal } = this.record.exits?.at(-1) ?? {}
@@ -206,7 +205,7 @@ export class AttachedContainer extends AttachedNode {
     const hold = askedBy === 'experiment' ? this.#hold : undefined
     const [signal = null] = Object.entries(constants.signals).find(([, number]) => 128 + number === code) ?? []
     const isKilled = signal === 'SIGKILL'
-    const sent: ProcessExit['sent'] = hold?.how === 'stop' && !(hold.isDeaf && isKilled) ? [this.#stopSignal] : []
+    const sent: ProcessExit['sent'] = hold?.how === 'halt' && !(hold.isDeaf && isKilled) ? [this.#stopSignal] : []
     if (hold && isKilled) sent.push('SIGKILL')
     const isClean =
       this.#group.client?.exec?.cleanExitCodes?.includes(code) ||

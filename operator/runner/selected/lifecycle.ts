@@ -1,28 +1,29 @@
 // Kills, pauses and restarts the nodes in pods that others have made, through the net agents (ADR 120). A kubelet restarts a
 // container when it likes. So a killed node is frozen for the duration of its fault, and gets SIGKILL at the end.
+
+import type { ProcessAct } from '../../../api/node-action.ts'
 import { UNKNOWN_PID } from '../../../api/observation.ts'
 import { milliseconds } from '../../../api/units.ts'
 import type { AgentClient } from '../../../chaos/injector/agent-client.ts'
 import { LEASE_MS, RENEW_MS } from '../../../chaos/model/run-length.ts'
-import type { Lifecycle, ProcessAct } from '../../../chaos/target/target.ts'
 import { pause } from '../../../foundation/pause.ts'
 import type { ContainerOrder } from '../../../runtime/network/protocol.ts'
+import { NodeHold } from '../../../runtime/supervisor/hold.ts'
 import { nodeContainer } from '../../testnet/pods.ts'
-import { CONTAINER_STARTS_WITHIN_MS, type NodeLifecycleOptions } from '../node-lifecycle.ts'
+import { CONTAINER_STARTS_WITHIN_MS, type PodNode, type PodNodeOptions } from '../pod-node.ts'
 import { dataAfter } from './pod-facts.ts'
 import type { AskedEnd, SelectedPods } from './pods.ts'
 
 const AGAIN_MS = 100
 const LAPSED = 'the net agent let it run on too early, because the agent was stopped or its lease was not renewed'
 
-interface SelectedLifecycleOptions extends Pick<NodeLifecycleOptions, 'deletePod' | 'stop'> {
+interface SelectedNodeOptions extends Pick<PodNodeOptions, 'deletePod' | 'stop' | 'signal'> {
   readonly pods: SelectedPods
   readonly clientOf: (node: string) => AgentClient
-  /** Ends all requests. */
-  readonly signal: AbortSignal
 }
 
-export function selectedLifecycle({ pods, clientOf, deletePod, stop, signal }: SelectedLifecycleOptions): Lifecycle {
+/** Returns a node whose pod somebody else has made. */
+export function selectedNode(node: string, { pods, clientOf, deletePod, stop, signal }: SelectedNodeOptions): PodNode {
   const { history, frozen } = pods
   const options = { signal, timeoutMs: LEASE_MS }
 
@@ -31,32 +32,32 @@ export function selectedLifecycle({ pods, clientOf, deletePod, stop, signal }: S
       await pause(AGAIN_MS, stop)
   }
 
-  function runningId(node: string): string | undefined {
+  function runningId(): string | undefined {
     const { state, containerID } = (pods.of(node) && nodeContainer(pods.podOf(node)!)) ?? {}
     return state?.running && containerID
   }
 
   /** Waits for a container that the experiment has requested, so that a back-off is part of no heal. */
-  const untilStarted = (node: string): Promise<void> =>
+  const untilStarted = (): Promise<void> =>
     until(() => !history.lastOf(node)?.isRequested || history.lastOf(node)!.to !== null, CONTAINER_STARTS_WITHIN_MS)
 
-  async function send(node: string, id: string, signal: ContainerOrder['signal']) {
+  async function send(id: string, signal: ContainerOrder['signal']) {
     const report = await clientOf(node).signal({ id, signal, leaseMs: LEASE_MS }, options)
     if (report.processes > 0) pods.writesTo.set(node, report.writesTo)
     return report
   }
 
-  async function freeze(node: string, isKill: boolean): Promise<ProcessAct> {
-    await untilStarted(node)
-    const id = runningId(node)
+  async function freeze(isKill: boolean): Promise<ProcessAct> {
+    await untilStarted()
+    const id = runningId()
     const held = frozen.get(node)
     if (held && held.id === id) {
       const pid = isKill && !held.isKill ? UNKNOWN_PID : null
       held.isKill ||= isKill
       return { pid }
     }
-    forget(node)
-    const report = id && (await send(node, id, 'SIGSTOP'))
+    forget()
+    const report = id && (await send(id, 'SIGSTOP'))
     if (!report || report.processes === 0) return { pid: null }
     const renew = () => clientOf(node).keepFrozen(LEASE_MS, options)
     const renewals = setInterval(() => renew().catch(() => {}), RENEW_MS).unref()
@@ -65,7 +66,7 @@ export function selectedLifecycle({ pods, clientOf, deletePod, stop, signal }: S
     return { pid: UNKNOWN_PID, runningThreads: report.runningThreads }
   }
 
-  function forget(node: string) {
+  function forget() {
     const held = frozen.get(node)
     clearInterval(held?.renewals)
     frozen.delete(node)
@@ -73,25 +74,25 @@ export function selectedLifecycle({ pods, clientOf, deletePod, stop, signal }: S
   }
 
   /** Also continues what a lost runner has frozen. */
-  async function thaw(node: string): Promise<void> {
-    const held = forget(node)
-    if (pods.of(node) && !(await clientOf(node).thaw(options)) && held && held.id === runningId(node))
+  async function thaw(): Promise<void> {
+    const held = forget()
+    if (pods.of(node) && !(await clientOf(node).thaw(options)) && held && held.id === runningId())
       throw new Error(LAPSED)
   }
 
   /** Ends the container, and waits for the next one. */
-  async function end(node: string, id: string, first: AskedEnd['sent'][number]): Promise<ProcessAct> {
+  async function end(id: string, first: AskedEnd['sent'][number]): Promise<ProcessAct> {
     const pod = pods.podOf(node)!
     const { interruption, takeBack } = history.expectEnd(node, Date.now())
     const asked: AskedEnd = { id, at: interruption.from, sent: [first], interruption }
     if (first === 'SIGKILL') asked.remark = ', after it was frozen for the duration of the fault'
     pods.asked.set(node, asked)
-    const { processes, receivers = [] } = await send(node, id, first).catch(async error => {
+    const { processes, receivers = [] } = await send(id, first).catch(async error => {
       takeBack()
-      await thaw(node).catch(() => {})
+      await thaw().catch(() => {})
       throw error
     })
-    forget(node)
+    forget()
     interruption.data = dataAfter('process', pod, pods.writesTo.get(node))
     if (processes === 0) {
       pods.asked.delete(node)
@@ -102,10 +103,10 @@ export function selectedLifecycle({ pods, clientOf, deletePod, stop, signal }: S
     else {
       const { stopTimeout = `${pod.spec?.terminationGracePeriodSeconds ?? 30}s` } =
         pods.groupOf(node).client?.exec ?? {}
-      await until(() => runningId(node) !== id, milliseconds(stopTimeout))
-      if (runningId(node) === id && !stop.aborted) {
+      await until(() => runningId() !== id, milliseconds(stopTimeout))
+      if (runningId() === id && !stop.aborted) {
         asked.sent = [first, 'SIGKILL']
-        const { receivers: killed = receivers } = await send(node, id, 'SIGKILL')
+        const { receivers: killed = receivers } = await send(id, 'SIGKILL')
         // The client hangs only if it got the signal and still ran. A shell may have outlived it, or started another.
         if (!killed.some(pid => receivers.includes(pid))) {
           asked.sent = ['SIGKILL']
@@ -113,39 +114,43 @@ export function selectedLifecycle({ pods, clientOf, deletePod, stop, signal }: S
         }
       }
     }
-    await untilStarted(node)
+    await untilStarted()
     return { pid: UNKNOWN_PID, at: Math.max(sentAt, interruption.from) }
   }
 
-  return {
-    kill: async (node, { how }) => {
-      if (how !== 'pod') return await freeze(node, true)
-      const takeBack = history.expectDeletion(node, Date.now())
-      await deletePod(node, signal).catch(error => {
-        takeBack()
+  /** Ends a kill, so that the kubelet starts the next container. */
+  async function start(): Promise<void> {
+    const held = forget()
+    if (!held || held.id !== runningId()) return await untilStarted()
+    const isFrozen = await clientOf(node)
+      .keepFrozen(LEASE_MS, options)
+      .catch(async error => {
+        await thaw()
         throw error
       })
-      forget(node)
-      return { pid: UNKNOWN_PID }
+    if (!isFrozen) throw new Error(LAPSED)
+    await end(held.id, 'SIGKILL')
+  }
+
+  const hold = new NodeHold({
+    async end(action, { how }) {
+      if (how === 'pod') {
+        await deletePod(node)
+        forget()
+        return { pid: UNKNOWN_PID }
+      }
+      if (action === 'kill') return await freeze(true)
+      await untilStarted()
+      const id = runningId()
+      return id ? await end(id, pods.groupOf(node).client?.exec?.stopSignal ?? 'SIGTERM') : { pid: null }
     },
-    revive: async node => {
-      const held = forget(node)
-      if (!held || held.id !== runningId(node)) return await untilStarted(node)
-      const isFrozen = await clientOf(node)
-        .keepFrozen(LEASE_MS, options)
-        .catch(async error => {
-          await thaw(node)
-          throw error
-        })
-      if (!isFrozen) throw new Error(LAPSED)
-      await end(node, held.id, 'SIGKILL')
-    },
-    pause: node => freeze(node, false),
-    resume: thaw,
-    restart: async node => {
-      await untilStarted(node)
-      const id = runningId(node)
-      return id ? await end(node, id, pods.groupOf(node).client?.exec?.stopSignal ?? 'SIGTERM') : { pid: null }
-    },
+    start,
+    freeze: () => freeze(false),
+    thaw,
+    endsElsewhere: true,
+  })
+  return {
+    act: (action, terms) => hold.act(action, terms),
+    poll: () => pods.settle(),
   }
 }

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
-import type { FaultTraits } from '../../../chaos/model/traits.ts'
 import type { Pod } from '../../runtime/resource.ts'
-import { dataAfter, hidingService, isOutsideEnd, memoryCrashOf, whyPermanent } from './pod-facts.ts'
+import { dataAfter, hidingService, isOutsideEnd, lacksOfPod, memoryCrashOf } from './pod-facts.ts'
 
 const podWith = (container: object, spec: object = {}, metadata: object = {}): Pod => ({
   metadata: { name: 'a', ...metadata },
@@ -36,16 +35,14 @@ test.each([
   expect(isOutsideEnd({ exitCode, reason }, podWith(container))).toBe(expected)
 })
 
-test.each<[FaultTraits, string, string | undefined, RegExp]>([
-  [{ process: 'pause' }, 'Never', undefined, /^$/],
-  [{ process: 'kill' }, 'Never', 'StatefulSet', /restartPolicy: Never/],
-  [{ process: 'kill' }, 'OnFailure', undefined, /^$/],
-  [{ process: 'restart', ends: 'by-itself' }, 'OnFailure', undefined, /restartPolicy: OnFailure/],
-  [{ process: 'kill', ends: 'by-itself' }, 'Always', undefined, /no controller/],
-  [{ process: 'kill', ends: 'by-itself' }, 'Always', 'ReplicaSet', /^$/],
-])('refuses %j under %s with the owner %s only if the node would stay down', (traits, restartPolicy, kind, says) => {
+test.each([
+  ['Never', 'StatefulSet', ['kill', 'restart']],
+  ['OnFailure', 'Job', ['deletePod', 'restart']],
+  ['Always', undefined, ['deletePod']],
+  ['Always', 'ReplicaSet', []],
+])('under %s with the owner %s, a node would stay down after %j', (restartPolicy, kind, lacking) => {
   const pod = podWith({}, { restartPolicy }, { ownerReferences: kind && [{ kind, controller: true }] })
-  expect(whyPermanent(traits, pod) ?? '').toMatch(says)
+  expect(Object.keys(lacksOfPod(pod))).toEqual(lacking)
 })
 
 const specs = {

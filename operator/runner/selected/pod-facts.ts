@@ -1,8 +1,8 @@
 // What the spec and the status of a pod that others have made mean for a run. Pure.
 
+import type { Lacks } from '../../../api/abilities.ts'
 import type { ProcessExit } from '../../../api/node-exit.ts'
 import { memoryExit } from '../../../api/out-of-memory.ts'
-import type { FaultTraits } from '../../../chaos/model/traits.ts'
 import { NODE_CONTAINER } from '../../build/stateful-set.ts'
 import type { Pod, Service } from '../../runtime/resource.ts'
 import type { ContainerEnd } from '../pod-history.ts'
@@ -47,18 +47,23 @@ export function memoryCrashOf({ reason }: ContainerEnd, { spec }: Pod, at: numbe
   return reason === 'OOMKilled' && !exit.isOfMachine ? exit : undefined
 }
 
-export const deletesPods = ({ process, ends }: FaultTraits): boolean => process === 'kill' && ends === 'by-itself'
-
-/** Returns why Kubernetes would not bring the node back after the fault, with the fix. */
-export function whyPermanent(traits: FaultTraits, { metadata, spec }: Pod): string | undefined {
-  if (deletesPods(traits))
-    return metadata.ownerReferences?.some(({ controller, kind }) => controller && kind !== 'Job' && kind !== 'Node')
-      ? undefined
-      : `no controller would replace pod ${metadata.name}: remove \`how: pod\``
+/** Returns the abilities after whose use Kubernetes would not bring the node back. */
+export function lacksOfPod({ metadata, spec }: Pod): Lacks {
+  const isReplaced = metadata.ownerReferences?.some(
+    ({ controller, kind }) => controller && kind !== 'Job' && kind !== 'Node',
+  )
   const policy = spec?.containers[0]?.restartPolicy ?? spec?.restartPolicy ?? 'Always'
-  return (traits.process === 'kill' && policy === 'Never') || (traits.process === 'restart' && policy !== 'Always')
-    ? `pod ${metadata.name} has \`restartPolicy: ${policy}\`, so it would stay down: use \`pause\`, or set \`Always\``
-    : undefined
+  const staysDown = {
+    reason: `pod ${metadata.name} has \`restartPolicy: ${policy}\`, so it would stay down`,
+    fix: 'use `pause`, or set `Always`',
+  }
+  return {
+    ...(!isReplaced && {
+      deletePod: { reason: `no controller would replace pod ${metadata.name}`, fix: 'remove `how: pod`' },
+    }),
+    ...(policy === 'Never' && { kill: staysDown }),
+    ...(policy !== 'Always' && { restart: staysDown }),
+  }
 }
 
 export function isBehind({ spec }: Service, { metadata }: Pod): boolean {

@@ -1,8 +1,9 @@
 // A pod that dials a Service sees only the Service's address, which is translated outside its network. So the rules for a node
 // also name the Services that lead only to it. Behind a shared Service only the dialled end knows its peer. That suffices for
 // a cut, whose rules are at both ends, but any other fault would miss one direction.
+
 import { type LinkRow, openLink } from '../../../api/link.ts'
-import type { FaultStore } from '../../../chaos/target/target.ts'
+import type { FaultStatus } from '../../../api/observation.ts'
 
 export interface ServiceRoute {
   readonly name: string
@@ -14,29 +15,23 @@ export interface ServiceRoute {
 
 const SHARED = 'service.'
 
-export function throughServices(links: FaultStore<LinkRow>, routes: readonly ServiceRoute[]): FaultStore<LinkRow> {
-  const known = new WeakMap<LinkRow['classes'], LinkRow['classes']>()
-  const widen = (classes: LinkRow['classes']): LinkRow['classes'] =>
-    classes.flatMap(({ peers, ...same }) => {
-      const aliases = routes.flatMap(({ name, host, nodes, isShared }) => {
-        const peer = peers.find(each => nodes.includes(each.name))
-        return peer ? { ...peer, host, ...(isShared && { name: `${SHARED}${name}` }) } : []
-      })
-      const { shared, own = [] } = Object.groupBy(aliases, ({ name }) => (name.startsWith(SHARED) ? 'shared' : 'own'))
-      // An open link only counts the packets.
-      const counting = shared && !same.link.drop ? [{ ...same, link: openLink, peers: shared }] : []
-      return [{ ...same, peers: [...peers, ...own] }, ...counting]
+/** Adds the addresses of the Services that lead to the peers. */
+export const withServices = (classes: LinkRow['classes'], routes: readonly ServiceRoute[]): LinkRow['classes'] =>
+  classes.flatMap(({ peers, ...same }) => {
+    const aliases = routes.flatMap(({ name, host, nodes, isShared }) => {
+      const peer = peers.find(each => nodes.includes(each.name))
+      return peer ? { ...peer, host, ...(isShared && { name: `${SHARED}${name}` }) } : []
     })
-  return {
-    put: (node, row, options) =>
-      links.put(node, { ...row, classes: known.getOrInsertComputed(row.classes, widen) }, options),
-    end: async (node, id, options) => {
-      const status = await links.end(node, id, options)
-      const missed = status?.links.find(({ peer }) => peer.startsWith(SHARED))
-      if (!status || !missed) return status
-      const failure = `the fault missed its packets to Service ${missed.peer.slice(SHARED.length)}, which leads to several pods: let peers dial a headless Service, or one Service for each pod`
-      return { ...status, links: status.links.filter(({ peer }) => !peer.startsWith(SHARED)), failure }
-    },
-    inForce: (node, options) => links.inForce(node, options),
-  }
+    const { shared, own = [] } = Object.groupBy(aliases, ({ name }) => (name.startsWith(SHARED) ? 'shared' : 'own'))
+    // An open link only counts the packets.
+    const counting = shared && !same.link.drop ? [{ ...same, link: openLink, peers: shared }] : []
+    return [{ ...same, peers: [...peers, ...own] }, ...counting]
+  })
+
+/** Turns packets that were counted on their way to a shared Service into a failure. */
+export function withMissedServices(status: FaultStatus | undefined): FaultStatus | undefined {
+  const missed = status?.links.find(({ peer }) => peer.startsWith(SHARED))
+  if (!status || !missed) return status
+  const failure = `the fault missed its packets to Service ${missed.peer.slice(SHARED.length)}, which leads to several pods: let peers dial a headless Service, or one Service for each pod`
+  return { ...status, links: status.links.filter(({ peer }) => !peer.startsWith(SHARED)), failure }
 }

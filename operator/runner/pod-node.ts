@@ -1,8 +1,9 @@
 // Kills, pauses and restarts nodes in pods: by a request to the pod's supervisor, by deleting the pod, or by changing its image.
 // An action that needs a new container is done only when Kubernetes has started it, so that time is part of no fault and no heal.
 
+import { noProcess, type ProcessAct } from '../../api/node-action.ts'
+import type { TargetNode } from '../../chaos/target/node.ts'
 import { NodeRefused } from '../../chaos/target/node-client.ts'
-import type { Lifecycle, ProcessAct } from '../../chaos/target/target.ts'
 import { span } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { PodHistory } from './pod-history.ts'
@@ -18,20 +19,29 @@ const HOLD_MS = 5_000
 /** With these reasons, no container starts unless somebody changes something. */
 const HOPELESS = ['ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull', 'CreateContainerConfigError']
 
-export interface NodeLifecycleOptions {
+/** The part of a node that depends on who has made its pod. */
+export type PodNode = Required<Pick<TargetNode, 'act' | 'poll'>>
+
+export interface PodNodeOptions {
   readonly supervisors: Supervisors
   readonly history: PodHistory
   /** Deletes the node's present pod. */
-  readonly deletePod: (node: string, signal: AbortSignal) => Promise<void>
+  readonly deletePod: (node: string) => Promise<void>
   /** Returns the function that gives the node's pod this image, or its own with null; undefined when it has that image. */
-  readonly imageChange: (node: string, image: string | null) => ((signal: AbortSignal) => Promise<void>) | undefined
+  readonly imageChange: (node: string, image: string | null) => (() => Promise<void>) | undefined
   /** When it aborts, nothing waits for Kubernetes any more. */
   readonly stop: AbortSignal
+  /** Ends all requests. */
+  readonly signal: AbortSignal
 }
 
-export function nodeLifecycle({ supervisors, history, deletePod, imageChange, stop }: NodeLifecycleOptions): Lifecycle {
+/** Returns a node whose pod the operator has made. */
+export function podNode(
+  node: string,
+  { supervisors, history, deletePod, imageChange, stop, signal }: PodNodeOptions,
+): PodNode {
   /** Waits for a container that the experiment has requested, and for its supervisor. */
-  async function untilStarted(node: string): Promise<void> {
+  async function untilStarted(): Promise<void> {
     for (const deadline = Date.now() + CONTAINER_STARTS_WITHIN_MS; Date.now() < deadline; await pause(AGAIN_MS, stop)) {
       const last = history.lastOf(node)
       if (stop.aborted || !last?.isRequested || Date.now() > (last.to ?? Infinity) + ANSWERS_WITHIN_MS) return
@@ -40,44 +50,40 @@ export function nodeLifecycle({ supervisors, history, deletePod, imageChange, st
   }
 
   /** Retries, because the container may be new. A kill and a pause also end by themselves. */
-  async function undo(node: string, action: 'revive' | 'resume', signal: AbortSignal): Promise<void> {
-    await untilStarted(node)
+  async function undo(action: 'revive' | 'resume'): Promise<ProcessAct> {
+    await untilStarted()
     for (const deadline = Date.now() + ANSWERS_WITHIN_MS; ; await pause(AGAIN_MS, signal))
       try {
-        return void (await supervisors.act(node, action, signal))
+        return await supervisors.act(node, action, signal)
       } catch (error) {
         if (error instanceof NodeRefused || signal.aborted) throw error
-        if (Date.now() >= deadline || stop.aborted) return
+        if (Date.now() >= deadline || stop.aborted) return noProcess
       }
   }
 
-  async function replacePod(node: string, wipe: boolean, signal: AbortSignal): Promise<ProcessAct> {
+  async function replacePod(wipe = false): Promise<ProcessAct> {
     // The data is wiped while the volume is still mounted.
     const wiped = wipe && (await supervisors.act(node, 'kill', signal, { until: Date.now() + HOLD_MS, wipe }))
     const last = await supervisors.read(node, signal).catch(() => undefined)
-    const takeBack = history.expectDeletion(node, Date.now())
-    await deletePod(node, signal).catch(error => {
-      takeBack()
-      throw error
-    })
+    await deletePod(node)
     return wiped || { pid: last?.pid ?? null }
   }
 
-  async function swap(node: string, image: string | null, signal: AbortSignal): Promise<ProcessAct> {
+  async function swap(image: string | null): Promise<ProcessAct> {
     // The own image must come back even if the other one never starts.
-    if (image !== null) await untilStarted(node)
+    if (image !== null) await untilStarted()
     const change = imageChange(node, image)
-    if (!change) return { pid: null }
+    if (!change) return noProcess
     const old = await supervisors.read(node, signal)
     // The supervisor shuts the node down, so that its end is recorded as in any restart.
     const halts = old !== undefined && old.state !== 'killed'
     const { pid } = halts
       ? await supervisors.act(node, 'halt', signal, { until: Date.now() + CONTAINER_STARTS_WITHIN_MS })
-      : { pid: null }
+      : noProcess
     if (halts) await supervisors.read(node, signal)
     const since = Date.now()
-    await change(signal).catch(async error => {
-      if (halts) await undo(node, 'revive', signal)
+    await change().catch(async error => {
+      if (halts) await undo('revive')
       throw error
     })
     for (; !stop.aborted; await pause(AGAIN_MS, stop)) {
@@ -98,23 +104,15 @@ export function nodeLifecycle({ supervisors, history, deletePod, imageChange, st
   }
 
   return {
-    kill: async (node, { until, signal, how, loss }) => {
-      const wipe = loss?.kind === 'wipe'
-      if (how === 'pod') return await replacePod(node, wipe, signal)
-      await untilStarted(node)
-      return await supervisors.act(node, 'kill', signal, { until, wipe, loss: wipe ? undefined : loss })
-    },
-    revive: (node, signal) => undo(node, 'revive', signal),
-    pause: async (node, until, signal) => {
-      await untilStarted(node)
-      return await supervisors.act(node, 'pause', signal, { until })
-    },
-    resume: (node, signal) => undo(node, 'resume', signal),
-    restart: async (node, signal, build) => {
+    async act(action, { how, build, ...options } = {}) {
+      if (action === 'revive' || action === 'resume') return await undo(action)
+      if (action === 'restore') return await swap(null)
+      if (how === 'pod') return await replacePod(options.wipe)
       if (build && build.image === undefined) throw new Error('in a cluster, another build needs `image`')
-      if (build !== undefined) return await swap(node, build?.image ?? null, signal)
-      await untilStarted(node)
-      return await supervisors.act(node, 'restart', signal)
+      if (build?.image) return await swap(build.image)
+      await untilStarted()
+      return await supervisors.act(node, action, signal, options)
     },
+    poll: () => supervisors.read(node),
   }
 }

@@ -1,8 +1,9 @@
 // @module-tag full
+
 import { afterEach, expect, test } from 'vitest'
 import type { LinkRow } from '../../api/link.ts'
-import type { FaultStore } from '../../chaos/target/target.ts'
-import { CoveringLinks, type NodeHosts } from '../../operator/runner/covering-links.ts'
+import type { NodeStore } from '../../chaos/target/node.ts'
+import { type PodNetwork, podLinks } from '../../operator/runner/pod-links.ts'
 import { until } from '../cluster/until.ts'
 
 const closed: AbortController[] = []
@@ -11,7 +12,7 @@ afterEach(() => {
 })
 
 /** Three nodes whose addresses change, with the rows that each has received. */
-class Place implements NodeHosts, FaultStore<LinkRow> {
+class Place implements PodNetwork {
   readonly hosts = new Map([
     ['a', '10.0.0.1'],
     ['b', '10.0.0.2'],
@@ -22,17 +23,17 @@ class Place implements NodeHosts, FaultStore<LinkRow> {
   readonly calls: string[] = []
   /** Nodes that do not answer. */
   readonly deaf = new Set<string>()
-  #listener: (node: string) => void = () => {}
+  readonly #listeners: ((node: string) => void)[] = []
 
   hostOf(node: string): string {
     return this.hosts.get(node) ?? ''
   }
   onChange(listener: (node: string) => void): void {
-    this.#listener = listener
+    this.#listeners.push(listener)
   }
   moves(node: string, host: string): void {
     this.hosts.set(node, host)
-    this.#listener(node)
+    for (const listener of this.#listeners) listener(node)
   }
   async put(node: string, { id, classes }: LinkRow): Promise<void> {
     this.calls.push(`put ${node}`)
@@ -46,8 +47,8 @@ class Place implements NodeHosts, FaultStore<LinkRow> {
     this.calls.push(`end ${node}`)
     this.rows.delete(`${node}/${id}`)
   }
-  async inForce(): Promise<readonly string[]> {
-    return []
+  storeOf(node: string): NodeStore<LinkRow> {
+    return { put: row => this.put(node, row), end: id => this.end(node, id), inForce: async () => [] }
   }
 }
 
@@ -57,11 +58,13 @@ const row = (peer: string, endsAt = Date.now() + 60_000): LinkRow => ({
   classes: [{ direction: 'out', link: { drop: true }, peers: [{ name: peer, host: 'stale', peerId: `id-${peer}` }] }],
 })
 
-function cover(): { place: Place; links: CoveringLinks; signal: AbortSignal } {
+function cover() {
   const place = new Place()
   const controller = new AbortController()
   closed.push(controller)
-  return { place, links: new CoveringLinks(place, place, controller.signal), signal: controller.signal }
+  const linksOf = podLinks(place, controller.signal)
+  const at = (node: string) => linksOf(node, place.storeOf(node))
+  return { place, links: { a: at('a'), b: at('b'), c: at('c') }, signal: controller.signal }
 }
 const soon = (place: Place, what: string, condition: () => boolean) =>
   until(
@@ -72,15 +75,15 @@ const soon = (place: Place, what: string, condition: () => boolean) =>
 
 test('uses the current addresses of peers instead of those in the row', async () => {
   const { place, links, signal } = cover()
-  await links.put('a', row('b'), { signal })
+  await links.a.put(row('b'), { signal })
   expect(place.rows.get('a/x.cut')).toEqual(['10.0.0.2'])
 })
 
 test('updates the rows of other nodes when a pod gets a new address, and sends the pod its own row', async () => {
   const { place, links, signal } = cover()
-  await links.put('a', row('b'), { signal })
-  await links.put('b', row('a'), { signal })
-  await links.put('c', row('a'), { signal })
+  await links.a.put(row('b'), { signal })
+  await links.b.put(row('a'), { signal })
+  await links.c.put(row('a'), { signal })
   const before = place.calls.length
   place.deaf.add('b')
   place.rows.delete('b/x.cut')
@@ -93,25 +96,25 @@ test('updates the rows of other nodes when a pod gets a new address, and sends t
 
 test('does not send ended or expired rows again', async () => {
   const { place, links, signal } = cover()
-  await links.put('a', row('b'), { signal })
-  await links.put('c', row('b', Date.now() - 1), { signal })
+  await links.a.put(row('b'), { signal })
+  await links.c.put(row('b', Date.now() - 1), { signal })
   place.deaf.add('a')
   place.moves('b', '10.0.0.22')
-  await links.end('a', 'x.cut', { signal })
+  await links.a.end('x.cut', { signal })
   place.deaf.delete('a')
   const after = place.calls.length
   place.moves('b', '10.0.0.23')
   // Rows of one node are sent in order: these come after all that the change has caused.
-  await links.put('b', row('a'), { signal })
-  await links.put('a', row('c'), { signal })
+  await links.b.put(row('a'), { signal })
+  await links.a.put(row('c'), { signal })
   expect(place.calls.slice(after)).toEqual(['put b', 'put a'])
   expect(place.rows.get('a/x.cut')).toEqual(['10.0.0.3'])
 })
 
 test('sends the newest row again', async () => {
   const { place, links, signal } = cover()
-  await links.put('a', row('b'), { signal })
-  await links.put('a', row('c'), { signal })
+  await links.a.put(row('b'), { signal })
+  await links.a.put(row('c'), { signal })
   place.moves('c', '10.0.0.33')
   await soon(place, 'a names c anew', () => place.rows.get('a/x.cut')?.[0] === '10.0.0.33')
 })

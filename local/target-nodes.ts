@@ -1,0 +1,91 @@
+// The nodes of a testnet on this machine, as a run reaches them: through the testnet's supervisor and the record that it keeps.
+
+import type { ActionOptions } from '../api/node-action.ts'
+import type { SidecarConfig } from '../api/sidecar-config.ts'
+import { addressChangeAt, changeAt } from '../chaos/history/interruptions.ts'
+import type { Interruption } from '../chaos/journal/record.ts'
+import type { TargetNode } from '../chaos/target/node.ts'
+import type { NodeEndpoint } from '../chaos/target/node-client.ts'
+import { controlNode } from './control-client.ts'
+import { ordersInFiles } from './maintenance-orders.ts'
+import { otherArguments } from './other-arguments.ts'
+import { hasNamespaces, type NodeRecord, type TestnetRecord } from './record.ts'
+import { nodeConfigFile, readJson } from './state-folder.ts'
+
+interface RunningTestnet {
+  readonly folder: string
+  /** The record at the beginning of the run. */
+  readonly record: TestnetRecord
+  readonly readLatest: () => TestnetRecord | undefined
+  /** How long a client may take to shut down. */
+  readonly stopsWithinMs: number
+}
+
+/** Returns the nodes and the services of the testnet. */
+export function localNodes({ folder, record, readLatest, stopsWithinMs }: RunningTestnet): TargetNode[] {
+  // By the list of a fault, which is the same for all its targets.
+  const allArguments = new WeakMap<readonly string[], ReturnType<typeof otherArguments>>()
+  const argumentsOf = (node: string, args: readonly string[]) =>
+    allArguments.getOrInsertComputed(args, () => otherArguments(folder, record, args)).get(node)
+
+  /** Returns the options with their build in the form that the supervisor takes. */
+  function forSupervisor(node: string, options: ActionOptions): ActionOptions {
+    if (!options.build) return options
+    const { command, image, args, keep } = options.build
+    const build = record.engine ? { image, args, keep } : { command, args: args && argumentsOf(node, args), keep }
+    // The duration of the fault begins when its last target has shut down.
+    return { ...options, build, until: options.until && options.until + stopsWithinMs }
+  }
+
+  return record.nodes.map(node => {
+    const { name } = node
+    const latest = (): NodeRecord => readLatest()?.nodes.find(each => each.name === name) ?? node
+    return {
+      name,
+      endpoint: endpointOf(folder, record, node),
+      lacks: node.lacks,
+      act: async (action, options = {}) => await controlNode(folder, name, action, forSupervisor(name, options)),
+      maintenance: hasNamespaces(record) || record.engine ? undefined : ordersInFiles(folder, name),
+      exits: () => latest().exits ?? [],
+      interruptions: followInterruptions(node, latest),
+    }
+  })
+}
+
+/** Returns the ports of the nodes, with their tokens. */
+export const localEndpoints = (folder: string, record: TestnetRecord): NodeEndpoint[] =>
+  record.nodes.map(node => endpointOf(folder, record, node))
+
+const endpointOf = (
+  folder: string,
+  { engine }: TestnetRecord,
+  { name, address, inside, origin }: NodeRecord,
+): NodeEndpoint => ({
+  name,
+  statusUrl: `http://${address.host}:${address.http}`,
+  adminUrl: `http://${address.host}:${address.admin}`,
+  ...((inside || (engine && !origin)) && { adminToken: adminTokenOf(folder, name) }),
+})
+
+const adminTokenOf = (folder: string, node: string): string =>
+  (readJson(nodeConfigFile(folder, node)) as SidecarConfig | undefined)?.adminToken ?? ''
+
+/** Returns the function that lists what `trellis restart` and a container engine have done to the node. */
+function followInterruptions(first: NodeRecord, latest: () => NodeRecord): () => Interruption[] {
+  const begunAt = Date.now()
+  const { host } = first.container ?? first.inside ?? first.address
+  let move: Interruption | undefined
+  return () => {
+    const { name, container, exits, manualRestarts = [], interruptions = [] } = latest()
+    if (host && container?.host && container.host !== host)
+      move ??= addressChangeAt(Math.max(begunAt, exits?.at(-1)?.at ?? Date.now()), name, host, container.host)
+    const restarts = manualRestarts.map(
+      ({ from, to, wipe }): Interruption => ({
+        ...changeAt(from, name, 'restarted'),
+        to,
+        data: wipe ? 'lost' : 'kept',
+      }),
+    )
+    return [...restarts, ...(move ? [move] : []), ...interruptions]
+  }
+}
