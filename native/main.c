@@ -9,6 +9,8 @@
 //
 // `trellis-native parent` has no program at first. It gets those lines at descriptor 4, and starts the programs of
 // a client as its supervisor requests them (programs.c).
+//
+// `trellis-native freeze` runs no node and traces nothing (freeze.c).
 #include "native.h"
 #include <poll.h>
 #include <stdarg.h>
@@ -257,10 +259,11 @@ static _Noreturn void serve_supervisor(const sigset_t *blocked) {
 }
 
 int main(int count, char **words) {
+  if (count == 2 && strcmp(words[1], "freeze") == 0) freeze_serve();
   is_parent = count == 2 && strcmp(words[1], "parent") == 0;
   is_above = count > 2 && strcmp(words[1], "above") == 0;
   if (!is_parent && !is_above && (count <= 2 || strcmp(words[1], "beside") != 0)) {
-    fputs("usage: trellis-native above|beside PROGRAM [ARGUMENT...] | parent\n", stderr);
+    fputs("usage: trellis-native above|beside PROGRAM [ARGUMENT...] | parent | freeze\n", stderr);
     return EXIT_UNUSABLE;
   }
   sigset_t all, before;

@@ -68,6 +68,10 @@ void send_notice(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /** Called with the wait status of each process that has ended. */
 void on_ended(pid_t pid, int status);
 
+// freeze.c
+
+_Noreturn void freeze_serve(void);
+
 // programs.c
 
 /** The descriptor of the socket on which the supervisor requests programs. */

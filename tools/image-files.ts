@@ -3,7 +3,7 @@
 //   runtime/    Node, the libraries it has loaded, the users
 //   node/       the bundles of the node and of sidecars, the native packages, which cannot be bundled, and the native tracer
 //   operator/   the bundles of the operator, the runner, the store of results and a search
-//   agent/      the net agent's bundle, and the programs of the base that it runs, if BASE has them
+//   agent/      the net agent's bundle, the native tracer, and the programs of the base that it runs, if BASE has them
 // The last three each get the licence notices and the bill of materials of their image, whose version is the variable VERSION.
 // Of the repository, only the files that the Dockerfile copies are present.
 import {
@@ -104,7 +104,7 @@ function writeNotices(
   debianFiles: readonly string[],
 ): void {
   const bundled = listComponents(readInventory(join(source!, 'dist')), contents)
-  const ofTracer = image === 'node' ? require(join(source!, 'native/third-party.json')).components : []
+  const ofTracer = image !== 'operator' ? require(join(source!, 'native/third-party.json')).components : []
   const components = [describeNode(), ...bundled, ...ofTracer, ...describeDebianFiles(debianFiles)]
   write(join(folder, NOTICES_FILE), formatNotices(`The image trellis-${image}`, components))
   const subject = { type: 'container', name: `trellis-${image}`, version: process.env.VERSION ?? 'unknown' } as const
@@ -140,5 +140,6 @@ nativePackages(join(target, 'operator'), filesOfSimulator)
 writeNotices('operator', join(target, 'operator'), [...operatorPrograms, SIMULATOR_PACKAGE], runtimeLibraries)
 
 bundle(['agent'], join(target, 'agent/app'))
+copy(join(source, `native/linux-${process.arch}/trellis-native`), join(target, 'agent/app/trellis-native'))
 const agentFiles = kernelTools(join(target, 'agent'))
 writeNotices('agent', join(target, 'agent/app'), ['agent'], [...runtimeLibraries, ...agentFiles])

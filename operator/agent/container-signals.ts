@@ -1,8 +1,6 @@
-// Freezes and signals the container of a pod that others have made (ADR 120). No kernel ends a SIGSTOP, so each has a lease,
-// which is in a file before the first signal.
-import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+// Freezes and signals the container of a pod that others have made (ADR 120).
+import { readdirSync } from 'node:fs'
 import { constants } from 'node:os'
-import { z } from 'zod'
 import { threadStates } from '../../foundation/freeze.ts'
 import { pause } from '../../foundation/pause.ts'
 import { readProcFile } from '../../foundation/process-usage.ts'
@@ -11,101 +9,81 @@ import { HttpError } from '../../runtime/http/errors.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
 import type { ContainerOrder, ContainerReport } from '../../runtime/network/protocol.ts'
 import { containerProcesses, readIfPossible } from './pod-network.ts'
+import { Freezer } from './freezer.ts'
 
 const STOPPED_WITHIN_MS = 3_000
 const POLL_MS = 10
-const EXPIRE_EVERY_MS = 250
 
-/** By the uid of the pod. `until` is a time of the machine's monotonic clock. */
-const leasesSchema = z.array(z.tuple([z.string(), z.object({ id: z.string(), run: z.string(), until: z.number() })]))
-const now = (): number => Number(process.hrtime.bigint()) / 1e6
+interface FrozenContainer {
+  readonly id: string
+  readonly run: string
+  readonly freezer: Freezer
+}
 
 export class ContainerSignals {
-  readonly #file: string
-  readonly #leases: Map<string, z.infer<typeof leasesSchema>[number][1]>
-  readonly #timer = setInterval(() => this.#thawUntil(now()), EXPIRE_EVERY_MS).unref()
-  #isClosed = false
+  readonly #nativeProgram: string
+  /** By the uid of the pod. */
+  readonly #frozen = new Map<string, FrozenContainer>()
 
-  /** Continues the leases in the file. */
-  constructor(file: string) {
-    this.#file = file
-    this.#leases = new Map(readIfPossible(() => leasesSchema.parse(JSON.parse(readFileSync(file, 'utf8')))))
+  constructor(nativeProgram: string) {
+    this.#nativeProgram = nativeProgram
   }
 
-  /** The caller has checked that `run` may act on this container of the pod. @throws HttpError */
-  async send(uid: string, run: string, { id, signal, leaseMs }: ContainerOrder): Promise<ContainerReport> {
-    if (this.#isClosed) throw new HttpError('unavailable', 'the net agent is shutting down')
-    const held = this.#leases.get(uid)
+  /** Whether no container is frozen. */
+  get isIdle(): boolean {
+    return this.#frozen.size === 0
+  }
+
+  /** Sends the signal. The caller has checked that `run` may act on this container of the pod. @throws HttpError */
+  async send(uid: string, run: string, order: ContainerOrder): Promise<ContainerReport> {
+    const { id, signal } = order
+    const held = this.#frozen.get(uid)
     if (held && held.run !== run) throw new HttpError('forbidden', 'another experiment has frozen this pod')
-    if (held?.id !== id) this.thaw(uid, run)
+    if (held && held.id !== id) await this.thaw(uid, run)
     const pids = containerProcesses(uid, id)
     if (pids.length === 0) return { processes: 0, writesTo: [] }
     const report = { processes: pids.length, writesTo: [...new Set(pids.flatMap(writtenMounts))] }
-    if (signal === 'SIGSTOP') {
-      this.#leases.set(uid, { id, run, until: Number.POSITIVE_INFINITY })
-      this.renew(uid, run, leaseMs)
-      return { ...report, runningThreads: await this.#freeze(uid, id) }
-    }
+    if (signal === 'SIGSTOP') return { ...report, runningThreads: await this.#freeze(uid, run, order) }
     const targets = signal === 'SIGKILL' ? pids : belowShells(pids[0]!, pids, signal)
     const receivers = targets.filter(pid => !discards(pid, signal))
     const sent = targets.map(pid => sendSignal(pid, signal))
-    this.thaw(uid, run)
+    await this.thaw(uid, run)
     if (!sent.includes(true)) throw new HttpError('forbidden', `the machine does not let the net agent send ${signal}`)
     return { ...report, receivers }
   }
 
-  /** Returns whether the pod was still frozen for this run. */
-  renew(uid: string, run: string, leaseMs: number): boolean {
-    const held = this.#leases.get(uid)
-    if (held?.run !== run) return false
-    held.until = now() + Math.min(leaseMs, DEFAULT_MAX_LEASE_MS)
-    this.#save()
-    return true
+  /** Replaces the lease. Returns whether the pod was still frozen for this run. */
+  async renew(uid: string, run: string, leaseMs: number): Promise<boolean> {
+    const held = this.#frozen.get(uid)
+    return held?.run === run && (await held.freezer.renew(Math.min(leaseMs, DEFAULT_MAX_LEASE_MS)))
   }
 
-  /** Returns the same as `renew`. */
-  thaw(uid: string, run: string): boolean {
-    const held = this.#leases.get(uid)
-    if (held?.run !== run) return false
-    // Children go first, so that no parent finds one stopped.
-    for (const pid of containerProcesses(uid, held.id).reverse()) sendSignal(pid, 'SIGCONT')
-    this.#leases.delete(uid)
-    try {
-      this.#save()
-    } catch {
-      // A full disk must not keep the other containers frozen. The next agent only continues this one again.
-    }
-    return true
-  }
-
-  /** Continues all containers, because no other agent may follow this one. */
-  close(): void {
-    this.#isClosed = true
-    clearInterval(this.#timer)
-    this.#thawUntil(Number.POSITIVE_INFINITY)
-  }
-
-  #thawUntil(time: number): void {
-    for (const [uid, { run, until }] of this.#leases) if (until <= time) this.thaw(uid, run)
+  /** Continues the container. Returns whether the pod was still frozen for this run. */
+  async thaw(uid: string, run: string): Promise<boolean> {
+    const held = this.#frozen.get(uid)
+    return held?.run === run && (await held.freezer.thaw())
   }
 
   /** Returns how many threads did not stop. A process may start another until it stops, so two rounds must agree. */
-  async #freeze(uid: string, id: string): Promise<number> {
-    const deadline = now() + STOPPED_WITHIN_MS
-    for (let wasStill = false; this.#leases.has(uid); ) {
+  async #freeze(uid: string, run: string, { id, leaseMs }: ContainerOrder): Promise<number> {
+    const { freezer } = this.#frozen.getOrInsertComputed(uid, () => {
+      const started = new Freezer(this.#nativeProgram, DEFAULT_MAX_LEASE_MS)
+      void started.ended.then(() => this.#frozen.delete(uid))
+      return { id, run, freezer: started }
+    })
+    await this.renew(uid, run, leaseMs)
+    const deadline = performance.now() + STOPPED_WITHIN_MS
+    for (let wasStill = false; ; ) {
       const pids = containerProcesses(uid, id)
-      for (const pid of pids) sendSignal(pid, 'SIGSTOP')
+      if (!(await freezer.stop(pids))) {
+        const reason = (await freezer.ended) ?? 'it was thawed meanwhile'
+        throw new HttpError('unavailable', `the net agent could not freeze the container: ${reason}`)
+      }
       await pause(POLL_MS)
       const running = pids.flatMap(threadStates).filter(state => state === 'R' || state === 'S').length
-      if (running === 0 ? wasStill : now() > deadline) return running
+      if (running === 0 ? wasStill : performance.now() > deadline) return running
       wasStill = running === 0
     }
-    throw new HttpError('unavailable', 'the lease ended before the container had stopped')
-  }
-
-  #save(): void {
-    writeFileSync(`${this.#file}.new`, JSON.stringify([...this.#leases]), { mode: 0o600 })
-    renameSync(`${this.#file}.new`, this.#file)
   }
 }
 

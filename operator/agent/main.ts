@@ -10,6 +10,8 @@ import { credentials } from '../runtime/credentials.ts'
 import { StartError } from '../runtime/start-error.ts'
 import { AgentAdmission } from './admission.ts'
 import { PodAgents } from './pod-agents.ts'
+import { join } from 'node:path'
+import { NATIVE_PROGRAM } from '../../foundation/native-program.ts'
 
 const USAGE = 'usage: node agent.js --machine NODE_NAME --state FOLDER --port PORT'
 
@@ -35,6 +37,8 @@ function options() {
 
 async function main(): Promise<void> {
   const { machine, state, port } = options()
+  // An agent that is told to stop while it starts still cleans up after the one before it.
+  const stopped = new Promise(resolve => process.on('SIGTERM', resolve).on('SIGINT', resolve))
   const admission = new AgentAdmission(new Api(credentials(), { userAgent: 'trellis-agent' }), machine)
   // All pods share the kernel, so the trials run in the agent's own network.
   const primitives = await tryPrimitives()
@@ -43,7 +47,8 @@ async function main(): Promise<void> {
         error => void log.warn('no delay line in the place of netem', { error: String(error) }),
       )
     : undefined
-  const pods = new PodAgents({ admission, stateFolder: state, primitives, line, log })
+  const nativeProgram = join(import.meta.dirname, NATIVE_PROGRAM)
+  const pods = new PodAgents({ admission, stateFolder: state, nativeProgram, primitives, line, log })
   await pods.recover()
   const server = await startServer({
     port,
@@ -59,9 +64,10 @@ async function main(): Promise<void> {
     hasDelayLine: line !== undefined,
     lacks: primitives.flatMap(({ name, present }) => (present ? [] : name)),
   })
-  const stop = (): void => void Promise.all([pods.close(), server.close()]).then(() => process.exit(0), fail)
-  process.on('SIGTERM', stop)
-  process.on('SIGINT', stop)
+  await stopped
+  await pods.drain()
+  await server.close()
+  process.exit(0)
 }
 
 process.on('uncaughtException', fail)

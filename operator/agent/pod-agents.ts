@@ -17,6 +17,8 @@ import { GROUP_LABEL, nodeOfPod } from '../build/names.ts'
 import type { AgentAdmission, AgentCaller } from './admission.ts'
 import { ContainerSignals } from './container-signals.ts'
 import { openPodNetwork, type PodNetwork } from './pod-network.ts'
+import { REMOVE_GATE } from '../../runtime/network/gate.ts'
+import { toolsIn } from '../../runtime/network/kernel.ts'
 
 /** A caller that changes rules is checked again after this time. */
 const CONFIRMED_FOR_MS = 20_000
@@ -26,14 +28,17 @@ const MAX_CHECKS = 32
 /** A kubelet runs 110 pods by default. */
 const MAX_PODS = 1_024
 const SWEEP_EVERY_MS = 5_000
+const DRAIN_POLL_MS = 100
 const CONFIRM_WITHIN_MS = 500
-/** Ends the name of the file by which the next agent finds a selected pod. */
+/** Ends the name of the file by which the next agent finds a pod. */
 const PLACE = '.place'
 /** A state file without an agent is of no use when all its leases have ended. */
 const STATE_LASTS_MS = 2 * DEFAULT_MAX_LEASE_MS
 
 interface PodPlace extends PodReference, Pick<ServedPod, 'testnet' | 'until'> {
   readonly address: string
+  /** Whether its Testnet has made it, and not selected it. */
+  readonly isOwned: boolean
   readonly labels: Readonly<Record<'namespace' | 'testnet' | 'group' | 'node', string>>
 }
 
@@ -54,6 +59,8 @@ export interface PodAgentsParts {
   readonly admission: Pick<AgentAdmission, 'callerOf' | 'targetOf'>
   /** Outlasts the agent's process and pod. */
   readonly stateFolder: string
+  /** The path of the program that freezes containers. */
+  readonly nativeProgram: string
   readonly primitives: readonly Primitive[]
   /** Present where it takes the place of netem. */
   readonly line: MachineLine | undefined
@@ -71,11 +78,12 @@ export class PodAgents {
   readonly #signals: ContainerSignals
   #primitives: readonly Primitive[]
   #trial: Promise<void> | undefined
+  #isDraining = false
 
   constructor(parts: PodAgentsParts) {
     this.#parts = parts
     this.#primitives = parts.primitives
-    this.#signals = new ContainerSignals(join(parts.stateFolder, 'frozen'))
+    this.#signals = new ContainerSignals(parts.nativeProgram)
     const sweep = () => this.#sweep().catch(error => parts.log.warn('could not clean up', { error: String(error) }))
     setInterval(sweep, SWEEP_EVERY_MS).unref()
   }
@@ -84,25 +92,40 @@ export class PodAgents {
     return [...this.#served.values()].map(({ agent }) => agent)
   }
 
-  /** Takes over the selected pods of an earlier agent. They outlast their testnet, so their rules must go even if no runner calls. */
+  /** Takes over the pods of an agent that was killed, because their rules must go even if no runner calls. */
   async recover(): Promise<void> {
     const { stateFolder, log } = this.#parts
-    for (const name of (await readdir(stateFolder)).filter(each => each.endsWith(PLACE)))
-      await readFile(join(stateFolder, name), 'utf8')
+    const takeOver = (name: string) =>
+      readFile(join(stateFolder, name), 'utf8')
         .then(text => this.#open(JSON.parse(text), true))
         .catch(error => log.warn('could not take over a pod', { file: name, error: String(error) }))
+    const names = await readdir(stateFolder)
+    await Promise.all(names.filter(name => name.endsWith(PLACE)).map(takeOver))
   }
 
-  /** Continues frozen containers immediately. Rows stay in force until their leases end, and the next agent continues them. */
-  async close(): Promise<void> {
-    this.#signals.close()
-    for (const [uid, { agent, usedAt }] of this.#served) if (usedAt && agent.isIdle) await this.#release(uid)
+  /**
+   * Refuses new faults and renewals, waits until the leases that it has granted are over, and removes all that is left in the pods.
+   * No other agent may follow this one. A runner can still lift its faults meanwhile.
+   */
+  async drain(): Promise<void> {
+    const { stateFolder } = this.#parts
+    this.#isDraining = true
+    const isIdle = () => this.#opening.size === 0 && this.#signals.isIdle && this.agents.every(agent => agent.isIdle)
+    do await pause(DRAIN_POLL_MS)
+    while (!isIdle())
+    await Promise.all([...this.#served.keys()].map(uid => this.#release(uid)))
+    for (const name of await readdir(stateFolder)) await rm(join(stateFolder, name), { force: true })
+  }
+
+  #refuseWhileDraining(): void {
+    if (this.#isDraining) throw new HttpError('unavailable', 'the net agent is shutting down')
   }
 
   /** Returns the agent of the pod, if the caller may use it. @throws HttpError, KernelRefused */
   async admit({ token, pod, changes }: AgentRequest): Promise<AgentAdmitted> {
     const caller = await this.#callerOf(token, changes)
     const known = caller.testnets.map(({ uid }) => this.#current(pod.uid, uid)).find(Boolean)
+    if (changes || !known) this.#refuseWhileDraining()
     const served = known ?? (await this.#open(await this.#placeOf(caller, pod)))
     served.until = Math.max(served.until, caller.notAfter)
     const admitted = { agent: served.agent, run: caller.run, notAfter: caller.notAfter }
@@ -189,16 +212,17 @@ export class PodAgents {
       ? [selected.name, metadata.name]
       : [metadata.labels?.[GROUP_LABEL], nodeOfPod(testnet.name, metadata)]
     const labels = { namespace, testnet: testnet.name, group, node }
-    const place = { ...reference, address: status?.podIP ?? '', testnet: testnet.uid, until: caller.notAfter, labels }
-    if (selected) await writeFile(join(this.#parts.stateFolder, `${reference.uid}${PLACE}`), JSON.stringify(place))
+    const place = { ...reference, address: status?.podIP ?? '', testnet: testnet.uid, until: caller.notAfter, labels, isOwned: !selected }
+    await writeFile(join(this.#parts.stateFolder, `${reference.uid}${PLACE}`), JSON.stringify(place))
     return place
   }
 
-  async #open({ name, uid, address, testnet, until, labels }: PodPlace, isLeftOver = false): Promise<ServedPod> {
+  async #open({ name, uid, address, testnet, until, labels, isOwned }: PodPlace, isLeftOver = false): Promise<ServedPod> {
     const { stateFolder, line, log } = this.#parts
     const open = async (): Promise<ServedPod> => {
       const known = this.#current(uid, testnet)
       if (known) return known
+      this.#refuseWhileDraining()
       await this.#release(uid)
       if (this.#served.size >= MAX_PODS) throw new HttpError('unavailable', `${MAX_PODS} pods are already served`)
       const network = await openPodNetwork(uid, address)
@@ -215,7 +239,7 @@ export class PodAgents {
           labels,
           log: (message, fields) => own.warn(message, fields),
         })
-        const served = { agent, network, delays, testnet, until, ...(isLeftOver && { usedAt: Date.now() }) }
+        const served = { agent, network, delays, testnet, until, ...(isLeftOver && !isOwned && { usedAt: Date.now() }) }
         this.#served.set(uid, served)
         own.info('serving a pod', { testnet: labels.testnet })
         return served
@@ -235,6 +259,9 @@ export class PodAgents {
     // No tool may run after the descriptor is closed, because its number may then mean another pod.
     await served.agent.stop()
     await served.delays?.close()
+    await toolsIn(served.network.file)('nft', ['-f', '-'], REMOVE_GATE).catch(error =>
+      this.#parts.log.warn('could not remove the gate', { error: String(error) }),
+    )
     served.network.close()
   }
 

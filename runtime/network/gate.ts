@@ -6,6 +6,9 @@ const UDP_HEADER_BYTES = 8
 /** The same key for every packet, so that the set is a switch. */
 const ANY = 'ip daddr & 0.0.0.0'
 
+/** The script for `nft -f` that removes the gate, if there is one. */
+export const REMOVE_GATE = `add table ${TABLE}\ndelete table ${TABLE}\n`
+
 /**
  * Returns the script for `nft -f`. A closed gate stays closed when it is applied again. Peers can connect meanwhile, and TCP sends
  * their first bytes again.

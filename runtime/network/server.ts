@@ -44,8 +44,8 @@ export interface AgentAdmitted {
   /** Present for a pod without a supervisor. */
   readonly container?: {
     send(order: ContainerOrder): Promise<ContainerReport>
-    renew(leaseMs: number): boolean
-    thaw(): boolean
+    renew(leaseMs: number): Promise<boolean>
+    thaw(): Promise<boolean>
   }
   /** The caller's experiments have this name, or begin with it and a dot. */
   readonly run: string

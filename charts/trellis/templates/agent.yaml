@@ -43,7 +43,8 @@ spec:
       enableServiceLinks: false
       # To find the processes of a pod, whichever container runtime has started them.
       hostPID: true
-      terminationGracePeriodSeconds: 5
+      # An agent waits for the end of its leases, and then removes its rules. Without a fault it ends immediately.
+      terminationGracePeriodSeconds: 60
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -100,7 +101,7 @@ spec:
             - name: state
               mountPath: /run/trellis-agent
       volumes:
-        # The leases, so that the next agent on this machine continues them.
+        # The leases, so that the next agent continues those of one that was killed.
         - name: state
           hostPath:
             path: /run/{{ $name }}
