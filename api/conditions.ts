@@ -33,3 +33,6 @@ export type TestnetCondition = (typeof testnetConditions)[number]
 /** Whether it is `Reconciling` or `Stalled`. These repeat for deployment tools why `Ready` is false, and are bad when true. */
 export const isProgressCondition = ({ type }: Pick<Condition, 'type'>): boolean =>
   type === 'Reconciling' || type === 'Stalled'
+
+/** A Testnet has this condition only while nodes run another build of Trellis than the operator. It is then false. */
+export const SAME_BUILD = 'SameBuild'

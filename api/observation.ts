@@ -37,6 +37,8 @@ export interface NodeStatus {
   readonly group: string
   readonly region: string
   readonly version: string
+  /** The build of Trellis that answers (foundation/build-id.ts). */
+  readonly build?: string | undefined
   readonly stack: string
   readonly peerId: string
   readonly pid: number

@@ -50,6 +50,7 @@ export const nodeStatusSchema = z.object({
   group: text,
   region: text,
   version: text,
+  build: text.optional(),
   stack: text,
   peerId: text,
   pid: count,

@@ -29,7 +29,7 @@ export const testnetStatusSchema = z
   .strictObject({
     observedGeneration,
     conditions: conditionsSchema.describe(
-      '`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up, and is absent once the testnet is suspended. While it is false, either `Reconciling` or `Stalled` is true (docs/guides/kubernetes/gitops.md).',
+      '`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up, and is absent once the testnet is suspended. While it is false, either `Reconciling` or `Stalled` is true (docs/guides/kubernetes/gitops.md). `SameBuild` is false while nodes run another build of Trellis than the operator, and otherwise absent.',
     ),
     specDigest: z
       .string()

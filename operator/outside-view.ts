@@ -1,5 +1,5 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a cluster's testnets and experiments. Pure.
-import { isProgressCondition } from '../api/conditions.ts'
+import { isProgressCondition, SAME_BUILD } from '../api/conditions.ts'
 import { followsChain } from '../api/roles.ts'
 import type { ExperimentStatus } from '../api/status.ts'
 import type { OutsideView, RunOutcome } from '../testnet/outside-metrics.ts'
@@ -31,7 +31,7 @@ function seenTestnets(source: Source): SeenTestnet[] {
       desired: status.nodes?.desired ?? 0,
       ready: status.nodes?.ready ?? 0,
       conditions: (status.conditions ?? [])
-        .filter(condition => !isProgressCondition(condition))
+        .filter(condition => !isProgressCondition(condition) && condition.type !== SAME_BUILD)
         .map(({ type, status }) => ({ type, holds: status === 'True' })),
       // Undefined before a new leader's first poll round, which differs from a network in which no node answers.
       heads: observedAt === null ? undefined : heads,

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
+import { computeBuildId, fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
 
 test.each([
   ['node/main.ts', true],
@@ -23,4 +23,17 @@ test.each([
   const before = stamp()
   write(changed, 'newer')
   expect(stamp() !== before).toBe(isNecessary)
+})
+
+test('the id of a build follows the contents of its sources, and not their place or the tests', () => {
+  function idOf(source: string, itsTest: string): string {
+    const root = mkdtempSync(join(tmpdir(), 'trellis-stamp-'))
+    onTestFinished(() => rmSync(root, { recursive: true }))
+    mkdirSync(join(root, 'node'))
+    writeFileSync(join(root, 'node/main.ts'), source)
+    writeFileSync(join(root, 'node/main.test.ts'), itsTest)
+    return computeBuildId(root)
+  }
+  expect(idOf('old', 'new')).toBe(idOf('old', 'old'))
+  expect(idOf('new', 'old')).not.toBe(idOf('old', 'old'))
 })

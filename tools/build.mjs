@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { build } from 'esbuild'
-import { fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
+import { computeBuildId, fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
 import { bundleSources, entryPointsOf, nativePackageNames, WEBRTC_PACKAGE } from './bundles.ts'
 import { missingInDemo } from './install-plan.mjs'
 import { takeInventory } from './notices/bundled.ts'
@@ -106,6 +106,7 @@ const options = {
   lineLimit: 200,
   sourcemap: false,
   metafile: true,
+  define: { TRELLIS_BUILD_ID: JSON.stringify(computeBuildId('.')) },
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
   external: [...nativePackageNames, WEBRTC_PACKAGE, 'react-devtools-core', ...notInstalled],
@@ -151,7 +152,7 @@ async function bundleInParts(name, own = {}) {
 const bundleCommand = (...others) =>
   bundleInParts('trellis', {
     entryPoints: entryPointsOf('trellis', ...others),
-    define: { 'process.env.NODE_ENV': '"production"' },
+    define: { ...options.define, 'process.env.NODE_ENV': '"production"' },
   })
 
 await Promise.all([

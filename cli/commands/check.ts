@@ -35,7 +35,7 @@ export function addCheck(program: Command, terminal: Terminal, setExit: SetExit)
       .command('check [file]')
       .summary("check this machine, a cluster or a testnet's file")
       .description(
-        'Without a file it checks what testnets need. On this machine: Node, memory, disk, addresses, which faults work, and which presets have their program. In a cluster: its version, the custom resource definitions, the operator, your permissions and the namespace. With a Testnet it starts its smallest form on this machine, restarts and kills it once, and checks the answers of its clients and the promises of its chain. The exit code is 1 when a check fails.',
+        'Without a file it checks what testnets need. On this machine: Node, memory, disk, addresses, which faults work, and which presets have their program. In a cluster: its version, the custom resource definitions, the operator, the builds of nodes and net agents, your permissions and the namespace. With a Testnet it starts its smallest form on this machine, restarts and kills it once, and checks the answers of its clients and the promises of its chain. The exit code is 1 when a check fails.',
       ),
   )
     .option('--all-nodes', 'start all nodes of the file, for a client that cannot run with fewer')

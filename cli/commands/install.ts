@@ -5,7 +5,7 @@ import { packageFolder } from '../../foundation/package-folder.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { helmLine, INSTALL_NAMESPACE, RELEASE } from '../../sdk/install/helm.ts'
-import type { InstallOptions } from '../../sdk/install/install-operator.ts'
+import type { InstallOptions, InstallOutput } from '../../sdk/install/install-operator.ts'
 import { isInPath, runShellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import { interruptible } from '../interruptible.ts'
@@ -36,7 +36,7 @@ export function addInstall(program: Command, terminal: Terminal): void {
       '--agents',
       'also run a privileged net agent on each machine, for UDP and real packets; later installs keep that',
     )
-    .option('--no-agents', 'remove the net agents')
+    .option('--no-agents', 'remove the net agents, after aborting the experiments that use them')
     .option('--values <file>', 'values for the chart, in addition to those of the last install')
     .option('--timeout <duration>', 'how long to wait for the operator', parseSeconds)
     .option('--dry-run', 'print the commands instead of running them')
@@ -48,20 +48,25 @@ export function addUninstall(program: Command, terminal: Terminal): void {
     program
       .command('uninstall')
       .summary('remove the operator from a cluster')
-      .description('Removes the operator from a cluster. Testnets stay, and their nodes keep running.'),
+      .description('Removes the operator from a cluster. It first aborts the running experiments, and leaves no rule in any pod. Testnets stay, and their nodes keep running.'),
   ).action((options: PlaceOptions) => uninstall(options, terminal))
 }
+
+const outputOf = (terminal: Terminal, progress: ProgressDisplay): InstallOutput => ({
+  print(line) {
+    progress.clear()
+    terminal.out(line)
+  },
+  // Without a terminal the line would stay, and appear again when the step is done.
+  begin: text => terminal.live && progress.update(text),
+  update: text => progress.update(text),
+  done: text => progress.line(text),
+})
 
 async function install(options: InstallOptions, terminal: Terminal): Promise<void> {
   const { installOperator } = await import('../../sdk/install/install-operator.ts')
   await withHelm(options, terminal, async (cluster, progress, signal) => {
-    const output = {
-      print: terminal.out,
-      // Without a terminal the line would stay, and appear again when the step is done.
-      begin: (text: string) => terminal.live && progress.update(text),
-      update: (text: string) => progress.update(text),
-      done: (text: string) => progress.line(text),
-    }
+    const output = outputOf(terminal, progress)
     await installOperator(cluster, options, { env: terminal.env, version: version() }, output, signal)
     progress.clear()
     if (options.dryRun) return
@@ -72,15 +77,18 @@ async function install(options: InstallOptions, terminal: Terminal): Promise<voi
 
 async function uninstall(options: PlaceOptions, terminal: Terminal): Promise<void> {
   const { remainingTestnets } = await import('../../sdk/install/remaining.ts')
+  const { removeAfterFaults } = await import('../../sdk/install/end-faults.ts')
+  const { namespace = INSTALL_NAMESPACE } = options
   await withHelm(options, terminal, async (cluster, progress, signal) => {
     progress.update('removing the operator')
     const line = helmLine(options, ['uninstall', RELEASE, '--wait'])
+    const output = outputOf(terminal, progress)
+    const remove = () => runShellLine(line, { env: terminal.env, signal, onLine: output.update })
     try {
-      await runShellLine(line, { env: terminal.env, signal, onLine: text => progress.update(text) })
+      await removeAfterFaults(cluster, { namespace, isOnlyAgents: false, remove }, output, signal)
     } catch (error) {
       if (!(error instanceof UsageError && error.message.includes('release: not found'))) throw error
       progress.clear()
-      const namespace = options.namespace ?? INSTALL_NAMESPACE
       return terminal.out(`there is no release ${RELEASE} in namespace ${namespace}; -n chooses another namespace`)
     }
     const remaining = await remainingTestnets(cluster, signal)

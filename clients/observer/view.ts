@@ -9,6 +9,7 @@ import type { ClientWatch } from './client-watch.ts'
 import type { ObservedNode, ObservedProcess } from './observed-node.ts'
 import type { ClientProblem } from './problem.ts'
 import { servedBlocks } from './served-blocks.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
 
 /** What is read from a client between its start and its end. */
 export interface ClientReading {
@@ -89,6 +90,7 @@ export class ClientView implements NodeReader {
     const validators = this.#parts.api.validators?.()
     return {
       name,
+      build: BUILD_ID,
       testnet,
       role,
       group,

@@ -8,6 +8,7 @@ import type { Network } from '../network.ts'
 import { topics } from '../port/stack.ts'
 import type { Syncer } from '../syncer/syncer.ts'
 import { readEvidence } from './evidence.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
 
 /** Main-chain blocks listed in /status. */
 const RECENT_BLOCKS = 64
@@ -74,6 +75,7 @@ export abstract class BaseView {
     const dialFailure = peers.length === 0 ? network.peering.dialFailure : undefined
     return {
       name: config.name,
+      build: BUILD_ID,
       testnet: config.testnet,
       role: config.role,
       group: config.group,

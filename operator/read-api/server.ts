@@ -12,6 +12,7 @@ import { onlyQuery } from '../../runtime/http/input.ts'
 import { MAX_READERS, READER_HEARTBEAT_MS, stream } from './event-stream.ts'
 import { LiveViews } from './live-views.ts'
 import type { ReadSource, TestnetName } from './source.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
 
 /** All streams, and as many other requests. */
 const MAX_CONNECTIONS = 2 * MAX_READERS
@@ -75,6 +76,10 @@ function readApi({
     next(unready && new HttpError('busy', `${unready}; ask again in a few seconds`))
   })
 
+  app.get(routes.build, (request, response) => {
+    onlyQuery(request)
+    response.json({ build: BUILD_ID })
+  })
   app.get(routes.testnets, (request, response) => {
     onlyQuery(request)
     response.json(source.testnets())

@@ -43,6 +43,8 @@ import { SelectedPods } from './selected/pods.ts'
 import { StatusWriter } from './status-writer.ts'
 import { InvalidInputError, type RunInput, readRunInput, readSecrets, type Secrets } from './stored.ts'
 import { storedScript } from './stored-script.ts'
+import { otherBuildsText } from '../other-builds.ts'
+import { findOtherBuilds } from './builds.ts'
 
 /** Field manager of the fields that runners apply. */
 export const RUNNER_FIELD_MANAGER = 'trellis-runner'
@@ -355,6 +357,10 @@ async function openChain(
   const { agentPort, log, state } = parts
   const planned = hasScript ? { ...given, experiment: withAnyCut(given.experiment) } : given
   const { pods, target, choice } = await openTarget(planned, secrets, parts)
+  const otherBuilds = await findOtherBuilds(given, pods, agentPort)
+  if (otherBuilds.some(({ reason }) => reason === 'StalePods'))
+    throw new UnsupportedError(otherBuilds.map(otherBuildsText).join('. Also, '))
+  for (const { what } of otherBuilds) state.notes.push(what)
   const unsupported = whyNoInjector(given, choice)
   if (unsupported !== undefined) throw new UnsupportedError(unsupported)
   // Without net agents the nodes are expected to inject the faults, and `fidelity` says so.

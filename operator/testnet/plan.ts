@@ -1,6 +1,6 @@
 // Plans the writes for a Testnet. Pure: the same world gives the same plan, and after its writes the next plan is empty.
 
-import { type Condition, testnetConditions } from '../../api/conditions.ts'
+import { type Condition, SAME_BUILD, testnetConditions } from '../../api/conditions.ts'
 import { joinsText } from '../../api/join-time.ts'
 import { AIM_EVERY_MS } from '../../api/pod-members.ts'
 import type { NodeView } from '../../api/read-api.ts'
@@ -24,6 +24,8 @@ import { type Rollout, rollOut } from './rollout.ts'
 import { testnetStatus, worthWriting } from './status.ts'
 import { assessConditions } from './testnet-conditions.ts'
 import type { StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
+import { nodesOfOtherBuilds, otherBuildsText } from '../other-builds.ts'
 
 /** Reconciliation interval while the testnet is not provisioned, because causes and timeouts depend on the clock. */
 const REQUEUE_MS = 5_000
@@ -42,8 +44,10 @@ const nothing: TestnetPlan = {
 /** Plans for one operator. Its cache (the expanded testnets and their objects) only saves work. */
 export class Planner {
   readonly #blueprints: Blueprints
+  readonly #build: string | undefined
 
-  constructor(settings: OperatorConfig) {
+  constructor(settings: OperatorConfig, build = BUILD_ID) {
+    this.#build = build
     this.#blueprints = new Blueprints(settings)
   }
 
@@ -62,7 +66,7 @@ export class Planner {
     const status = testnetStatus({
       generation: testnet.metadata.generation ?? 0,
       specDigest: specDigest(testnet.spec),
-      conditions,
+      conditions: [...conditions, ...buildConditions(world, this.#build, now)],
       groups: seen.groups.map(({ name, replicas, ready }) => ({
         name,
         desired: replicas,
@@ -196,6 +200,17 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
     },
     now,
   )
+}
+
+/** Returns the condition that names the nodes of other builds, if there are any. */
+function buildConditions({ testnet, rounds }: TestnetWorld, build: string | undefined, now: number): Condition[] {
+  const { metadata, spec, status } = testnet
+  // A single request may be lost.
+  const nodes = [...rounds.latest].flatMap(([name, answer]) => answer.status ?? rounds.earlier.get(name)?.status ?? [])
+  const others = nodesOfOtherBuilds(metadata, spec, nodes, build)
+  if (!others) return []
+  const condition = { type: SAME_BUILD, status: 'False', reason: others.reason, message: otherBuildsText(others) } as const
+  return withConditions(status?.conditions ?? [], [condition], metadata.generation ?? 0, now)
 }
 
 /** Returns the hold with all changes that wait; undefined when none does. */

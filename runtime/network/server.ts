@@ -25,6 +25,7 @@ import {
   rowsSchema,
 } from './protocol.ts'
 import { ForeignScheduler } from './schedulers.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
 
 /** A runner may have a request under way for each fault in each pod of the machine. */
 const MAX_CONNECTIONS = 4_096
@@ -73,7 +74,7 @@ function agentApp(options: ServerOptions): Express {
   const { trellis_agent_requests_refused_total } = agentMetrics
   const ofMachine = registerMetrics({ trellis_agent_requests_refused_total })
   const app = createApp()
-  app.get('/healthz', (_request, response) => response.json({ status: 'ok' }))
+  app.get('/healthz', (_request, response) => response.json({ status: 'ok', build: BUILD_ID }))
   app.get('/metrics', async (_request, response) => {
     const meters = options.agents().map(({ meters }) => meters)
     const { type, body } = metricsAnswer(await AgentMeters.scrape(meters, ofMachine))

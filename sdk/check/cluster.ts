@@ -16,6 +16,8 @@ import { clusterAgents } from '../install/agent-start.ts'
 import { compareSchemas } from './definitions.ts'
 import { rightRows, rights } from './rights.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
+import { agentBuildRows, nodeBuildRows } from './builds.ts'
+import { buildIn } from '../../operator/other-builds.ts'
 
 /** This must match the chart's kubeVersion. */
 const MIN_MINOR = 30
@@ -42,6 +44,7 @@ export async function clusterRows(cluster: Cluster, env: NodeJS.ProcessEnv, sign
     ),
     row('operator', () => operatorRow(cluster, env, signal)),
     row('net agents', () => agentRow(cluster, signal)),
+    row('testnets', () => nodeBuildRows(cluster, signal)),
     row('permissions', async () => {
       const allowed = await Promise.all(rights.map(right => mayI(cluster, right, signal)))
       return rightRows(rights, allowed, cluster.namespace)
@@ -108,12 +111,14 @@ async function operatorRow(cluster: Cluster, env: NodeJS.ProcessEnv, signal: Abo
   const [service] = await operatorServices(cluster, env, signal)
   if (!service) return [missing('operator', 'is not installed', installHint(cluster))]
   const place = `${service.namespace}/${service.name}`
-  const proxy = objectPath(resources.services, { ...service, name: `${service.name}:api` }, 'proxy/v1/testnets')
-  const { status, text } = await fetchText(cluster, { path: proxy.replace('%3A', ':'), signal })
+  const proxy = objectPath(resources.services, { ...service, name: `${service.name}:api` }, 'proxy').replace('%3A', ':')
+  const { status, text } = await fetchText(cluster, { path: `${proxy}/v1/testnets`, signal })
   if (status === 200) {
     const testnets = tryParseJson(text)
+    const build = await fetchText(cluster, { path: `${proxy}/v1/build`, signal })
     return [
       ok('operator', `${place} is ready and serves ${Array.isArray(testnets) ? testnets.length : 'its'} testnets`),
+      ...(await agentBuildRows(cluster, buildIn(build.text), signal)),
     ]
   }
   const why = (tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}`

@@ -1,10 +1,11 @@
 // Finds the net agents of a cluster, and waits until every machine has one.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { V1DaemonSet } from '@kubernetes/client-node'
-import { type Json, resource } from '../../operator/runtime/resource.ts'
+import { type Json, type Pod, resource, resources } from '../../operator/runtime/resource.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { listAll } from '../cluster/testnet-objects.ts'
 import { UsageError } from '../errors.ts'
+import { AGENT_SELECTOR } from '../../operator/other-builds.ts'
 
 const daemonSets = resource<Json<V1DaemonSet>>('apps/v1', 'DaemonSet', 'daemonsets')
 const POLL_EVERY_MS = 500
@@ -18,7 +19,7 @@ export interface ClusterAgents {
 
 /** Returns undefined when the cluster has none. @throws ApiError, ConnectionError */
 export async function clusterAgents(cluster: Cluster, signal: AbortSignal): Promise<ClusterAgents | undefined> {
-  const [found] = await listAll(cluster, daemonSets, { labelSelector: 'app.kubernetes.io/name=trellis-agent' }, signal)
+  const [found] = await listAll(cluster, daemonSets, { labelSelector: AGENT_SELECTOR }, signal)
   if (!found) return undefined
   const { metadata, status } = found
   const wanted = status?.desiredNumberScheduled ?? 0
@@ -46,4 +47,10 @@ export async function waitForAgents(
       throw new UsageError(`after ${Math.round(timeoutMs / 1_000)} s the net agents ${agents.state}`, agents.fix)
     await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => signal.throwIfAborted())
   }
+}
+
+/** Returns the pods of the net agents, of one release or of all. @throws ApiError, ConnectionError */
+export function listAgentPods(cluster: Cluster, signal: AbortSignal, release?: string): Promise<Pod[]> {
+  const labelSelector = release ? `${AGENT_SELECTOR},app.kubernetes.io/instance=${release}` : AGENT_SELECTOR
+  return listAll(cluster, resources.pods, { labelSelector }, signal)
 }

@@ -12,6 +12,7 @@ import { builtImages, imageOrigin, publishedRegistry } from './image-origin.ts'
 import { clusterMachines } from './machines.ts'
 import { waitForOperator } from './operator-start.ts'
 import { waitForResultStore } from './result-store-start.ts'
+import { removeAfterFaults } from './end-faults.ts'
 
 const READY_MS = 120_000
 
@@ -31,7 +32,7 @@ export interface InstallOptions extends HelmPlace {
 }
 
 export interface InstallOutput {
-  /** Receives the commands of a dry run. */
+  /** Receives the commands of a dry run, and what happened to running experiments. */
   print(line: string): void
   /** A step that begins; `done` follows with the same text. */
   begin(text: string): void
@@ -93,7 +94,10 @@ export async function installOperator(
   ]
   const chart = shownPath(join(packageFolder(), 'charts/trellis'))
   const upgrade = ['upgrade', '--install', RELEASE, chart, '--create-namespace', '--reset-then-reuse-values']
-  await run(helmLine(options, [...upgrade, ...values]), `operator installed in namespace ${namespace}`)
+  const runHelm = () => run(helmLine(options, [...upgrade, ...values]), `operator installed in namespace ${namespace}`)
+  if (options.agents === false && !dryRun)
+    await removeAfterFaults(cluster, { namespace, isOnlyAgents: true, remove: runHelm }, output, signal)
+  else await runHelm()
   if (!dryRun) await waitForOperator(cluster, { namespace, release: RELEASE, timeoutMs }, output.update, signal)
   if (!dryRun && options.agents) await waitForAgents(cluster, timeoutMs, output.update, signal)
   if (!dryRun)

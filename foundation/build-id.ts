@@ -1,0 +1,7 @@
+// Tells builds of Trellis apart, which may have the same version and the same tag (ADR 138).
+
+/** tools/build.mjs defines it in every bundle. */
+declare const TRELLIS_BUILD_ID: string | undefined
+
+/** A digest of the sources of this program. It is undefined if the program runs from its sources. */
+export const BUILD_ID = typeof TRELLIS_BUILD_ID === 'string' ? TRELLIS_BUILD_ID : undefined

@@ -1,0 +1,46 @@
+// Checks that the nodes and net agents of a cluster are of the operator's build.
+import pLimit from 'p-limit'
+import { agentsOfOtherBuilds, buildIn } from '../../operator/other-builds.ts'
+import { isRefusal } from '../../operator/runtime/api-error.ts'
+import { objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
+import { isReady } from '../../operator/testnet/pods.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
+import type { Cluster } from '../cluster/connect.ts'
+import { listClusterTestnets } from '../cluster/testnet-objects.ts'
+import { fetchText } from '../cluster/text.ts'
+import { listAgentPods } from '../install/agent-start.ts'
+import { type CheckRow, missing, without } from './row.ts'
+import { SAME_BUILD } from '../../api/conditions.ts'
+
+const MAX_REQUESTS = 16
+
+/** Returns a row for each Testnet with nodes of another build, in all namespaces if the caller may see them. */
+export async function nodeBuildRows(cluster: Cluster, signal: AbortSignal): Promise<CheckRow[]> {
+  const testnets = await listClusterTestnets(cluster, undefined, signal)
+    .catch(() => listClusterTestnets(cluster, cluster.namespace, signal))
+    // The rows of the definitions and of the permissions say why.
+    .catch(() => [])
+  return testnets.flatMap(testnet => testnetBuildRow(testnet) ?? [])
+}
+
+/** Returns the row of a Testnet that has the condition. Pure. */
+export function testnetBuildRow({ metadata, status }: StoredTestnet): CheckRow | undefined {
+  const condition = status?.conditions?.find(({ type }) => type === SAME_BUILD)
+  if (!condition) return undefined
+  const [what = '', fix = ''] = condition.message.split('; ')
+  const row = condition.reason === 'OwnImage' ? without : missing
+  return row(`testnet ${metadata.namespace}/${metadata.name}`, what, fix)
+}
+
+/** Returns a row if net agents have another build than the operator. A caller who may not reach them gets none. */
+export async function agentBuildRows(cluster: Cluster, own: string | undefined, signal: AbortSignal): Promise<CheckRow[]> {
+  const pods = await listAgentPods(cluster, signal).catch(error => (isRefusal(error) ? [] : Promise.reject(error)))
+  async function ask({ metadata, spec }: Pod) {
+    // The proxy takes the pod's first port.
+    const { status, text } = await fetchText(cluster, { path: objectPath(resources.pods, metadata, 'proxy/healthz'), signal })
+    return status === 200 ? [{ name: spec?.nodeName ?? metadata.name, build: buildIn(text) }] : []
+  }
+  const agents = await pLimit(MAX_REQUESTS).map(pods.filter(isReady), ask)
+  const others = agentsOfOtherBuilds(agents.flat(), own)
+  return others ? [missing('build of the net agents', others.what, others.fix)] : []
+}
