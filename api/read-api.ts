@@ -1,4 +1,5 @@
 // The types of the operator's read API, which the command and the dashboard use.
+//   GET /v1/build                                          { build }, the id of the operator's build
 //   GET /v1/testnets                                       TestnetView[]
 //   GET /v1/namespaces/:namespace/testnets/:name           TestnetView
 //   GET /v1/namespaces/:namespace/testnets/:name/nodes     NodeView[]

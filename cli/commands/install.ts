@@ -48,7 +48,9 @@ export function addUninstall(program: Command, terminal: Terminal): void {
     program
       .command('uninstall')
       .summary('remove the operator from a cluster')
-      .description('Removes the operator from a cluster. It first aborts the running experiments, and leaves no rule in any pod. Testnets stay, and their nodes keep running.'),
+      .description(
+        'Removes the operator from a cluster. It first aborts the running experiments, and leaves no rule in any pod. Testnets stay, and their nodes keep running.',
+      ),
   ).action((options: PlaceOptions) => uninstall(options, terminal))
 }
 

@@ -2,6 +2,7 @@
 
 import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observation.ts'
 import { UNKNOWN_PID } from '../../api/observation.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader } from '../../runtime/http/view.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
@@ -9,7 +10,6 @@ import type { ClientWatch } from './client-watch.ts'
 import type { ObservedNode, ObservedProcess } from './observed-node.ts'
 import type { ClientProblem } from './problem.ts'
 import { servedBlocks } from './served-blocks.ts'
-import { BUILD_ID } from '../../foundation/build-id.ts'
 
 /** What is read from a client between its start and its end. */
 export interface ClientReading {

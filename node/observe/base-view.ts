@@ -1,6 +1,7 @@
 // What full and light nodes alike show of themselves over HTTP.
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { NatCounters, NodeStatus, PeerStatus } from '../../api/observation.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
 import type { EquivocationView, Submission } from '../../runtime/http/view.ts'
 import { DecodeError, decodeTransaction, type SignedTransaction } from '../chain/index.ts'
 import type { Ledger } from '../ledger.ts'
@@ -8,7 +9,6 @@ import type { Network } from '../network.ts'
 import { topics } from '../port/stack.ts'
 import type { Syncer } from '../syncer/syncer.ts'
 import { readEvidence } from './evidence.ts'
-import { BUILD_ID } from '../../foundation/build-id.ts'
 
 /** Main-chain blocks listed in /status. */
 const RECENT_BLOCKS = 64

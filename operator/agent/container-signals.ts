@@ -8,8 +8,8 @@ import { sendSignal } from '../../foundation/signals.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
 import type { ContainerOrder, ContainerReport } from '../../runtime/network/protocol.ts'
-import { containerProcesses, readIfPossible } from './pod-network.ts'
 import { Freezer } from './freezer.ts'
+import { containerProcesses, readIfPossible } from './pod-network.ts'
 
 const STOPPED_WITHIN_MS = 3_000
 const POLL_MS = 10

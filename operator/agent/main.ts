@@ -1,6 +1,9 @@
 // The process of the net agent on a machine of the cluster (README.md). Logs one JSON line for each event on stdout.
 // Exit codes: 0 after SIGTERM or SIGINT, 3 for wrong arguments or an unsuitable environment, 1 for a defect.
+
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { NATIVE_PROGRAM } from '../../foundation/native-program.ts'
 import { startMachineLine } from '../../runtime/network/pod-delays.ts'
 import { isNetem, tryPrimitives } from '../../runtime/network/preflight.ts'
 import { startServer } from '../../runtime/network/server.ts'
@@ -10,8 +13,6 @@ import { credentials } from '../runtime/credentials.ts'
 import { StartError } from '../runtime/start-error.ts'
 import { AgentAdmission } from './admission.ts'
 import { PodAgents } from './pod-agents.ts'
-import { join } from 'node:path'
-import { NATIVE_PROGRAM } from '../../foundation/native-program.ts'
 
 const USAGE = 'usage: node agent.js --machine NODE_NAME --state FOLDER --port PORT'
 

@@ -7,6 +7,8 @@ import { RecentMap } from '../../foundation/bounded-map.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { Agent } from '../../runtime/network/agent.ts'
+import { REMOVE_GATE } from '../../runtime/network/gate.ts'
+import { toolsIn } from '../../runtime/network/kernel.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
 import { type MachineLine, PodDelays } from '../../runtime/network/pod-delays.ts'
 import { type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
@@ -17,8 +19,6 @@ import { GROUP_LABEL, nodeOfPod } from '../build/names.ts'
 import type { AgentAdmission, AgentCaller } from './admission.ts'
 import { ContainerSignals } from './container-signals.ts'
 import { openPodNetwork, type PodNetwork } from './pod-network.ts'
-import { REMOVE_GATE } from '../../runtime/network/gate.ts'
-import { toolsIn } from '../../runtime/network/kernel.ts'
 
 /** A caller that changes rules is checked again after this time. */
 const CONFIRMED_FOR_MS = 20_000
@@ -212,12 +212,22 @@ export class PodAgents {
       ? [selected.name, metadata.name]
       : [metadata.labels?.[GROUP_LABEL], nodeOfPod(testnet.name, metadata)]
     const labels = { namespace, testnet: testnet.name, group, node }
-    const place = { ...reference, address: status?.podIP ?? '', testnet: testnet.uid, until: caller.notAfter, labels, isOwned: !selected }
+    const place = {
+      ...reference,
+      address: status?.podIP ?? '',
+      testnet: testnet.uid,
+      until: caller.notAfter,
+      labels,
+      isOwned: !selected,
+    }
     await writeFile(join(this.#parts.stateFolder, `${reference.uid}${PLACE}`), JSON.stringify(place))
     return place
   }
 
-  async #open({ name, uid, address, testnet, until, labels, isOwned }: PodPlace, isLeftOver = false): Promise<ServedPod> {
+  async #open(
+    { name, uid, address, testnet, until, labels, isOwned }: PodPlace,
+    isLeftOver = false,
+  ): Promise<ServedPod> {
     const { stateFolder, line, log } = this.#parts
     const open = async (): Promise<ServedPod> => {
       const known = this.#current(uid, testnet)

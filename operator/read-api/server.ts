@@ -5,6 +5,7 @@ import type { Express, Request } from 'express'
 import type { NodeView } from '../../api/read-api.ts'
 import { fetchPeers } from '../../chaos/target/node-client.ts'
 import { NodeWatcher } from '../../chaos/target/node-watcher.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { answerErrors, createApp, type HttpFailure } from '../../runtime/http/app.ts'
 import { HttpError, onlyMethods } from '../../runtime/http/errors.ts'
@@ -12,7 +13,6 @@ import { onlyQuery } from '../../runtime/http/input.ts'
 import { MAX_READERS, READER_HEARTBEAT_MS, stream } from './event-stream.ts'
 import { LiveViews } from './live-views.ts'
 import type { ReadSource, TestnetName } from './source.ts'
-import { BUILD_ID } from '../../foundation/build-id.ts'
 
 /** All streams, and as many other requests. */
 const MAX_CONNECTIONS = 2 * MAX_READERS
@@ -50,6 +50,7 @@ export async function serveReadApi(options: ReadApiOptions): Promise<RunningServ
 
 const TESTNET = '/v1/namespaces/:namespace/testnets/:name'
 const routes = {
+  build: '/v1/build',
   testnets: '/v1/testnets',
   testnet: TESTNET,
   nodes: `${TESTNET}/nodes`,

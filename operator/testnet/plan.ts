@@ -6,9 +6,11 @@ import { AIM_EVERY_MS } from '../../api/pod-members.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
 import { chainTermsOf } from '../../testnet/chain-terms.ts'
 import { processesIn } from '../../testnet/services.ts'
 import type { OperatorConfig } from '../config.ts'
+import { nodesOfOtherBuilds, otherBuildsText } from '../other-builds.ts'
 import { withConditions } from '../runtime/conditions.ts'
 import { type Assessment, assess } from './assess.ts'
 import { type Blueprint, Blueprints } from './blueprint.ts'
@@ -24,8 +26,6 @@ import { type Rollout, rollOut } from './rollout.ts'
 import { testnetStatus, worthWriting } from './status.ts'
 import { assessConditions } from './testnet-conditions.ts'
 import type { StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
-import { BUILD_ID } from '../../foundation/build-id.ts'
-import { nodesOfOtherBuilds, otherBuildsText } from '../other-builds.ts'
 
 /** Reconciliation interval while the testnet is not provisioned, because causes and timeouts depend on the clock. */
 const REQUEUE_MS = 5_000
@@ -203,13 +203,20 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
 }
 
 /** Returns the condition that names the nodes of other builds, if there are any. */
-function buildConditions({ testnet, rounds }: TestnetWorld, build: string | undefined, now: number): Condition[] {
+function buildConditions({ testnet, rounds, hold }: TestnetWorld, build: string | undefined, now: number): Condition[] {
   const { metadata, spec, status } = testnet
+  // A fault may run another build for a while.
+  if (hold) return status?.conditions?.filter(({ type }) => type === SAME_BUILD) ?? []
   // A single request may be lost.
   const nodes = [...rounds.latest].flatMap(([name, answer]) => answer.status ?? rounds.earlier.get(name)?.status ?? [])
   const others = nodesOfOtherBuilds(metadata, spec, nodes, build)
   if (!others) return []
-  const condition = { type: SAME_BUILD, status: 'False', reason: others.reason, message: otherBuildsText(others) } as const
+  const condition = {
+    type: SAME_BUILD,
+    status: 'False',
+    reason: others.reason,
+    message: otherBuildsText(others),
+  } as const
   return withConditions(status?.conditions ?? [], [condition], metadata.generation ?? 0, now)
 }
 

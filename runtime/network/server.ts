@@ -3,6 +3,7 @@
 import { type Express, json, type RequestHandler, type Response, Router } from 'express'
 import type { z } from 'zod'
 import { agentMetrics } from '../../api/metrics/agent.ts'
+import { BUILD_ID } from '../../foundation/build-id.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { registerMetrics } from '../../foundation/metrics-registry.ts'
 import { metricsAnswer } from '../../foundation/plain-server.ts'
@@ -25,7 +26,6 @@ import {
   rowsSchema,
 } from './protocol.ts'
 import { ForeignScheduler } from './schedulers.ts'
-import { BUILD_ID } from '../../foundation/build-id.ts'
 
 /** A runner may have a request under way for each fault in each pod of the machine. */
 const MAX_CONNECTIONS = 4_096

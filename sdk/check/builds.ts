@@ -1,5 +1,6 @@
 // Checks that the nodes and net agents of a cluster are of the operator's build.
 import pLimit from 'p-limit'
+import { SAME_BUILD } from '../../api/conditions.ts'
 import { agentsOfOtherBuilds, buildIn } from '../../operator/other-builds.ts'
 import { isRefusal } from '../../operator/runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
@@ -10,7 +11,6 @@ import { listClusterTestnets } from '../cluster/testnet-objects.ts'
 import { fetchText } from '../cluster/text.ts'
 import { listAgentPods } from '../install/agent-start.ts'
 import { type CheckRow, missing, without } from './row.ts'
-import { SAME_BUILD } from '../../api/conditions.ts'
 
 const MAX_REQUESTS = 16
 
@@ -33,11 +33,18 @@ export function testnetBuildRow({ metadata, status }: StoredTestnet): CheckRow |
 }
 
 /** Returns a row if net agents have another build than the operator. A caller who may not reach them gets none. */
-export async function agentBuildRows(cluster: Cluster, own: string | undefined, signal: AbortSignal): Promise<CheckRow[]> {
+export async function agentBuildRows(
+  cluster: Cluster,
+  own: string | undefined,
+  signal: AbortSignal,
+): Promise<CheckRow[]> {
   const pods = await listAgentPods(cluster, signal).catch(error => (isRefusal(error) ? [] : Promise.reject(error)))
   async function ask({ metadata, spec }: Pod) {
     // The proxy takes the pod's first port.
-    const { status, text } = await fetchText(cluster, { path: objectPath(resources.pods, metadata, 'proxy/healthz'), signal })
+    const { status, text } = await fetchText(cluster, {
+      path: objectPath(resources.pods, metadata, 'proxy/healthz'),
+      signal,
+    })
     return status === 200 ? [{ name: spec?.nodeName ?? metadata.name, build: buildIn(text) }] : []
   }
   const agents = await pLimit(MAX_REQUESTS).map(pods.filter(isReady), ask)

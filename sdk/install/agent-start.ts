@@ -1,11 +1,11 @@
 // Finds the net agents of a cluster, and waits until every machine has one.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { V1DaemonSet } from '@kubernetes/client-node'
+import { AGENT_SELECTOR } from '../../operator/other-builds.ts'
 import { type Json, type Pod, resource, resources } from '../../operator/runtime/resource.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { listAll } from '../cluster/testnet-objects.ts'
 import { UsageError } from '../errors.ts'
-import { AGENT_SELECTOR } from '../../operator/other-builds.ts'
 
 const daemonSets = resource<Json<V1DaemonSet>>('apps/v1', 'DaemonSet', 'daemonsets')
 const POLL_EVERY_MS = 500

@@ -88,7 +88,8 @@ async function abort(cluster: Cluster, experiment: StoredExperiment, output: Out
 const machineOf = ({ metadata, spec }: Pod): string => spec?.nodeName ?? metadata.name
 
 const hasCrashed = (pod: Pod): boolean =>
-  !isReady(pod) && (pod.status?.containerStatuses ?? []).some(({ state, lastState }) => state?.terminated ?? lastState?.terminated)
+  !isReady(pod) &&
+  (pod.status?.containerStatuses ?? []).some(({ state, lastState }) => state?.terminated ?? lastState?.terminated)
 
 /** Replaces the agents that have crashed. Only an agent removes their rules, and the kubelet may wait minutes to start one. */
 async function reviveAgents(cluster: Cluster, output: Output, signal: AbortSignal): Promise<void> {

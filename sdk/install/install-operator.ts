@@ -6,13 +6,13 @@ import { UsageError } from '../errors.ts'
 import { findInPath, runShellLine } from '../shell-line.ts'
 import { shownPath } from '../shown-path.ts'
 import { waitForAgents } from './agent-start.ts'
+import { removeAfterFaults } from './end-faults.ts'
 import { type HelmPlace, helmLine, INSTALL_NAMESPACE, imageValues, RELEASE } from './helm.ts'
 import { candidatePrograms, chooseDelivery } from './image-delivery.ts'
 import { builtImages, imageOrigin, publishedRegistry } from './image-origin.ts'
 import { clusterMachines } from './machines.ts'
 import { waitForOperator } from './operator-start.ts'
 import { waitForResultStore } from './result-store-start.ts'
-import { removeAfterFaults } from './end-faults.ts'
 
 const READY_MS = 120_000
 

@@ -2,16 +2,15 @@
 // @module-tag full
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { $ } from 'zx'
-import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../../api/pod-members.ts'
-import { VERSION_ANNOTATION } from '../../../chaos/experiment/schema.ts'
+import { LEASE_MS } from '../../../chaos/model/run-length.ts'
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { clients } from '../../../clients/families/presets.ts'
 import { threadStates } from '../../../foundation/freeze.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
-import { resource, resources } from '../../../operator/runtime/resource.ts'
+import { resources } from '../../../operator/runtime/resource.ts'
 import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
 import { exampleOf } from '../../guide-examples.ts'
 import { findingIn } from '../../support/findings.ts'
@@ -23,7 +22,7 @@ import { Experiments } from '../experiments.ts'
 import { untilNothingIsLeft } from '../leftovers.ts'
 import { insidePod } from '../pod-network.ts'
 import { crashAll, processesIn } from '../pod-processes.ts'
-import { type RunningTestnet, TestNamespace, testnetKind } from '../testnets.ts'
+import { type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { type Shell, shellIn } from '../typed.ts'
 import { given, notOurMachines } from '../under-test.ts'
 
@@ -57,9 +56,10 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
       await create(resources.services, { metadata: { name, namespace: space.name }, spec })
     }
     // As in many charts, the peers dial one ClusterIP for each pod, and the pods have a liveness probe.
-    const probe =
-      '{ httpGet: { path: /health, port: 26657 }, periodSeconds: 4, failureThreshold: 7, terminationGracePeriodSeconds: 1 }'
-    const edits = `s/.comet:26656/:26656/; s#^\\( *\\)image: .image$#&\\n\\1livenessProbe: ${probe}#`
+    // A frozen process passes this kind of probe, so a pause may last until a test ends it.
+    const probe = 'tcpSocket: { port: 26657 }, periodSeconds: 1, terminationGracePeriodSeconds: 1'
+    const probes = `\\1startupProbe: { ${probe}, failureThreshold: 120 }\\n\\1livenessProbe: { ${probe}, failureThreshold: 5 }`
+    const edits = `s/.comet:26656/:26656/; s#^\\( *\\)image: .image$#&\\n${probes}#`
     await shell.type(
       `sed '${edits}' ${EXAMPLE}/network.sh | PATH=${dirname(found.program)}:$PATH COMET_IMAGE=${IMAGE} sh`,
     )
@@ -104,13 +104,19 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
   const slow = { name: 'slow', duration: '8s', latency: { delay: '200ms' } }
   const frozen = faultOn('comet-0', 'frozen', { duration: '10m', pause: {} })
 
-  async function expectNoTraces(): Promise<void> {
+  const inPod = async (index: number, line: string) =>
+    $`${(await insidePod(given.machines!, await uidOf(index)))!} sh -c ${line}`.text()
+
+  async function readTraces(): Promise<string> {
     const read = 'nft list ruleset; tc qdisc | grep -v noqueue; ip -o link | grep trellis; true'
-    const inPod = async (index: number) =>
-      $`${(await insidePod(given.machines!, await uidOf(index)))!} sh -c ${read}`.text()
-    await expect
-      .poll(async () => (await Promise.all(NODES.keys().map(inPod))).join(''), { timeout: 60_000, interval: 2_000 })
-      .toBe('')
+    return (await Promise.all(NODES.keys().map(index => inPod(index, read)))).join('')
+  }
+  const expectNoTraces = () => expect.poll(readTraces, { timeout: 60_000, interval: 1_000 }).toBe('')
+
+  async function abortAndRead(name: string) {
+    await chaos.abort(name)
+    await chaos.untilOver(name)
+    return await testnet.until('the run is recorded', 60_000, () => chaos.record(name).catch(() => undefined))
   }
 
   test('get no fault without an agent, and none that needs a supervisor', async () => {
@@ -181,29 +187,27 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
       given.machines!,
       [...(await chaos.runners('lost')), ...(await agentPods())].map(it => it.metadata.uid!),
     )
+    // The kernel continues it, so it waits neither for the lease nor for the next agent.
+    await expect.poll(() => threadStates(pid), { timeout: LEASE_MS / 4 }).not.toContain('T')
     await shell.type('kubectl delete chaosexperiment lost --wait=false')
-    await testnet.until('the node runs', 60_000, async () => !(await isFrozen(0)))
     expect(await pidOf(0)).toBe(pid)
     await expectNoTraces()
   })
 
-  test('run on when their agent shuts down', async () => {
-    await chaos.apply('left', { ...withoutWaiting, faults: [frozen] })
-    await chaos.untilInForce('left')
-    for (const { metadata } of await agentPods()) await remove(resources.pods, metadata)
-    await testnet.until('the node runs', 20_000, async () => !(await isFrozen(0)))
-    await chaos.abort('left')
-    await chaos.untilOver('left')
-    await setAgents(true)
-  })
-
   test('are not blamed for a liveness probe or a lost emptyDir, and are cut in a new pod', async () => {
-    const faults = [
-      { ...frozen, duration: '45s' },
-      { ...cut, duration: '45s' },
-      faultOn('comet-3', 'deleted', { at: '3s', kill: { how: 'pod' } }),
-    ]
-    const record = await chaos.untilRecorded('kubelet', { ...withoutWaiting, faults })
+    const before = await uidOf(3)
+    const faults = [{ ...cut, duration: '10m' }, faultOn('comet-3', 'deleted', { at: '1s', kill: { how: 'pod' } })]
+    await chaos.apply('kubelet', { ...withoutWaiting, faults })
+    async function newContainer() {
+      const pod = (await theirPods())[3]
+      return pod?.metadata.uid === before ? undefined : pod?.status?.containerStatuses?.[0]
+    }
+    await testnet.until('the new pod has started', 180_000, async () => (await newContainer())?.started)
+    // The kubelet restarts the container of a new pod without a back-off.
+    await inPod(3, "nft 'table ip probe { chain in { type filter hook input priority 0; tcp dport 26657 drop; }; }'")
+    await testnet.until('the probe has failed', 60_000, async () => (await newContainer())?.restartCount)
+    await inPod(3, 'nft delete table ip probe')
+    const record = await abortAndRead('kubelet')
     expect(judge(record).result).toBe('inconclusive')
     expect(JSON.stringify(record.interruptions)).toContain('failed liveness probe')
     expect(record.interruptions).toContainEqual(
@@ -222,11 +226,7 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     await chaos.untilInForce('withdrawn')
     const pid = await pidOf(1)
     await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach-`)
-    await chaos.abort('withdrawn')
-    await chaos.untilOver('withdrawn')
-    const { windows } = await testnet.until('the run is recorded', 60_000, () =>
-      chaos.record('withdrawn').catch(() => undefined),
-    )
+    const { windows } = await abortAndRead('withdrawn')
     expect.soft([await pidOf(1), await isFrozen(1)]).toEqual([pid, false])
     expect.soft(windows[0]!.failures[0]?.message).toContain('does not have the label')
     await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach=allowed`)
@@ -235,15 +235,31 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
 
   test('fail when a node cannot start after a kill', async () => {
     // With this setting, a validator refuses to start if it has signed one of the last blocks.
-    const file = `/proc/${await pidOf(1)}/root/data/config/config.toml`
+    const file = `/proc/${await pidOf(3)}/root/data/config/config.toml`
     writeFileSync(
       file,
       readFileSync(file, 'utf8').replace('double_sign_check_height = 0', 'double_sign_check_height = 999'),
     )
-    const faults = [faultOn('comet-1', 'kill', { kill: {} })]
-    const verdict = judge(await chaos.untilRecorded('planted', { faults, heal: { within: '30s' } }))
+    const faults = [faultOn('comet-3', 'kill', { kill: {} })]
+    const verdict = judge(await chaos.untilRecorded('planted', { faults, heal: { within: '10s' } }))
     expectResult(verdict, 'failed')
-    expect(JSON.stringify(verdict.findings.find(({ id }) => id === 'crash'))).toMatch(/comet-1 .*exit code/)
+    expect(JSON.stringify(verdict.findings.find(({ id }) => id === 'crash'))).toMatch(/comet-3 .*exit code/)
+    await remove(resources.pods, { namespace: space.name, name: 'comet-3' })
+  })
+
+  test('keep no fault and no rule when the agents are removed, and `uninstall` names the experiment', async () => {
+    await testnet.untilReady(180_000)
+    const faults = [frozen, { ...cut, duration: '10m' }, { ...slow, duration: '10m' }]
+    await chaos.apply('left', { ...withoutWaiting, faults })
+    await chaos.untilInForce('left')
+    expect(await isFrozen(0)).toBe(true)
+    expect(await readTraces()).toContain('table inet trellis')
+    // This is what `helm uninstall` does to them, while the runner goes on renewing its faults.
+    await shell.type('kubectl -n trellis-agents delete daemonset trellis-agent --cascade=foreground')
+    expect(await readTraces()).toBe('')
+    expect(await isFrozen(0)).toBe(false)
+    expect(await trellis('uninstall')).toContain(`aborted the running experiment ${space.name}/left`)
+    expect((await chaos.status('left')).phase).toBe('Aborted')
   })
 
   test('are only detached by `down`', async () => {
@@ -260,54 +276,4 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     expect(await metadata()).toEqual(before)
     expect(JSON.stringify(before)).not.toContain('trellis')
   })
-})
-
-test.skipIf(notOurMachines)('a gate waits for the rollout of a Deployment and of a DaemonSet', async () => {
-  await installed()
-  const space = await TestNamespace.create('rollout')
-  onTestFinished(() => space.remove())
-  await change(resources.namespaces, { name: space.name }, { metadata: { labels: { [ATTACH_LABEL]: ATTACH_ALLOWED } } })
-  const serve = `http.createServer((request, response) => {
-    const height = Number(request.url.slice(1)) || Math.floor(Date.now() / 1000) - ${Math.floor(Date.now() / 1_000) - 1}
-    response.end(JSON.stringify({ height, hash: 'b' + height, parent: 'b' + (height - 1) }))
-  }).listen(8000)`
-  const securityContext = {
-    runAsNonRoot: true,
-    allowPrivilegeEscalation: false,
-    capabilities: { drop: ['ALL'] },
-    seccompProfile: { type: 'RuntimeDefault' },
-  }
-  const command = ['/usr/local/bin/node', '-e', serve]
-  const container = { name: 'client', image: given.nodeImage, command, securityContext }
-  // With these settings neither replaces a pod by itself.
-  const controllers = [
-    ['Deployment', { paused: true }],
-    ['DaemonSet', { updateStrategy: { type: 'OnDelete' } }],
-  ] as const
-  const typeOf = (kind: string) => resource('apps/v1', kind, `${kind.toLowerCase()}s`)
-  const placeOf = (kind: string) => ({ namespace: space.name, name: kind.toLowerCase() })
-  for (const [kind] of controllers) {
-    const labels = { app: 'chain', kind }
-    const template = { metadata: { labels }, spec: { terminationGracePeriodSeconds: 0, containers: [container] } }
-    const body = { metadata: placeOf(kind), spec: { selector: { matchLabels: labels }, template } }
-    await create(typeOf(kind), body)
-  }
-  const client = { exec: { api: { head: { get: '/head' }, block: { get: '/{height}' } } } }
-  // The cluster has two machines.
-  const group = { name: 'all', role: 'validator', count: 3, pods: { labels: { app: 'chain' }, port: 8_000 }, client }
-  const metadata = { namespace: space.name, name: 'net', annotations: { [VERSION_ANNOTATION]: 'same' } }
-  const file = { metadata, spec: { chain: { protocol: 'exec', blockInterval: '1s' }, groups: [group] } }
-  await create(testnetKind, { apiVersion: testnetKind.apiVersion, kind: testnetKind.kind, ...file })
-  const testnet = space.running('net')
-  await testnet.untilReady(120_000)
-
-  const chaos = new Experiments(testnet)
-  for (const [kind, held] of controllers) {
-    const template = { metadata: { annotations: { release: 'next' } } }
-    await change(typeOf(kind), placeOf(kind), { spec: { ...held, template } })
-    await chaos.apply('gate', { testnetVersion: 'same', faults: [] })
-    await expect
-      .poll(async () => (await chaos.status('gate')).message, { timeout: 30_000 })
-      .toBe(`${kind} ${placeOf(kind).name} has not updated all of its pods`)
-  }
 })

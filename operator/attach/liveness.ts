@@ -1,0 +1,32 @@
+// Finds how long the container of a selected pod can be frozen before its liveness probe has it restarted. Pure.
+import type { Lacks } from '../../api/abilities.ts'
+import type { Pod } from '../runtime/resource.ts'
+
+/** Freezing and thawing take some time too. */
+const MARGIN_SECONDS = 1
+/** These programs look only at files or at the list of processes, so a freeze changes nothing for them. */
+const PASSIVE_COMMAND = /^(\S*sh -c )?(\S*\/)?(true|test|cat|ls|stat|pgrep|pidof)( [^;&|`$\n]*)?$/
+
+/** Returns the longest freeze that the container's liveness probe is sure to allow, or undefined if it allows any. */
+export function longestFreezeSeconds({ spec }: Pod, container: string | undefined): number | undefined {
+  const probe = spec?.containers.find(({ name }) => name === container)?.livenessProbe
+  // The kernel accepts connections for a frozen process.
+  if (!probe || probe.tcpSocket) return undefined
+  if (PASSIVE_COMMAND.test(probe.exec?.command?.join(' ') ?? '')) return undefined
+  const { failureThreshold = 3, periodSeconds = 10, timeoutSeconds = 1 } = probe
+  // The first attempt may begin together with the freeze, and none begins before the last has ended.
+  const lastAttemptAt = (failureThreshold - 1) * Math.max(periodSeconds, timeoutSeconds)
+  return lastAttemptAt + timeoutSeconds - MARGIN_SECONDS
+}
+
+/** Returns what that limit rules out. A kill of a selected pod is a freeze until its end (ADR 120). */
+export function probeLacks(pod: string, seconds: number | undefined): Lacks {
+  if (seconds === undefined) return {}
+  const raise = "raise the probe's `failureThreshold`"
+  const lack = {
+    reason: `the fault freezes pod ${pod}, and its liveness probe can end a freeze after ${seconds} s`,
+    fix: seconds > 0 ? `give the fault a \`duration\` of at most ${seconds}s, or ${raise}` : raise,
+    beyondMs: seconds * 1_000,
+  }
+  return { kill: lack, pause: lack }
+}
