@@ -47,6 +47,7 @@ export const doubtKinds = [
   'missing-data',
   'untested',
   'no-effect',
+  'not-lifted',
   'no-steady-state',
   'failed-command',
   'changed-testnet',

@@ -14,7 +14,8 @@ function conditionFor(builds: Record<string, string>, miners: object = {}) {
   })
   cluster.settle()
   const world = cluster.world()
-  for (const [name, { status }] of world.rounds.latest) Object.assign(status ?? {}, { build: builds[name] })
+  for (const [name, { status }] of world.rounds.latest)
+    Object.assign(status ?? {}, { group: name[0], build: builds[name] })
   const { status = cluster.testnet.status } = new Planner(settings, 'new').plan(world, cluster.now)
   return status?.conditions?.find(({ type }) => type === SAME_BUILD)
 }

@@ -433,3 +433,6 @@ export type Interruption = z.infer<typeof interruptionSchema>
 export type RunRecord = z.infer<typeof runRecordSchema>
 export type NodeExit = NonNullable<RunRecord['exits']>[number]
 export type RecordedEvent = RunRecord['events'][number]
+
+/** Begins the message of a window's failure that happened at the end of the fault. */
+export const NOT_LIFTED = 'could not be lifted: '

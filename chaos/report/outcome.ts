@@ -32,6 +32,7 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   'missing-data': 'data is missing',
   untested: 'not tested',
   'no-effect': 'no proof of an effect',
+  'not-lifted': 'a fault did not end as planned',
   'no-steady-state': 'no steady state',
   'failed-command': 'a step or check gave no result',
   'changed-testnet': 'the testnet was changed',

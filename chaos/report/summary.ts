@@ -41,6 +41,7 @@ const advice: Readonly<Record<Doubt, string>> = {
   untested: 'make that change, or accept the gap in the file of the testnet, and run it again',
   'no-effect':
     'remove the cause, if one is named; otherwise run it again, and then make the fault stronger or longer, or change its targets',
+  'not-lifted': 'see with `trellis status` that the nodes run again, remove the cause that is named, and run it again',
   'no-steady-state':
     'see with `trellis status` and `trellis logs` why the nodes do not follow one chain; if they only need more time, raise `steadyState.within`',
   'failed-command': 'fix the step, the check or the workload, and run it again',

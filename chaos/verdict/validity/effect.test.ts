@@ -306,3 +306,8 @@ describe('faults on processes', () => {
     ['the build had time to answer before it', false, never, replaced, pausedFrom(25_000)],
   ])
 })
+
+describe('a fault that could not be lifted', () => {
+  const stuck = lastWindow({ failures: [{ node: 'a', message: 'could not be lifted: a may still be frozen' }] })
+  testFinding('effect', [['is told from one without an effect', 'not-lifted', /a may still be frozen/, stuck]])
+})

@@ -4,6 +4,7 @@ import { causeText, missingText, turnOf, turnsSummary } from '../../faults/start
 import { commandEndText, failedStep } from '../../history/command-runs.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { lateMs, latenessText } from '../../history/lateness.ts'
+import { NOT_LIFTED } from '../../journal/record.ts'
 import { actsOnLinks, isLasting, stopsForGood } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS } from '../../model/run-length.ts'
 import { actsByCommands } from '../../model/testnet-facts.ts'
@@ -18,13 +19,16 @@ export function checkEffect(history: RunHistory): CheckResult {
   const own = [...history.compiled.values()].flatMap(({ fault }) => (fault.elsewhere ? [] : fault))
   if (own.length === 0) return { answers: [] }
   const failures = record.windows.flatMap(({ fault, failures }) =>
-    failures.map(({ node, message }) => `the fault ${fault} could not be injected on ${node}: ${message}`),
+    failures.map(({ node, message }) =>
+      message.startsWith(NOT_LIFTED)
+        ? doubts('not-lifted', `the fault ${fault} on ${node} ${message}`)
+        : doubts('no-effect', `the fault ${fault} could not be injected on ${node}: ${message}`),
+    ),
   )
   const tried = [...record.windows.filter(({ failures }) => failures.length > 0), ...windows.map(it => it.record)]
   const missing = own.filter(({ name }) => tried.every(({ fault }) => fault !== name))
   const lapsed = windows.filter(window => hasLapsed(history, window))
   const problems = [
-    ...failures,
     ...(missing.length > 0 ? [missingText(history, missing)] : []),
     ...lapsed.map(({ record }) => `${record.fault} ended before the run, which took longer than planned`),
   ]
@@ -34,6 +38,7 @@ export function checkEffect(history: RunHistory): CheckResult {
   return {
     answers: [
       ...(step ? [doubts('failed-command', `the step ${step.name} ${commandEndText(step)}`)] : []),
+      ...failures,
       ...problems.map(text => doubts('no-effect', text)),
       ...[...byFault(history)].flatMap(([name, own]) =>
         step && own[0]!.window.compiled.traits.commands === 'beside-nodes' ? [] : judgeFault(history, name, own),

@@ -2051,6 +2051,7 @@ spec:
                         - missing-data
                         - untested
                         - no-effect
+                        - not-lifted
                         - no-steady-state
                         - failed-command
                         - changed-testnet
