@@ -135,8 +135,6 @@ export const lostDataSchema = z.object({
   wroteNothing: z.literal(true).optional(),
   /** A file outside of that folder that the node wrote to. */
   wroteOutside: z.string().max(4_096).optional(),
-  /** Older records name such a file only if the node synced it. */
-  syncedOutside: z.string().max(4_096).optional(),
 })
 export type LostData = z.infer<typeof lostDataSchema>
 

@@ -168,8 +168,8 @@ export interface Participation {
 
 /** How a sidecar has started its client. */
 export interface ClientStart {
-  /** When Trellis started the client's own program. Older records lack it. */
-  readonly launchedAt?: number
+  /** When Trellis started the client's own program. */
+  readonly launchedAt: number
   /** What the client had in its folder from earlier starts. */
   readonly data: 'none' | 'kept' | 'wiped'
   /** The paths that the wipe has kept. */

@@ -140,7 +140,7 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   sync: { state: 'string', height: 'number', target: 'number' },
   snapshot: { state: 'string', height: 'number', reason: 'string' },
   faults: { id: 'string', change: 'string' },
-  start: { data: 'string', heldMs: 'number' },
+  start: { launchedAt: 'number', data: 'string', heldMs: 'number' },
   exit: { reason: 'string' },
   process: { name: 'string', change: 'string' },
   failpoint: { id: 'string', where: 'string', height: 'number' },

@@ -173,8 +173,14 @@ const cases: Case[] = [
     says: /there is no testnet net on this machine.*; start one with/,
   },
   {
-    name: 'run that is not one',
+    name: 'run of an older release',
     files: { 'r.json': '{"version":1}' },
+    args: ['chaos', 'judge', 'r.json'],
+    says: /r\.json: the record has version 1.*the release of Trellis that recorded it/s,
+  },
+  {
+    name: 'run that is not one',
+    files: { 'r.json': '{}' },
     args: ['chaos', 'judge', 'r.json'],
     says: /r\.json: .*experiment/,
   },

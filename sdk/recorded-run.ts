@@ -5,7 +5,7 @@ import { join, parse } from 'node:path'
 import { StringDecoder } from 'node:string_decoder'
 import { faultTypeOf } from '../chaos/faults/table.ts'
 import { isJournal, JournalReader } from '../chaos/journal/lines.ts'
-import type { RunRecord } from '../chaos/journal/record.ts'
+import { RecordVersionError, type RunRecord } from '../chaos/journal/record.ts'
 import { parseRunRecord } from '../chaos/journal/record-file.ts'
 import { recordTexts } from '../chaos/journal/record-pieces.ts'
 import { runJson } from '../chaos/report/json.ts'
@@ -42,7 +42,10 @@ export function parseRun(pieces: Iterable<string>, source: string): RunRecord {
     return record
   } catch (error) {
     if (error instanceof UsageError) throw error
-    const fix = 'name the journal of a run, or a file that `trellis chaos run --record` wrote'
+    const fix =
+      error instanceof RecordVersionError
+        ? error.fix
+        : 'name the journal of a run, or a file that `trellis chaos run --record` wrote'
     throw new UsageError(`${source}: ${(error as Error).message}`, fix, 'invalid-input')
   }
 }

@@ -107,7 +107,7 @@ export function planExperiment(
     seed: experiment.seed,
     finality: testnet.finality,
     faults: asWritten(faults, compiled, testnet),
-    workload: experiment.workload ? `your program${testnet.load?.whyNoSending ? '' : `, and ${load}`}` : load,
+    workload: experiment.workload ? `your program${testnet.load.whyNoSending ? '' : `, and ${load}`}` : load,
     warnings: withoutRepeats(compiled, [
       ...compiled
         .filter(({ fault }) => !fault.elsewhere)

@@ -32,10 +32,8 @@ function findGap(history: RunHistory, hit: PowerLossHit): Gap | undefined {
       reason: elsewhere,
       fix: 'let the client keep its files in `{home}`, or in a container name their folder in `client.dataPaths`',
     }
-  const { watchedSince = 0, ranUnwatched, hasOverflowed, folders } = lost!
-  // Older records name no model, and tell only when the watch began.
-  const scheduledAt = history.record.phases.find(({ phase }) => phase === 'inject')?.at ?? 0
-  if (folders ? ranUnwatched : watchedSince > scheduledAt) {
+  const { watchedSince = 0, ranUnwatched, hasOverflowed } = lost!
+  if (ranUnwatched) {
     const time = span(Math.max(0, at - watchedSince))
     const reason = `the writes of ${node} were watched only for the last ${time} before its power loss`
     return { reason, fix: watchAll }
@@ -45,7 +43,7 @@ function findGap(history: RunHistory, hit: PowerLossHit): Gap | undefined {
 }
 
 function whyElsewhere({ rounds, full }: RunHistory, { node, at, lost }: PowerLossHit): string | undefined {
-  const outside = lost?.wroteOutside ?? lost?.syncedOutside
+  const outside = lost?.wroteOutside
   if (outside) return `${node} wrote to ${outside}, which a power loss does not cover`
   if (!lost?.wroteNothing || !full.includes(node)) return undefined
   const watched = rounds.filter(round => (lost.watchedSince ?? 0) <= round.at && round.at < at)

@@ -1,27 +1,24 @@
 // What Kubernetes or a person did to nodes during a run. verdict/excuses.ts decides which failures that can explain.
 
-import { shutdownOf } from '../../api/node-exit.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Interruption, RunRecord } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
-import { NOTICED_WITHIN_MS, POLL_MS } from './constants.ts'
+import { POLL_MS } from './constants.ts'
 import { type ProcessStop, startedAgain } from './stops.ts'
 
 /** Returns the interruptions with the fate of each node's data. A change of the whole testnet interrupts every node. */
 export function readInterruptions(record: RunRecord): Interruption[] {
   const { name, nodes } = record.testnet
-  return [...(record.interruptions ?? []), ...readFormerChanges(record), ...readExcusedEnds(record)].flatMap(
-    (each): Interruption[] => {
-      const { node, from, change, takes, data } = each
-      const known = nodes.find(other => other.name === node)
-      if (change === 'joined' && known?.joins) return []
-      if (change && node === name && !known) return nodes.map(other => ({ ...each, node: other.name }))
-      if (takes !== 'pod' || data === 'lost') return [each]
-      // A volume may have been deleted with its pod, and older records do not say whether there was one.
-      const found = findNextStart(record, node, from)?.data
-      return [{ ...each, data: found !== 'none' && (data ?? found) === 'kept' ? 'kept' : 'lost' }]
-    },
-  )
+  return [...(record.interruptions ?? []), ...readExcusedEnds(record)].flatMap((each): Interruption[] => {
+    const { node, from, change, takes, data } = each
+    const known = nodes.find(other => other.name === node)
+    if (change === 'joined' && known?.joins) return []
+    if (change && node === name && !known) return nodes.map(other => ({ ...each, node: other.name }))
+    if (takes !== 'pod' || data === 'lost') return [each]
+    // A volume may have been deleted with its pod.
+    const found = findNextStart(record, node, from)?.data
+    return [{ ...each, data: found !== 'none' && data === 'kept' ? 'kept' : 'lost' }]
+  })
 }
 
 const DEFECT = 'an error of Trellis'
@@ -38,7 +35,7 @@ const readExcusedEnds = ({ exits = [] }: RunRecord): Interruption[] =>
 /** Returns the first start of the node's client since that time. */
 export function findNextStart({ events }: Pick<RunRecord, 'events'>, node: string, since: number) {
   for (const { node: name, event } of events)
-    if (event.kind === 'start' && name === node && (event.launchedAt ?? event.at) >= since) return event
+    if (event.kind === 'start' && name === node && event.launchedAt >= since) return event
   return undefined
 }
 
@@ -57,24 +54,6 @@ export function addressChangeAt(at: number, node: string, before: string, after:
   return { node, from: at, to: at, isRequested: true, isRunning: true, reasons }
 }
 export const isAddressChange = ({ reasons }: Interruption): boolean => reasons[0]?.reason === MOVED
-
-/** Converts the `changes` of an older record. They are dated at its end, but its exits show when a node restarted. */
-function readFormerChanges(record: RunRecord): Interruption[] {
-  return (record.changes ?? []).flatMap(({ at, node, change }) => {
-    if (change !== 'restarted') return changeAt(at, node, change)
-    const exits = (record.exits ?? []).filter(exit => exit.node === node && exit.askedBy === 'user')
-    const times = exits.length > 0 ? exits.map(shutdownOf) : [{ from: at, to: at }]
-    return times.map(({ from, to }): Interruption => {
-      const start = findNextStart(record, node, from)
-      const isSoon = (startedAt = Infinity): boolean => startedAt < to + NOTICED_WITHIN_MS
-      // The built-in node does not report whether it was wiped.
-      const mayBeWiped = isSoon(start?.at)
-        ? start!.data !== 'kept'
-        : exits.length > 0 || isSoon(startedAgain(record, node, from - 1))
-      return { ...changeAt(from, node, change), to, data: mayBeWiped ? 'lost' : 'kept' }
-    })
-  })
-}
 
 /** Tells whether an interruption makes a run no valid test. A new process may hide a hang, so even a short one does. */
 export const isDisturbance = ({ isRequested, to }: Interruption): boolean => !isRequested || to === null

@@ -19,8 +19,7 @@ export function findLaunches(
   starts: RunRecord['events'],
 ): LaunchWait[] {
   if (record.testnet.nodes[0]?.role === SERVICE_ROLE) return []
-  const dated = starts.filter(({ event }) => event.kind === 'start' && event.launchedAt !== undefined)
-  const byNode = Map.groupBy(dated, ({ node }) => node)
+  const byNode = Map.groupBy(starts, ({ node }) => node)
   return stops.flatMap(({ node, how, from: endedAt, to: from }): LaunchWait[] => {
     const events = byNode.get(node)
     if (how === 'pause' || !events) return []

@@ -98,12 +98,10 @@ testResult([
 
 testFinding('durability', [
   ['after a whole watch', 'passed', '', watched()],
-  ['after a late watch', 'untested', '', watched({ watchedSince: 24_000 })],
   ['a node has written nothing', 'untested', '', watched({ wroteNothing: true })],
   ['it writes elsewhere', 'untested', '', watched({ wroteOutside: '/db' })],
   ['it has run without the watch', 'untested', '', watched({ folders: 'ordered', ranUnwatched: true })],
   ['its changes of folders did not fit', 'untested', '', watched({ folders: 'strict', hasOverflowed: true })],
-  ['it syncs elsewhere', 'untested', '', watched({ syncedOutside: '/db' })],
 ])
 
 const failsAtB = (errors: number) => leased({ ...disk, errors }, { failedCalls: 3 }, ['b', 'c'])

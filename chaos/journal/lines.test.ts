@@ -24,20 +24,9 @@ test.each([false, true])('a journal is read in pieces that end anywhere (skippin
   )
 })
 
-test.each([
-  ['included', [40], true],
-  ['included', [], true],
-  ['doubled', [40, 42], false],
-  ['lost', [], false],
-  ['failed', [40], false],
-  ['unknown', [], null],
-])('an older journal whose canary is %s, in the blocks %j, keeps its verdict', (fate, heights, passed) => {
-  const older = { ...run, operations: [], blockReadings: [], canaryAccounts: 64, canaries: [] }
-  const sent = { index: 12, id: 'x', node: 'a', submittedAt: 25_000, fate: 'unknown', blocks: [] }
-  const found = { ...sent, fate, blocks: heights.map(height => ({ height })) }
-  const entries = [sent, found].map(canary => ({ kind: 'canary', canary }) as never)
-  const record = parseJournal(linesOf(entriesOf(older).toSpliced(-1, 0, ...entries)).join(''))
-  expect(judge(record).findings.find(({ id }) => id === 'transactions')?.passed).toBe(passed)
+test('a journal of another version is refused as such, and not as damaged', () => {
+  const older = linesOf(entriesOf({ ...run, version: 1 as never })).join('')
+  expect(() => parseJournal(older)).toThrow(/^the record has version 1, and this release/)
 })
 
 test('a torn last line is left out, and the run counts as aborted', () => {

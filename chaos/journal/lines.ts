@@ -4,8 +4,7 @@ import { compileLazily } from '../../foundation/compiled-schema.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { entrySchema, type JournalEntry, type JournalSink } from './entries.ts'
 import { RecordFold } from './fold.ts'
-import { canaryEntrySchema, type FormerCanaries, formerCanariesSchema, upgradeCanaries } from './former-canaries.ts'
-import { MAX_RUN_BYTES, type RunRecord } from './record.ts'
+import { assertRecordVersion, MAX_RUN_BYTES, type RunRecord } from './record.ts'
 
 export const RUNNER_LOST = 'the journal ends before the run did, so its runner was lost or is still running'
 
@@ -57,7 +56,6 @@ interface ReaderOptions {
 export class JournalReader {
   readonly #options: ReaderOptions
   #fold: RecordFold | undefined
-  #former: FormerCanaries | undefined
   #lines = 0
   #chars = 0
   #workloadChars = 0
@@ -85,7 +83,7 @@ export class JournalReader {
     // Otherwise the runner was killed while it wrote this line.
     if (tryParseJson(this.#partial) !== undefined) this.feed('\n')
     if (!this.#fold) throw new Error('the journal has no entry, because its runner ended before the run began')
-    const record = upgradeCanaries(this.#fold.record, this.#former)
+    const { record } = this.#fold
     return this.#fold.isEnded ? record : cutOff(record)
   }
 
@@ -98,12 +96,10 @@ export class JournalReader {
       if (this.#workloadChars > (this.#options.maxWorkloadChars ?? Infinity))
         return void Object.assign(this.#fold.record, { operations: [], blockReadings: [] })
     }
+    const value = tryParseJson(text)
+    if (line === 1) assertRecordVersion((value as { record?: unknown } | undefined)?.record)
     try {
-      const value = tryParseJson(text)
-      const canary = this.#former && canaryEntrySchema.safeParse(value).data?.canary
-      if (canary) return void Object.assign(this.#former!.canaries, { [canary.index]: canary })
       const entry = parseEntry(value, line)
-      if (entry.kind === 'run') this.#former = formerCanariesSchema.safeParse((value as typeof entry).record).data
       if (this.#fold) this.#fold.apply(entry)
       else this.#fold = new RecordFold(entry)
       this.#options.onEntry?.(entry, this.#fold.record)

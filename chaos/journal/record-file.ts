@@ -1,9 +1,7 @@
 // Reads a record that is stored as one JSON document.
 
-import { formerCanariesSchema, upgradeCanaries } from './former-canaries.ts'
-import { upgradeChecks } from './former-checks.ts'
 import type { RunRecord } from './record.ts'
-import { digestSchema, MAX_RUN_BYTES, RUN_VERSION, runRecordSchema } from './record.ts'
+import { assertRecordVersion, digestSchema, MAX_RUN_BYTES, RUN_VERSION, runRecordSchema } from './record.ts'
 import { sharedSamplesSchema } from './shared-lists.ts'
 
 const largeRecordSchema = () =>
@@ -18,13 +16,14 @@ export function parseRunRecord(json: string): RunRecord {
     throw new Error(`the run file has ${json.length} characters, more than ${MAX_RUN_BYTES}`)
   let plain: unknown
   try {
-    plain = upgradeChecks(JSON.parse(json))
+    plain = JSON.parse(json)
   } catch (error) {
     throw new Error(`the run file is not JSON: ${(error as Error).message}`)
   }
+  assertRecordVersion(plain)
   const isLarge = typeof plain === 'object' && plain !== null && 'shared' in plain
   const result = (isLarge ? largeRecordSchema() : runRecordSchema).safeParse(plain)
-  if (result.success) return upgradeCanaries(result.data, formerCanariesSchema.safeParse(plain).data)
+  if (result.success) return result.data
   const problems = result.error.issues
     .slice(0, 5)
     .map(({ path, message }) => `${path.join('.') || 'the document'}: ${message}`)

@@ -10,7 +10,7 @@ test.each([healthyRun(), runWith(ends(['a'], 1))])('a record is read from its fi
 
 test.each([
   ['not JSON', '{', 'not JSON'],
-  ['another version', JSON.stringify({ ...healthyRun(), version: 2 }), 'version'],
+  ['another version', JSON.stringify({ ...healthyRun(), version: 1 }), 'has version 1'],
   ['no samples', JSON.stringify({ ...healthyRun(), samples: 3 }), 'samples'],
   [
     'a broken event',
@@ -19,28 +19,6 @@ test.each([
   ],
   ['a broken experiment', JSON.stringify({ ...healthyRun(), experiment: {} }), 'experiment'],
 ])('refuses a run file: %s', (_, text, expected) => expect(() => parseRunRecord(text)).toThrow(expected))
-
-const { experiment: recorded } = healthyRun()
-const withFault = (fields: object) => ({ faults: [{ ...recorded.faults[0], ...fields }] })
-
-test.each([
-  { during: { finality: 'stalls' } },
-  { heal: { ...recorded.heal, maxReorgDepth: 0 } },
-  { heal: { ...recorded.heal, phase: { lag: { atMost: 1 } } } },
-  withFault({ during: { lag: { atMost: 1 } } }),
-  withFault({ whenHeight: 5 }),
-  withFault({ action: { kind: 'kill', loss: { kind: 'powerLoss' } } }),
-  withFault({ action: { kind: 'partition', shape: 'groups', twins: { togetherMs: 0 } } }),
-  withFault({ action: { kind: 'partition', shape: 'isolate', reorg: { depth: 2 } } }),
-])('refuses a run file with former fields that the judge would ignore: %j', fields => {
-  const text = JSON.stringify({ ...healthyRun(), experiment: { ...recorded, ...fields } })
-  expect(() => parseRunRecord(text)).toThrow('judge it with the version of Trellis that recorded it')
-})
-
-test('reads a run file with a loss of packets', () => {
-  const experiment = { ...recorded, ...withFault({ action: { kind: 'loss', loss: 0.1 } }) }
-  expect(parseRunRecord(JSON.stringify({ ...healthyRun(), experiment })).experiment).toEqual(experiment)
-})
 
 test('a message that is too long is cut, and the run can still be judged', () => {
   const long = 'full-100, '.repeat(1_000)

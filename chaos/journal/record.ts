@@ -31,7 +31,8 @@ import { MAX_RUN_NODES, testnetFactsSchema } from '../model/testnet-facts.ts'
 import type { Experiment } from '../model/values.ts'
 import { MAX_RUN_FAULTS } from '../model/values.ts'
 
-export const RUN_VERSION = 1
+/** Raise it when the judge could misread the records that exist, and convert those in test/ (ADR 130). */
+export const RUN_VERSION = 2
 export const MAX_EVENTS = 500_000
 export const MAX_USAGE_SAMPLES = 50_000
 /** The history is read from so many nodes, in so many pages of so many blocks. */
@@ -261,12 +262,7 @@ const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event o
 
 const nodeRecordSchema = z.object({
   version: z.literal(RUN_VERSION),
-  experiment: z
-    .custom<Experiment>(isExperiment, { error: 'is not an experiment' })
-    .refine(
-      experiment => !hasFormerFields(experiment),
-      'has faults or limits in a former format; judge it with the version of Trellis that recorded it',
-    ),
+  experiment: z.custom<Experiment>(isExperiment, { error: 'is not an experiment' }),
   testnet: testnetFactsSchema,
   injector: z.enum(['kernel', 'userspace', 'simulated', 'commands']),
   /** The seed and hash of a simulated run. Runs of one seed are the same, and then have the same hash. */
@@ -295,11 +291,6 @@ const nodeRecordSchema = z.object({
   checks: z.array(checkRunSchema).max(MAX_CHECKS).optional(),
   samples: z.array(sampleSchema).max(MAX_SAMPLES),
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
-  /** Only in older records. Changes are now among the `interruptions`. */
-  changes: z
-    .array(z.object({ at: millis, node, change: changeSchema }))
-    .max(MAX_NOTES)
-    .optional(),
   /** All ends of processes, requested or not; absent without any, and where the supervisor reports none. */
   exits: z.array(exitSchema.extend({ node })).max(MAX_NODE_ERRORS).optional(),
   /** Absent without any. It also has those of services. */
@@ -387,14 +378,19 @@ export const runRecordSchema = chainRecordSchema.extend({
     .optional(),
 })
 
-/** Older records have these fields. The judge would ignore them, and so give a wrong verdict. */
-function hasFormerFields(experiment: Experiment): boolean {
-  const parts = [experiment, experiment.heal, ...experiment.faults.flatMap(fault => [fault, fault.action])]
-  // The `loss` of a kill was an object; that of packets is a number.
-  const isFormer = ([field, value]: [string, unknown]): boolean =>
-    ['during', 'phase', 'maxReorgDepth', 'whenHeight', 'twins', 'reorg'].includes(field) ||
-    (field === 'loss' && typeof value === 'object')
-  return parts.flatMap(part => Object.entries(part)).some(isFormer)
+/** Checks that a record which names its version has ours. The schema finds all other problems. @throws RecordVersionError */
+export function assertRecordVersion(plain: unknown): void {
+  const { data } = z.object({ version: z.int() }).safeParse(plain)
+  if (data && data.version !== RUN_VERSION) throw new RecordVersionError(data.version)
+}
+
+export class RecordVersionError extends Error {
+  override readonly name = 'RecordVersionError'
+  readonly fix = 'use the release of Trellis that recorded it, or run the experiment again'
+
+  constructor(version: number) {
+    super(`the record has version ${version}, and this release of Trellis reads only version ${RUN_VERSION}`)
+  }
 }
 
 /** The experiment comes from a checked document; this checks the fields that the verdict relies on. */

@@ -33,7 +33,7 @@ export interface LoadStream {
 }
 
 interface LoadedTestnet {
-  readonly load?: LoadFacts | undefined
+  readonly load: LoadFacts
   readonly nodes: readonly { readonly name: string; readonly role: string }[]
   readonly emptyBlocks: boolean
   readonly blockIntervalMs: number
@@ -42,7 +42,7 @@ interface LoadedTestnet {
 /** Returns the streams of a run that takes at most `lengthMs`. `usualRate` is that of a wallet. */
 export function planLoad(testnet: LoadedTestnet, lengthMs: number, usualRate = Infinity): LoadStream[] {
   const { load, emptyBlocks, blockIntervalMs } = testnet
-  if (!load || load.whyNoSending !== undefined) return []
+  if (load.whyNoSending !== undefined) return []
   const namesOf = (fits: (role: string) => boolean) =>
     new Set(testnet.nodes.flatMap(({ name, role }) => (fits(role) ? name : [])))
   const nodes = namesOf(role => role !== 'light')
@@ -63,7 +63,7 @@ export function planLoad(testnet: LoadedTestnet, lengthMs: number, usualRate = I
 
 /** Returns what a run that takes at most `lengthMs` will send, for people. */
 export function describeLoad(testnet: LoadedTestnet, lengthMs: number): string {
-  const { whyNoSending, rate: written, limit } = testnet.load ?? {}
+  const { whyNoSending, rate: written, limit } = testnet.load
   const streams = planLoad(testnet, lengthMs)
   if (streams.length === 0) return whyNoSending ?? 'none'
   const rate = streams.reduce((sum, stream) => sum + stream.rate, 0)

@@ -73,8 +73,7 @@ export const testnetFactsSchema = z.object({
   isAttached: z.literal(true).optional(),
   /** Present when Trellis supervises nodes that others have configured. */
   isListed: z.literal(true).optional(),
-  /** Older records lack it. */
-  load: loadFactsSchema.optional(),
+  load: loadFactsSchema,
   /** True when Trellis decides when blocks are produced. */
   triggersBlocks: z.boolean().optional(),
   /** Present when the clients may run an application that accepts the workload's transactions, but has no use for them. */

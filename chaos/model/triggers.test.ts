@@ -29,6 +29,7 @@ const testnetOf = (protocol: keyof typeof promisesOfProtocol): TestnetFacts => (
   seed: 'net',
   blockIntervalMs: 1_000,
   checkpointInterval: 4,
+  load: { modestRate: 0, payloadBytes: 0 },
   quorum: { numerator: 2, denominator: 3 },
   nodes: [1, 1, 3, 1, 1, 0].map((weight, index) => {
     const name = `n-${index}`

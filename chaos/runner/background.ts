@@ -95,7 +95,7 @@ function gaugeOccasion({ experiment: { faults }, record, now }: Session, everyMs
 
 /** Keeps the nodes from sending `spec.load` themselves, because the workload of the run sends it. */
 export async function holdStandingLoad({ testnet, clients }: Session, signal: AbortSignal): Promise<void> {
-  const senders = testnet.load?.senders?.flatMap(name => clients.get(name) ?? []) ?? []
+  const senders = testnet.load.senders?.flatMap(name => clients.get(name) ?? []) ?? []
   const options = { signal: new AbortController().signal, timeoutMs: LOAD_LEASE.renewalMs / 2 }
   const hold = (ms: number) => Promise.allSettled(senders.map(client => client.yieldLoad(ms, options)))
   for (; senders.length > 0 && !signal.aborted; await pause(LOAD_LEASE.renewalMs, signal))

@@ -131,7 +131,7 @@ interface Inspection {
 async function inspect(session: Session): Promise<Inspection> {
   const { testnet, processClients: clients, compiled, experiment, target, signal, now } = session
   const problems = faultProblems(target, compiled)
-  if (!testnet.emptyBlocks && testnet.load?.whyNoSending)
+  if (!testnet.emptyBlocks && testnet.load.whyNoSending)
     problems.push(
       `this chain needs transactions for its blocks, and ${testnet.load.whyNoSending}, or let it make empty blocks`,
     )

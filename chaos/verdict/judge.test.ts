@@ -24,6 +24,7 @@ import {
 import { healthyRun, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { executing, sending, stranded } from '../../test/fixtures/chaos/transaction-changes.ts'
 import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
+import { changeAt } from '../history/interruptions.ts'
 import { judge, openFindings } from './judge.ts'
 
 const conflict = withEvent('b', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })
@@ -89,10 +90,10 @@ test.each<[string, FindingId, FindingCause, ...RecordChange[]]>([
     endsAt(45_000),
   ],
   [
-    'a restart in an older record, which may have been a wipe,',
+    'a wipe by hand',
     'conditions',
     'changed-testnet',
-    run => void Object.assign(run, { changes: [{ at: 55_000, node: 'b', change: 'restarted' }] }),
+    run => void Object.assign(run, { interruptions: [{ ...changeAt(55_000, 'b', 'restarted'), data: 'lost' }] }),
     restarted(['b'], 55_000),
     finalizedAt(55_000, 57_000, ['b'], 'm12', 12),
   ],

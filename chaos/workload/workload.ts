@@ -76,7 +76,7 @@ export class Workload {
     this.#parts = parts
     this.#streams = planLoad(testnet, parts.lengthMs)
     this.#log = new OperationLog(parts.append)
-    this.#desk = new OrderDesk(Math.floor(parts.now()).toString(36), testnet.load ?? { payloadBytes: 0 })
+    this.#desk = new OrderDesk(Math.floor(parts.now()).toString(36), testnet.load)
     for (const { name, role } of testnet.nodes) {
       if (role === 'light') this.#light.add(name)
       const wallet = parts.wallet(name)
@@ -296,7 +296,7 @@ export class Workload {
 
   #record(): void {
     const whyNoWallet = this.#wallets.size === 0 ? 'Trellis has no wallet for these nodes' : undefined
-    const whyNoSending = this.#parts.record.testnet.load?.whyNoSending ?? whyNoWallet
+    const whyNoSending = this.#parts.record.testnet.load.whyNoSending ?? whyNoWallet
     this.#log.flush()
     this.#parts.setFacts({
       rate: this.#streams.reduce((sum, { rate }) => sum + rate, 0),

@@ -19,7 +19,7 @@ export const runFiles = {
   testnet: 'testnet.yaml',
   experiment: 'experiment.yaml',
   journal: 'journal.jsonl',
-  /** A run of an earlier version has this in place of a journal, and so has a very large find. */
+  /** A very large find has this in place of a journal. */
   record: 'run.json',
   logs: 'logs',
   report: 'report.html',

@@ -27,6 +27,7 @@ export function play(options: Play): SimulatedRun {
     seed: 'net',
     blockIntervalMs,
     checkpointInterval: 2,
+    load: { modestRate: 0, payloadBytes: 0 },
     quorum: apart ? { numerator: 1, denominator: 2 } : { numerator: 2, denominator: 3 },
     ...promisesOfProtocol.trellis,
     nodes: weights.map((weight, index) => ({

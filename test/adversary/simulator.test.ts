@@ -113,8 +113,7 @@ describe('a simulated record looks like a real one', () => {
       fields[sort] ??= new Set()
       for (const key of Object.keys(value)) fields[sort].add(key)
     }
-    // Only older records have `changes`.
-    add('record', { ...record, changes: [] })
+    add('record', record)
     for (const node of record.testnet.nodes) add('node', node)
     for (const window of record.windows) {
       add('window', window)

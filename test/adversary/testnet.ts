@@ -68,6 +68,7 @@ export function drawTestnet(chance: Chance, isSturdy = false): SimulatedTestnet 
       seed: 'simulated',
       blockIntervalMs: chance.pick(blockIntervals),
       checkpointInterval: chance.whole(2, 4),
+      load: { modestRate: 0, payloadBytes: 0 },
       quorum: isSturdy || chance.is(0.8) ? { numerator: 2, denominator: 3 } : { numerator: 3, denominator: 4 },
       ...promisesOfProtocol.trellis,
       nodes: nodes.map(node => (isFixed ? { ...node, peers: peersOf(node.name) } : node)),

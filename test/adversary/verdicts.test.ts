@@ -2,7 +2,6 @@
 // @module-tag untimed
 
 import { describe, expect, test } from 'vitest'
-import { upgradeCanaries } from '../../chaos/journal/former-canaries.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { type Play, play } from './simulate.ts'
@@ -252,8 +251,22 @@ describe.each(seeds)('seed %i', seed => {
         },
         record => {
           const submittedAt = record.windows[0]!.injectedAt! - 1_000
-          const lost = { index: 0, id: '1'.repeat(64), node: 'n-3', submittedAt, blocks: [], fate: 'lost' as const }
-          Object.assign(record, upgradeCanaries(record, { canaryAccounts: 1, canaries: [lost] }))
+          const send = {
+            kind: 'send',
+            outcome: 'ok',
+            id: 'a',
+            node: 'n-3',
+            start: submittedAt,
+            end: submittedAt,
+          } as const
+          const end = Math.max(...record.samples.map(({ at }) => at))
+          const lookup = { ...send, kind: 'lookup', start: end, end } as const
+          record.operations = [send, { ...lookup, found: 'pool' }, { ...lookup, found: 'nowhere' }]
+          record.blockReadings = record.events.flatMap(({ node, event }) => {
+            if (event.kind !== 'block' || node !== 'n-0') return []
+            const { hash, parent, height, at } = event
+            return { hash, parent, height, transactions: [], node, start: at, end: at }
+          })
         },
       )
     // It is the only one, so nothing was tested either.

@@ -75,6 +75,7 @@ export async function runFaultOf({
       seed: run,
       blockIntervalMs: 1_000,
       checkpointInterval: 4,
+      load: { modestRate: 0, payloadBytes: 0, whyNoSending: 'these nodes have no chain' },
       quorum: { numerator: 2, denominator: 3 },
       ...promisesOfProtocol.trellis,
       nodes: facts,

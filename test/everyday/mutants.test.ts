@@ -43,9 +43,8 @@ test.each(Object.entries(bugs))(
     const known = new Observations(record.testnet, record)
     const whole = historyOf(record, undefined, known)
     expect(stepAfterStage(historySince(record, known, whole.before.at(-3)!))).toBe(stepAfterStage(whole))
-    // The form of older records.
-    const changes = [{ node: 'miner-0', change: 'restarted', at: record.phases.at(-1)!.at } as const]
-    expectFailure({ ...record, changes }, id, 'with a restart at the end')
+    const interruptions = [changeAt(whole.ended, 'miner-0', 'restarted')]
+    expectFailure({ ...record, interruptions }, id, 'with a restart at the end')
   },
 )
 
@@ -113,7 +112,7 @@ test.each(styles)('the sound chain with %s passes runs that begin before its fir
   expect(files).not.toEqual([])
   for (const file of files) {
     const record = recordOf(file)
-    // A former runner sent no canary after the heal, and so none at all when every node was down.
+    // Some of the stored runs sent no transaction.
     if (!record.operations) record.testnet.acceptGaps = ['transactions']
     const verdict = judge(record)
     expectOneScreen(verdict)

@@ -34,6 +34,7 @@ function record(finalized: readonly string[]): RunRecord {
       seed: 'net',
       blockIntervalMs: 1_000,
       checkpointInterval: 4,
+      load: { modestRate: 0, payloadBytes: 0 },
       quorum: { numerator: 2, denominator: 3 },
       ...promisesOfProtocol.trellis,
       nodes: names.map(name => ({
@@ -71,7 +72,6 @@ function record(finalized: readonly string[]): RunRecord {
       },
     })),
     events: [],
-    changes: [],
     gaps: [],
     history: [],
     usage: [],

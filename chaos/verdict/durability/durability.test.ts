@@ -29,7 +29,14 @@ describe('a node keeps its final blocks', () => {
     return reporting(55_000, 55_500, ['b'], { startedWith: { head: block, finalized: block } })
   }
   const killed = (node: string, wipe = false) => stoppedBy({ kind: 'kill', ...(wipe && { wipe }) }, [node], 54_800)
-  const ranOut = withEvent('b', { kind: 'start', at: 55_000, data: 'kept', heldMs: 2_000, ranOut: true })
+  const ranOut = withEvent('b', {
+    kind: 'start',
+    at: 55_000,
+    launchedAt: 55_000,
+    data: 'kept',
+    heldMs: 2_000,
+    ranOut: true,
+  })
   const rolledBack = (node: string, blocks?: number | 'all') =>
     stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 }, ...(blocks && { loses: { blocks } }) }, [node], 54_800)
   const commandFailed: RecordChange = run => {
@@ -66,7 +73,15 @@ describe('a restart counts only if a loss would have shown', () => {
       stoppedBy({ kind }, nodes, 54_800, 100, { lost }),
       restarted(nodes, 55_000),
       ...nodes.map(node =>
-        withEvent(node, { kind: 'start', at: 55_000, data: 'kept', heldMs: 2_000, ranOut: true, ...fields }),
+        withEvent(node, {
+          kind: 'start',
+          at: 55_000,
+          launchedAt: 55_000,
+          data: 'kept',
+          heldMs: 2_000,
+          ranOut: true,
+          ...fields,
+        }),
       ),
     )
   const firstLostItsLog: RecordChange = ({ windows }) =>

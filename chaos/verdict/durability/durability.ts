@@ -69,7 +69,7 @@ export function checkDurability(history: RunHistory): CheckResult {
 /** Returns a loss that is no setback: of a final block on the disk, or without finality of a chain in a shutdown. */
 function findLoss(history: RunHistory, restart: RestartOnData): Violation | undefined {
   const { node, last, answers, after, start, stake, mayLackBlocks } = restart
-  const { at, chain } = answers[0] ?? { ...last, at: start!.launchedAt! }
+  const { at, chain } = answers[0] ?? { ...last, at: start!.launchedAt }
   const { survivesCrash, finality } = history.record.testnet
   const stored = start?.stored?.height ?? Infinity
   if (finality !== 'none' && last.status.finalized.height > 0 && isInStoredData(history, restart) === false) {

@@ -63,7 +63,7 @@ export const findSilentRestarts = (history: RunHistory): RestartOnData[] =>
   history.events('start').flatMap(({ node, event: start }) => {
     const timeline = start.stored && history.names.includes(node) ? timelineOf(history, node) : undefined
     const last = timeline?.answers.at(-1)
-    if (!timeline || !last || (start.launchedAt ?? 0) < last.at + POLL_MS || start.at > timeline.damagedAt) return []
+    if (!timeline || !last || start.launchedAt < last.at + POLL_MS || start.at > timeline.damagedAt) return []
     const stops = timeline.stops.filter(({ how, to }) => how !== 'pause' && to >= last.at - POLL_MS)
     if (stops.length === 0 || stops.some(({ data, losesBlocks }) => data === 'lost' || losesBlocks)) return []
     const after = nameEnd(stops, timeline, last)

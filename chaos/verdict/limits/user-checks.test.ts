@@ -1,4 +1,3 @@
-import { expect, test } from 'vitest'
 import type { CheckRun, CheckTry, UserCheck } from '../../../api/user-checks.ts'
 import {
   all,
@@ -7,13 +6,10 @@ import {
   lastWindow,
   lateTimers,
   type RecordChange,
-  runWith,
   silent,
   stoppedBy,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { parseRunRecord } from '../../journal/record-file.ts'
-import { judge } from '../judge.ts'
 
 const passesAt = (...times: number[]) => ({ passes: times.map(from => ({ from, to: from + 100 })) })
 const check =
@@ -92,25 +88,3 @@ testFinding('check-p', [
   ['it fails before one', 'promise', 'exit code 1', atTheEnd, changedAt(62_000, 'a', 'restarted')],
   ['one may have taken what a step sent', 'changed-testnet', 'restarted', atTheEnd, step, changed],
 ])
-
-test('an older record keeps the results of a probe and of a check with the same name', () => {
-  const {
-    checks: probes,
-    experiment: { checks, heal, ...experiment },
-    ...run
-  } = runWith(missed(miss(30_000, 1)))
-  const former = {
-    ...run,
-    experiment: {
-      ...experiment,
-      probes: checks,
-      heal: { ...heal, checks: [{ name: 'p', command: ['p'], timeoutMs: 9 }] },
-    },
-    probes,
-    commands: [{ kind: 'check', name: 'p', node: 'a', startedAt: 1, endedAt: 2, exitCode: 0, output: 'fine' }],
-  }
-  expect(judge(parseRunRecord(JSON.stringify(former))).findings.slice(-2)).toMatchObject([
-    { passed: true, output: 'fine' },
-    { passed: false, output: 'stale' },
-  ])
-})

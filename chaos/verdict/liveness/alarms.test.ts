@@ -6,7 +6,7 @@ const raises = (name: string, at: number, text = 'boom', lines = [text]) =>
   withEvent('b', { kind: 'alarm', at, name, text, lines })
 const failingDisk = (node: string) =>
   anotherFault({ kind: 'disk', full: true, delayMs: 0, errors: 0 }, [node], 25_000, 30_000)
-const started = withEvent('a', { kind: 'start', at: 0, data: 'none', heldMs: 0, ranOut: false })
+const started = withEvent('a', { kind: 'start', at: 0, launchedAt: 0, data: 'none', heldMs: 0, ranOut: false })
 const runsSince = (startedAt: number) => restarted(['b'], startedAt)
 
 testFinding('alarms', [

@@ -12,6 +12,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { changeAt } from '../../history/interruptions.ts'
 
 const unreported =
   (from: number, to = Infinity): RecordChange =>
@@ -23,7 +24,7 @@ const unobserved: RecordChange = run => {
 }
 const unsteady: RecordChange = run => void Object.assign(run, { steady: false, windows: [], notes: ['2 head groups'] })
 const joined: RecordChange = run => {
-  run.changes = ['miner-6', 'miner-7'].map(node => ({ at: 30_000, node, change: 'joined' }))
+  run.interruptions = ['miner-6', 'miner-7'].map(node => changeAt(30_000, node, 'joined'))
 }
 
 testFinding('conditions', [

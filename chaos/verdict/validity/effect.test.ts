@@ -232,7 +232,7 @@ describe('faults on processes', () => {
       stoppedBy({ kind: 'kill', wipe: true }, ['b'], 54_800),
       starts(55_000),
       reporting(55_000, 55_500, ['b'], { startedWith: { head, finalized: head } }),
-      withEvent('b', { kind: 'start', at: 55_200, data: 'wiped', heldMs: 100, ranOut }),
+      withEvent('b', { kind: 'start', at: 55_200, launchedAt: 55_200, data: 'wiped', heldMs: 100, ranOut }),
     )
   }
   testEffects([

@@ -60,7 +60,7 @@ export function checkTransactions(history: RunHistory): CheckResult {
     // The workload replaces what a full mempool has lost, and then gets through.
     const isJammed = byFate.has('full-mempool') && counts.lastSuccessSentAt < faults.to && !record.workload?.stopped
     // For a pass, a limit of the user must be measured, and a load that the file asks for must have begun.
-    const isOwed = lostTransactions !== undefined || (sent === 0 && record.testnet.load?.rate && record.workload?.rate)
+    const isOwed = lostTransactions !== undefined || (sent === 0 && record.testnet.load.rate && record.workload?.rate)
     if (!isOwed && !isOpen) return { answers: [passes(gap.reason, isJammed)], gaps: [gap] }
     return { answers: [doubts('missing-data', gap.reason, isOpen)], limit }
   }
