@@ -10,6 +10,7 @@ export const abilityTexts = {
   restart: 'shut a node down and start it again',
   deletePod: 'delete the pod of a node',
   oneProcess: 'act on one process of a node',
+  exec: 'run a command in a running node',
   maintenance: 'run commands in a stopped node',
   replace: 'run another build of a node',
   replaceArgs: 'give a node other arguments',
@@ -33,7 +34,6 @@ export const abilityTexts = {
   testnetPackets: 'act on the real packets between two testnets',
 
   commands: 'run your steps and checks',
-  secretOutputs: 'give your steps the secret outputs of services',
   workloadFunction: 'run a workload function of the library',
   schedule: 'start runs by `schedule` or `repeat`',
   search: 'give each trial of a search a new chain',

@@ -78,8 +78,6 @@ export const bridgeCommandsOf = (bridge: BridgeSettings) =>
 
 /** Returns the name of the service in whose pod the commands of a testnet's bridge run. */
 export const bridgeService = (index: number): string => `bridge${index}`
-/** The path at which the administration port of that pod runs one. */
-export const BRIDGE_COMMAND_ROUTE = '/v1/bridge-command'
 export const BRIDGE_COMMAND_WITHIN_MS = 20_000
 
 /** A whole number in decimal; empty where the bridge names no amounts. */

@@ -30,7 +30,7 @@ export const prerequisiteTexts = {
     'The nodes are built-in nodes, or connect through relays, as they do with `chaos.kernel: false` in the Testnet.',
   agents: 'The cluster has net agents, and the Testnet does not say `chaos.kernel: false`.',
   command: 'The group of the node has your command for it in `commands`.',
-  expose: 'A group of the Testnet has `expose: {}`.',
+  shell: 'The container has `sh`.',
 } as const
 
 export type Prerequisite = keyof typeof prerequisiteTexts
@@ -63,7 +63,6 @@ const foreignGenesis = no('others have made the keys and the genesis', 'let the 
 const directOnly = no('these nodes connect directly', 'remove `injector: userspace`')
 const freshProject = no('a Compose project has fresh data at each start', 'let Trellis start the nodes from an `image`')
 const inRunnerPod = no('a pod of the cluster runs the experiment', 'write the workload as a program in `spec.workload`')
-const secretsStayInPods = no('they stay in the pods of the services', 'run the testnet on one machine')
 
 export const noClient = no('these are built-in nodes, which have no client', 'use a testnet of another client')
 export const noKernel = no(
@@ -93,6 +92,16 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
     attachedPod: yes,
   },
   oneProcess: ofClients,
+  exec: {
+    ...started(yes),
+    attachedContainer: given('shell'),
+    url: no(onlyUrls.reason, 'select them as `containers`, or use a step with `run`'),
+    attachedPod: no(
+      'that would give the authors of experiments the secrets of these pods',
+      'use a step with `run`, which reaches their API',
+    ),
+    simulator: noProcesses,
+  },
   maintenance: ofClients,
   replace: ofProcesses,
   replaceArgs: { ...ofClients, pod: no('a pod keeps its arguments', 'put them into the other image') },
@@ -147,8 +156,7 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
     compose: yes,
   },
 
-  commands: { ...everywhere(yes), pod: given('expose'), simulator: noSockets },
-  secretOutputs: { ...everywhere(yes), pod: secretsStayInPods, attachedPod: secretsStayInPods, simulator: noSockets },
+  commands: { ...everywhere(yes), simulator: noSockets },
   workloadFunction: { ...everywhere(yes), pod: inRunnerPod, attachedPod: inRunnerPod, simulator: noSockets },
   schedule: {
     ...everywhere(

@@ -312,13 +312,13 @@ function writeConfigs(
   commandOf: ProvisionOptions['clientCommand'],
 ): ReturnType<typeof processConfigs> {
   const places = placesOf(folder, record)
-  // Outside loopback, an administration port needs a token.
-  const access = places.direct ? { adminToken: randomBytes(32).toString('hex') } : {}
+  // An administration port runs commands, and other users can reach it even on loopback.
+  const adminToken = randomBytes(32).toString('hex')
   const configs = processConfigs(expanded, { ...places, commandOf })
   for (const config of configs) {
     mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
     const cpu = record.nodes.find(({ name }) => name === config.name)?.limits?.cpu
-    const whole = { ...config, ...access, ...(cpu !== undefined && { cpuLimit: milliCores(cpu) }) }
+    const whole = { ...config, adminToken, ...(cpu !== undefined && { cpuLimit: milliCores(cpu) }) }
     writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify(whole), { mode: 0o600 })
   }
   return configs

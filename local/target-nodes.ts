@@ -6,10 +6,10 @@ import { addressChangeAt, changeAt } from '../chaos/history/interruptions.ts'
 import type { Interruption } from '../chaos/journal/record.ts'
 import type { TargetNode } from '../chaos/target/node.ts'
 import type { NodeEndpoint } from '../chaos/target/node-client.ts'
+import type { Exec } from '../foundation/exec.ts'
 import { controlNode } from './control-client.ts'
-import { ordersInFiles } from './maintenance-orders.ts'
 import { otherArguments } from './other-arguments.ts'
-import { hasNamespaces, type NodeRecord, type TestnetRecord } from './record.ts'
+import type { NodeRecord, TestnetRecord } from './record.ts'
 import { nodeConfigFile, readJson } from './state-folder.ts'
 
 interface RunningTestnet {
@@ -42,10 +42,10 @@ export function localNodes({ folder, record, readLatest, stopsWithinMs }: Runnin
     const latest = (): NodeRecord => readLatest()?.nodes.find(each => each.name === name) ?? node
     return {
       name,
-      endpoint: endpointOf(folder, record, node),
+      endpoint: endpointOf(folder, node),
       lacks: node.lacks,
       act: async (action, options = {}) => await controlNode(folder, name, action, forSupervisor(name, options)),
-      maintenance: hasNamespaces(record) || record.engine ? undefined : ordersInFiles(folder, name),
+      exec: record.engine && node.origin !== undefined ? execInAttached(record, latest) : undefined,
       exits: () => latest().exits ?? [],
       interruptions: followInterruptions(node, latest),
     }
@@ -54,21 +54,26 @@ export function localNodes({ folder, record, readLatest, stopsWithinMs }: Runnin
 
 /** Returns the ports of the nodes, with their tokens. */
 export const localEndpoints = (folder: string, record: TestnetRecord): NodeEndpoint[] =>
-  record.nodes.map(node => endpointOf(folder, record, node))
+  record.nodes.map(node => endpointOf(folder, node))
 
-const endpointOf = (
-  folder: string,
-  { engine }: TestnetRecord,
-  { name, address, inside, origin }: NodeRecord,
-): NodeEndpoint => ({
+const endpointOf = (folder: string, { name, address }: NodeRecord): NodeEndpoint => ({
   name,
   statusUrl: `http://${address.host}:${address.http}`,
   adminUrl: `http://${address.host}:${address.admin}`,
-  ...((inside || (engine && !origin)) && { adminToken: adminTokenOf(folder, name) }),
+  adminToken: (readJson(nodeConfigFile(folder, name)) as SidecarConfig | undefined)?.adminToken,
 })
 
-const adminTokenOf = (folder: string, node: string): string =>
-  (readJson(nodeConfigFile(folder, node)) as SidecarConfig | undefined)?.adminToken ?? ''
+/** An attached container has no supervisor, so its engine runs the command. */
+const execInAttached =
+  (record: TestnetRecord, latest: () => NodeRecord): Exec =>
+  async (words, request) => {
+    const { connectEngineOf } = await import('./containers/testnet-engine.ts')
+    const { containerExec } = await import('./containers/attached/exec.ts')
+    const { name, container } = latest()
+    if (!container) throw new Error(`${name} has no container`)
+    const { docker } = await connectEngineOf(record)
+    return await containerExec(docker.getContainer(container.id))(words, request)
+  }
 
 /** Returns the function that lists what `trellis restart` and a container engine have done to the node. */
 function followInterruptions(first: NodeRecord, latest: () => NodeRecord): () => Interruption[] {

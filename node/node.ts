@@ -1,7 +1,7 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
 // When its disk fails, it leaves the network, and opens the store, a ledger and a network again as soon as it can (ADR 53).
 
-import type { Router } from 'express'
+import { Router } from 'express'
 import { type HostFault, mayProduce } from '../api/host-faults.ts'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
@@ -11,13 +11,16 @@ import { pause } from '../foundation/pause.ts'
 import { chainTime, steadyNow } from '../runtime/clock.ts'
 import type { FaultHost } from '../runtime/host/host.ts'
 import { HostLeases } from '../runtime/host/leases.ts'
+import { exemptFromFaults } from '../runtime/host/native.ts'
 import { processHost } from '../runtime/host/process-host.ts'
 import { startAdminServer } from '../runtime/http/admin.ts'
+import { execRoute } from '../runtime/http/exec-route.ts'
 import { startPublicServer } from '../runtime/http/public.ts'
 import type { NodeReader } from '../runtime/http/view.ts'
 import { LinkRows } from '../runtime/links/link-rows.ts'
 import { standingLinks } from '../runtime/links/standing.ts'
 import { linkTransport } from '../runtime/links/transport.ts'
+import { spawnChild } from '../runtime/node-child.ts'
 import { thisProcess } from '../runtime/node-process.ts'
 import { Lateness } from '../runtime/observe/lateness.ts'
 import type { Log } from '../runtime/observe/log.ts'
@@ -366,12 +369,17 @@ export class Node {
       ...this.#parts!.ledger.readers,
       status: () => this.#parts!.network.syncer.ownStatus(),
     }))
+    const routes = this.#wiring.adminRoutes ?? this.#execution?.adminRoutes ?? Router()
+    const spawn = (words: readonly string[], env: NodeJS.ProcessEnv) =>
+      spawnChild(words, { cwd: config.dataDir, env: { ...exemptFromFaults, ...env } })
+    // With an execution client, commands run in the folder of that.
+    if (config.adminToken !== undefined && !this.#execution) routes.use(execRoute({ spawn }))
     // First, because it may refuse its configuration, and no port should listen then.
     this.#servers.push(
       await startAdminServer({
         host,
         port: admin,
-        routes: this.#wiring.adminRoutes ?? this.#execution?.adminRoutes,
+        routes,
         ...(config.adminToken !== undefined && { token: config.adminToken }),
         control: {
           faults: this.#links,

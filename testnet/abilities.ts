@@ -42,11 +42,7 @@ const unmet: Readonly<Record<Prerequisite, ((spec: Spec, site: Site) => Lack | f
       reason: 'these nodes connect directly',
       fix: 'remove `injector: userspace`, or create the testnet with `chaos: { kernel: false }`',
     },
-  expose: ({ groups }) =>
-    !groups.some(({ expose, count }) => expose && count > 0) && {
-      reason: 'they reach only exposed nodes',
-      fix: 'give a group of the Testnet `expose: {}`',
-    },
+  shell: 'known by each node',
   Linux: 'known by each node',
   tracer: 'known by each node',
   command: 'known by each node',

@@ -171,6 +171,8 @@ await bundle({
 await bundleInParts('operator', {
   entryPoints: entryPointsOf('operator', 'lease-worker', 'judge-worker', 'runner', 'results'),
 })
+// This one is copied into other images, so it is a single file.
+await bundle({ entryPoints: entryPointsOf('command-server') })
 await bundleInParts('sidecar')
 await bundleInParts('engine-agent')
 // The simulator runs the same nodes, with other modules below them.

@@ -17,6 +17,7 @@ export const bundleSources = {
   'judge-worker': ['operator/chaos/judge-worker.ts'],
   'lease-worker': ['operator/runtime/lease-worker.ts'],
   runner: ['sdk/jobs/runner/main.ts'],
+  'command-server': ['operator/runner/command-server.ts'],
   results: ['operator/results/main.ts'],
   agent: ['operator/agent/main.ts'],
   'engine-agent': ['local/containers/agent/main.ts', 'local/containers/agent/dialer.ts'],

@@ -128,6 +128,7 @@ const operatorPrograms = [
   'operator',
   'lease-worker',
   'judge-worker',
+  'command-server',
   'runner',
   'results',
   'trellis-search',

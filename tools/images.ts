@@ -36,6 +36,7 @@ const programs: Readonly<Record<ImageName, readonly string[]>> = {
     'operator',
     'lease-worker',
     'judge-worker',
+    'command-server',
     'runner',
     'results',
     'trellis-search',

@@ -68,7 +68,11 @@ function seenFrom(spec: ChaosExperiment['spec'], fault: ExperimentFault): Experi
 }
 
 /** Returns the commands of the steps, the checks and the workload. */
-export const commandsOf = ({ faults, checks = [], workload }: Experiment): UserCommand[] => [
+export const commandsOf = ({
+  faults,
+  checks = [],
+  workload,
+}: Pick<Experiment, 'faults' | 'checks' | 'workload'>): UserCommand[] => [
   ...(workload ? [workload] : []),
   ...faults.flatMap(({ action }) => (isStep(action) ? action : [])),
   ...checks.flatMap(({ command, image, timeoutMs }) => (command ? { command, image, timeoutMs } : [])),

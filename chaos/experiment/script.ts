@@ -5,6 +5,8 @@ import { experimentSpecSchema } from './schema.ts'
 
 /** Makes an experiment in a cluster a scripted one, and holds its state as JSON. */
 export const SCRIPT_ANNOTATION = 'trellis.dev/script'
+/** Lets that script use privileged fields. The admission policy then checks everybody who writes either annotation (ADR 136). */
+export const PRIVILEGED_SCRIPT_ANNOTATION = 'trellis.dev/privileged-script'
 
 export const scriptStateSchema = z.object({
   /** The faults, in the order of their injection. One without a duration lasts until it is lifted. */

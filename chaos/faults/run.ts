@@ -30,7 +30,7 @@ export const runStepFault: FaultType<typeof schema, StepAction> = {
     example: { file: 'examples/commands/transfers.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The command gets the variables that `trellis env` prints, such as `TRELLIS_RPC_URL`.',
-      'In a cluster it needs an `image` that contains the command, and a group of the Testnet with `expose: {}`. The author of the experiment must be allowed to read Secrets and to create pods.',
+      'In a cluster it needs an `image` that contains the command. The author of the experiment must be allowed to read Secrets and to create pods.',
     ],
   },
   schema,

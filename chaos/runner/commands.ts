@@ -48,34 +48,39 @@ export async function runStep(session: Session, command: UserCommand, window: Fa
 /** Runs a command once with the URLs of the node. Its timeout counts from its start. Never rejects. */
 export async function tryCommand(
   { target, signal, now }: Session,
-  command: UserCommand,
+  command: UserCommand & { readonly everyMs?: number | undefined },
   id: string,
   node: string | undefined,
   onStart?: (at: number) => void,
 ): Promise<CheckTry> {
   const commands = target.commands!
-  const timeUp = new AbortController()
   let from = now()
-  let timer: NodeJS.Timeout | undefined
+  let hasStarted = false
   const started = (): void => {
     from = now()
-    timer = setTimeout(() => timeUp.abort(), command.timeoutMs)
+    hasStarted = true
     onStart?.(from)
   }
   let end: CommandEnd
   try {
     signal.throwIfAborted()
     if (!node) throw new Error('it can reach none of the selected nodes')
-    end = await commands.run(command, { id, node, onStart: started, signal: AbortSignal.any([signal, timeUp.signal]) })
+    end = await commands.run(command, {
+      id,
+      node,
+      onStart: started,
+      signal,
+      timeoutMs: command.timeoutMs,
+      isLasting: Boolean(command.everyMs),
+    })
   } catch (error) {
-    end = { output: '', problem: `${timer ? 'was lost' : 'could not be started'}: ${reasonOf(error)}` }
+    end = { output: '', problem: `${hasStarted ? 'was lost' : 'could not be started'}: ${reasonOf(error)}` }
   }
-  clearTimeout(timer)
   const tried = { from, to: now(), output: end.output }
   if (end.exitCode !== undefined) return { ...tried, exitCode: end.exitCode }
   if (end.problem)
     return { ...tried, problem: recordedText(commands, end.problem, Infinity).slice(0, MAX_PROBLEM_CHARS) }
-  return timeUp.signal.aborted ? tried : { ...tried, problem: 'was killed, because the run was aborted' }
+  return signal.aborted ? { ...tried, problem: 'was killed, because the run was aborted' } : tried
 }
 
 /** Says that a command which runs once has reached its timeout, and what may explain that in this world. */
@@ -86,8 +91,8 @@ export function timeoutText({ target }: Session, { timeoutMs }: Pick<UserCommand
 
 /** Chooses as `trellis env` does: the first node that works, and a seed only if there is no other. */
 export function chooseNode(session: Session, candidates: readonly string[]): string | undefined {
-  const { testnet, target, sampler } = session
-  const nodes = testnet.nodes.filter(({ name }) => candidates.includes(name) && target.commands!.reaches(name))
+  const { testnet, sampler } = session
+  const nodes = testnet.nodes.filter(({ name }) => candidates.includes(name))
   const digests = sampler.rounds.at(-1)?.digests
   const running = nodes.filter(({ name }) => digests?.has(name) && !session.isStopped(name))
   return (running.find(({ role }) => role === 'full' || isProducer({ role })) ?? running[0] ?? nodes[0])?.name

@@ -60,7 +60,7 @@ export class OwnWorkload {
     const onOutput = (text: string): void => session.workload.report(this.#read(text, reader))
     recorder.set({ ownWorkload: {} })
     this.#ended = this.#program
-      .run({ id: 'workload', node, onStart: started.resolve, onOutput, signal })
+      .run({ id: 'workload', node, isLasting: true, onStart: started.resolve, onOutput, signal })
       .then(({ exitCode, problem }) => {
         if (!signal.aborted) this.#giveUp(`${problem ?? exitText(exitCode)}, but must run until Trellis ends it`)
       })

@@ -59,10 +59,9 @@ export async function prepareCommands({ experiment, target, signal }: Session, i
   if (!hasAny && !isScripted && !target.ownWorkload) return
   try {
     if (hasAny && !target.commands) throw new Error('they need processes or pods')
-    await target.commands?.prepare(all, signal)
+    const once = commandsOf({ faults: experiment.faults, checks: checks.filter(({ everyMs }) => !everyMs) })
+    await target.commands?.prepare(once, signal)
     for (const { node, request } of checks) {
-      if (node && !target.commands!.reaches(node))
-        throw new Error(`${node} is not a node of a group with \`expose: {}\`, which a cluster requires`)
       if (request) target.commands!.sender(request, node ?? '')
     }
   } catch (error) {
@@ -104,12 +103,11 @@ export function faultProblems(target: ChaosTarget, all: readonly CompiledFault[]
   for (const { fault, targets } of compiled.filter(each => !testnetLinkOf(each)))
     if (targets.length === 0) problems.push(`fault ${fault.name}: hits no node of the testnet; fix its selection`)
   for (const [name, own] of Map.groupBy(compiled, ({ fault }) => writtenName(fault))) {
-    const { fault, traits, targets } = own[0]!
+    const { fault, traits } = own[0]!
     const reasons = [
       // The seed gives each repetition other targets.
       own.map(each => whyImpossible(each, target.testnet)).find(Boolean),
-      traits.commands === 'beside-nodes' &&
-        (target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'),
+      traits.commands === 'beside-nodes' && !target.commands && 'steps cannot run here',
       traits.commands === 'in-nodes' &&
         !target.maintenance &&
         'a script in a cluster cannot run commands in nodes or change their files',

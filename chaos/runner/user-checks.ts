@@ -12,7 +12,7 @@ import { pause } from '../../foundation/pause.ts'
 import { failedStep } from '../history/command-runs.ts'
 import { COMMAND_START_MS } from '../model/run-length.ts'
 import { reasonOf } from '../target/reason.ts'
-import type { CommandEnd, RepeatRequest } from '../target/target.ts'
+import type { CommandEnd } from '../target/target.ts'
 import { chooseNode, recordedText, timeoutText, tryCommand } from './commands.ts'
 import type { Session } from './session.ts'
 
@@ -59,13 +59,9 @@ export async function runFinalChecks(session: Session): Promise<void> {
 async function runCheck(session: Session, check: UserCheck, ending: AbortSignal, onTry: () => void) {
   const { record, signal, testnet } = session
   const commands = session.target.commands!
-  const { name, command, image, timeoutMs, everyMs = 0 } = check
+  const { name, command, everyMs } = check
   const names = testnet.nodes.map(each => each.name)
   const node = check.node ?? chooseNode(session, names) ?? ''
-  const request = { id: `check-${name}`, node, everyMs, ending, signal }
-  const tries =
-    (command && everyMs && commands.repeat?.({ command, image, timeoutMs }, request)) ||
-    tryHere(session, check, request)
   const report = (news: Partial<CheckRun>): void => session.recorder.append({ kind: 'check', check: { ...news, name } })
   report({ node })
   const run: Readonly<CheckRun> = record.checks!.find(each => each.name === name)!
@@ -74,12 +70,11 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
   /** The last kept miss, unless a try has succeeded since. */
   let missed: CheckTry | undefined
   try {
-    for await (const { from, to, exitCode, problem, isUnanswered, output } of tries) {
+    for await (const { from, to, exitCode, problem, isUnanswered, output } of makeTries(session, check, node, ending)) {
       if (signal.aborted) break
       const counted = { tries: run.tries + 1 }
       onTry()
       if (exitCode === 0) {
-        // A pod reports its tries late, so those from before a fault may arrive after its start.
         const moments = record.windows.flatMap(({ injectedAt, liftedAt }) => [injectedAt, liftedAt])
         const seen = moments.filter(at => at && at <= to).length
         if (seen !== edges || missed) {
@@ -114,16 +109,21 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
   }
 }
 
-/** Makes each try from this process. */
-async function* tryHere(session: Session, check: UserCheck, request: RepeatRequest): AsyncGenerator<CheckTry> {
-  const { id, node, everyMs, ending, signal } = request
-  const { command = [], image, timeoutMs } = check
+/** Makes one try, and further ones until `ending` aborts. */
+async function* makeTries(
+  session: Session,
+  check: UserCheck,
+  node: string,
+  ending: AbortSignal,
+): AsyncGenerator<CheckTry> {
+  const { signal } = session
+  const { name, command = [], image, timeoutMs, everyMs = 0 } = check
   const send = check.request && session.target.commands!.sender(check.request, node)
   const over = AbortSignal.any([ending, signal])
   const aborted = new Promise<CommandEnd>(resolve => signal.addEventListener('abort', () => resolve({ output: '' })))
   do {
     if (send) yield { from: session.now(), ...(await Promise.race([send(timeoutMs), aborted])), to: session.now() }
-    else yield await tryCommand(session, { command, image, timeoutMs }, id, node)
+    else yield await tryCommand(session, { command, image, timeoutMs, everyMs }, `check-${name}`, node)
     await pause(everyMs, over)
   } while (!over.aborted)
 }

@@ -4,12 +4,14 @@ import type { Interruption } from '../journal/record.ts'
 import { adminLinks, adminMachine, adminMaintenance } from './admin-port.ts'
 import type { LeasedItem, NodeStore, TargetNode } from './node.ts'
 import { NodeClient } from './node-client.ts'
+import { remoteExec } from './remote-exec.ts'
 import type { ChaosTarget, FaultStore } from './target.ts'
 
 type FromNodes =
   | 'nodes'
   | 'lacksOf'
   | 'act'
+  | 'exec'
   | 'links'
   | 'machines'
   | 'maintenance'
@@ -65,9 +67,13 @@ export function buildTarget(
         throw new Error(`the run passed its deadline, ${new Date(endsBy).toISOString()}`)
       return await nodeOf(name).act(action, { ...options, until: options.until && Math.min(options.until, endsBy) })
     },
+    exec: async (name, words, request) => {
+      const { endpoint, exec = remoteExec(endpoint) } = nodeOf(name)
+      return await exec(words, request)
+    },
     links: storesOf(name => nodeOf(name).links ?? adminLinks(clientOf(name))),
     machines: storesOf(name => adminMachine(clientOf(name))),
-    maintenance: name => nodeOf(name).maintenance ?? adminMaintenance(clientOf(name)),
+    maintenance: name => adminMaintenance(clientOf(name)),
     exits: () => nodes.flatMap(node => (node.exits?.() ?? []).map(exit => ({ node: node.name, ...exit }))),
     pollExits: async names => void (await Promise.all(names.map(poll))),
     // In the order of time, so that a new one moves no earlier one in the journal.

@@ -307,8 +307,13 @@ export async function callNode(
     body: bytes ? body : body && JSON.stringify(body),
   })
   if (status >= 200 && status < 300) return text
+  throw refusalIn({ status, text }, `${method} ${path}`)
+}
+
+/** Returns the error for an answer that refuses this request. */
+export function refusalIn({ status, text }: Omit<TextAnswer, 'headers'>, request: string): NodeRefused {
   const refusal = tryParseJson(text) as { error?: { message?: string } } | undefined
-  throw new NodeRefused(status, refusal?.error?.message ?? `${method} ${path} answered ${status}`)
+  return new NodeRefused(status, refusal?.error?.message ?? `${request} answered ${status}`)
 }
 
 /** Reads a path of a node's public port for a screen. A thousand peers take a quarter of the size limit. */

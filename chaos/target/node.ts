@@ -12,6 +12,7 @@ import type { MaintenanceOrder, MaintenanceReport } from '../../api/maintenance.
 import type { ActOnNode } from '../../api/node-action.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
 import type { FaultStatus } from '../../api/observation.ts'
+import type { Exec } from '../../foundation/exec.ts'
 import type { Interruption } from '../journal/record.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
 
@@ -24,8 +25,8 @@ export interface TargetNode {
   readonly act: ActOnNode
   /** Absent when its administration port takes the rows. */
   readonly links?: NodeStore<LinkRow> | undefined
-  /** Absent when its administration port takes the orders. */
-  readonly maintenance?: MaintenanceOrders | undefined
+  /** Runs a command in the running node, with its files, variables and network. Absent when its administration port does that. */
+  readonly exec?: Exec | undefined
   /** Lists the latest ends of its processes, also those that it has listed before. */
   exits?(): readonly ProcessExit[]
   /** Lists what the platform and people have done to it, also what it has listed before. */

@@ -8,8 +8,9 @@ import type { LinkRow } from '../../api/link.ts'
 import type { ActionOptions, NodeAction, ProcessAct } from '../../api/node-action.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { RanImage } from '../../api/ran-images.ts'
-import type { CheckTry, UserRequest } from '../../api/user-checks.ts'
+import type { UserRequest } from '../../api/user-checks.ts'
 import type { Wallet } from '../../api/wallet.ts'
+import type { Exec } from '../../foundation/exec.ts'
 import type { Interruption, NodeExit } from '../journal/record.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { LeasedItem, MaintenanceOrders, TargetNode } from './node.ts'
@@ -29,6 +30,8 @@ export interface ChaosTarget {
   /** Returns the abilities that a node lacks although its site has them. */
   readonly lacksOf: (node: string) => Lacks
   readonly act: ActOnNodes
+  /** Runs a command in a running node. It needs the ability `exec`. */
+  readonly exec: (node: string, ...call: Parameters<Exec>) => ReturnType<Exec>
   /** Absent when the target cannot run the user's steps and checks. */
   readonly commands?: Commands | undefined
   /** The workload of a test with the library, in place of one in the experiment. It needs `commands`. */
@@ -70,22 +73,16 @@ export interface FaultStore<Item extends LeasedItem, Status = FaultStatus> {
 export interface Commands {
   /** Keys and passwords in their environment, which must not get into the record. */
   readonly secrets: readonly string[]
-  /** Whether commands have the URLs of the node. */
-  reaches(node: string): boolean
-  /** Returns those URLs. */
+  /** Returns the URLs that commands have of the node. */
   urlsOf(node: string): readonly string[]
   /** Where commands may have another clock: the time within which the fastest of their lines arrive. */
   readonly outputDelayMs?: number
-  /** Why a step with these targets cannot run, with the fix. */
-  whyNoStep?(targets: readonly string[]): string | undefined
   /** What may explain that a command reaches its timeout here. */
   readonly timeoutHint?: string
-  /** Called before the first fault. Rejects when one of the commands cannot run. */
+  /** Called before the first fault with the commands that run once. Rejects when one of them cannot run. */
   prepare(commands: readonly UserCommand[], signal: AbortSignal): Promise<void>
   /** Resolves when the command has ended. Rejects with the reason when it cannot be started. */
   run(command: UserCommand, request: CommandRequest): Promise<CommandEnd>
-  /** Makes all tries of a check, where `run` would cost too much for each. Throws when they cannot go on. */
-  repeat?(command: UserCommand, request: RepeatRequest): AsyncIterable<CheckTry>
   /** Returns a function that sends the request of a check once. @throws when the node has no such endpoint */
   sender(request: UserRequest, node: string): (timeoutMs: number) => Promise<CommandEnd>
 }
@@ -95,8 +92,12 @@ export interface CommandRequest {
   readonly id: string
   /** The node behind TRELLIS_RPC_URL. */
   readonly node: string
+  /** Whether it runs, or is repeated, throughout the run. */
+  readonly isLasting: boolean
+  /** After this time from its start it is killed, as by `signal`. */
+  readonly timeoutMs?: number
   readonly onStart: () => void
-  /** Gets all output as it comes. Such a command may run until the end of the run. */
+  /** Gets all output as it comes. */
   readonly onOutput?: (text: string) => void
   /** Kills the command with all its processes. The result then has only the output. */
   readonly signal: AbortSignal
@@ -105,12 +106,6 @@ export interface CommandRequest {
 /** Prints operations until the request's signal aborts. */
 export interface WorkloadProgram extends Pick<UserCommand, 'timeoutMs'> {
   run(request: CommandRequest): Promise<CommandEnd>
-}
-
-export interface RepeatRequest extends Omit<CommandRequest, 'onStart'> {
-  readonly everyMs: number
-  /** No further try begins once it has aborted. */
-  readonly ending: AbortSignal
 }
 
 export interface CommandEnd {

@@ -13,16 +13,11 @@ import {
 import { fillFirst } from '../../api/placeholders.ts'
 import { findUnknownVariable } from '../../api/service.ts'
 import { parseExactJson, withLargeAsText } from '../../foundation/exact-json.ts'
+import type { Exec } from '../../foundation/exec.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { shownJson } from '../observer/json-request.ts'
+import { bridgeOutput } from './bridge-output.ts'
 import { requestErrorText, requestValue } from './user-requests.ts'
-
-/** Runs a command with these variables, and resolves with what it has printed. Rejects unless it succeeds. */
-export type BridgeCommands = (
-  command: readonly string[],
-  variables: ChainVariables,
-  signal: AbortSignal,
-) => Promise<string>
 
 type Field = (typeof bridgeQueries)[number]
 
@@ -38,10 +33,7 @@ const list = z.preprocess(
 const LIST = `a list of at most ${MAX_TRANSFERS} objects with an \`id\`, and optionally a whole \`amount\``
 
 /** Returns the one direction of the bridge. */
-export function describedRoute(
-  bridge: BridgeSettings & Pick<BridgeRoute, 'from' | 'to'>,
-  run: BridgeCommands,
-): BridgeRoute {
+export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from' | 'to'>, exec: Exec): BridgeRoute {
   function filled<Fields>(field: string, fields: Fields, variables: ChainVariables): Fields {
     const unknown = findUnknownVariable(fields, variables)
     if (!unknown) return fillFirst(fields, variables)
@@ -52,7 +44,7 @@ export function describedRoute(
   async function ask(field: Field, variables: ChainVariables, signal: AbortSignal): Promise<unknown> {
     const { command, ...request } = filled(field, bridge[field]!, variables)
     if (command) {
-      const output = (await run(command, variables, signal)).trim()
+      const output = (await bridgeOutput(exec, command, variables, signal)).trim()
       return tryParseJson(output || '[]', parseExactJson) ?? output
     }
     const url = variables.TRELLIS_RPC_URL
@@ -67,7 +59,7 @@ export function describedRoute(
     hasTotals: bridge.locked !== undefined,
     async send({ amount }, { source, signal }) {
       const variables = { ...source, TRELLIS_AMOUNT: String(amount) }
-      await run(filled('send', bridge.send!.command, variables), variables, signal)
+      await bridgeOutput(exec, filled('send', bridge.send!.command, variables), variables, signal)
     },
     async read({ source, destination, signal }) {
       async function answerOf<Value>(

@@ -1,10 +1,11 @@
 import type { BridgeRoute, BridgeSettings } from '../../api/bridge.ts'
-import { type BridgeCommands, describedRoute } from '../checks/bridge.ts'
+import type { Exec } from '../../foundation/exec.ts'
+import { describedRoute } from '../checks/bridge.ts'
 
 type Bridge = BridgeSettings & Pick<BridgeRoute, 'from' | 'to'> & { readonly withinMs: number }
 
 /** Returns the directions of all bridges. `commandsOf` gets the name of one. CosmJS is large, so it is loaded only for `ibc`. */
-export async function openRoutes(bridges: readonly Bridge[], commandsOf: (bridge: string) => BridgeCommands) {
+export async function openRoutes(bridges: readonly Bridge[], commandsOf: (bridge: string) => Exec) {
   const openIbc = bridges.some(({ ibc }) => ibc)
     ? (await import('../cosmos/ibc/routes.ts')).ibcRouteOpener()
     : undefined

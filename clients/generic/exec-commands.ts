@@ -3,7 +3,7 @@
 import pLimit from 'p-limit'
 import { endText } from '../../foundation/process-end.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
-import { type CommandExit, RunningCommand } from '../../foundation/running-command.ts'
+import { type CommandOutcome, RunningCommand } from '../../foundation/running-command.ts'
 import { replaceUrlPasswords } from '../../foundation/secret-fields.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
@@ -38,9 +38,9 @@ function start(
     env: { ...clientEnvironment(dataDir, client), ...(!isTraced && exemptFromFaults) },
     hasInput: true,
   })
-  const command = new RunningCommand(child, { maxChars: MAX_CHARS })
+  const command = new RunningCommand(child, { maxChars: MAX_CHARS, kill: () => child.kill('SIGKILL') })
   child.stdout.on('data', () => (command.stdout.isCut ? command.close() : onPrint()))
-  function failure({ code, signal, error }: CommandExit): Error {
+  function failure({ code, signal, error }: CommandOutcome): Error {
     if (command.stdout.isCut) return new Error(`${name} printed more than ${MAX_CHARS.stdout} characters`)
     // No wait for the client helps here.
     if (error?.message.includes('ENOENT'))

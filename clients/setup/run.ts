@@ -63,17 +63,13 @@ async function runStep(
   signal?.throwIfAborted()
   // In a process group of its own, so that what it starts ends with it.
   const child: CommandChild = spawn([program, ...args], { cwd, env, hasInput: true, detached: true })
-  const command = new RunningCommand(child, { leadsGroup: true, maxChars: MAX_CHARS })
-  child.once('exit', () => command.kill())
-  child.stdin!.end(stdin)
-  const end = await command.within(withinMs, command.ended, signal)
-  command.close()
+  const command = new RunningCommand(child, { timeoutMs: withinMs, signal, maxChars: MAX_CHARS })
+  const { exit, stdout, stderr } = await command.finish(stdin).catch((error: Error) => {
+    throw new SetupError(`${name} cannot be started: ${error.message}`)
+  })
   signal?.throwIfAborted()
   const fix = 'raise `client.exec.startTimeout` if it needs more'
-  if (!end) throw new SetupError(`${name} did not end within ${withinMs / 1_000} s`, fix)
-  if (end.error) throw new SetupError(`${name} cannot be started: ${end.error.message}`)
-  const stdout = command.stdout.text
-  const stderr = command.stderr.text
-  if (end.code !== 0) throw new SetupError(`${name} ${endText(end.code, end.signal, stderr.trim() || stdout)}`)
+  if (!exit) throw new SetupError(`${name} did not end within ${withinMs / 1_000} s`, fix)
+  if (exit.code !== 0) throw new SetupError(`${name} ${endText(exit.code, exit.signal, stderr.trim() || stdout)}`)
   return { stdout, stderr }
 }

@@ -1,5 +1,6 @@
 // One start of a client: its processes, connections and faults, and what the node's ports serve until it ends.
 
+import { Router } from 'express'
 import type { LifePhase } from '../../api/failpoints.ts'
 import { type HostFault, mayProduce } from '../../api/host-faults.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
@@ -11,6 +12,7 @@ import type { PortHandlers } from '../../runtime/dormant.ts'
 import { HostLeases } from '../../runtime/host/leases.ts'
 import { type ProcessHost, processHost } from '../../runtime/host/process-host.ts'
 import { adminApp } from '../../runtime/http/admin.ts'
+import { execRoute } from '../../runtime/http/exec-route.ts'
 import { publicApp } from '../../runtime/http/public.ts'
 import type { NodeControl, NodeReader } from '../../runtime/http/view.ts'
 import { LinkRows } from '../../runtime/links/link-rows.ts'
@@ -364,10 +366,17 @@ export class ClientLife {
     })
   }
 
+  /** Returns the routes that run programs in the node. A port without a token gets none. */
+  commandRoutes(): Router {
+    const { adminToken, dataDir } = this.#parts.config
+    if (adminToken === undefined) return Router()
+    return maintenanceRoutes(dataDir).use(execRoute({ spawn: (words, env) => this.#client.spawnCommand(words, env) }))
+  }
+
   async #createHandlers(): Promise<PortHandlers> {
     const { node, config, log } = this.#parts
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
-    const routes = maintenanceRoutes(config).use(walletRoutes(this.wallet()))
+    const routes = this.commandRoutes().use(walletRoutes(this.wallet()))
     if (config.client.setup) routes.use((await import('./setup-exchange.ts')).setupRoutes(config.dataDir))
     if (this.#parts.service) routes.use(this.#parts.service.routes())
     if (this.#observer.api.governance)

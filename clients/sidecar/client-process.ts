@@ -7,13 +7,16 @@ import type { ProcessExit } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
+import { endText } from '../../foundation/process-end.ts'
+import { RunningCommand } from '../../foundation/running-command.ts'
 import { saveInitialData } from '../../runtime/host/initial-data.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
+import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import type { NewEvent } from '../../runtime/observe/events.ts'
 import { type ClientEnd, NodePrograms } from '../../runtime/supervisor/node-programs.ts'
+import { OutputLines } from '../../runtime/supervisor/output-lines.ts'
 import { ProgramLife } from '../../runtime/supervisor/program-life.ts'
-import { SupervisedProcess } from '../../runtime/supervisor/supervised-process.ts'
 import { clientEnvironment } from '../presets/environment.ts'
 import type { Alarms } from './alarms/alarms.ts'
 import { ClientFolder } from './client-folder.ts'
@@ -42,8 +45,11 @@ export interface ClientProcessParts {
   readonly mainName?: string
 }
 
-/** The main process, and the commands that prepare it, have no name. */
+/** The main process has no name. */
 type Program = Partial<Omit<ClientConfig['processes'][number], 'command'>> & { readonly command: readonly string[] }
+
+/** How a command has ended. It has no reason when the client was stopped meanwhile. */
+type LoggedEnd = Partial<Pick<ProcessExit, 'code' | 'reason'>> & { readonly output: string }
 
 export class ClientProcess {
   /** When its first program was started. The time until that one listens is the client's own. */
@@ -52,7 +58,7 @@ export class ClientProcess {
   readonly #parts: ClientProcessParts
   readonly #folder: ClientFolder
   /** The latest command that has run in its folder. */
-  #command: SupervisedProcess | undefined
+  #command: RunningCommand | undefined
   /** Aborts when the sidecar ends the processes of this start. */
   #ending = new AbortController()
   #stopping = false
@@ -68,7 +74,7 @@ export class ClientProcess {
     this.programs = new NodePrograms({
       ...parts,
       names: [...processes.map(({ name }) => name), mainName],
-      begin: name => this.#begin(named(name), true),
+      begin: name => this.#begin(named(name)),
       untilListening: (name, isRunning) => this.#awaitPort(named(name), isRunning),
       stopTimeoutMs,
     })
@@ -80,7 +86,7 @@ export class ClientProcess {
   }
 
   get pids(): number[] {
-    return [...this.programs.pids, ...(this.#command?.life?.roots ?? [])]
+    return this.programs.pids.concat(this.#command?.pid ?? [])
   }
 
   /** What the client has in its folder from earlier starts. Read it before `start`. */
@@ -131,35 +137,48 @@ export class ClientProcess {
     await this.#parts.node.askTracer('synced')
   }
 
-  /** Runs a command in the folder of a client that has not started yet, and kills it when `timeUp` aborts. */
-  async runWhileStopped(
-    command: readonly string[],
-    timeUp: AbortSignal,
-  ): Promise<Partial<ClientEnd> & { output: string }> {
-    if (this.#stopping || timeUp.aborted) return { output: '' }
-    const {
-      command: [build = ''],
-      env,
-    } = this.#parts.config.client
+  /** Starts a command in the client's folder and with its variables. Faults of the disk and the clock spare it. */
+  spawnCommand(command: readonly string[], env: NodeJS.ProcessEnv = {}): NodeChild {
+    const { client } = this.#parts.config
+    const [build = ''] = client.command
     // So the name of the client's program means the build that the node runs.
-    const path = isAbsolute(build) && { PATH: `${dirname(build)}${delimiter}${env.PATH ?? process.env.PATH}` }
-    return await this.#run(command, timeUp, { ...path })
+    const path = isAbsolute(build) && { PATH: `${dirname(build)}${delimiter}${client.env.PATH ?? process.env.PATH}` }
+    return this.#spawn(command, { ...exemptFromFaults, ...path, ...env })
   }
 
-  /** Runs a command that faults spare. The result has no reason when the client was stopped meanwhile. */
-  async #run(
-    command: readonly string[],
-    timeUp: AbortSignal,
-    env = {},
-  ): Promise<Partial<ClientEnd> & { output: string }> {
+  /** Runs a command in the folder of a client that has not started yet, and kills it when `timeUp` aborts. */
+  async runWhileStopped(command: readonly string[], timeUp: AbortSignal): Promise<LoggedEnd> {
+    if (this.#stopping || timeUp.aborted) return { output: '' }
+    return await this.#finish(this.spawnCommand(command), timeUp)
+  }
+
+  /** Waits for a command, and writes its output to the node's log. */
+  async #finish(child: NodeChild, timeUp: AbortSignal): Promise<LoggedEnd> {
     const { signal } = this.#ending
-    const life = this.#begin({ command, env: { ...exemptFromFaults, ...env } }, false)
-    const supervised = new SupervisedProcess({ begin: () => life, onCrash: () => {} })
-    this.#command = supervised
-    supervised.start()
-    timeUp.addEventListener('abort', () => void supervised.stop(true))
-    const [end] = await Promise.all([life.ended, life.closed])
-    return { ...(!signal.aborted && life.describe(end)), output: life.output }
+    const log = new OutputLines({ name: undefined, write: this.#parts.node.writeOutput, onLine: () => {} })
+    this.#command = new RunningCommand(child, { signal: timeUp, mergesOutput: true, onOutput: text => log.take(text) })
+    this.#reportPids(child)
+    try {
+      const { exit = { code: null, signal: 'SIGKILL' }, stdout: output } = await this.#command.finish()
+      return signal.aborted ? { output } : { output, code: exit.code, reason: endText(exit.code, exit.signal, output) }
+    } catch (error) {
+      return { output: '', ...(!signal.aborted && { reason: `cannot be started: ${(error as Error).message}` }) }
+    } finally {
+      log.close()
+    }
+  }
+
+  #spawn(command: readonly string[], env: NodeJS.ProcessEnv, more: Partial<ChildOptions> = {}): NodeChild {
+    const { dataDir, client } = this.#parts.config
+    return this.#parts.node.spawn(command, {
+      ...more,
+      cwd: client.entrypoint ? process.cwd() : dataDir,
+      env: { ...clientEnvironment(dataDir, client), ...env },
+    })
+  }
+
+  #reportPids(child: NodeChild): void {
+    for (const event of ['spawn', 'close']) child.once(event, () => this.#parts.onPrograms?.(this.pids))
   }
 
   /** False when a command failed, or the sidecar stops. */
@@ -170,7 +189,7 @@ export class ClientProcess {
       if (signal.aborted) return false
       const timeUp = AbortSignal.timeout(commandTimeoutMs)
       // They set up the machine, and are not run again after a fault has hit what they wrote.
-      const { code, reason } = await this.#run(command, timeUp)
+      const { code, reason } = await this.#finish(this.#spawn(command, exemptFromFaults), timeUp)
       if (code === 0 && !timeUp.aborted) continue
       const how = timeUp.aborted ? tooSlow('end', commandTimeoutMs) : reason
       if (reason) this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${how}` })
@@ -198,15 +217,10 @@ export class ClientProcess {
     return false
   }
 
-  #begin({ name, command, env }: Program, isClient: boolean): ProgramLife {
-    const { config, node, alarms, onPrograms, onLine, isStarting } = this.#parts
-    const watch = isClient ? alarms?.watch(name, node.gone) : undefined
-    const child = node.spawn(command, {
-      process: name,
-      isClient,
-      cwd: config.client.entrypoint ? process.cwd() : config.dataDir,
-      env: { ...clientEnvironment(config.dataDir, config.client), ...env, ...watch?.env },
-    })
+  #begin({ name, command, env }: Program): ProgramLife {
+    const { config, node, alarms, onLine, isStarting } = this.#parts
+    const watch = alarms?.watch(name, node.gone)
+    const child = this.#spawn(command, { ...env, ...watch?.env }, { process: name, isClient: true })
     const { stopSignal, cleanExitCodes = [] } = config.client
     const isCleanCode = (code: number): boolean =>
       cleanExitCodes.includes(code) || (code === 1 && isStarting?.() === true)
@@ -216,14 +230,14 @@ export class ClientProcess {
       stream: () => {
         const read = watch?.stream()
         return line => {
-          if (isClient) onLine?.(line)
+          onLine?.(line)
           read?.(line)
         }
       },
       stopSignal,
       isCleanCode,
     })
-    for (const event of ['spawn', 'close']) child.once(event, () => onPrograms?.(this.pids))
+    this.#reportPids(child)
     child.once('close', () => watch?.close())
     return life
   }
@@ -242,8 +256,9 @@ export class ClientProcess {
 
   async #end(): Promise<ProcessExit[]> {
     this.#ending.abort()
+    const { stopSignal = 'SIGTERM', stopTimeoutMs } = this.#parts.config.client
     // How a command takes an interruption says nothing about the client.
-    const command = this.#command?.act('halt', { graceMs: this.#parts.config.client.stopTimeoutMs })
+    const command = this.#command?.stop(stopSignal, stopTimeoutMs)
     const [exits] = await Promise.all([this.programs.stop(), command])
     return exits
   }

@@ -9,15 +9,8 @@ const PATH = '/v1/maintenance/:id'
 /** An experiment in a cluster is not larger. */
 const MAX_BODY_BYTES = 2 * 1_024 * 1_024
 
-export function maintenanceRoutes({
-  dataDir,
-  adminToken,
-}: {
-  dataDir: string
-  adminToken?: string | undefined
-}): Router {
+export function maintenanceRoutes(dataDir: string): Router {
   const file = new MaintenanceFile(dataDir)
-  if (adminToken === undefined) return Router()
   return Router()
     .put(PATH, json({ limit: MAX_BODY_BYTES }), ({ body, params: { id } }, response) => {
       file.write({ order: bodyOf(maintenanceOrderSchema, 'an order', body, id) })

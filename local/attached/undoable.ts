@@ -1,27 +1,22 @@
 // Runs a command of the user, and later the one that undoes it, even if this process is killed in between.
-import { spawn } from 'node:child_process'
+import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process'
 import { closeSync, fstatSync, openSync } from 'node:fs'
-import { createInterface } from 'node:readline'
 import { span } from '../../foundation/format.ts'
-import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
+import { RunningCommand } from '../../foundation/running-command.ts'
+import { sendToGroup } from '../../foundation/signals.ts'
 import { boundLog, tailLog } from '../log-file.ts'
 
 /** `docker stop` and systemd wait for up to 90 s. */
 const COMMAND_WITHIN_MS = 120_000
 const SHOWN_LINES = 5
 
-/**
- * The shell runs the second command when its input ends, which the kernel also brings about when this process dies. It
- * prints the exit code of each. Their output goes to a file, because a node that they start may keep writing to it.
- */
-const GUARD = `trap : HUP INT TERM PIPE
-set -- "$TRELLIS_DO" "$TRELLIS_UNDO"; unset TRELLIS_DO TRELLIS_UNDO
-eval "exec $1" </dev/null >&2 &
-echo $!; wait $!; echo $?
-read -r _
-(eval "exec $2") </dev/null >&2
-echo $?`
+/** As an argument, the command would make a `pkill -f` hit these shells too. So they get it in a variable. */
+const PROLOGUE = `trap : HUP INT TERM PIPE; set -- "$TRELLIS_COMMAND"; unset TRELLIS_COMMAND`
+/** The second command begins when its input ends, which the kernel also brings about when this process dies. */
+const UNDO = `${PROLOGUE}; read -r _; eval "exec $1" </dev/null`
+/** The shell of the first command keeps that input open as descriptor 3, so the two never overlap. */
+const DO = `${PROLOGUE}; (eval "exec $1") 3>&-; exit $?`
 
 interface NamedCommand {
   readonly name: string
@@ -37,50 +32,49 @@ export interface Undoable {
 
 const quoted = ({ words }: NamedCommand): string => words.map(word => `'${word.replaceAll("'", `'\\''`)}'`).join(' ')
 
-/** Starts the first command in the folder `cwd`. The output of both is appended to the file `log`. */
+/** Starts the first command in the folder `cwd`. The output of both is appended to the file `log`, because a node that they start may keep writing. */
 export function runUndoable(first: NamedCommand, second: NamedCommand, cwd: string, log: string): Undoable {
   boundLog(log)
   // The testnet's folder may be deleted before the second command, so the file is opened now.
   const output = openSync(log, 'a', 0o600)
   const logStart = fstatSync(output).size
   // In a session of its own, so that no signal for this process reaches it.
-  const guard = spawn('/bin/sh', ['-c', GUARD], {
-    // As arguments, the commands would make a `pkill -f` among them hit the shell too.
-    env: { ...process.env, TRELLIS_DO: quoted(first), TRELLIS_UNDO: quoted(second) },
-    cwd,
-    detached: true,
-    stdio: ['pipe', 'pipe', output],
-  })
+  const start = (script: string, command: NamedCommand, stdio: StdioOptions): ChildProcess =>
+    spawn('/bin/sh', ['-c', script], {
+      env: { ...process.env, TRELLIS_COMMAND: quoted(command) },
+      cwd,
+      detached: true,
+      stdio,
+    })
+  const guard = start(UNDO, second, ['pipe', output, output])
+  const child = start(DO, first, ['ignore', output, output, guard.pid === undefined ? 'ignore' : guard.stdin])
   closeSync(output)
-  // Either error ends its output, which is reported below.
-  guard.on('error', () => {}).stdin!.on('error', () => {})
-  const lines = createInterface(guard.stdout!)[Symbol.asyncIterator]()
+  const timeoutMs = COMMAND_WITHIN_MS
+  // What a command leaves may be the node itself, and so may a second command that stays in the foreground.
+  const undoing = new RunningCommand(guard, { timeoutMs, kill: () => guard.unref() })
+  const doing = new RunningCommand(child, {
+    timeoutMs,
+    kill: hasExited => {
+      if (!hasExited && child.pid !== undefined) sendToGroup(child.pid, 'SIGKILL')
+    },
+  })
 
-  async function ended({ name }: NamedCommand, onTimeout: () => void): Promise<void> {
-    const line = lines.next()
-    const over = new AbortController()
-    const next = await Promise.race([line, pause(COMMAND_WITHIN_MS, over.signal)]).finally(() => over.abort())
+  async function succeed(running: RunningCommand, { name }: NamedCommand): Promise<void> {
     const command = `the command \`${name}\``
-    if (!next) {
-      onTimeout()
-      throw new Error(`${command} did not end within ${span(COMMAND_WITHIN_MS)}`)
-    }
-    if (next.done) throw new Error(`the shell of ${command} has ended, or could not be started in ${cwd}`)
-    if (next.value === '0') return
-    throw new Error(`${command} ${endText(Number(next.value), null, tailLog(log, SHOWN_LINES, logStart).join('\n'))}`)
+    const { exit } = await running.finish().catch((error: Error) => {
+      throw new Error(`${command} could not be started in ${cwd}: ${error.message}`)
+    })
+    if (!exit) throw new Error(`${command} did not end within ${span(timeoutMs)}`)
+    if (exit.code === 0) return
+    throw new Error(`${command} ${endText(exit.code, exit.signal, tailLog(log, SHOWN_LINES, logStart).join('\n'))}`)
   }
 
-  const done = lines.next().then(({ value: pid }) => ended(first, () => process.kill(Number(pid), 'SIGKILL')))
+  const done = succeed(doing, first)
   return {
     done,
     async undo() {
       await done.catch(() => {})
-      guard.stdin!.end()
-      // A command that stays in the foreground may be the node itself, so it is left running.
-      await ended(second, () => {
-        guard.stdout!.destroy()
-        guard.unref()
-      })
+      await succeed(undoing, second)
     },
   }
 }

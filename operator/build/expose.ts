@@ -11,7 +11,6 @@ import { fill } from '../../api/placeholders.ts'
 import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../../clients/presets/endpoints.ts'
 import { clientOf } from '../../testnet/expand.ts'
-import { COMMAND_APP, RUNNER_APP } from '../chaos/names.ts'
 import type { HttpRoute, Ingress, NetworkPolicy, Secret, Service } from '../runtime/resource.ts'
 import { secret } from './configuration.ts'
 import type { BuildInput, Group } from './input.ts'
@@ -20,7 +19,7 @@ import { environmentSecret, groupLabels, groupObject, groupSelector, nodeHost, p
 type Input = Pick<BuildInput, 'spec' | 'expanded' | 'namespace' | 'owner'>
 
 /** The Secret of a group has the URLs of so many of its nodes, because a Secret holds 1 MiB. */
-export const MAX_LISTED_NODES = 256
+const MAX_LISTED_NODES = 256
 
 interface ExposedEndpoint {
   /** A template with `{host}` and `{password}`. */
@@ -70,12 +69,7 @@ function knownUrlsAt(host: string, input: Input, group: Group, { password, param
 }
 
 /** Returns the URLs of the endpoints of a group at this host. */
-export function urlsAt(
-  host: string,
-  { spec }: Pick<Input, 'spec'>,
-  group: Pick<Group, 'spec'>,
-  password?: string,
-): Endpoints {
+function urlsAt(host: string, { spec }: Pick<Input, 'spec'>, group: Pick<Group, 'spec'>, password?: string): Endpoints {
   const url = (template: string): string =>
     password === undefined
       ? fill(template.replace(/\/\/[^/@]*@/, '//'), { host, password: '' })
@@ -103,25 +97,22 @@ const portsOf = ({ spec }: Input, group: Group): ExposedEndpoint[] => [
   ...new Map([...exposedEndpoints(spec, group.spec).values()].map(each => [each.port, each])).values(),
 ]
 
-/** The pods that run the steps and checks of experiments. */
-const experimentPods = {
-  podSelector: {
-    matchExpressions: [{ key: 'app.kubernetes.io/name', operator: 'In', values: [COMMAND_APP, RUNNER_APP] }],
-  },
-}
-
 /** Adds to the testnet's policy. It admits callers to each pod too, so that an application can choose a side of a partition. */
 export const exposePolicy = (input: Input, group: Group, { from }: Expose): NetworkPolicy => ({
   metadata: metadataOf(input, group),
   spec: {
     podSelector: { matchLabels: groupSelector(input.expanded.name, group.name) },
     policyTypes: ['Ingress'],
-    ingress: [
-      {
-        from: from ? [...(from as object[]), experimentPods] : [{ podSelector: {} }],
-        ports: portsOf(input, group).map(({ port }) => ({ protocol: 'TCP', port })),
-      },
-    ],
+    // A rule without callers would admit everybody.
+    ingress:
+      from?.length === 0
+        ? []
+        : [
+            {
+              from: (from as object[] | undefined) ?? [{ podSelector: {} }],
+              ports: portsOf(input, group).map(({ port }) => ({ protocol: 'TCP', port })),
+            },
+          ],
   },
 })
 

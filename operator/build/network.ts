@@ -1,9 +1,9 @@
 // Services, disruption budget and network policy.
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { SERVICE_ROLE } from '../../api/roles.ts'
-import { usedPorts } from '../../testnet/services.ts'
+import { processGroupsOf, usedPorts } from '../../testnet/services.ts'
 import { FROM_RELAYS_PORT } from '../../testnet/sidecar-config.ts'
-import { RUNNER_APP } from '../chaos/names.ts'
+import { COMMAND_APP, RUNNER_APP } from '../chaos/names.ts'
 import type { NetworkPolicy, PodDisruptionBudget, Service } from '../runtime/resource.ts'
 import { clientPortsOf } from './client-ports.ts'
 import type { BuildInput, PodChoice } from './input.ts'
@@ -74,7 +74,7 @@ export const dnsEgress = { ports: DNS_PORTS.flatMap(port => ['UDP', 'TCP'].map(p
 
 /**
  * Opens the p2p ports to peers, and the other ports to the operator, the runners of experiments and the scraper only; expose.ts
- * admits applications. Services reach the endpoints of the nodes. Nodes reach their peers and DNS, also where the namespace denies all egress.
+ * admits applications. Services, steps and checks reach the endpoints of the nodes. Nodes reach their peers and DNS, also where the namespace denies all egress.
  */
 export function networkPolicy(input: BuildInput): NetworkPolicy {
   const { spec, expanded, settings } = input
@@ -100,6 +100,8 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
     ports.http,
     ...used.flatMap(({ node, port }) => node.client?.client.ports[port as 'api'] ?? []),
   ])
+  const endpoints = processGroupsOf(spec).flatMap(group => clientPortsOf(spec, group).ports.map(it => it.containerPort))
+  const commands = { podSelector: { matchLabels: { 'app.kubernetes.io/name': COMMAND_APP } } }
   const runners = { podSelector: { matchLabels: { 'app.kubernetes.io/name': RUNNER_APP } } }
   return {
     metadata: ownedMetadata(testnetObject, input),
@@ -111,6 +113,7 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
         ...(expanded.services ? [{ from: [services], ports: toNodes }] : []),
         { from: only(settings.operator), ports: [...open('http', 'admin'), ...each([SUPERVISOR_PORT])] },
         { from: [runners], ports: [...open('http', 'admin'), ...each([SUPERVISOR_PORT])] },
+        { from: [commands, runners], ports: each([ports.http, ...endpoints]) },
         ...(settings.scraper ? [{ from: only(settings.scraper), ports: metrics }] : []),
       ],
       egress: [

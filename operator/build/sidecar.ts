@@ -13,11 +13,16 @@ type Container = PodSpec['containers'][number]
 const VOLUME = 'sidecar'
 const TEMPORARY_VOLUME = 'tmp'
 
-const NODE = [`${TOOLS_FOLDER}/loader`, '--library-path', `${TOOLS_FOLDER}/lib`, `${TOOLS_FOLDER}/node`]
+export const INSTALLED_NODE = [
+  `${TOOLS_FOLDER}/loader`,
+  '--library-path',
+  `${TOOLS_FOLDER}/lib`,
+  `${TOOLS_FOLDER}/node`,
+]
 
 /** Returns the command of the container of a process that has an image of its own. */
 export const keeperCommand = (process: string): string[] => [
-  ...NODE,
+  ...INSTALLED_NODE,
   '--max-semi-space-size=1',
   `${TOOLS_FOLDER}/keeper.js`,
   keeperSocket(process),
@@ -46,7 +51,7 @@ export const sidecar = (
     securityContext: withoutRights,
   },
   container: {
-    command: [...NODE, ...flagsOf(spec), `${TOOLS_FOLDER}/${bundleOf(spec)}.js`],
+    command: [...INSTALLED_NODE, ...flagsOf(spec), `${TOOLS_FOLDER}/${bundleOf(spec)}.js`],
     // The client gets its own folder as HOME. This one is for the setup, and for `kubectl exec`.
     env: Object.entries(nodeEnvironment({ HOME: '/tmp', ...libcEnvironment(spec) })).map(([name, value]) => ({
       name,

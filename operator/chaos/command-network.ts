@@ -3,11 +3,11 @@ import type { TestnetGroup } from '../../api/testnet.ts'
 import { testnetSelector } from '../build/names.ts'
 import { dnsEgress } from '../build/network.ts'
 import type { NetworkPolicy } from '../runtime/resource.ts'
-import { commandLabels } from './names.ts'
+import { COMMAND_PORT, commandLabels, runnerLabels } from './names.ts'
 
 /**
  * Lets commands reach the pods of their testnets and DNS, also where the namespace denies all egress. The policies of those pods
- * decide which ports are open. Of selected pods they reach only the API. Nothing connects to a command.
+ * decide which ports are open. Of selected pods they reach only the API. Only their runner connects to them.
  */
 export const commandNetwork = (
   experiment: string,
@@ -16,6 +16,12 @@ export const commandNetwork = (
 ): NonNullable<NetworkPolicy['spec']> => ({
   podSelector: { matchLabels: commandLabels(experiment) },
   policyTypes: ['Ingress', 'Egress'],
+  ingress: [
+    {
+      from: [{ podSelector: { matchLabels: runnerLabels(experiment) } }],
+      ports: [{ protocol: 'TCP', port: COMMAND_PORT }],
+    },
+  ],
   egress: [
     { to: testnets.map(name => ({ podSelector: { matchLabels: testnetSelector(name) } })) },
     ...groups.flatMap(({ pods }) =>

@@ -1,6 +1,7 @@
 // Whether the author of an experiment was allowed to write its privileged fields. Only the API server knows the author, and
 // checks that by the chart's admission policy. So the operator accepts only experiments that are younger than the policy (ADR 52).
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
+import { PRIVILEGED_SCRIPT_ANNOTATION } from '../../chaos/experiment/script.ts'
 import type { Api } from '../runtime/api.ts'
 import { ApiError } from '../runtime/api-error.ts'
 import { type KubeObject, resource } from '../runtime/resource.ts'
@@ -51,5 +52,12 @@ export function whyNoCommands(
     ? undefined
     : `it was created before the admission policy that checks the author of ${place} was in force: delete it, and create it again`
 }
+
+export const hasPrivilegedScript = ({ metadata }: KubeObject): boolean =>
+  metadata.annotations?.[PRIVILEGED_SCRIPT_ANNOTATION] !== undefined
+
+/** Returns whether its script may use privileged fields, because the policy has checked all who wrote it. */
+export const isScriptTrusted = (experiment: KubeObject, since: number | undefined): boolean =>
+  hasPrivilegedScript(experiment) && since !== undefined && createdAt(experiment) >= since
 
 const createdAt = ({ metadata }: KubeObject): number => Date.parse(metadata.creationTimestamp ?? '')

@@ -22,7 +22,7 @@ import { checkStored, linkedIn, testnets } from '../testnet/stored-testnet.ts'
 import { BY_NAMESPACE, type Stores } from '../testnet/stores.ts'
 import type { ExperimentHold } from '../testnet/world.ts'
 import { WriteMemory } from '../testnet/write-memory.ts'
-import { enforcedSince } from './command-policy.ts'
+import { enforcedSince, hasPrivilegedScript } from './command-policy.ts'
 import { noticesOf, statusOf } from './experiment-status.ts'
 import { holdBy } from './hold.ts'
 import { judgeLostRun } from './lost-run.ts'
@@ -138,7 +138,9 @@ export class ChaosController {
     const { api, runner, limits } = this.#parts
     if (runner.commands === undefined) return undefined
     const open = world.experiments.flatMap(each => (isOver(each) ? [] : (checkStoredExperiment(each).valid ?? [])))
-    const isNeeded = open.some(({ spec }) => privilegedPlaces(spec, limits.experimentImages).length > 0)
+    const isNeeded = open.some(
+      each => hasPrivilegedScript(each) || privilegedPlaces(each.spec, limits.experimentImages).length > 0,
+    )
     return isNeeded ? await enforcedSince(api, runner.commands, signal) : undefined
   }
 

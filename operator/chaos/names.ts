@@ -16,6 +16,8 @@ const APP_LABEL = 'app.kubernetes.io/name'
 export const RUNNER_APP = 'trellis-runner'
 /** Value of APP_LABEL for steps and checks. */
 export const COMMAND_APP = 'trellis-command'
+/** The port at which their pods take commands from the runner. */
+export const COMMAND_PORT = 17_403
 
 // Two dashes, as in build/names.ts: no object of a testnet can have such a name.
 /** Name of the Job, the ServiceAccount, the RoleBinding and the NetworkPolicy. */

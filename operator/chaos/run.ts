@@ -147,7 +147,14 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, limits, bus
     const message = 'the runner is starting'
     return {
       ...nothing({ ...pending(before, 'RunnerStarting', message), plan }),
-      create: runnerObjects({ experiment, plan, runner, ...allowedOf(standing.testnet.spec, runner, limits), now }),
+      create: runnerObjects({
+        experiment,
+        plan,
+        runner,
+        ...allowedOf(standing.testnet.spec, runner, limits),
+        policySince: world.policySince,
+        now,
+      }),
       requeueAfterMs: REQUEUE_MS,
     }
   }
@@ -208,7 +215,14 @@ function decideRunning(
       ...nothing(
         refused === undefined ? said : pending(said, 'RunnerRefused', withRunnerPlace(refused, spec, runner.pod)),
       ),
-      create: runnerObjects({ experiment, plan, runner, ...allowedOf(spec, runner, limits), now }),
+      create: runnerObjects({
+        experiment,
+        plan,
+        runner,
+        ...allowedOf(spec, runner, limits),
+        policySince: world.policySince,
+        now,
+      }),
       requeueAfterMs: REQUEUE_MS,
     }
   }

@@ -15,6 +15,7 @@ import { resultWriterMounts, resultWriterVolumes } from '../results/writer-pod.t
 import { controlledBy } from '../runtime/owner.ts'
 import { type Job, type NetworkPolicy, type RoleBinding, resources, type ServiceAccount } from '../runtime/resource.ts'
 import { commandNetwork } from './command-network.ts'
+import { isScriptTrusted } from './command-policy.ts'
 import { BACKOFF_LIMIT, GRACE_SECONDS } from './deadlines.ts'
 import {
   AGENT_AUDIENCE,
@@ -45,13 +46,16 @@ export interface RunnerInput {
   readonly groups?: readonly TestnetGroup[] | undefined
   /** The patterns of the images that a script may give nodes. */
   readonly images?: readonly string[]
+  /** Since when the admission policy checks the authors of experiments. */
+  readonly policySince?: number | undefined
   /** Milliseconds since the epoch. Needed because a Job's deadline is relative to its start. */
   readonly now: number
 }
 
 export function runnerObjects(input: RunnerInput): WantedObject[] {
   const { experiment, runner } = input
-  const forCommands = usesEndpoints(experiment) ? runner.commands : undefined
+  const forCommands =
+    usesEndpoints(experiment) || isScriptTrusted(experiment, input.policySince) ? runner.commands : undefined
   return [
     typed(resources.networkPolicies, networkPolicy(input)),
     ...(runner.pod?.serviceAccountName ? [] : [typed(resources.serviceAccounts, serviceAccount(input))]),
@@ -197,6 +201,7 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
           String(RUNNER_METRICS_PORT),
           ...agents.args,
           ...results,
+          ...(isScriptTrusted(experiment, input.policySince) ? ['--trust-script'] : []),
         ],
         ports: [{ name: 'metrics', containerPort: RUNNER_METRICS_PORT, protocol: 'TCP' }],
         env: [

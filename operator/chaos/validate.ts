@@ -8,7 +8,7 @@ import { blockIntervalOf, testnetDocument } from '../../api/testnet.ts'
 import { checkNodeCount } from '../../chaos/experiment/check.ts'
 import { checkShared, runsOf, violationsInRuns } from '../../chaos/experiment/document.ts'
 import { healWithinMs } from '../../chaos/experiment/resolve.ts'
-import { type ChaosExperiment, usesEndpoints, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
+import { type ChaosExperiment, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
 import { compile } from '../../chaos/faults/compile.ts'
 import { testnetsNamedBy } from '../../chaos/faults/link.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
@@ -57,21 +57,13 @@ function whyNotOn(
     it => it.type === 'Provisioned' && it.status === 'True' && it.observedGeneration === testnet.metadata.generation,
   )
   if (selectsPods(testnet.spec) && !isProvisioned) return undefined
-  const { experiment, ownFaults, testnet: document } = partOf(whole)
+  const { experiment, testnet: document } = partOf(whole)
   const tooLarge = checkNodeCount(placements(document))
   if (tooLarge) return { reason: 'TooLarge', message: `${tooLarge.message}: ${tooLarge.fix}` }
   if (experiment.spec.injector === 'kernel' && testnet.spec.chaos?.kernel === false)
     return {
       reason: 'Unsupported',
       message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: remove its spec.chaos.kernel, or write \`injector: auto\``,
-    }
-  if (
-    usesEndpoints({ spec: { ...experiment.spec, faults: ownFaults } }) &&
-    !testnet.spec.groups.some(({ expose, pods, count }) => pods || (expose && count > 0))
-  )
-    return {
-      reason: 'Unsupported',
-      message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
   const faults = violationsInRuns(whole, run => checkPart(partOf(run.experiment)))
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }

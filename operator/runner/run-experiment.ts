@@ -4,7 +4,7 @@
 import { selectsPods } from '../../api/pod-members.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { endPhases } from '../../api/status.ts'
-import { commandsOf } from '../../chaos/experiment/resolve.ts'
+import { usesEndpoints } from '../../chaos/experiment/schema.ts'
 import { parseJournal } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/model/link-rules.ts'
@@ -14,7 +14,7 @@ import { recordExperiment } from '../../chaos/runner/chains/run.ts'
 import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'
-import type { ChaosTarget } from '../../chaos/target/target.ts'
+import type { ChaosTarget, Commands } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -29,18 +29,19 @@ import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
 import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
-import { bridgeCommandsInPod, secretsInPods, variablesInPods, withBridgePods } from './bridges.ts'
+import { bridgeCommandsInPod, withBridgePods } from './bridges.ts'
 import { findOtherBuilds } from './builds.ts'
 import { SupersededError } from './claim.ts'
+import { clusterCommands } from './cluster-commands.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
-import type { CommandPodInput } from './command-pod.ts'
+import { CommandPods, deleteCommandPods } from './command-pods.ts'
 import { type JobEvidence, type OpenRun, type RecordedEnd, statusWithReceipt } from './evidence.ts'
 import { type EarlierJournal, HELD_MS, JournalStorage } from './journal-storage.ts'
 import type { RunnerMeters } from './metrics.ts'
 import { type RunnerStatus, statusAfter, statusRefused, statusWhile } from './outcome.ts'
 import { persistently } from './persistently.ts'
 import { type OnPodLeaving, PodAddresses } from './pod-addresses.ts'
-import { deleteCommandPods, podCommands } from './pod-commands.ts'
+import { readCommandViews } from './run-variables.ts'
 import { SelectedPods } from './selected/pods.ts'
 import { StatusWriter } from './status-writer.ts'
 import { InvalidInputError, type RunInput, readRunInput, readSecrets, type Secrets } from './stored.ts'
@@ -69,6 +70,8 @@ export interface StoredRunOptions {
   readonly agentPort?: number | undefined
   /** The patterns of the images that a script may give nodes. */
   readonly images?: readonly string[] | undefined
+  /** Whether the admission policy has checked each author of a script with the mark for privileged fields. */
+  readonly trustsScript?: boolean
   readonly log: Log
   readonly meters: RunnerMeters
   readonly evidence: JobEvidence
@@ -198,6 +201,8 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
   try {
     if (record && !mayBeginAgain(record)) last = await finishLostRun(stored, record, earlier, parts)
     else {
+      if (record)
+        await persistently(READ_WITHIN_MS, signal, () => deleteCommandPods(parts.api, parts.writer, parts.name, signal))
       const opened = await openRun(parts, AbortSignal.any([signal, stop]))
       last = await conclude(stored, opened.run, { record: await recordRun(opened, parts) }, parts)
     }
@@ -315,14 +320,23 @@ async function recordRun(
   const script = storedScript(
     api,
     { stored: given.stored, resolve: faults => resolveRun(experiment, testnet, faults) },
-    images,
+    { images, isTrusted: parts.trustsScript === true },
   )
   const all = await Array.fromAsync(opened.chains, chain => openChain(chain, script !== undefined, parts))
-  const variables = testnet.others && (await variablesInPods(all, namespace, signal))
-  const secrets = variables?.secrets ?? (await secretsInPods(all[0]!, namespace, signal))
-  const chains = await Array.fromAsync(all, async chain => ({
+  // The outputs of services may be secrets, which the journal must know in any case.
+  const needsViews = script || testnet.others || given.expanded.services?.length || usesEndpoints(experiment)
+  const views = needsViews ? await readCommandViews(all, namespace, signal) : []
+  const secrets = views[0]?.secrets ?? []
+  const commandPods = new CommandPods({
+    ...parts,
+    testnet: given.testnet,
+    runner: { namespace, name: parts.holder },
+    experiment: parts.name.name,
+    endsBy: given.endsBy,
+  })
+  const chains = all.map((chain, index) => ({
     experiment: chain.given.experiment,
-    target: await completeTarget(chain, variables?.ofCommands, parts),
+    target: completeTarget(chain, views[index] && clusterCommands(chain, views[index], commandPods), parts),
   }))
   const faults = chains.flatMap(({ experiment }) => experiment.faults.filter(({ elsewhere }) => !elsewhere))
   const kinds = new Map(faults.map(fault => [writtenName(fault), fault.action.kind]))
@@ -334,7 +348,7 @@ async function recordRun(
   const routes = await openRoutes(bridgesIn(experiment, testnet), bridge => bridgeCommandsInPod(all, bridge))
   const record = await recordExperiment({
     chains,
-    bridges: variables && { routes, variablesAt: variables.at },
+    bridges: testnet.others && { routes, variablesAt: views.map(view => view.variablesAt) },
     script,
     signal: stop,
     journal: { ...run.openJournal(storage.begin(), secrets), flush },
@@ -343,7 +357,7 @@ async function recordRun(
       meters.show(progress.faults, kinds)
       if (storage.isHeld) status.say(statusWhile(progress))
     },
-  })
+  }).finally(() => commandPods.close())
   await parts.orLeave(storage.flush(signal))
   return record
 }
@@ -370,31 +384,13 @@ async function openChain(
   return { given, secrets, pods, target }
 }
 
-/** Returns the target with the pods of its steps and checks, and with the metrics of the runner. */
-async function completeTarget(
-  { given: { experiment, testnet, stored, endsBy }, pods, target }: Awaited<ReturnType<typeof openChain>>,
-  ofOthers: CommandPodInput['ofOthers'],
-  { api, writer, name, holder, meters, state, signal }: RunParts,
-): Promise<ChaosTarget> {
+/** Returns the target with its steps and checks, and with the metrics of the runner. */
+function completeTarget(
+  { given: { experiment }, target }: Awaited<ReturnType<typeof openChain>>,
+  commands: Commands | undefined,
+  { meters, state }: RunParts,
+): ChaosTarget {
   const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))
-  const commands =
-    commandsOf(experiment).length === 0 && !experiment.checks
-      ? undefined
-      : await podCommands({
-          api,
-          writer,
-          testnet,
-          ofOthers,
-          runner: { namespace: name.namespace, name: holder },
-          prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}${ofOthers ? `-${testnet.metadata.name}` : ''}`,
-          ...(pods instanceof SelectedPods && {
-            selectedUrl: node => pods.urlOf(node),
-            observers: target.nodes.map(({ endpoint }) => endpoint),
-          }),
-          onPod: (id, pod) => pods.images.note(id, pod),
-          endsBy,
-          signal,
-        })
   return {
     ...target,
     commands,

@@ -2,43 +2,50 @@
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { SCRIPT_ANNOTATION, type ScriptState, scriptStateSchema } from '../../chaos/experiment/script.ts'
 import type { ScriptSource } from '../../chaos/runner/script.ts'
+import { hasPrivilegedScript } from '../chaos/command-policy.ts'
 import { experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
 import { InvalidInputError, type RunInput } from './stored.ts'
 
 const READ_EVERY_MS = 200
 const ANSWER_WITHIN_MS = 2_000
+const HOW_TO_ALLOW =
+  "run it as someone who may create pods and get Secrets in the namespace, with `rbac.commands: true` in the operator's chart"
 
 /**
- * Returns undefined for an experiment without a script. `images`: those that everyone may use.
+ * Returns undefined for an experiment without a script. `images`: those that everyone may use. `isTrusted`: whether the
+ * admission policy checks the authors of a privileged script.
  * @throws InvalidInputError when the annotation is not a script
  */
 export function storedScript(
   api: Api,
   { stored, resolve }: Pick<RunInput, 'stored'> & Pick<ScriptSource, 'resolve'>,
-  images: readonly string[],
+  { images, isTrusted }: { readonly images: readonly string[]; readonly isTrusted: boolean },
 ): ScriptSource | undefined {
   if (stored.metadata.annotations?.[SCRIPT_ANNOTATION] === undefined) return undefined
   let state = stateOf(stored)
+  // Anyone may write the script while removing the mark, so both come from the same version of the object.
+  let isPrivileged = hasPrivilegedScript(stored)
   return {
     everyMs: READ_EVERY_MS,
     resolve,
-    // Anyone who may annotate the experiment can change its script, and the admission policy does not read it.
     whyForbidden: fault => {
+      if (isTrusted && isPrivileged) return undefined
       const field = privilegedPlaces({ faults: [fault] }, images)[0]?.replace('spec.faults[0].', '')
       const fix = field?.endsWith('.image')
         ? ", or list the image in `limits.experimentImages` of the operator's chart"
         : ''
-      return (
-        field && `a script in a cluster cannot use \`${field}\`: write the fault ${fault.name} in an experiment${fix}`
-      )
+      return field && `this script may not use \`${field}\` in the fault ${fault.name}: ${HOW_TO_ALLOW}${fix}`
     },
     read: async signal => {
       const limit = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_WITHIN_MS)])
-      state = await api
-        .get(experiments, stored.metadata, limit)
-        .then(stateOf)
-        .catch(() => state)
+      try {
+        const latest = await api.get(experiments, stored.metadata, limit)
+        state = stateOf(latest)
+        isPrivileged = hasPrivilegedScript(latest)
+      } catch {
+        // The last state holds until the next read.
+      }
       return state
     },
   }

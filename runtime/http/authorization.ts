@@ -1,6 +1,7 @@
 // Decides who may use the administration port: clients with the token or, without a token, programs of this machine but no
 // web page.
 
+import { hash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import { isSameSecret } from '../../foundation/same-secret.ts'
@@ -8,7 +9,12 @@ import { HttpError } from './errors.ts'
 
 /** The check of a request; it throws HttpError for one that is not allowed. */
 export const authorizer = (token: string | undefined): ((request: IncomingMessage) => void) =>
-  token === undefined ? refuseBrowsers : bearer(token)
+  token === undefined ? refuseBrowsers : bearer(given => isSameSecret(given, token))
+
+export const tokenDigest = (token: string): string => hash('sha256', token)
+
+/** Returns the same check for a server whose settings others can read, and which therefore knows only the `tokenDigest`. */
+export const digestAuthorizer = (digest: string) => bearer(given => isSameSecret(tokenDigest(given), digest))
 
 /**
  * Without a token the loopback address is the only guard, and any web page may send requests there: from its own origin,
@@ -26,10 +32,10 @@ function namesMachine(host: string): boolean {
   return name === 'localhost' || isIP(name) !== 0
 }
 
-function bearer(token: string): (request: IncomingMessage) => void {
+function bearer(isToken: (given: string) => boolean): (request: IncomingMessage) => void {
   return ({ headers }) => {
     const given = /^Bearer (.+)$/.exec(headers.authorization ?? '')?.[1]
-    if (given === undefined || !isSameSecret(given, token))
+    if (given === undefined || !isToken(given))
       throw new HttpError('unauthorized', 'authorization: expected "Bearer" and the administration token')
   }
 }

@@ -13,15 +13,18 @@ export const daemonMark = (folder: string): NodeJS.ProcessEnv => ({ [VARIABLE]: 
 export const ownDaemonMark = (): NodeJS.ProcessEnv => ({ [VARIABLE]: process.env[VARIABLE] })
 
 /** Kills all processes of the nodes in or below this folder. */
-export function killDaemons(folder: string): void {
+export const killDaemons = (folder: string): void => killMarked(`${VARIABLE}=${folder}${sep}`)
+
+/** Kills all processes that have this text in their environment. */
+export function killMarked(mark: string): void {
   if (process.platform !== 'linux') return
   for (const pid of readdirSync('/proc').filter(name => /^\d+$/.test(name)))
-    if (hasMark(pid, folder)) sendSignal(Number(pid), 'SIGKILL')
+    if (hasMark(pid, mark)) sendSignal(Number(pid), 'SIGKILL')
 }
 
-function hasMark(pid: string, folder: string): boolean {
+function hasMark(pid: string, mark: string): boolean {
   try {
-    return readFileSync(`/proc/${pid}/environ`).includes(`${VARIABLE}=${folder}${sep}`)
+    return readFileSync(`/proc/${pid}/environ`).includes(mark)
   } catch {
     // It has ended, or belongs to another user.
     return false

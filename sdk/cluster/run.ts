@@ -1,9 +1,10 @@
 // Lets the operator run an experiment, and fetches its record.
 import { randomBytes } from 'node:crypto'
 import { MAX_SERIES_NAME } from '../../chaos/experiment/schema.ts'
-import { SCRIPT_ANNOTATION, type ScriptState } from '../../chaos/experiment/script.ts'
+import { PRIVILEGED_SCRIPT_ANNOTATION, SCRIPT_ANNOTATION, type ScriptState } from '../../chaos/experiment/script.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
+import { ApiError } from '../../operator/runtime/api-error.ts'
 import type { Recording, RunRequest, StepListener } from '../driver.ts'
 import type { Script } from '../script.ts'
 import { applyExperiment, findExperiment, patchExperiment, removeExperiment } from './chaos-experiments.ts'
@@ -52,7 +53,14 @@ export async function submitExperiment(
 ): Promise<StoredExperiment> {
   const { written, keep } = request
   const document = keep ? written! : underOwnName(request)
-  const { experiment, applied } = await applyExperiment(cluster, document, keep?.replace === true, signal)
+  const apply = (wanted: typeof document) => applyExperiment(cluster, wanted, keep?.replace === true, signal)
+  // A script may come to a step later, so it takes the privilege for that if its user has it.
+  const { experiment, applied } = await apply(request.script ? withPrivilegedScript(document) : document).catch(
+    error => {
+      if (request.script && error instanceof ApiError && error.status === 403) return apply(document)
+      throw error
+    },
+  )
   const what = applied === 'unchanged' && !keep?.detach ? 'is already running; following it' : applied
   progress.line(`${experiment.metadata.name} ${what} ${cluster.place}`)
   return experiment
@@ -67,6 +75,11 @@ function underOwnName({ written, testnet, script }: RunRequest): NonNullable<Run
   }
   return { metadata, spec: { seed: name, ...(written!.spec as object), testnet: testnet.metadata.name } }
 }
+
+const withPrivilegedScript = ({ metadata, spec }: NonNullable<RunRequest['written']>) => ({
+  metadata: { ...metadata, annotations: { ...metadata.annotations, [PRIVILEGED_SCRIPT_ANNOTATION]: 'true' } },
+  spec,
+})
 
 const annotationOf = (state: ScriptState) => ({ [SCRIPT_ANNOTATION]: JSON.stringify(state) })
 

@@ -60,12 +60,6 @@ export class ScriptedRun {
     const { within } = checkArguments('experiment', ownSettings, this.#settings)
     const written = { ...fault, name: fault.name ?? this.#freeName(fault) }
     assertUntimed(written)
-    if (writtenTraits(written).commands === 'beside-nodes' && !isLocal)
-      throw new UsageError(
-        `fault ${written.name} has \`run\`, which a script cannot add to a run in a cluster`,
-        'start the command from the script itself',
-        'invalid-input',
-      )
     const { name } = written
     const { file, experiment } = this.#experimentWith([
       ...this.#written.map((each, index) => ({

@@ -1,13 +1,12 @@
 // What a run on the Testnets of one file needs of this machine: the variables of each chain, and the commands of their bridges.
 
-import { spawn } from 'node:child_process'
 import { environmentAt } from '../../api/access.ts'
 import type { ChainVariables } from '../../api/bridge.ts'
 import { variablesOfOther } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import type { BridgeCommands } from '../../clients/checks/bridge.ts'
-import { bridgeOutput } from '../../clients/checks/bridge-output.ts'
+import type { Exec } from '../../foundation/exec.ts'
 import { withNode } from '../../foundation/node-command.ts'
+import { execHere } from '../../local/exec.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { absoluteWord } from '../../local/relative-words.ts'
 import { commandSecrets } from '../../testnet/endpoints.ts'
@@ -37,13 +36,8 @@ export async function variablesOfChains(
 
 /** Returns the function that runs the commands of bridges. Their paths are relative to `file`. */
 export const bridgeCommandsHere =
-  (file: string): BridgeCommands =>
-  async (words, variables, signal) => {
-    const [program = '', ...args] = withNode(
-      words.map(word => absoluteWord(word, file)),
-      process.env,
-    )
-    const env = { ...withoutStale(process.env), ...variables }
-    const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
-    return await bridgeOutput(child, { words, env, leadsGroup: true }, signal)
+  (file: string): Exec =>
+  (words, request) => {
+    const command = words.map(word => absoluteWord(word, file))
+    return execHere(withoutStale(process.env))(withNode(command, process.env), request)
   }

@@ -5,11 +5,12 @@ import { environmentAt } from '../../api/access.ts'
 import type { ChainVariables } from '../../api/bridge.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { requestUrl } from '../../api/user-checks.ts'
+import { commandEndOf } from '../../chaos/target/command-end.ts'
 import type { Commands } from '../../chaos/target/target.ts'
 import { requestSender } from '../../clients/checks/user-requests.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
+import { execHere } from '../../local/exec.ts'
 import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
-import { runCommand } from '../../local/run-command.ts'
 import { nodeConfigFile } from '../../local/state-folder.ts'
 import { commandSecrets } from '../../testnet/endpoints.ts'
 import type { TestnetAccess } from '../model/access.ts'
@@ -36,7 +37,6 @@ export function localCommands(folder: string, record: TestnetRecord, { ofOthers,
   let access: TestnetAccess
   return {
     secrets,
-    reaches: () => true,
     urlsOf: node => Object.values(access.nodes.find(({ name }) => name === node)?.endpoints ?? {}),
     // Once, because a node that a fault has stopped would delay the start of a step.
     prepare: async () => {
@@ -52,7 +52,10 @@ export function localCommands(folder: string, record: TestnetRecord, { ofOthers,
     run: ({ command }, request) => {
       const node = access.nodes.find(({ name }) => name === request.node)!
       const keepsDaemons = hasAttachedNodes(record) && !request.onOutput
-      return runCommand(command, { ...inherited, ...ofOthers, ...environmentAt(access, node) }, request, keepsDaemons)
+      const variables = { ...ofOthers, ...environmentAt(access, node) }
+      return execHere(inherited, keepsDaemons)(command, { ...request, env: variables, mergesOutput: true }).then(
+        commandEndOf,
+      )
     },
   }
 }

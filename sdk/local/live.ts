@@ -68,9 +68,11 @@ function browserAccess(root: string): BrowserAccess {
       const address = nodesOf(testnet).find(({ name }) => name === node)?.address
       if (!address) throw new Error(`there is no node ${node}`)
       const base = `http://${address.host}:${address.admin}`
+      const token = firstConfig(root, testnet)?.adminToken
       const path = `/v1/browser-listeners/${transport}`
-      return JSON.parse(await callNode({ base, method: 'PUT', path }, { signal, timeoutMs: readLimits.withinMs }))
-        .address
+      return JSON.parse(
+        await callNode({ base, token, method: 'PUT', path }, { signal, timeoutMs: readLimits.withinMs }),
+      ).address
     },
   }
 }

@@ -46,14 +46,18 @@ function signalGeth({ clientDir }: ExecutionConfig, signal: NodeJS.Signals): boo
 }
 
 /** Holds all bytes between the two; the returned function ends that. */
-async function cut({ listen }: ExecutionConfig, { name, nodes }: ExecutionConfig): Promise<() => Promise<unknown>> {
+async function cut(
+  { listen, adminToken }: ExecutionConfig,
+  { name, nodes }: ExecutionConfig,
+): Promise<() => Promise<unknown>> {
   const { host, peerId } = nodes.find(node => node.name === name)!
   const classes = ['in', 'out'].map(direction => ({ direction, link: { drop: true }, peers: [{ name, host, peerId }] }))
   const url = `http://${listen.host}:${listen.admin}/v1/faults/cut`
   const body = JSON.stringify({ id: 'cut', endsAt: Date.now() + 600_000, classes })
-  const answer = await fetch(url, { method: 'PUT', headers: { 'content-type': 'application/json' }, body })
+  const headers = { 'content-type': 'application/json', authorization: `Bearer ${adminToken}` }
+  const answer = await fetch(url, { method: 'PUT', headers, body })
   expect(answer.ok, await answer.text()).toBe(true)
-  return () => fetch(url, { method: 'DELETE' })
+  return () => fetch(url, { method: 'DELETE', headers })
 }
 
 async function untilStatusSays(

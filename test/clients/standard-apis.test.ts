@@ -9,6 +9,7 @@ import type { SentTransaction } from '../../api/wallet.ts'
 import { remoteWallet } from '../../chaos/target/remote-wallet.ts'
 import { developerAccounts } from '../../clients/ethereum/preset/ethereum.ts'
 import { readRecord } from '../../local/record.ts'
+import { localEndpoints } from '../../local/target-nodes.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { envOf, getJson, patiently, sidecarUrl } from './application.ts'
 import { expectVerdict } from './experiment.ts'
@@ -35,8 +36,8 @@ const testnet = (blockInterval: string, client: object, count = 1, chaos: object
   })
 
 function walletOf(cli: CommandLine) {
-  const { name, address } = readRecord(join(cli.home, 'net'))!.nodes[0]!
-  return remoteWallet({ name, statusUrl: sidecarUrl(cli, name), adminUrl: `http://${address.host}:${address.admin}` })
+  const folder = join(cli.home, 'net')
+  return remoteWallet(localEndpoints(folder, readRecord(folder)!)[0]!)
 }
 
 async function expectInclusion(cli: CommandLine): Promise<void> {

@@ -8,6 +8,7 @@ import type Dockerode from 'dockerode'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { Link } from '../../api/link.ts'
 import { EngineAgent } from '../../local/containers/agent.ts'
+import { containerExec } from '../../local/containers/attached/exec.ts'
 import type { Engine } from '../../local/containers/engine.ts'
 import type { NodeRecord } from '../../local/record.ts'
 import { chosenEngine, enginePrograms, startEngine, type TestEngine } from './engines.ts'
@@ -106,6 +107,15 @@ describe.skipIf('missing' in programs).each([chosenEngine])('%s', { timeout }, k
     await expect(text(connect(await forwarded(82), '127.0.0.1'))).rejects.toThrow('ECONNRESET')
     const long = 'x'.repeat(3_000_000)
     expect(await text(connect(await forwarded(23), '127.0.0.1').end(`echo -n ${long}\n`))).toHaveLength(long.length)
+  })
+
+  test('runs a command in a container, and kills its processes at the timeout', async () => {
+    const exec = containerExec(a)
+    const result = await exec(['sh', '-c', 'cat; echo "$A"; echo no >&2; exit 3'], { env: { A: 'a b' } })
+    expect(result).toEqual({ exit: { code: 3, signal: null }, stdout: 'a b\n', stderr: 'no\n' })
+    const late = await exec(['sh', '-c', 'sleep 4321 & echo begun; wait'], { timeoutMs: 5_000 })
+    expect(late).toEqual({ stdout: 'begun\n', stderr: '' })
+    await eventually(() => sh('a', 'cat /proc/[0-9]*/cmdline')).not.toContain('4321')
   })
 
   test("a fault covers all networks of a container, and leaves nothing in it, also if the engine's clock differs", async () => {

@@ -3,11 +3,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { NodeClient } from '../../chaos/target/node-client.ts'
+import type { NodeClient } from '../../chaos/target/node-client.ts'
 import { ruleFile } from '../../dashboards/alerts/rules.ts'
 import { type NodeRecord, readRecord } from '../../local/record.ts'
 import { targetsFile, testnetFolder } from '../../local/state-folder.ts'
 import { until } from '../cluster/until.ts'
+import { LocalNodes } from '../process/local-nodes.ts'
 import { cutsFile, RealTestnet } from '../watch/real-testnet.ts'
 import type { Span } from './dashboards.ts'
 import { Prometheus, type Sample } from './prometheus.ts'
@@ -88,10 +89,14 @@ export async function observeRun(program: string): Promise<ObservedRun> {
     const endedAt = Date.now()
     await until('one chain again', seen, async () => (await chains()) === 1)
 
+    const clientOf = ({ name }: NodeRecord) => new LocalNodes(home, TESTNET).client(name)
     const cutAt = Date.now()
     const left = nodes.slice(0, nodes.length / 2)
     const right = nodes.slice(nodes.length / 2)
-    await Promise.all([...left.map(node => cut(node, right)), ...right.map(node => cut(node, left))])
+    await Promise.all([
+      ...left.map(node => cut(clientOf(node), right)),
+      ...right.map(node => cut(clientOf(node), left)),
+    ])
     await until('the alert of the partition', seen, async () =>
       (await firing(prometheus)).includes('TestnetPartitioned'),
     )
@@ -151,12 +156,9 @@ async function announcedCut(testnet: RealTestnet, prometheus: Prometheus): Promi
   return [first, last]
 }
 
-const clientOf = ({ name, address: { host, http, admin } }: NodeRecord): NodeClient =>
-  new NodeClient({ name, statusUrl: `http://${host}:${http}`, adminUrl: `http://${host}:${admin}` })
-
 /** Drops what the node sends to the others and hears from them. */
-const cut = (node: NodeRecord, others: readonly NodeRecord[]): Promise<void> =>
-  clientOf(node).putRow(
+const cut = (client: NodeClient, others: readonly NodeRecord[]): Promise<void> =>
+  client.putRow(
     {
       id: 'unannounced',
       endsAt: Date.now() + ROWS_END_MS,

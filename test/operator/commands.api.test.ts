@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } f
 import { testnetDocument } from '../../api/testnet.ts'
 import { enforcedSince } from '../../operator/chaos/command-policy.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
-import { podCommands } from '../../operator/runner/pod-commands.ts'
+import { CommandPods } from '../../operator/runner/command-pods.ts'
 import { collectionPath, objectPath, resources } from '../../operator/runtime/resource.ts'
 import { Writer } from '../../operator/runtime/writer.ts'
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
@@ -82,7 +82,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     await net.apply({
       groups: [
         { name: 'boot', role: 'bootstrap' },
-        { name: 'miners', role: 'miner', count: 2, expose: {} },
+        { name: 'miners', role: 'miner', count: 2 },
       ],
     })
     await net.ready()
@@ -142,7 +142,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     await handle('twice').remove()
   })
 
-  async function commandsOf(experiment: string, spec: object) {
+  async function commandsOf(experiment: string, spec: object, stop = never) {
     const stored = handle(experiment)
     if (!(await stored.stored())) await create('author', experiment, { ...spec, whenBusy: 'queue' })
     const { metadata: runner } = await stored.runner()
@@ -150,33 +150,31 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     onTestFinished(() => api.close())
     const testnet = testnetDocument(checkStored((await cluster.get(testnets, namespace, 'net'))!).valid!)
     const writer = new Writer(api, alwaysLeader)
-    return await podCommands({
+    return new CommandPods({
       api,
       writer,
       testnet,
       runner,
-      prefix: experiment,
+      experiment,
+      stop,
       endsBy: Date.now() + 600_000,
       signal: never,
     })
   }
-  const timed = { ...command, timeoutMs: 10_000 }
-  const request = (id: string, signal = never) => ({ id, node: 'miners-1', signal, onStart: () => {} })
-  const podOf = (id: string) => cluster.get(resources.pods, namespace, `allowed-${id}`)
-  const created = (id: string) => handle('allowed').until(`the pod of ${id}`, () => podOf(id))
+  const podOf = async (image: string) =>
+    (await cluster.list(resources.pods, namespace)).find(({ spec }) => spec?.containers[0]?.image === image)
+  const created = (image: string) => handle('allowed').until(`the pod of ${image}`, () => podOf(image))
 
   test('cannot be started by the runner of an experiment that has none', async () => {
     const commands = await commandsOf('plain', { faults: [cut] })
-    await expect(commands.prepare([timed], never)).rejects.toThrow(/forbidden/i)
+    await expect(commands.shared('tools:1')).rejects.toThrow(/forbidden/i)
     await handle('plain').remove()
   })
 
   test('run in a restricted pod without a token, a key in its spec or the labels of the runner', async () => {
     const commands = await commandsOf('allowed', withStep)
-    await commands.prepare([timed], never)
-    expect(['boot-0', 'miners-1'].map(commands.reaches)).toEqual([false, true])
-    const ended = commands.run(timed, request('step-deploy'))
-    const pod = await created('step-deploy')
+    const started = commands.shared('tools:1').catch(String)
+    const pod = await created('tools:1')
     expect(pod.metadata.labels).toEqual({
       'app.kubernetes.io/name': 'trellis-command',
       'app.kubernetes.io/instance': 'experiment_allowed',
@@ -185,44 +183,37 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     })
     expect(pod.spec).toMatchObject({
       automountServiceAccountToken: false,
-      volumes: [{ name: 'tmp' }],
-      containers: [{ command: ['sh', '-c', 'echo $$$$'], envFrom: [{ secretRef: { name: 'net-miners.env' } }] }],
+      volumes: [{ emptyDir: {} }, { emptyDir: {} }],
+      containers: [{ env: [{ name: 'HOME' }] }],
     })
     expect(pod.spec!.serviceAccountName).toBeUndefined()
-    expect(pod.spec!.containers[0]!.env).toContainEqual({
-      name: 'TRELLIS_RPC_URL',
-      value: '$(TRELLIS_MINERS_1_RPC_URL)',
-    })
-    const { data } = (await cluster.get(resources.secrets, namespace, 'net-miners.env'))!
-    expect(atob(data!.TRELLIS_MINERS_1_RPC_URL!)).toBe('http://net-miners-1.net--nodes.lab.svc:17402')
-    expect(commands.secrets).toContain(atob(data!.TRELLIS_ACCOUNT_0_PRIVATE_KEY!))
-    for (const secret of commands.secrets) expect(JSON.stringify(pod)).not.toContain(secret)
+    expect(JSON.stringify(pod.spec)).not.toMatch(/secret(Key)?Ref/)
 
-    const state = { terminated: { reason: 'Error', exitCode: 3 } }
+    const state = { waiting: { reason: 'ImagePullBackOff' } }
     const containerStatuses = [{ name: 'command', image: 'tools:1', imageID: '', ready: false, restartCount: 0, state }]
     await cluster.api.send({
       method: 'PATCH',
       path: objectPath(resources.pods, pod.metadata, 'status'),
       contentType: 'application/merge-patch+json',
-      body: { status: { phase: 'Failed', containerStatuses } },
+      body: { status: { containerStatuses } },
       signal: never,
     })
-    expect(await ended).toEqual({ exitCode: 3, output: expect.not.stringMatching(/forbidden/i) })
-    expect(await podOf('step-deploy')).toBeUndefined()
+    expect(await started).toContain('ImagePullBackOff')
+    await commands.close()
+    expect(await podOf('tools:1')).toBeUndefined()
   })
 
   test('end with an abort, and with the pod of their runner', async () => {
-    const commands = await commandsOf('allowed', withStep)
     const stop = new AbortController()
-    const aborted = commands.run(timed, request('step-a', stop.signal))
-    await created('step-a')
+    const commands = await commandsOf('allowed', withStep, stop.signal)
+    const aborted = commands.shared('tools:2').catch(String)
+    await created('tools:2')
     stop.abort()
-    expect((await aborted).exitCode).toBeUndefined()
-    expect(await podOf('step-a')).toBeUndefined()
+    expect(await aborted).toContain('aborted')
 
-    const lost = commands.run(timed, request('step-b')).catch(String)
-    await created('step-b')
+    const lost = (await commandsOf('allowed', withStep)).own('workload', 'tools:3').catch(String)
+    await created('tools:3')
     await handle('allowed').leave(await handle('allowed').runner())
-    expect(await lost).toMatch(/not found/)
+    expect(await lost).toMatch(/not found|deleted/)
   })
 })

@@ -5,9 +5,10 @@ import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
 import { testnetDocument } from '../../api/testnet.ts'
 import { imageFields, privilegedFields, privilegedPlaces } from '../../chaos/experiment/privileges.ts'
-import { SCRIPT_ANNOTATION } from '../../chaos/experiment/script.ts'
+import { PRIVILEGED_SCRIPT_ANNOTATION, SCRIPT_ANNOTATION } from '../../chaos/experiment/script.ts'
 import { ports } from '../../operator/build/names.ts'
 import { enforcedSince, policyBindings } from '../../operator/chaos/command-policy.ts'
+import { COMMAND_PORT } from '../../operator/chaos/names.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
 import { operatorConfigSchema } from '../../operator/config.ts'
 import { commandPod } from '../../operator/runner/command-pod.ts'
@@ -218,12 +219,15 @@ async function step() {
   await handle('plain').remove()
   const runner = await runnerOf('step', examples['faults[].run']!)
   const testnet = testnetDocument(checkStored((await net.stored())!).valid!)
-  const node = { name: 'miners-0', group: 'miners' }
-  const wanted = commandPod({ name: 'step', command: { ...command, timeoutMs: 1_000 }, testnet, node, runner })
+  const wanted = commandPod({ name: 'step', image: command.image, tokenDigest: '', lastsMs: 1_000, testnet, runner })
   const pod = (await create('admin', wanted as ChartObject)) as unknown as Pod
   const policies = await cluster.list(resources.networkPolicies, namespace)
   const reaches = async (name: string, port: number, among = policies) =>
     canConnect(among, pod.metadata.labels, (await cluster.get(resources.pods, namespace, name))!.metadata.labels, port)
+  const admits = (labels = {}) =>
+    canConnect(policies, { ...runner.metadata.labels, ...labels }, pod.metadata.labels, COMMAND_PORT)
+  expect(admits()).toBe(true)
+  expect(admits({ 'trellis.dev/experiment': 'another' })).toBe(false)
   return { pod, policies, reaches }
 }
 
@@ -281,10 +285,42 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
     const annotations = { [SCRIPT_ANNOTATION]: JSON.stringify(state) }
     await create('experimenter', experiment('script', { testnet: 'other', faults: [cut] }, { annotations }), {})
     const stored = (await handle('script').stored())!
-    const script = storedScript(cluster.api, { stored, resolve: () => undefined as never }, [RELEASES])!
+    const script = storedScript(
+      cluster.api,
+      { stored, resolve: () => undefined as never },
+      { images: [RELEASES], isTrusted: true },
+    )!
     const allowed = (await script.read(never)).faults.map(each => script.whyForbidden!(each) === undefined)
     expect(allowed.pop()).toBe(true)
     return allowed
+  },
+  'experiments: mark a script as privileged, or change one that is': async () => {
+    const scriptOf = (faults: unknown[]) => ({
+      [SCRIPT_ANNOTATION]: JSON.stringify({ faults, lifted: [], isComplete: true }),
+    })
+    const mark = { [PRIVILEGED_SCRIPT_ANNOTATION]: 'true' }
+    const withStep = scriptOf(examples['faults[].run']!.faults)
+    const marked = experiment(
+      'marked',
+      { testnet: 'other', faults: [cut] },
+      { annotations: { ...scriptOf([cut]), ...mark } },
+    )
+    const annotate = (annotations: object) =>
+      patch('experimenter', experiments, 'marked', { metadata: { annotations } })
+    const refusal = /privileged-script runs your own/
+    const creates = await attempt(create('experimenter', marked), refusal)
+    await create('admin', marked, {})
+    const changes = await attempt(annotate(withStep), refusal)
+
+    const stored = (await handle('marked').stored())!
+    const open = (isTrusted: boolean) =>
+      storedScript(cluster.api, { stored, resolve: () => undefined as never }, { images: [], isTrusted })!
+    const script = open(true)
+    const mayRun = (source = script) => source.whyForbidden!(examples['faults[].run']!.faults[0] as never) === undefined
+    expect(mayRun()).toBe(true)
+    await annotate({ ...withStep, [PRIVILEGED_SCRIPT_ANNOTATION]: null })
+    await script.read(never)
+    return [creates, changes, mayRun(), mayRun(open(false)), await attempt(annotate(mark), refusal)]
   },
   'experiments: do that through the status, even with the permission to write it': async () => {
     await create('experimenter', experiment('waiting', { testnet: 'other', faults: [cut] }), {})
@@ -486,7 +522,7 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
       attempt(create(RUNNER, objectOf(resources.pods, 'any', foreignPod)), BY_ROLES),
     ]),
 
-  'a step: reach the exposed ports of its testnet and DNS, also where the namespace denies all traffic': async () => {
+  'a step: reach the endpoints of its testnet and DNS, also where the namespace denies all traffic': async () => {
     const { pod, policies, reaches } = await step()
     const without = policies.filter(({ metadata }) => metadata.name !== 'step--commands')
     expect(await reaches('net-miners-0', ports.http, without)).toBe(false)

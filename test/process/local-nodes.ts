@@ -1,8 +1,9 @@
 // Nodes of a testnet on this machine, found by its record and asked on their own ports.
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { NodeClient } from '../../chaos/target/node-client.ts'
 import type { TestnetRecord } from '../../local/record.ts'
+import { localEndpoints } from '../../local/target-nodes.ts'
 
 export class LocalNodes {
   readonly #file: string
@@ -21,8 +22,7 @@ export class LocalNodes {
   }
 
   client(node: string): NodeClient {
-    const { host, http, admin } = this.records().find(({ name }) => name === node)!.address
-    return new NodeClient({ name: node, statusUrl: `http://${host}:${http}`, adminUrl: `http://${host}:${admin}` })
+    return new NodeClient(localEndpoints(dirname(this.#file), this.record()).find(({ name }) => name === node)!)
   }
 
   async rowsOf(node: string): Promise<number> {

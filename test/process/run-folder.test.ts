@@ -68,8 +68,7 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
   const log = readFileSync(join(state, 'nodes/node-0/node.log'), 'utf8')
   const printed = /client leak(( \S+){7})/.exec(log)![1]!.trim().split(' ')
   const { token } = readJson(controlFile(state)) as { token: string }
-  // Without network namespaces a node has no token.
-  const { adminToken = token } = readJson(nodeConfigFile(state, 'node-0')) as SidecarConfig
+  const { adminToken } = readJson(nodeConfigFile(state, 'node-0')) as SidecarConfig
   for (const each of [token, adminToken]) expect(log).toContain(each)
   expect(printed.slice(-2)).toEqual([WRITTEN, INHERITED])
   for (const path of globSync([join(folder!, '**/*.*'), join(cli.folder, 'copy.*')])) {

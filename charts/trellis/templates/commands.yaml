@@ -22,12 +22,18 @@ spec:
       expression: 'has(variables.spec.variations) ? variables.spec.variations : dyn({})'
     - name: images
       expression: {{ include "trellis.wildcards" .Values.limits.experimentImages | toJson | toJson }}
+    # A script is JSON in an annotation, which no expression can read. It may use those fields only with this mark.
+    - name: isScriptPrivileged
+      expression: dyn(object).metadata.?annotations[?'trellis.dev/privileged-script'].hasValue()
     - name: privileged
       expression: |-
-        {{- .Files.Get "files/privileged-fields.cel" | trim | nindent 8 }}
+        {{- .Files.Get "files/privileged-fields.cel" | trim | nindent 8 }} +
+        (variables.isScriptPrivileged ? ['the annotation trellis.dev/privileged-script'] : [])
     - name: onlyStops
       expression: >-
         oldObject != null &&
+        (!variables.isScriptPrivileged || ['trellis.dev/script', 'trellis.dev/privileged-script'].all(key,
+          dyn(object).metadata.?annotations[?key] == dyn(oldObject).metadata.?annotations[?key])) &&
         dyn(oldObject.spec).all(field, field in variables.spec) &&
         variables.spec.all(field, field == 'abort' || (field == 'suspend' && variables.spec.suspend) ||
           (field in dyn(oldObject.spec) && variables.spec[field] == dyn(oldObject.spec)[field]))
@@ -77,9 +83,6 @@ rules:
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, create]
-  - apiGroups: ['']
-    resources: [pods/log]
-    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -3,6 +3,7 @@
 
 import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { Router } from 'express'
 import type { ExecutionConfig } from '../../../api/execution-config.ts'
 import type { SidecarRoster } from '../../../api/sidecar-config.ts'
 import { WIPE_FILE } from '../../../api/wipe.ts'
@@ -16,7 +17,6 @@ import type { ClientEnd } from '../../../runtime/supervisor/node-programs.ts'
 import { NodeObserver, type NodeObserverParts } from '../../observer/node-observer.ts'
 import { walletRoutes } from '../../observer/wallet-routes.ts'
 import { ClientLife } from '../../sidecar/client-life.ts'
-import { maintenanceRoutes } from '../../sidecar/maintenance-routes.ts'
 import { EthereumRpc } from '../rpc.ts'
 import { executionApi } from './api.ts'
 import { ExecutionEngine } from './engine.ts'
@@ -83,7 +83,7 @@ export class ExecutionNode {
       const reason = this.#refusal.reason ?? patient.silence(client.startTimeoutMs) ?? engine.failure
       return reason && `${client.name} ${reason}`
     }
-    const adminRoutes = maintenanceRoutes(config)
+    const adminRoutes = Router()
     this.#node = new Node(config, log, {
       port: engine,
       metricsUrl: config.client.metricsUrl,
@@ -114,6 +114,7 @@ export class ExecutionNode {
       createApi: apiParts => executionApi(apiParts, patient, engine),
       observe: observeQuietly,
     })
+    adminRoutes.use(this.#life.commandRoutes())
     adminRoutes.use(walletRoutes(executionWallet(this.#life.wallet(), engine, id => this.#findBlock(id))))
     if (!load) return
     const wallet = executionWallet(this.#life.wallet(load), engine, id => this.#findBlock(id))

@@ -21,7 +21,6 @@ import type { Client } from '../../presets/client.ts'
 import { servedEndpoints } from '../../presets/endpoints.ts'
 import type { ClientConnections } from '../connections.ts'
 import { ClientRelays } from '../relays.ts'
-import { bridgeCommandRoute } from './bridge-command.ts'
 import { readOutputs } from './outputs.ts'
 import { ServiceReader } from './reader.ts'
 
@@ -138,15 +137,13 @@ export class ServiceClient {
 
   /** Returns the route at which a runner reads the service. The parameter `node` says which of its nodes to compare it with. */
   routes(): Router {
-    return Router()
-      .use(bridgeCommandRoute(this.#parts.node, this.#parts.config))
-      .get('/v1/service', async (request, response) => {
-        const node = textQuery(request, 'node')
-        const used = this.#service.uses.find(({ name }) => name === node)
-        if (node && !used) throw new HttpError('not-found', 'the service does not use this node', 'node')
-        if (!this.#reader) throw new HttpError('busy', 'it waits for its nodes, and has not started')
-        response.json(await this.#reader.read(used))
-      })
+    return Router().get('/v1/service', async (request, response) => {
+      const node = textQuery(request, 'node')
+      const used = this.#service.uses.find(({ name }) => name === node)
+      if (node && !used) throw new HttpError('not-found', 'the service does not use this node', 'node')
+      if (!this.#reader) throw new HttpError('busy', 'it waits for its nodes, and has not started')
+      response.json(await this.#reader.read(used))
+    })
   }
 
   /** Returns the parameters of the node's chain; undefined when the signal aborts before. */

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 4ae83ae8088899736bb14dfbd4e8abde
+    trellis.dev/intent: 93c59ce3c74da54356b341b8d928038e
 spec:
   podSelector:
     matchLabels:
@@ -59,6 +59,16 @@ spec:
           port: 17403
         - protocol: TCP
           port: 17409
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: trellis-command
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: trellis-runner
+      ports:
+        - protocol: TCP
+          port: 17402
   egress:
     - to:
         - podSelector:

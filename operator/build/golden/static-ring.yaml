@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: b3b378763a1e3153682464e79aab57fe
+    trellis.dev/intent: 86f4caf9355832e4d80875aa93184ec2
 spec:
   podSelector:
     matchLabels:
@@ -59,6 +59,16 @@ spec:
           port: 17403
         - protocol: TCP
           port: 17409
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: trellis-command
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: trellis-runner
+      ports:
+        - protocol: TCP
+          port: 17402
   egress:
     - to:
         - podSelector:

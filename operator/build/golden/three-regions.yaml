@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: f7113c066b02951a0e4242f6e66ecb41
+    trellis.dev/intent: 909dd27e67a1bce4aa42297521e82df2
 spec:
   podSelector:
     matchLabels:
@@ -59,6 +59,16 @@ spec:
           port: 17403
         - protocol: TCP
           port: 17409
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: trellis-command
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: trellis-runner
+      ports:
+        - protocol: TCP
+          port: 17402
   egress:
     - to:
         - podSelector:

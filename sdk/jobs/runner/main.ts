@@ -21,7 +21,7 @@ import { PROGRAM } from '../../program-names.ts'
 import { jobEvidence } from './evidence.ts'
 
 const USAGE =
-  'usage: node runner.js --namespace NAMESPACE --experiment NAME [--secret FOLDER] [--metrics-port PORT] [--agent-port PORT] [--results URL --result-id ID]'
+  'usage: node runner.js --namespace NAMESPACE --experiment NAME [--secret FOLDER] [--metrics-port PORT] [--agent-port PORT] [--results URL --result-id ID] [--trust-script]'
 
 const log = new Log({ write: line => process.stdout.write(line) })
 
@@ -48,6 +48,7 @@ function options() {
       'agent-port': text,
       results: text,
       'result-id': text,
+      'trust-script': { type: 'boolean' } as const,
     }
     const {
       namespace,
@@ -57,12 +58,21 @@ function options() {
       results: url,
       'result-id': id,
       'agent-port': agent,
+      'trust-script': trustsScript = false,
     } = parseArgs({ options: known }).values
     if (port !== undefined && !/^\d{1,5}$/.test(port)) throw new Error(`--metrics-port: ${port} is not a port`)
     if (agent !== undefined && !/^\d{1,5}$/.test(agent)) throw new Error(`--agent-port: ${agent} is not a port`)
     const agentPort = agent === undefined ? undefined : Number(agent)
     if (namespace !== undefined && experiment !== undefined)
-      return { namespace, experiment, secret, port, agentPort, result: url && id ? { url, namespace, id } : undefined }
+      return {
+        namespace,
+        experiment,
+        secret,
+        port,
+        agentPort,
+        trustsScript,
+        result: url && id ? { url, namespace, id } : undefined,
+      }
   } catch (error) {
     throw new StartError(`${(error as Error).message}; ${USAGE}`)
   }
@@ -70,7 +80,7 @@ function options() {
 }
 
 async function main(): Promise<void> {
-  const { namespace, experiment, secret, port, agentPort, result } = options()
+  const { namespace, experiment, secret, port, agentPort, trustsScript, result } = options()
   const config = credentials()
   const stop = new AbortController()
   const onSignal = (signal: string): void => {
@@ -102,6 +112,7 @@ async function main(): Promise<void> {
     images,
     secretFolder: secret,
     agentPort,
+    trustsScript,
     log,
     meters,
     stop: stop.signal,

@@ -234,9 +234,6 @@ rules:
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, create]
-  - apiGroups: ['']
-    resources: [pods/log]
-    verbs: [get]
 ---
 # Source: trellis/templates/commands.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -929,6 +926,9 @@ spec:
       expression: 'has(variables.spec.variations) ? variables.spec.variations : dyn({})'
     - name: images
       expression: "\"^()$\""
+    # A script is JSON in an annotation, which no expression can read. It may use those fields only with this mark.
+    - name: isScriptPrivileged
+      expression: dyn(object).metadata.?annotations[?'trellis.dev/privileged-script'].hasValue()
     - name: privileged
       expression: |-
         // Generated from chaos/experiment/privileges.ts by `npm run generate`.
@@ -955,10 +955,13 @@ spec:
             variables.varied.exists(path, path.matches('^faults[.][^.]+[.]replace[.]image([.]|$)') && variables.varied[path].exists(value, !string(value).matches(variables.images)))) ? 'spec.faults[].replace.image' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.upgrade) && has(item.upgrade.image) && !string(item.upgrade.image).matches(variables.images)) ||
             variables.varied.exists(path, path.matches('^faults[.][^.]+[.]upgrade[.]image([.]|$)') && variables.varied[path].exists(value, !string(value).matches(variables.images)))) ? 'spec.faults[].upgrade.image' : ''
-        ].filter(field, field != '')
+        ].filter(field, field != '') +
+        (variables.isScriptPrivileged ? ['the annotation trellis.dev/privileged-script'] : [])
     - name: onlyStops
       expression: >-
         oldObject != null &&
+        (!variables.isScriptPrivileged || ['trellis.dev/script', 'trellis.dev/privileged-script'].all(key,
+          dyn(object).metadata.?annotations[?key] == dyn(oldObject).metadata.?annotations[?key])) &&
         dyn(oldObject.spec).all(field, field in variables.spec) &&
         variables.spec.all(field, field == 'abort' || (field == 'suspend' && variables.spec.suspend) ||
           (field in dyn(oldObject.spec) && variables.spec[field] == dyn(oldObject.spec)[field]))

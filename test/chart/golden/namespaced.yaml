@@ -988,12 +988,6 @@ spec:
           persistentVolumeClaim:
             claimName: trellis-results
 ---
-# Source: trellis/templates/crds/chaosexperiments.yaml
-# Generated from the schemas in api/ by `npm run generate`.
----
-# Source: trellis/templates/crds/testnets.yaml
-# Generated from the schemas in api/ by `npm run generate`.
----
 # Source: trellis/templates/tests/testnet.yaml
 apiVersion: v1
 kind: ServiceAccount

@@ -12,8 +12,10 @@ import { Experiments } from '../experiments.ts'
 import { boot, miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notInstallable } from '../under-test.ts'
 
-const groups = [boot, miners(3, { expose: {} }), { name: 'twin', role: 'twin', twinOf: 'miner' }]
+const groups = [boot, miners(3), { name: 'twin', role: 'twin', twinOf: 'miner' }]
 const node = (script: string) => ({ image: given.nodeImage, command: ['/usr/local/bin/node', '--eval', script] })
+const writeOutputs = node(`fs.writeFileSync('outputs.json', JSON.stringify({ password: 'tr0ub' + '4dor' }))`)
+const services = [{ name: 'portal', uses: 'miner-0', image: given.nodeImage, prepare: [writeOutputs.command] }]
 
 describe.skipIf(notInstallable)('in pods', () => {
   let space: TestNamespace
@@ -24,20 +26,21 @@ describe.skipIf(notInstallable)('in pods', () => {
     await installed()
     space = await TestNamespace.create('faults')
     const attacker = { name: 'x', role: 'attacker', identities: 2 }
-    testnet = await space.testnet('net', [...groups, attacker])
+    testnet = await space.testnet('net', [...groups, attacker], { services })
     chaos = new Experiments(testnet)
     // A dormant twin keeps no testnet from being ready.
     await testnet.untilReady(240_000)
   })
   afterAll(() => space?.remove())
 
-  test('a step reaches its node without a token, a check reports its exit code, and an attack has every identity', async () => {
+  test('a step reaches its node with secret outputs and no token, checks need no shell, and an attack has every identity', async () => {
     const step = node(`const { env } = process
-      const hasToken = fs.existsSync('/var/run/secrets/kubernetes.io')
+      const hasToken = ['/var/run/secrets/kubernetes.io', '/etc/trellis', '/etc/trellis-runner'].some(fs.existsSync)
       fetch(env.TRELLIS_RPC_URL + '/status').then(answer => answer.json())
-        .then(({ name }) => console.log(name, hasToken, env.TRELLIS_ACCOUNT_0_PRIVATE_KEY, '$$ $(HOME)'))`)
+        .then(({ name }) => console.log(name, hasToken, env.TRELLIS_ACCOUNT_0_PRIVATE_KEY, env.TRELLIS_PORTAL_PASSWORD, '$$ $(HOME)'))`)
     const attack = { strategy: 'flood', requestsPerSecond: 2 }
     const checks = [
+      { name: 'repeated', every: '2s', ...node('') },
       { name: 'failing', ...node('process.exit(3)') },
       { name: 'missing', image: given.nodeImage, command: ['/no-such-program'] },
     ]
@@ -51,7 +54,8 @@ describe.skipIf(notInstallable)('in pods', () => {
       checks,
     })
     expect([...record.commands!, ...record.checks!]).toMatchObject([
-      { name: 'ask', output: 'miner-1 false (redacted) $$ $(HOME)' },
+      { name: 'ask', output: 'miner-1 false (redacted) (redacted) $$ $(HOME)' },
+      { name: 'repeated', misses: [], tries: expect.toSatisfy(tries => tries > 1) },
       { name: 'failing', misses: [{ exitCode: 3 }] },
       { name: 'missing', misses: [{ problem: expect.stringContaining('could not be started') }] },
     ])
@@ -65,7 +69,7 @@ describe.skipIf(notInstallable)('in pods', () => {
 
   test('a twin runs and signs during its fault', async () => {
     // Attackers would relay around its partition.
-    await testnet.change({ groups })
+    await testnet.change({ groups, services: null })
     await testnet.untilReady(180_000)
     const faults = [{ name: 'twins', duration: '12s', twins: {} }]
     const { findings } = judge(await chaos.untilRecorded('twins', { ...withoutWaiting, faults }))

@@ -42,7 +42,7 @@ const loadRelease = (reference: string, addition = '') =>
     const bin = join(root, 'bin')
     await mkdir(bin, { recursive: true })
     await copyFile('/bin/busybox', join(bin, 'busybox'))
-    for (const applet of ['sh', 'sleep', 'tail', 'wget']) await symlink('busybox', join(bin, applet))
+    for (const applet of ['sh', 'sleep', 'wget']) await symlink('busybox', join(bin, applet))
     const node = 'exec /opt/trellis/loader --library-path /opt/trellis/lib /opt/trellis/node "$@"'
     await writeFile(join(bin, 'node'), `#!/bin/sh\n${node}\n`, { mode: 0o755 })
     await copyFile(join(example, 'watch.mjs'), join(root, 'watch.mjs'))
@@ -61,7 +61,7 @@ const exec = {
 const chain = { protocol: 'exec', blockInterval: '500ms' }
 const groups = [
   miners(2, { image: OLD, client: { exec } }),
-  { name: 'full', role: 'full', image: NEXT, client: { exec }, expose: {} },
+  { name: 'full', role: 'full', image: NEXT, client: { exec } },
 ]
 
 const checks = [
@@ -80,8 +80,8 @@ const checks = [
 
 const sending = `while sleep 0.5; do
   count=$((count + 1))
-  id=$(wget -q -O - --post-data "own-$count" "$TRELLIS_RPC_URL") &&
-    printf '{"kind":"send","node":"%s","id":"%s","spends":"%s"}\\n' "$TRELLIS_RPC_URL" $id $count
+  id=$(wget -q -O - --post-data "own-$count" "$TRELLIS_FULL_0_RPC_URL") &&
+    printf '{"kind":"send","node":"%s","id":"%s","spends":"%s"}\\n' "$TRELLIS_FULL_0_RPC_URL" $id $count
 done`
 
 test.skipIf(notOurMachines)(

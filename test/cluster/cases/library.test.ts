@@ -18,7 +18,7 @@ describe.skipIf(notInstallable)('the library in a cluster', () => {
   })
   afterAll(() => space?.remove())
 
-  test('starts a testnet, reaches its nodes, runs a script, and leaves nothing', async () => {
+  test('starts a testnet, reaches its nodes, runs a script with a step, and leaves nothing', async () => {
     await using net = await start(
       {
         metadata: { name: 'lib' },
@@ -38,9 +38,16 @@ describe.skipIf(notInstallable)('the library in a cluster', () => {
       await delay(3_000)
       await cut.lift()
       await chaos.inject({ pause: {}, select: { names: ['miner-1'] } })
-      await delay(2_000)
+      const command = ['node', '--print', 'process.env.TRELLIS_NODE']
+      const step = await chaos.inject({ run: { image: given.nodeImage!, command } })
+      await step.lift()
     }, withoutWaiting)
-    expect(verdict.record.windows, verdict.reason).toMatchObject([{ fault: 'partition' }, { fault: 'pause' }])
+    expect(verdict.record.windows, verdict.reason).toMatchObject([
+      { fault: 'partition' },
+      { fault: 'pause' },
+      { fault: 'run' },
+    ])
+    expect(verdict.record.commands).toMatchObject([{ exitCode: 0, output: 'miner-0' }])
     const [cut, pause] = verdict.record.experiment.faults
     expect(cut!.durationMs).toBeGreaterThanOrEqual(3_000)
     expect(pause).toMatchObject({ name: 'pause', atMs: expect.toSatisfy(atMs => atMs > cut!.durationMs!) })

@@ -1,11 +1,13 @@
 import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { commandEndOf } from '../chaos/target/command-end.ts'
+import { execHere } from './exec.ts'
 import { findByArgument } from './process-identity.ts'
-import { runCommand } from './run-command.ts'
 
 const never = new AbortController().signal
-const run = (words: string[], signal = never) => runCommand(words, process.env, { signal, onStart: () => {} })
+const run = (words: string[], signal = never) =>
+  execHere(process.env)(words, { signal, mergesOutput: true }).then(commandEndOf)
 
 test.each<[string[], object]>([
   [['sh', '-c', 'echo out; echo err >&2; echo "$0"; exit 3', 'a $b'], { exitCode: 3, output: 'out\nerr\na $b\n' }],
@@ -50,8 +52,8 @@ describe.runIf(process.platform === 'linux')('no process is left, not even one i
 
   test('when the runner is killed', async () => {
     const { words, until } = tree('wait')
-    const program = `const { runCommand } = await import(${JSON.stringify(`${import.meta.dirname}/run-command.ts`)})
-      await runCommand(${JSON.stringify(words)}, process.env, { onStart() {} })`
+    const program = `const { execHere } = await import(${JSON.stringify(`${import.meta.dirname}/exec.ts`)})
+      await execHere(process.env)(${JSON.stringify(words)})`
     const runner = spawn(process.execPath, ['--input-type=module', '--eval', program], { stdio: 'inherit' })
     onTestFinished(() => void runner.kill())
     await until(3)
