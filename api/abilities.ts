@@ -13,6 +13,8 @@ export const abilityTexts = {
   exec: 'run a command in a running node',
   maintenance: 'run commands in a stopped node',
   replace: 'run another build of a node',
+  replaceProgram: 'give a node another program',
+  replaceImage: 'give a node another image',
   replaceArgs: 'give a node other arguments',
   keepBuild: 'keep another build after the run',
 
@@ -38,13 +40,15 @@ export const abilityTexts = {
   schedule: 'start runs by `schedule` or `repeat`',
   search: 'give each trial of a search a new chain',
   save: 'save and restore the data of the nodes',
-  keepData: 'keep the data of a stopped testnet',
+  keepData: 'keep the data after `down`',
   manualRestart: 'restart a node outside an experiment',
+  manualWipe: 'delete the chain of a node outside an experiment',
+  determinism: 'repeat a run exactly from its seed',
 
   exits: 'see how a process ended',
   starts: 'see each start of a node before its peers reach it',
   logs: 'read the logs of a node',
-  usage: 'measure the memory, CPU time and disk space of a node',
+  usage: 'measure the resources and metrics of a node',
   members: 'know all nodes and validators of the network',
 } as const
 

@@ -89,9 +89,3 @@ export const isAttached = (spec: { readonly groups: readonly NodeSources[]; read
 /** Whether the file lets Trellis send transactions to attached nodes. Their own wallets and accounts never pay. */
 export const maySend = ({ submit, accounts = [], api }: ExecSettings = {}): boolean =>
   submit !== undefined || (accounts.length > 0 && describeApi(apiSettingsOf(api).standard).paysFromAccounts === true)
-
-/** Returns the message and the fix for something that works only on nodes which Trellis has started. */
-export const notStartedByTrellis = (testnet: string, what: string, fix: string): [message: string, fix: string] => [
-  `Trellis did not start the nodes of ${testnet}, so it cannot ${what}`,
-  fix,
-]

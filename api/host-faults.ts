@@ -1,5 +1,6 @@
 // Faults of a node's machine: those of its clock, CPU and disk, which the node holds under a lease, and what a kill does to its data.
 import { z } from 'zod'
+import type { Lacks } from './abilities.ts'
 import { countedCallsSchema, failpointFields } from './failpoints.ts'
 
 /** Largest offset of one clock fault, ahead or behind. */
@@ -138,9 +139,9 @@ export const lostDataSchema = z.object({
 })
 export type LostData = z.infer<typeof lostDataSchema>
 
-const abilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage', 'failpoint'] as const
+export const hostAbilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage', 'failpoint'] as const
 /** A fault that not every machine can make. */
-export type HostAbility = (typeof abilities)[number]
+type HostAbility = (typeof hostAbilities)[number]
 /** The faults that a machine cannot make, each with a sentence that gives the reason and the fix. */
 export type UnsupportedFaults = { readonly [Ability in HostAbility]?: string | undefined }
 
@@ -152,6 +153,20 @@ export const hostReportSchema = z.object({
   ranUnwatched: z.literal(true).optional(),
   /** Present when it was asked for. */
   diskCalls: countedCallsSchema.optional(),
-  unsupported: z.partialRecord(z.enum(abilities), z.string().max(4_096)),
+  unsupported: z.partialRecord(z.enum(hostAbilities), z.string().max(4_096)),
 })
 export type HostReport = z.infer<typeof hostReportSchema>
+
+/** Returns what a machine does not support as lacks. `node` names the node that has reported them. */
+export function lacksOfHost(unsupported: UnsupportedFaults, node?: string): Lacks {
+  const lacks: Lacks = {}
+  for (const ability of hostAbilities) {
+    const [reason, ...advice] = unsupported[ability]?.split('; ') ?? []
+    if (reason)
+      lacks[ability] = {
+        reason: node ? `${reason} (says ${node})` : reason,
+        fix: advice.join('; ') || 'choose another fault',
+      }
+  }
+  return lacks
+}

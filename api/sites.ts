@@ -57,6 +57,11 @@ const onlyCommands = no(
 )
 const onlyUrls = no('it knows only the URLs of these nodes', 'select them as `containers` or `pods`')
 const noProcesses = simulated('simulated nodes have no processes')
+const inContainers = no('the nodes are containers', 'name the `image` of the other build')
+const asProcesses = no(
+  'the nodes are processes',
+  'name the `command` of the other build, or give the Testnet an `image`',
+)
 const noSockets = simulated('nothing outside a simulation can reach its nodes or follow its time')
 const fromGenesis = simulated('each simulated run starts its own nodes from the genesis')
 const foreignGenesis = no('others have made the keys and the genesis', 'let the nodes report their `validators`')
@@ -65,7 +70,7 @@ const freshProject = no('a Compose project has fresh data at each start', 'let T
 const inRunnerPod = no('a pod of the cluster runs the experiment', 'write the workload as a program in `spec.workload`')
 
 export const noClient = no('these are built-in nodes, which have no client', 'use a testnet of another client')
-export const noKernel = no(
+const noKernel = no(
   'built-in nodes apply link rules themselves outside a cluster',
   'use a testnet of another client, or a cluster with net agents',
 )
@@ -104,6 +109,8 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
   },
   maintenance: ofClients,
   replace: ofProcesses,
+  replaceProgram: { ...ofProcesses, image: inContainers, compose: inContainers, pod: inContainers },
+  replaceImage: { ...ofProcesses, builtIn: asProcesses, process: asProcesses },
   replaceArgs: { ...ofClients, pod: no('a pod keeps its arguments', 'put them into the other image') },
   keepBuild: {
     ...ofProcesses,
@@ -171,15 +178,30 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
     ...attached(notStarted('use the tool that started them')),
     image: no('their data is in containers', 'set TRELLIS_PROCESSES=1 to run the programs of this machine'),
     compose: freshProject,
-    pod: no('it does not copy data into pods or out of them', 'run the testnet on one machine'),
+    pod: no(
+      'it does not copy data into pods or out of them',
+      'take snapshots of the volumes, or run the testnet on one machine',
+    ),
     simulator: fromGenesis,
   },
-  keepData: { ...everywhere(yes), compose: freshProject, simulator: fromGenesis },
+  keepData: {
+    ...everywhere(yes),
+    compose: freshProject,
+    pod: no('a cluster deletes it with the Testnet', 'set `suspend: true` in the Testnet, which keeps its data'),
+    simulator: fromGenesis,
+  },
   manualRestart: {
     ...started(yes),
     ...attached(notStarted('use the tool that started them, or a fault')),
     simulator: fromGenesis,
   },
+  manualWipe: {
+    ...started(yes),
+    ...attached(notStarted('use the tool that started them')),
+    pod: no('the volume outlives the pod', 'delete the PersistentVolumeClaim of the node, and then restart it'),
+    simulator: fromGenesis,
+  },
+  determinism: { ...everywhere(no('real processes race with each other', 'add --simulated')), simulator: yes },
 
   exits: { ...everywhere(yes), url: onlyUrls },
   starts: fromInside,

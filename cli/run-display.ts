@@ -14,7 +14,7 @@ const REDRAW_MS = 500
 export class RunDisplay {
   readonly #progress: ProgressDisplay
   readonly #terminal: Terminal
-  readonly #isSimulated: boolean
+  readonly #hasVirtualTime: boolean
   readonly #timer: NodeJS.Timeout
   #last: RunProgress | undefined
   #updatedAt = 0
@@ -23,8 +23,8 @@ export class RunDisplay {
   #stepBeganAt = 0
 
   /** The countdown of a simulated run moves only with its updates. */
-  constructor(progress: ProgressDisplay, terminal: Terminal, { isSimulated = false } = {}) {
-    this.#isSimulated = isSimulated
+  constructor(progress: ProgressDisplay, terminal: Terminal, { hasVirtualTime = false } = {}) {
+    this.#hasVirtualTime = hasVirtualTime
     this.#progress = progress
     this.#terminal = terminal
     this.#timer = setInterval(() => this.#show(), REDRAW_MS)
@@ -55,7 +55,7 @@ export class RunDisplay {
     for (const note of last.notes.slice(this.#notes)) this.#progress.line(`note: ${note}`)
     this.#notes = last.notes.length
     if (last.phase === 'done') return
-    const timeOfRun = this.#isSimulated ? this.#updatedAt : Date.now()
+    const timeOfRun = this.#hasVirtualTime ? this.#updatedAt : Date.now()
     if (this.#terminal.live) {
       this.#progress.update(progressBlock(last, timeOfRun, this.#terminal.errorPaint))
       return

@@ -7,6 +7,7 @@ import type { Experiment } from '../chaos/model/values.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import { buildTarget } from '../chaos/target/build.ts'
 import type { ChaosTarget } from '../chaos/target/target.ts'
+import { lacksOf } from '../testnet/abilities.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { longestStartMs, longestStopMs } from '../testnet/start-timeout.ts'
@@ -39,6 +40,7 @@ export async function chaosTarget(folder: string, record: TestnetRecord, experim
   const ports = new Map(record.nodes.map(({ name, address }) => [name, address.client]))
   const facts = testnetFacts(
     expanded,
+    lacksOf(record.testnet as Testnet, 'local'),
     node => hosts.get(node) ?? '',
     record.createdAt,
     node => ports.get(node),
@@ -57,7 +59,6 @@ export async function chaosTarget(folder: string, record: TestnetRecord, experim
   const target = buildTarget(nodes, {
     testnet: facts,
     fidelity: kernel ? 'kernel' : byCommands ? 'commands' : 'userspace',
-    reportsUsage: !hasAttachedNodes(record),
     linksToOthers:
       kernel && testnet.spec.compose
         ? neighbourRows(testnet, folder, kernel.linksAt)

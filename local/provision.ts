@@ -3,7 +3,8 @@
 import { hash, randomBytes } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { hasListedNodes, notStartedByTrellis } from '../api/attached.ts'
+import { refusalsOf } from '../api/abilities.ts'
+import { hasListedNodes } from '../api/attached.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { milliCores } from '../api/quantity.ts'
@@ -13,6 +14,7 @@ import { type Testnet, testnetSchema } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { findGenesisFile } from '../clients/families/specs.ts'
 import { exclusively, LockBusy } from '../foundation/exclusively.ts'
+import { lacksOf } from '../testnet/abilities.ts'
 import { selectedPorts } from '../testnet/attached.ts'
 import { chainTermsOf } from '../testnet/chain-terms.ts'
 import { expand } from '../testnet/expand.ts'
@@ -82,11 +84,8 @@ export async function provision(
 ): Promise<ProvisionedTestnet> {
   const stopped = findTestnet(root, given.metadata.name)?.record?.testnet as Testnet | undefined
   const attaching = hasListedNodes(given.spec) ? await import('./attached/configs.ts') : undefined
-  if (attaching && from)
-    throw new LocalError(
-      'refused',
-      ...notStartedByTrellis(given.metadata.name, 'restore their data', 'leave out --from'),
-    )
+  const [refusal] = refusalsOf(from ? ['save'] : [], lacksOf(given, 'local'))
+  if (refusal) throw new LocalError('refused', refusal.message, `leave out --from, or ${refusal.fix}`)
   const testnet = attaching
     ? given
     : withSavedIdentity(root, withGenesisHash(given, file, from?.manifest.testnet ?? stopped), from)

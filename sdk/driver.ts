@@ -171,6 +171,8 @@ export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   readonly needsFolder?: ((verdict: Verdict) => boolean) | undefined
   /** On this machine, no stage begins after which the run would not be over at this time, in milliseconds since the epoch. */
   readonly endsBy?: number | undefined
+  /** On this machine: the run is there to show the gaps, so none keeps it from beginning. */
+  readonly showsGaps?: boolean
   /** Whether the folder gets the logs even if the run passes. */
   readonly keepsLogs?: boolean | undefined
   /** Begins the journal in the run's folder. `run` provides it, for a driver whose runner is in this process. */

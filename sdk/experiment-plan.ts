@@ -1,25 +1,23 @@
 // The testnet of an experiment, and what each of its runs will do to it, computed before the first begins.
 
+import { lacksOfHost } from '../api/host-faults.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { joinTestnets, testnetsIn } from '../api/several-testnets.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { isOfTestnet } from '../api/vary.ts'
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
+import { checkSeriesAbility } from '../chaos/experiment/obstacles.ts'
 import { type ExperimentPlan, planExperiment, type Warning } from '../chaos/experiment/plan.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
-import { compile } from '../chaos/faults/compile.ts'
 import type { TestnetOutlook } from '../chaos/faults/fault-type.ts'
-import { traitsOf } from '../chaos/faults/table.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../chaos/model/values.ts'
-import { gapWarnings } from '../chaos/verdict/gaps.ts'
+import { findGapObstacles } from '../chaos/verdict/foresight.ts'
 import { listed } from '../foundation/listed.ts'
 import { unsupportedHere } from '../local/program.ts'
-import { expand } from '../testnet/expand.ts'
-import { checkPart, type ExperimentPart, experimentParts } from '../testnet/experiment-parts.ts'
-import { testnetFacts } from '../testnet/facts.ts'
-import { experimentOn } from '../testnet/heal-time.ts'
+import { lacksOf, type WorldName } from '../testnet/abilities.ts'
+import { checkPart, type ExperimentPart, experimentParts, intendedRun } from '../testnet/experiment-parts.ts'
 import { whyUnfit } from '../testnet/portable.ts'
 import { assertAlone, refuse } from './documents.ts'
 import { UnfitError, UsageError } from './errors.ts'
@@ -49,11 +47,12 @@ function unused(experiment: ChaosExperiment, { testnet, world }: TestnetUnderTes
 }
 
 /** A warning ends with advice on how to change the experiment, which is of no use to somebody who only runs it. */
-const withoutAdvice = (warning: string | undefined): string | undefined => warning?.replace(/[:;] [^:;]*$/, '')
+const withoutAdvice = (warning: string | undefined): string | undefined =>
+  warning?.replace(/[:;] (?:[^:;`]|`[^`]*`)*$/, '')
 
 export interface TestnetUnderTest {
   readonly testnet: Testnet
-  readonly world: 'local' | 'cluster' | 'simulated'
+  readonly world: WorldName
   /** Absent when it is started for the runs. `endsAt` is the end of its ttl, in milliseconds since the epoch. */
   readonly running?: { readonly endsAt?: number | undefined }
 }
@@ -89,7 +88,7 @@ export function planRuns(
     if ('violations' in varied) return varied.violations
     const parts = experimentParts(run.experiment, varied.value)
     const violations = parts.flatMap(part => {
-      const own = checkPart(part)
+      const own = checkPart(part, place.world)
       refuseIfPortable(value, part.testnet, own[0]?.message)
       return own
     })
@@ -100,7 +99,7 @@ export function planRuns(
     planned.push({ ...run, testnet: varied.value, plan })
     return []
   })
-  refuse(document, violations)
+  refuse(document, [...checkSeriesAbility(value, lacksOf(chosen, place.world)), ...violations])
   return planned
 }
 
@@ -131,20 +130,17 @@ function planPart(
   { now, beginsAt }: { readonly now: number; readonly beginsAt: number },
 ): ExperimentPlan {
   const { testnet } = part
-  const facts = testnetFacts(expand(testnet), () => '', now)
+  const run = intendedRun(part, place.world, now)
+  const { experiment, testnet: facts } = run
   const around = surroundingsOf(testnet, facts, endOf(place, testnet, now), beginsAt)
-  const experiment = experimentOn(part.experiment, testnet)
-  const runsHere = place.world === 'local'
-  const mayLack = runsHere && experiment.faults.some(({ action }) => traitsOf(action).needs)
-  const unsupported = mayLack ? unsupportedHere(testnet.spec) : {}
-  const plan = planExperiment(experiment, facts, { ...around, unsupported })
+  const plan = planExperiment(experiment, facts, { ...around, lacksOf: machineLacks(testnet, place.world) })
   const obstacle = plan.warnings.find(({ fatal }) => fatal)?.text
   // A fault with a warning would prove nothing on this chain.
   const doubt = plan.warnings.find(({ fault }) => fault !== undefined)?.text
   if (written.spec.portable)
     refuseIfPortable(written, testnet, withoutAdvice(obstacle) ?? whyUnfit(experiment, testnet) ?? withoutAdvice(doubt))
-  const traits = compile(experiment, facts.nodes).flatMap(fault => (fault.isOnServices ? [] : fault.traits))
-  const gaps = gapWarnings(facts, traits).map(text => ({ fatal: false, text: `it cannot pass, because ${text}` }))
+  const gaps = findGapObstacles(run).map(gap => ({ fatal: true, ...gap }))
+  refuseIfPortable(written, testnet, gaps.map(({ text }) => text).join('; '))
   const warnings = [
     ...plan.warnings,
     ...gaps,
@@ -188,4 +184,11 @@ export function surroundingsOf(
     hasCompactRelay: spec.network.stack === 'gossipsub' || spec.network.stack === 'websocket',
     ...(endsAt !== undefined && { endsInMs: endsAt - now }),
   }
+}
+
+/** Returns a function that says what the nodes lack because of this machine, if they run on it. */
+export function machineLacks({ spec }: Testnet, world: WorldName): TestnetOutlook['lacksOf'] {
+  if (world !== 'local') return undefined
+  const lacks = lacksOfHost(unsupportedHere(spec))
+  return () => lacks
 }

@@ -13,6 +13,7 @@ import type { TargetNode } from '../chaos/target/node.ts'
 import { NodeClient, type NodeEndpoint } from '../chaos/target/node-client.ts'
 import type { ChaosTarget } from '../chaos/target/target.ts'
 import { pause } from '../foundation/pause.ts'
+import { lacksOf } from '../testnet/abilities.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
 import { walletsOf } from '../testnet/wallets.ts'
@@ -35,7 +36,7 @@ export class NodeNotReady extends Error {
 
 /** Passes the journal to `write` as the run goes. @throws PreflightFailed when it cannot begin, NodeNotReady */
 export async function runInWorld(world: World, job: SimulationJob, write: (text: string) => void): Promise<void> {
-  const target = targetOf(world)
+  const target = targetOf(world, job)
   const start = (name: string): void => void world.command(name, { kind: 'revive' })
   const later = new Map(target.testnet.nodes.flatMap(({ name, joins }) => (joins ? [[name, joins] as const] : [])))
   const first = target.nodes.filter(({ name }) => !later.has(name)).map(({ endpoint }) => endpoint)
@@ -75,7 +76,7 @@ function seededExperiment({ testnet, experiment, seed }: SimulationJob): Experim
   return seed === seedOf(testnet) ? values : { ...values, seed: `${values.seed}/${seed}` }
 }
 
-function targetOf(world: World): ChaosTarget {
+function targetOf(world: World, job: SimulationJob): ChaosTarget {
   const { configs, testnet } = world
   const addresses = new Map(configs.map(({ name, listen }) => [name, listen.host]))
   const endpoints = configs.map(({ name, listen: { host, http, admin } }) => ({
@@ -92,7 +93,7 @@ function targetOf(world: World): ChaosTarget {
     }),
   )
   return buildTarget(nodes, {
-    testnet: testnetFacts(testnet, name => addresses.get(name)!, Date.now()),
+    testnet: testnetFacts(testnet, lacksOf(job.testnet, 'simulated'), name => addresses.get(name)!, Date.now()),
     fidelity: 'userspace',
     wallet: walletsOf(testnet, endpoints),
   })

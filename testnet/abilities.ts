@@ -1,6 +1,6 @@
 // Finds the site of a testnet, and what its file shows that it lacks there. Pure.
 
-import { abilities, type Lack, type Lacks } from '../api/abilities.ts'
+import { type Ability, abilities, type Lack, type Lacks } from '../api/abilities.ts'
 import { cutsOneLink, hasListedNodes, type NodeCommands } from '../api/attached.ts'
 import { noClient, type Prerequisite, type Site, type SiteCell, siteTable } from '../api/sites.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
@@ -66,6 +66,10 @@ export function lacksOf({ spec }: Pick<Testnet, 'spec'>, world: WorldName): Lack
   return lacks
 }
 
+/** Returns whether the testnet has the ability in this world, as far as its file shows. */
+export const canAt = (testnet: Pick<Testnet, 'spec'>, ability: Ability, world: WorldName = 'local'): boolean =>
+  lacksOf(testnet, world)[ability] === undefined
+
 /** Returns what a node that is listed by its URL lacks, because its group has no command for it. */
 export function lacksOfCommands(group: string, commands: NodeCommands): Lacks {
   const missing = (command: keyof NodeCommands): Lack => ({
@@ -83,4 +87,10 @@ export function lacksOfCommands(group: string, commands: NodeCommands): Lacks {
     ...(!cutsOneLink(commands) && { split: onlyIsolates }),
     ...(!commands.cut && { isolate: missing('cut'), split: missing('cut') }),
   }
+}
+
+/** Returns the world that the flags of a command or the options of the library choose. */
+export function chosenWorld({ cluster, simulated }: Partial<Record<'cluster' | 'simulated', unknown>>): WorldName {
+  if (simulated) return 'simulated'
+  return cluster ? 'cluster' : 'local'
 }

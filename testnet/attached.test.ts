@@ -3,13 +3,9 @@ import { accessVariables } from '../api/access.ts'
 import { maySend } from '../api/attached.ts'
 import { checkAttached } from '../api/check/attached.ts'
 import { testnetSchema } from '../api/testnet.ts'
-import { experimentSchema } from '../chaos/experiment/schema.ts'
-import { whyNoCommand } from '../chaos/faults/by-commands.ts'
-import { compile } from '../chaos/faults/compile.ts'
+import { planErrors } from '../test/fixtures/sites.ts'
 import { chainAccess } from './endpoints.ts'
 import { expand } from './expand.ts'
-import { testnetFacts } from './facts.ts'
-import { experimentOn } from './heal-time.ts'
 
 const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'net' } }
 const nodes = ['a', 'b', 'c', 'd'].map(name => ({ name, url: `http://${name}` }))
@@ -39,19 +35,17 @@ test.each([
 test.each([
   [{ kill: {} }, /^$/],
   [{ partition: { shape: 'isolate' } }, /^$/],
-  [{ pause: {} }, /write `commands.pause` in the group all/],
+  [{ pause: {} }, /the group all has no command for that; write `commands.pause`/],
   [{ restart: {} }, /write `commands.stop`/],
   [{ partition: { shape: 'halves' } }, /can only isolate single nodes/],
   [{ partition: { shape: 'groups', groups: [['a'], ['b']] } }, /can only isolate single nodes/],
-  [{ partition: { shape: 'isolate', direction: 'in' } }, /cannot reach their packets/],
-  [{ kill: { wipe: true } }, /cannot reach their packets, files/],
-  [{ latency: { delay: '1s' } }, /cannot reach their packets/],
+  [{ partition: { shape: 'isolate', direction: 'in' } }, /only through your `commands`/],
+  [{ kill: { wipe: true } }, /did not start these nodes/],
+  [{ latency: { delay: '1s' } }, /only through your `commands`/],
 ])('the objection to %j on attached nodes is %s', (action, reason) => {
   const testnet = attached({ api: 'bitcoin' })
-  const facts = testnetFacts(expand(testnet), () => '', 0)
-  const spec = { testnet: 'net', faults: [{ name: 'hit', duration: '10s', ...action }] }
-  const experiment = experimentOn(experimentSchema.parse({ ...header, kind: 'ChaosExperiment', spec }), testnet)
-  expect(whyNoCommand(compile(experiment, facts.nodes)[0]!, facts) ?? '').toMatch(reason)
+  const faults = [{ name: 'hit', duration: '10s', ...action }]
+  expect(planErrors({ testnet, world: 'local' }, { faults }).join()).toMatch(reason)
 })
 
 test.each(['bitcoin', 'cometbft', 'ethereum'])('no id or account is made up for an attached %s chain', async api => {

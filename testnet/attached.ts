@@ -1,5 +1,5 @@
 // What follows from the file for a node that already runs. Pure.
-import { cutsOneLink, type ListedNode, listedNodeValues, type NodeCommands } from '../api/attached.ts'
+import { type ListedNode, listedNodeValues } from '../api/attached.ts'
 import { isProducer } from '../api/roles.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
 import type { NodeSpec } from './spec.ts'
@@ -22,12 +22,6 @@ export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeigh
 /** Returns the values of the node's placeholders, each name after the prefix. */
 export const attachedValues = ({ name, index, attached }: NodeSpec, prefix = ''): Record<string, string> =>
   listedNodeValues({ name, url: attached!.url }, index, prefix)
-
-/** Returns the names of the commands for `RunNode.commands`. */
-export const commandNames = (commands: NodeCommands): string[] => [
-  ...Object.keys(commands),
-  ...(commands.cut && !cutsOneLink(commands) ? ['isolate'] : []),
-]
 
 /** Returns the port of a selected node inside its container or pod; undefined for any other node. */
 export const selectedPorts = (node: NodeSpec | undefined): { readonly api: number } | undefined =>

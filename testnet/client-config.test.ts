@@ -157,7 +157,7 @@ test('an application in a process of its own gets no transactions of the key-val
 
 test('the transactions for another build are a guess, unless the file says how to send them', () => {
   const isGuess = (client: object) =>
-    testnetFacts(expand(testnetOf(cometbft, validator(client))), () => '', 0).guessesTransactions
+    testnetFacts(expand(testnetOf(cometbft, validator(client))), {}, () => '', 0).guessesTransactions
   const command = './build/cometbft'
   const clients = [{}, { command }, { command, exec: { submit: ['send', '{transaction}'] } }]
   expect(clients.map(isGuess)).toEqual([undefined, true, undefined])

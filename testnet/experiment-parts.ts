@@ -6,8 +6,12 @@ import type { Testnet } from '../api/testnet.ts'
 import { blockIntervalOf } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/experiment/check.ts'
+import { checkAbilities, type IntendedRun } from '../chaos/experiment/obstacles.ts'
 import type { ChaosExperiment, FaultSpec } from '../chaos/experiment/schema.ts'
+import { compile } from '../chaos/faults/compile.ts'
+import type { WorldName } from './abilities.ts'
 import { expand, placements } from './expand.ts'
+import { plannedFacts } from './facts.ts'
 import { experimentOn } from './heal-time.ts'
 import { checkLossLimit } from './load.ts'
 
@@ -46,11 +50,22 @@ export function experimentParts(experiment: ChaosExperiment, testnet: Testnet): 
   }))
 }
 
-/** Returns what is wrong with a single run on this testnet. */
-export const checkPart = ({ experiment, testnet, others }: ExperimentPart): RuleViolation[] => [
-  ...checkAgainst(experiment, testnet.metadata.name, placements(testnet), others),
-  ...checkLossLimit(experiment, expand(testnet)),
-]
+/** Returns a single run on this testnet, as far as the files show it. */
+export function intendedRun({ experiment, testnet }: ExperimentPart, world: WorldName, startedAt = 0): IntendedRun {
+  const values = experimentOn(experiment, testnet)
+  const facts = plannedFacts(testnet, world, startedAt)
+  return { experiment: values, compiled: compile(values, facts.nodes), testnet: facts }
+}
+
+/** Returns what is wrong with a single run on this testnet. A wrong file gets no plan, so what its site refuses comes along. */
+export function checkPart(part: ExperimentPart, world: WorldName): RuleViolation[] {
+  const { experiment, testnet, others } = part
+  const violations = [
+    ...checkAgainst(experiment, testnet.metadata.name, placements(testnet), others),
+    ...checkLossLimit(experiment, expand(testnet)),
+  ]
+  return violations.length > 0 ? [...violations, ...checkAbilities(intendedRun(part, world))] : []
+}
 
 /** Returns the values of the experiment for each testnet, and the bridges. A script passes the faults that it has made so far. */
 export function resolveRun(written: ChaosExperiment, testnet: Testnet, faults = written.spec.faults) {

@@ -1,13 +1,16 @@
 // The facts that a chaos run needs about a testnet, for processes of one machine and for pods.
 
+import type { Lacks } from '../api/abilities.ts'
 import { isHonest } from '../api/attack.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { usedNodesOf } from '../api/service.ts'
 import { MAX_LISTED_VALIDATORS, validatorPositions } from '../api/signers.ts'
+import type { Testnet } from '../api/testnet.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { describeApi } from '../clients/families/specs.ts'
-import { commandNames } from './attached.ts'
+import { lacksOf, lacksOfCommands, type WorldName } from './abilities.ts'
+import { expand } from './expand.ts'
 import { namedProcesses } from './node-processes.ts'
 import { seedNodesOf } from './seeds.ts'
 import { servicesUsing } from './services.ts'
@@ -52,6 +55,7 @@ export function testnetFacts(
     load,
     uses,
   }: ExpandedTestnet,
+  lacks: Lacks,
   hostOf: (node: string) => string,
   startedAt: number,
   portsOf?: (node: string) => Readonly<Record<string, number>> | undefined,
@@ -100,7 +104,7 @@ export function testnetFacts(
     ...(unreported.length > 0 && { unreported }),
     ...(nodes.some(getsGuessedTransactions) && { guessesTransactions: true }),
     ...(nodes.every(({ client }) => describeApi(client?.client.api).takesProposals) && { takesProposals: true }),
-    ...(nodes[0]?.attached && (nodes[0].attached.isSupervised ? { isListed: true } : { isAttached: true })),
+    lacks,
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
     ...(attackers.length > 0 && {
       attackers: attackers.map(node => node.name),
@@ -123,7 +127,7 @@ export function testnetFacts(
           ...(validator && positions.size > MAX_LISTED_VALIDATORS && { validatorIndex: positions.get(validator)! }),
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(peers && { peers }),
-          ...(node.attached && !node.attached.source && { commands: commandNames(node.attached.commands) }),
+          ...(node.attached && !node.attached.source && { lacks: lacksOfCommands(group, node.attached.commands) }),
           ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),
           ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
           ...servicesUsing(name, served),
@@ -131,3 +135,7 @@ export function testnetFacts(
       }),
   }
 }
+
+/** Returns the facts that the file alone shows. Only the abilities depend on the world. */
+export const plannedFacts = (testnet: Testnet, world: WorldName = 'local', startedAt = 0): TestnetFacts =>
+  testnetFacts(expand(testnet), lacksOf(testnet, world), () => '', startedAt)

@@ -30,6 +30,12 @@ export const namesImages = (spec: Spec): boolean =>
 /** Whether its nodes are containers on one machine. */
 export const usesEngine = (spec: Spec): boolean => namesImages(spec) || spec.groups.some(group => group.containers)
 
+/** Whether the files that its commands name are copied to where the nodes run. */
+export const shipsScripts = (spec: Spec): boolean => usesEngine(spec) || spec.scripts !== undefined
+
+/** Whether its networks have fixed addresses, so that only one copy of it can run at a time. */
+export const hasFixedSubnets = (spec: Spec): boolean => Boolean(spec.compose?.subnets)
+
 /** Returns why a testnet that names images cannot run in containers on one machine. */
 export function whyNoContainers(spec: Spec): [reason: string, fix: string] | undefined {
   const hasNodeImage = spec.groups.some(group => namedImage(spec, group))

@@ -18,8 +18,9 @@ import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../chaos/model/timeline.ts'
 import { type Experiment, type ExperimentFault, writtenName } from '../chaos/model/values.ts'
 import { describeProtocol } from '../clients/families/specs.ts'
+import { lacksOf } from './abilities.ts'
 import { expand } from './expand.ts'
-import { testnetFacts } from './facts.ts'
+import { plannedFacts, testnetFacts } from './facts.ts'
 import type { ExpandedTestnet } from './spec.ts'
 
 /** The block interval for which the times of a portable experiment are written. */
@@ -57,7 +58,7 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
 
 /** Returns the experiment with its times stretched to the pace of the chain, and without the limits that it does not promise. */
 export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment {
-  const facts = testnetFacts(expand(testnet), () => '', 0)
+  const facts = plannedFacts(testnet)
   const factor = Math.max(1, facts.blockIntervalMs / WRITTEN_INTERVAL_MS)
   const stretch = (ms: number): number => Math.round(ms * factor)
   const { seed, steadyState, limits } = experiment
@@ -95,7 +96,7 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
 /** Returns why a sound chain of this testnet may not pass the experiment, which was fitted to it; undefined when it has to. */
 export function whyUnfit(experiment: Experiment, testnet: Testnet): string | undefined {
   const expanded = expand(testnet)
-  const facts = testnetFacts(expanded, () => '', 0)
+  const facts = testnetFacts(expanded, lacksOf(testnet, 'local'), () => '', 0)
   const faults = compile(experiment, facts.nodes)
   if (experiment.expect === 'apart')
     return networksDuring(faults, faults, facts).some(network => sidesWithQuorum(network, facts) > 1)

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { can } from '../api/abilities.ts'
 import { testnetKind } from '../api/check/testnet.ts'
 import { checkPlain } from '../api/parse.ts'
 import { resolvePresets } from '../api/preset.ts'
-import { expand } from './expand.ts'
-import { testnetFacts } from './facts.ts'
+import { plannedFacts } from './facts.ts'
 import { withSelected } from './selected.ts'
 
 function select(found: Record<string, string[]>, containers: object = { labels: { a: 'b' } }, spec: object = {}) {
@@ -16,7 +16,7 @@ function select(found: Record<string, string[]>, containers: object = { labels: 
   const selected = withSelected(parsed.value, new Map(sources))
   if ('violations' in selected) throw new Error(selected.violations[0]!.message)
   expect(checkPlain(testnetKind, selected.value)).toEqual(selected)
-  return testnetFacts(expand(selected.value), () => '', 0)
+  return plannedFacts(selected.value)
 }
 
 const long = 'x'.repeat(61)
@@ -40,8 +40,12 @@ test('refuses an empty selection, a container in two groups, and too few nodes f
 
 test('only the nodes of Compose are supervised and get transactions by default', () => {
   const attached = select({ all: ['A'] }, { names: ['A'], validators: { A: '0xab' } })
-  expect(attached).toMatchObject({ isAttached: true, nodes: [{ validator: 'ab' }] })
+  expect(attached).toMatchObject({ lacks: { supervisor: {} }, nodes: [{ validator: 'ab' }] })
   expect(attached.load?.whyNoSending).toContain('only on request')
   const started = select({ all: ['a'] }, { services: ['a'] }, { compose: { files: ['compose.yaml'] } })
-  expect([started.isListed, started.isAttached, started.load?.whyNoSending]).toEqual([true, undefined, undefined])
+  expect([can(started, 'members'), can(started, 'supervisor'), started.load?.whyNoSending]).toEqual([
+    false,
+    true,
+    undefined,
+  ])
 })

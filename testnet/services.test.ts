@@ -83,7 +83,7 @@ test.each([
 ])('the fault %j acts on the links %j', (fault, links) => {
   const experiment = experimentWith(fault)
   expect(checkAgainst(experiment, 'net', placements(testnet))).toEqual([])
-  const { nodes } = testnetFacts(expand(testnet), name => name, 0)
+  const { nodes } = testnetFacts(expand(testnet), {}, name => name, 0)
   const rows = rowsOf(compile(resolveExperiment(experiment), nodes)[0]!, nodes, 'id', 0)
   const sent = [...rows].flatMap(([from, { classes }]) =>
     classes.flatMap(({ direction, peers }) => (direction === 'out' ? peers.map(to => `${from}>${to.name}`) : [])),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { InputError } from '../../api/errors.ts'
 import { parseDocuments } from '../../api/parse.ts'
-import { checkAgainst, checkForMachine, checkWithoutKernel } from './check.ts'
+import { checkAgainst } from './check.ts'
 import { experimentKind } from './document.ts'
 
 const nodes = ['miner-0', 'miner-1', 'miner-2', 'load-0'].map(name => ({
@@ -24,8 +24,7 @@ ${more}`
 function problemsOf(text: string): string[] {
   try {
     const [parsed] = parseDocuments(text, 'f.yaml', [experimentKind])
-    const here = [...checkForMachine(parsed!.value), ...checkWithoutKernel(parsed!.value)]
-    return [...here, ...checkAgainst(parsed!.value, 'quick', nodes)].map(violation => {
+    return checkAgainst(parsed!.value, 'quick', nodes).map(violation => {
       const { path, message, fix } = parsed!.problem(violation)
       return `${path}: ${message}; ${fix}`
     })
@@ -134,20 +133,13 @@ test.each([
   ['{name: a, duration: 1s, disk: {damage: {file: /etc/b, how: flip}}}', "below the node's data folder"],
   ['{name: a, duration: 20s, explode: {}}', 'has no field `explode`'],
   ['{name: a, duration: 20s, latency: {delay: 50ms, reordering: 60%}}', 'must be at most 50%'],
-  [
-    '{name: a, duration: 20s, corruption: {percent: 1%}}',
-    'spec.faults[0].corruption: corruption needs the kernel: TCP retransmits corrupted packets',
-  ],
-  ['{name: a, duration: 20s, kill: {how: pod}}', 'spec.faults[0].kill.how: there are no pods on this machine'],
 ])('refuses %s: %s', (faults, expected) => expect(problemsOf(document(faults)).join('\n')).toContain(expected))
 
-test('refuses a fault that ends after the run, the kernel injector and another testnet', () => {
+test('refuses a fault that ends after the run, a wrong schedule and another testnet', () => {
   const fault = '{name: a, at: 5s, duration: 20s, kill: {}}'
   expect(problemsOf(document(fault, '  duration: 10s\n'))[0]).toBe(
     'spec.faults[0].duration: the fault ends 25s after the start, but the run allows 10s; end it within 10s or raise spec.duration',
   )
-  expect(problemsOf(document(fault, '  injector: kernel\n'))[0]).toContain('needs net agents')
-  expect(problemsOf(document(fault, '  repeat: 3\n'))[0]).toContain('no operator to start the runs')
   expect(problemsOf(document(fault, '  schedule: {cron: 99 3 * * *}\n'))[0]).toBe(
     'spec.schedule.cron: `99 3 * * *` is not a cron expression: Invalid value for minute: 99; write minute, hour, day of month, month and day of week, for example `30 3 * * *`',
   )

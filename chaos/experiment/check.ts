@@ -8,10 +8,10 @@ import { isTwin, roleNames, roleWords } from '../../api/roles.ts'
 import { milliseconds } from '../../api/units.ts'
 import { plural, secondsText } from '../../foundation/format.ts'
 import { seededRng } from '../../foundation/random.ts'
-import { compile, servicesNamedBy, whyOnlyKernel } from '../faults/compile.ts'
+import { compile, servicesNamedBy } from '../faults/compile.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
 import { testnetLinkOf } from '../faults/link.ts'
-import { faultTypeOf, resolveAction } from '../faults/table.ts'
+import { faultTypeOf } from '../faults/table.ts'
 import { actsOnLinks, type CompiledFault, endOf, lengthOf, staggerOf } from '../model/link-rules.ts'
 import { MAX_FAULT_MS } from '../model/run-length.ts'
 import { matchingNodes, type SelectableNode, servicesOf } from '../model/select.ts'
@@ -266,49 +266,6 @@ function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
       ]
     })
   })
-}
-
-/** Fields of the experiment that work in clusters only, or that cannot be simulated. */
-export function checkForMachine(document: ChaosExperiment, isSimulated = false): RuleViolation[] {
-  const violations: RuleViolation[] = []
-  for (const field of ['schedule', 'repeat'] as const)
-    if (document.spec[field] !== undefined)
-      violations.push({
-        path: ['spec', field],
-        atKey: true,
-        message: `works in clusters only: this machine has no operator to start the runs`,
-        fix: 'remove it for a single run, or apply the experiment to a cluster',
-      })
-  const ofFaults = violationsInRuns(document, ({ experiment }) =>
-    experiment.spec.faults
-      .map(resolveAction)
-      .flatMap((action, index) => brokenRules(faultTypeOf(action).localRules?.(action, isSimulated) ?? [], index)),
-  )
-  return [...violations, ...ofFaults]
-}
-
-/** Fields of the experiment that need the kernel, for Trellis' own nodes outside a cluster. */
-export const checkWithoutKernel = (document: ChaosExperiment): RuleViolation[] =>
-  violationsInRuns(document, ({ experiment }) => checkRunWithoutKernel(experiment))
-
-function checkRunWithoutKernel(document: ChaosExperiment): RuleViolation[] {
-  const violations: RuleViolation[] = []
-  for (const [index, fault] of resolveExperiment(document).faults.filter(isFirst).entries()) {
-    const why = whyOnlyKernel(fault)
-    if (why === undefined) continue
-    violations.push({
-      path: ['spec', 'faults', index, fault.action.kind],
-      message: `${why}, and Trellis' own nodes have net agents only in clusters`,
-      fix: 'remove it, or apply the experiment to a cluster',
-    })
-  }
-  if (document.spec.injector === 'kernel')
-    violations.push({
-      path: ['spec', 'injector'],
-      message: "needs net agents, which Trellis' own nodes have only in clusters",
-      fix: 'write `auto` or `userspace`; the verdict then says `fidelity: userspace`',
-    })
-  return violations
 }
 
 const unique = (values: readonly string[]): string[] => [...new Set(values)]

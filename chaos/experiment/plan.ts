@@ -2,20 +2,18 @@
 // and what would make the run inconclusive. Pure.
 
 import { isOpen } from '../../api/link.ts'
-import { hasRotation, hasSlots, isFinalByVotes } from '../../api/promises.ts'
-import { plural, span } from '../../foundation/format.ts'
+import { hasRotation, isFinalByVotes } from '../../api/promises.ts'
+import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { whyNoCommand } from '../faults/by-commands.ts'
 import { compile } from '../faults/compile.ts'
 import type { FaultOutlook, TestnetOutlook } from '../faults/fault-type.ts'
 import { testnetLinkOf } from '../faults/link.ts'
-import { meetingOf } from '../faults/partition/effect.ts'
 import type { FaultKind } from '../faults/table.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { FAILS_BELOW } from '../history/constants.ts'
 import { inFlightMs } from '../history/spans.ts'
 import type { Reachability } from '../model/connectivity.ts'
-import { type Figure, findLimit } from '../model/limits.ts'
+import { findLimit } from '../model/limits.ts'
 import {
   actsOnLinks,
   type CompiledFault,
@@ -36,6 +34,7 @@ import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timel
 import { actsOnProcesses, endsProcess, isMomentary, keepsNodesDown, stopsNodes } from '../model/traits.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from '../model/triggers.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
+import { findObstacles } from './obstacles.ts'
 
 export interface PlannedSide {
   readonly nodes: readonly string[]
@@ -100,6 +99,7 @@ export function planExperiment(
   const compiled = compile(experiment, testnet.nodes)
   const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
   const faults = compiled.map(fault => plannedFault(fault, compiled, testnet))
+  const obstacles = findObstacles({ experiment, compiled, testnet, lacksOf: around.lacksOf })
   const load = describeLoad(testnet, steadyMs + restMs)
   return {
     experiment: experiment.name,
@@ -109,12 +109,11 @@ export function planExperiment(
     faults: asWritten(faults, compiled, testnet),
     workload: experiment.workload ? `your program${testnet.load.whyNoSending ? '' : `, and ${load}`}` : load,
     warnings: withoutRepeats(compiled, [
+      ...obstacles.map(obstacle => ({ fatal: true, ...obstacle })),
       ...compiled
         .filter(({ fault }) => !fault.elsewhere)
         .flatMap(fault => [
-          ...unsupportedWarnings(fault, around),
           ...startWarnings(fault, compiled, testnet),
-          ...meetingWarnings(fault, testnet),
           ...briefWarnings(fault, testnet),
           ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
           ...lagWarnings(fault, experiment),
@@ -122,9 +121,7 @@ export function planExperiment(
           ...(fault.isOnServices ? [] : ownWarnings(fault, { ...around, testnet, all: compiled })),
         ]),
       ...finalityWarnings(experiment, faults, compiled, testnet),
-      ...promiseWarnings(experiment, testnet),
       ...chanceWarnings(experiment, faults, testnet),
-      ...producerWarnings(experiment, testnet),
       ...endWarnings(endOf(compiled), steadyMs + restMs, around.endsInMs),
     ]),
     longestMs: steadyMs + restMs,
@@ -249,18 +246,10 @@ function isBeforeForGood(compiled: CompiledFault, height: number | undefined): b
   return isLasting(compiled) && height !== undefined && atMs === 0 && (!when || (when.height ?? Infinity) < height)
 }
 
-/** Returns why the fault can never begin or be made on this chain, with the fix; undefined when it can. */
-export const whyImpossible = (compiled: CompiledFault, testnet: TestnetFacts): string | undefined =>
-  whyNoCommand(compiled, testnet) ??
-  whyNeverBegins(compiled.fault, testnet) ??
-  faultTypeOf(compiled.fault.action).whyImpossible?.(compiled, testnet)
-
-/** Events that never come, and targets that cannot be picked. */
+/** Warns of events that the other faults keep from coming. */
 function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] {
   const { fault } = compiled
-  const never = whyImpossible(compiled, testnet)
-  if (never !== undefined) return [{ fatal: true, fault: fault.name, text: never }]
-  if (!fault.when?.event) return []
+  if (!fault.when?.event || whyNeverBegins(fault, testnet)) return []
   const watched = watchedNodes(fault, testnet.nodes).map(({ name }) => name)
   const others = all.filter(other => writtenName(other.fault) !== writtenName(fault))
   const warn = (text: string): Warning[] => [{ fatal: false, fault: fault.name, text }]
@@ -296,26 +285,6 @@ const ownWarnings = (compiled: CompiledFault, outlook: FaultOutlook): Warning[] 
   (faultTypeOf(compiled.fault.action).warnings?.(compiled, outlook) ?? []).flatMap(text =>
     text ? { fatal: false, fault: compiled.fault.name, text } : [],
   )
-
-function unsupportedWarnings({ fault, traits: { needs } }: CompiledFault, { unsupported }: TestnetOutlook): Warning[] {
-  const text = needs && unsupported?.[needs]
-  return text ? [{ fatal: true, fault: fault.name, text }] : []
-}
-
-/** Warns when nodes outside the sides still connect them. */
-function meetingWarnings(fault: CompiledFault, testnet: TestnetFacts): Warning[] {
-  if (!fault.sides) return []
-  const network = plannedConnectivity(testnet.nodes, [fault]).at(fault.fault.atMs)
-  const way = meetingOf(fault.sides, node => network.heardBy(node))
-  if (!way) return []
-  return [
-    {
-      fatal: true,
-      fault: fault.fault.name,
-      text: `no partition: ${way}; put every node on a side, or name two single nodes to cut only the link between them`,
-    },
-  ]
-}
 
 /** Rounds of samples that a fault on processes must last to be visible in the figures. */
 const FEWEST_ROUNDS = 4
@@ -473,26 +442,6 @@ const everHasQuorum = (fault: CompiledFault, all: readonly CompiledFault[], test
 const anySideHasQuorum = (network: Reachability, testnet: TestnetFacts): boolean =>
   network.sides().some(([first]) => votingPower(network.heardBy(first!), testnet).hasQuorum)
 
-/** Settings that ask for what the chain does not promise. They are refused, not ignored. */
-function promiseWarnings(experiment: Experiment, { finality, blocks, validators }: TestnetFacts): Warning[] {
-  const has = (name: Figure): boolean => (experiment.limits ?? []).some(({ figure }) => figure === name)
-  const NEVER_FINAL = 'blocks of this testnet are never final'
-  const refusals = [
-    [finality === 'none' && has('finality'), `${NEVER_FINAL}: remove the limit on \`finality\``],
-    [finality === 'none' && has('finalityLag'), `${NEVER_FINAL}: remove the limit on \`finalityLag\``],
-    [finality === 'none' && experiment.steadyState.finalizing, `${NEVER_FINAL}: remove \`steadyState.finalizing\``],
-    [
-      !hasSlots({ blocks }) && has('missedSlots'),
-      'this chain does not promise `blocks: slots`: remove the limit on `missedSlots`',
-    ],
-    [
-      validators === 'fixed' && Object.values(experiment.heal.validators ?? {}).includes('expected'),
-      'the validators of this chain are fixed: remove `heal.validators`',
-    ],
-  ] as const
-  return refusals.flatMap(([applies, text]) => (applies ? [{ fatal: true, text }] : []))
-}
-
 /** Lower limits on the block rate that even a chain without any block could miss by chance. */
 function chanceWarnings(experiment: Experiment, faults: readonly PlannedFault[], testnet: TestnetFacts): Warning[] {
   if (hasRotation(testnet)) return []
@@ -530,19 +479,6 @@ function coveredMs(faults: readonly PlannedFault[]): number {
 /** Whether `a` may be in force at the end of `b`, and beyond it. */
 const mayOutlast = (a: PlannedFault, b: PlannedFault): boolean =>
   a.fromMs === null || b.fromMs === null || (b.toMs !== null && a.fromMs <= b.toMs && b.toMs < (a.toMs ?? Infinity))
-
-/** Limits on the number of producers that the testnet cannot reach. */
-function producerWarnings({ limits = [] }: Experiment, { nodes }: TestnetFacts): Warning[] {
-  const validators = nodes.filter(({ weight }) => weight > 0).length
-  const wanted = Math.max(0, ...limits.map(({ figure, atLeast = 0 }) => (figure === 'producers' ? atLeast : 0)))
-  if (wanted <= validators) return []
-  return [
-    {
-      fatal: true,
-      text: `a limit asks for ${wanted} producers, but the testnet has ${plural(validators, 'validator')}`,
-    },
-  ]
-}
 
 function endWarnings(faultsMs: number, longestMs: number, endsInMs: number | undefined): Warning[] {
   if (endsInMs === undefined || endsInMs >= longestMs) return []

@@ -11,7 +11,7 @@ import type { SearchExecutor, TrialRun } from './trial.ts'
 
 function confirmed(run: SearchExecutor['run'], { candidate }: CheckedCandidate, finding: string) {
   const { check } = searchOf(miners(4))
-  return confirm({ run, check, isSimulated: false } as SearchExecutor, {
+  return confirm({ run, check, isDeterministic: false } as SearchExecutor, {
     candidate,
     finding,
     verdict: { findings: [] } as never,

@@ -72,9 +72,9 @@ function isStuck(record: RunRecord, node: string): boolean {
 }
 
 /** Returns the forms in which a failure is tried again: the stage in which it showed many times, the whole, and that stage alone. */
-export function formsToTry({ check, isSimulated }: SearchExecutor, candidate: Candidate): Candidate[] {
+export function formsToTry({ check, isDeterministic }: SearchExecutor, candidate: Candidate): Candidate[] {
   // Nothing but the seed decides a simulated run, so another form only has other luck.
-  if (isSimulated) return [candidate, candidate, candidate]
+  if (isDeterministic) return [candidate, candidate, candidate]
   const last = lastStage(candidate)
   const { faults } = last.experiment.spec
   const dense = withStages(last, [...Array(DENSE_COPIES - 1).fill(faults.map(withEnd)), faults])
@@ -97,7 +97,7 @@ export async function confirm(
     const run = withBegunStages(await executor.run(form))
     if (!failsLike(run, failure)) continue
     // The repetition of a simulated run is the same run, and neither the machine nor chance can have caused its failure.
-    if (executor.isSimulated) return { run, fails: 1, of: 1 }
+    if (executor.isDeterministic) return { run, fails: 1, of: 1 }
     const isClear = isCertain(run, finding) || executor.hasPassedOn?.(form.testnet)
     const doubt = isClear ? undefined : await doubtFromControl(executor, checkedOf(executor, run.candidate), finding)
     const before = [candidate, ...forms.slice(0, index)].filter(other => other === form).length

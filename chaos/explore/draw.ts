@@ -128,7 +128,7 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
     select: { names, count },
     ...action,
   }
-  const isDiskFree = kinds.includes('disk') && others.every(({ traits }) => traits.needs !== 'disk')
+  const isDiskFree = kinds.includes('disk') && others.every(({ traits }) => !traits.needs?.includes('disk'))
   if (!isDiskFree || !endsProcess(writtenTraits(action))) return [series]
   // On a fast disk hardly any crash falls between two writes, or between an answer and the write that it depends on.
   const slowDisk: WrittenFault = {

@@ -39,7 +39,7 @@ async function explore(
   const order: boolean[] = []
   const executor: SearchExecutor = {
     jobs: () => jobs,
-    isSimulated: false,
+    isDeterministic: false,
     check,
     hasTimeFor: () => count < timeLimitAt,
     hasTimeToDraw: () => count < timeLimitAt,

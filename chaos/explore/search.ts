@@ -111,7 +111,7 @@ export async function search(
       for (let count = 1; ; count++) {
         while (running.further >= furtherJobs()) await change.promise
         const run = await counted('further', runFurther(candidate, find))
-        if (count === MAX_DISTURBED || executor.isSimulated || !wasDisturbed(run.verdict)) return run
+        if (count === MAX_DISTURBED || executor.isDeterministic || !wasDisturbed(run.verdict)) return run
       }
     },
   })

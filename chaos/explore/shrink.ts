@@ -22,7 +22,7 @@ export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Pro
   const run = runs[index]
   if (!run) return undefined
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
-  const outcome = executor.isSimulated
+  const outcome = executor.isDeterministic
     ? { run, fails: 1, of: 1 }
     : await confirm(executor, { ...find, candidate: run.candidate })
   if ('run' in outcome) return adoptForm(executor, find, outcome)
@@ -57,7 +57,7 @@ function nextSteps(executor: SearchExecutor, find: Confirmed): Simplification[] 
 /** Returns a run of the simpler experiment that fails in the same way. */
 async function attempt(executor: SearchExecutor, find: Confirmed, { candidate, isOfTime }: Simplification) {
   // A shorter time that fails only with luck would make the find worse.
-  const tries = isOfTime ? 1 : executor.isSimulated ? SEEDS : find.fails < find.of ? 2 : 1
+  const tries = isOfTime ? 1 : executor.isDeterministic ? SEEDS : find.fails < find.of ? 2 : 1
   for (let count = 0; count < tries; count++) {
     const run = await executor.run(
       count === 0 ? candidate : another(executor, candidate, `${find.refusedSteps.length}.${count}`),
@@ -69,7 +69,7 @@ async function attempt(executor: SearchExecutor, find: Confirmed, { candidate, i
 
 /** Returns the candidate for one more run, in which chance decides anew. */
 function another(executor: SearchExecutor, candidate: Candidate, suffix: string): Candidate {
-  if (!executor.isSimulated) return candidate
+  if (!executor.isDeterministic) return candidate
   const checked = executor.check(
     withSeed(candidate, `${`${candidate.testnet.spec.seed}`.replace(/\/[\d.]+$/, '')}/${suffix}`),
   )

@@ -27,8 +27,8 @@ export interface ThemeTerms {
   readonly seed: string
   /** The kinds of faults that the run may have. */
   readonly kinds: readonly SearchKind[]
-  /** A simulated run costs no start, so a mixed one has a single stage. */
-  readonly isSimulated: boolean
+  /** Whether a run follows from its seed alone. It is then simulated and costs no start, so a mixed one has a single stage. */
+  readonly isDeterministic: boolean
   /** Whether the testnet has one validator, or may be drawn so. */
   readonly mayHaveOneValidator?: boolean
   /** Times after which the nodes behave differently, in milliseconds. */
@@ -121,7 +121,7 @@ export function owedThemes(kinds: readonly SearchKind[]): ThemeName[] {
 /** Returns the theme of the run with this number. One that the kinds or the crash points do not allow makes way for a mixed one. */
 export function themeOf(number: number, terms: ThemeTerms): Theme {
   const cycle = CYCLE.filter(name => name !== 'one validator' || terms.mayHaveOneValidator).flatMap(name =>
-    name === 'mixed' && terms.isSimulated ? Array(SIMULATED_MIXED).fill(name) : name,
+    name === 'mixed' && terms.isDeterministic ? Array(SIMULATED_MIXED).fill(name) : name,
   )
   const { firstCrashRun = Infinity } = terms
   // The crash points get a run as soon as they are known, and all later themes move back by one.
@@ -257,8 +257,8 @@ class ThemeDraws {
   }
 
   mixed(turn: number): Theme {
-    const { kinds, isSimulated } = this.#terms
-    if (isSimulated) return { name: 'mixed', stages: [], closing: this.#dealt(kinds, 1, 1) }
+    const { kinds, isDeterministic } = this.#terms
+    if (isDeterministic) return { name: 'mixed', stages: [], closing: this.#dealt(kinds, 1, 1) }
     const longShare = (turn + 1) % LONG_FAULTS.everyRun === 0 ? LONG_FAULTS.share : 0
     const [last, ...stages] = this.#dealt(kinds, this.#mixedStages(turn), longShare)
     const bare = this.#chance('end').is(BARE_QUORUM_SHARE) ? this.#strained([NEEDED_CRASH]) : []

@@ -26,7 +26,7 @@ export interface SearchExecutor {
   /** Calls the listener whenever `jobs` may have changed. */
   watch?(listener: () => void): void
   /** Whether a run follows from its seed alone. */
-  readonly isSimulated: boolean
+  readonly isDeterministic: boolean
   readonly check: CandidateCheck
   /** Rejects only when the search must end. A drawn run may leave out stages to end in time. */
   run(candidate: Candidate, isDrawn?: boolean): Promise<TrialRun>

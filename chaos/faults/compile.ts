@@ -1,7 +1,7 @@
 // Gives the faults of an experiment their targets, their cut links and their traits.
 
 import { isHonest } from '../../api/attack.ts'
-import { openLink, whyKernelOnly } from '../../api/link.ts'
+import { openLink } from '../../api/link.ts'
 import { isTwin, SERVICE_ROLE } from '../../api/roles.ts'
 import { type Rng, seededRng } from '../../foundation/random.ts'
 import type { FaultStart } from '../journal/record.ts'
@@ -11,7 +11,7 @@ import type { Select, SelectableNode } from '../model/select.ts'
 import { selectNodes, servicesOf } from '../model/select.ts'
 import { type FaultTraits, keepsNodesDown } from '../model/traits.ts'
 import type { Experiment, ExperimentFault } from '../model/values.ts'
-import { faultTypeOf, traitsOf } from './table.ts'
+import { faultTypeOf } from './table.ts'
 /**
  * Makes the random choices of every fault from the experiment's seed and the fault's name, so that adding a fault changes no other.
  * `starts`: of a run, with the nodes that it has picked.
@@ -83,11 +83,4 @@ function compileOnServices(fault: ExperimentFault, nodes: readonly SelectableNod
   const isCut = ({ name, uses }: (typeof chosen)[number]): boolean =>
     uses.some(node => drops(grudge, name, node) || drops(grudge, node, name))
   return { ...compiled, targets: chosen.filter(isCut).map(({ name }) => name), grudge }
-}
-
-/** Returns why only the kernel can make the fault; undefined when nodes can make it themselves. */
-export function whyOnlyKernel({ action }: ExperimentFault): string | undefined {
-  const { link = openLink, oneProcess } = traitsOf(action)
-  const ofCut = 'a cut between two processes needs the kernel (`spec.chaos.kernel`); `pause` works without it'
-  return oneProcess?.does === 'cut' ? ofCut : whyKernelOnly(link)
 }

@@ -35,7 +35,7 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
   traits: () => ({
     tests: consensusPromises,
     impairs: 'work',
-    needs: 'cpu',
+    needs: ['cpu'],
     leasesHostFault: true,
   }),
   // The node may also be too slow to handle the request that lifts the limit.

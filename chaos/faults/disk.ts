@@ -92,7 +92,6 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
           tests: resyncPromises,
           process: 'kill',
           loses: 'integrity',
-          needs: 'damage',
           standsAlone: true,
           searchKind: 'damage',
         }
@@ -100,7 +99,7 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
           tests: restartPromises,
           impairs: 'work',
           ...((action.full || action.errors > 0) && { loses: 'failed-writes' }),
-          needs: 'disk',
+          needs: ['disk'],
           leasesHostFault: true,
         },
   rules: ({ damage, full, delay, errors }) => [

@@ -2,9 +2,9 @@
 // and the search all derive from that table. A module does no I/O of its own: it gets the means in `FaultRun`.
 
 import type { z } from 'zod'
-import type { FaultCommand } from '../../api/attached.ts'
+import type { Lacks } from '../../api/abilities.ts'
 import type { KindRules } from '../../api/check/rules.ts'
-import type { ProcessFault, UnsupportedFaults } from '../../api/host-faults.ts'
+import type { ProcessFault } from '../../api/host-faults.ts'
 import type { Rng } from '../../foundation/random.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { Cut } from '../model/grudge.ts'
@@ -47,18 +47,14 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
 
   /** Returns the rules between its fields, and between them and the other fields of the fault. */
   rules?(fields: z.infer<Schema>, fault: SharedFields): FaultRule[]
-  /** The same for an API server, as far as CEL can say it, and the rules that hold only in a cluster. */
+  /** The same for an API server, as far as CEL can say it. */
   readonly serverRules?: Partial<KindRules>
-  /** Returns the rules of a run outside a cluster. The traits `needs` and `link` say what it needs of a host or a kernel. */
-  localRules?(action: Action, isSimulated: boolean): FaultRule[]
   /** Returns the names of groups or nodes in its fields, each with its field. The testnet must have them. */
   nodeNames?(action: Action): (readonly [field: string, name: string])[]
   /** Returns the rules about the nodes of the testnet and the other faults. Only the first that is broken is reported. */
   testnetRules?(fault: CompiledFault<Action>, setting: FaultSetting): FaultRule[]
   /** Returns why this chain cannot have the fault, with the fix. The plan and the runner both refuse it then. */
-  whyImpossible?(fault: CompiledFault<Action>, testnet: TestnetFacts): string | undefined
-  /** Returns the user's command that makes it on attached nodes. Without one, it is refused there. */
-  command?(fault: CompiledFault<Action>): FaultCommand | undefined
+  whyNotOnChain?(fault: CompiledFault<Action>, testnet: TestnetFacts): string | undefined
   /** Returns warnings for the plan, each with what to change. */
   warnings?(fault: CompiledFault<Action>, outlook: FaultOutlook): (string | false)[]
   /** Returns its fields with the absolute paths of the user's programs that they name. */
@@ -100,7 +96,7 @@ interface FaultSearch<Action> {
   shrinkableTargets?(fault: CompiledFault<Action>): readonly string[]
 }
 
-/** The written parts of the fault's page in docs/reference/faults, in Markdown. Where it works follows from its traits and rules. */
+/** The written parts of the fault's page in docs/reference/faults, in Markdown. Where it works follows from its traits. */
 type FaultPage = {
   /** What people call it. */
   readonly title: string
@@ -165,5 +161,6 @@ export interface TestnetOutlook {
   readonly hasCompactRelay?: boolean
   /** When the testnet's ttl removes it, milliseconds from now; undefined without a ttl. */
   readonly endsInMs?: number | undefined
-  readonly unsupported?: UnsupportedFaults | undefined
+  /** Returns what a node lacks besides what the files show. */
+  readonly lacksOf?: ((node: string) => Lacks | undefined) | undefined
 }

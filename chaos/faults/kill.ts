@@ -61,7 +61,7 @@ export const killFault: FaultType<typeof schema, KillAction> = {
     process: 'kill',
     staggerMs,
     // A new pod may have no data.
-    ...(how === 'pod' && { loses: Infinity, ends: 'by-itself' }),
+    ...(how === 'pod' && { loses: Infinity, ends: 'by-itself', needs: ['deletePod'] }),
     ...(wipe && { loses: 'chain', standsAlone: true, searchKind: 'wipe' }),
   }),
   rules: ({ wipe }, { duration }) => [
@@ -72,8 +72,6 @@ export const killFault: FaultType<typeof schema, KillAction> = {
       'add a duration, for example `duration: 10s`',
     ],
   ],
-  localRules: ({ how }) => [[how === 'pod', 'kill.how', 'there are no pods on this machine', 'write `process`']],
-  command: ({ fault: { action } }) => (action.wipe || action.how ? undefined : 'kill'),
   act: (compiled, run) => {
     const { how, wipe } = compiled.fault.action
     return holdDown(compiled, run, { how, wipe })

@@ -49,7 +49,7 @@ export const linkFault: FaultType<typeof schema, LinkAction> = {
   },
   schema,
   resolve: ({ to, delay }) => ({ kind: 'link', to, ...(delay && { delayMs: milliseconds(delay) }) }),
-  traits: () => ({ tests: consensusPromises }),
+  traits: () => ({ tests: consensusPromises, needs: ['testnetLink'] }),
   canSelect: () => false,
   rules: (_, { select = {} }) => [
     [
@@ -59,7 +59,7 @@ export const linkFault: FaultType<typeof schema, LinkAction> = {
       'keep only `testnet`',
     ],
   ],
-  whyImpossible: ({ fault: { action } }, { name, uses = [] }) =>
+  whyNotOnChain: ({ fault: { action } }, { name, uses = [] }) =>
     uses.some(({ testnet }) => testnet === action.to)
       ? undefined
       : `${name} has no link to \`${action.to}\`: select two testnets of which one uses the other`,

@@ -1,5 +1,6 @@
 // The counters of a fault show what Trellis did. This looks at each target for signs that the client did not feel it.
 
+import { can } from '../../api/abilities.ts'
 import { plural } from '../../foundation/format.ts'
 import { madeAfter } from '../history/blocks.ts'
 import { POLL_MS, REPEATS, SPELL_MS } from '../history/constants.ts'
@@ -9,7 +10,6 @@ import type { ProcessStop } from '../history/stops.ts'
 import { nodesOutOfReach } from '../history/usage-figures.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { actsOnLinks } from '../model/link-rules.ts'
-import { actsByCommands } from '../model/testnet-facts.ts'
 import { keepsNodesDown } from '../model/traits.ts'
 import type { FaultEffect } from './effect.ts'
 
@@ -25,16 +25,14 @@ export function unlessMissed(history: RunHistory, window: Window, effect: FaultE
 /** Returns a sentence for each target whose client is not among the processes on which the fault acted. */
 function unreached(history: RunHistory, { compiled: { traits, targets, fault } }: Window): string[] {
   const isStop = keepsNodesDown(traits)
-  if (!isStop && !traits.needs && traits.impairs !== 'work') return []
+  if (!isStop && !traits.impairs) return []
   const outside = nodesOutOfReach(history.record)
   return targets.flatMap(node => {
     const stop = isStop && history.stops.find(each => each.fault === fault.name && each.node === node)
     const sign = outside.has(node)
       ? 'runs outside of the processes that Trellis started'
       : stop && signOfLife(history, stop)
-    return sign
-      ? `${node} ${sign}; ${actsByCommands(history.record.testnet) ? 'correct `commands`' : IN_FOREGROUND}`
-      : []
+    return sign ? `${node} ${sign}; ${can(history.record.testnet, 'exits') ? IN_FOREGROUND : 'correct `commands`'}` : []
   })
 }
 

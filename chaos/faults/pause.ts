@@ -30,7 +30,6 @@ export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pa
   suitsServices: true,
   onOneProcess: 'pause',
   traits: ({ staggerMs }) => ({ tests: consensusPromises, process: 'pause', staggerMs }),
-  command: () => 'pause',
   act: holdDown,
   effect: processEffect,
   search: {

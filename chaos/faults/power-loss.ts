@@ -62,7 +62,6 @@ export const powerLossFault: FaultType<typeof schema, Stagger & PowerLoss> = {
     tests: restartPromises,
     process: 'kill',
     loses: 'unsynced-writes',
-    needs: 'powerLoss',
     staggerMs,
   }),
   act: (compiled, run) => holdDown(compiled, run, { loss: lossOf(compiled.fault.action) }),

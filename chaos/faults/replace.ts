@@ -4,14 +4,7 @@
 import { z } from 'zod'
 import type { OtherBuild } from '../../api/node-action.ts'
 import { restartPromises } from '../model/traits.ts'
-import {
-  buildFields,
-  buildServerRules,
-  haltStory,
-  localBuildRules,
-  namesBuild,
-  withBuildPrograms,
-} from './families/builds.ts'
+import { buildFields, haltStory, namesBuild, needsOfBuild, withBuildPrograms } from './families/builds.ts'
 import { processEffect } from './families/process-effect.ts'
 import { holdProcesses, type Stagger, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
@@ -42,14 +35,16 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
       'Write `command` for nodes that are processes, and `image` for containers and pods.',
       'For an upgrade at which the old release halts, use [`upgrade`](upgrade.md).',
     ],
+    forms: { 'With `command`': { command: 'new' }, 'With `image`': { image: 'new' }, 'With `args`': { args: [] } },
   },
   schema,
   resolve: ({ stagger, ...build }) => ({ kind: 'replace', ...staggered({ stagger }), ...build }),
   mayLast: true,
   suitsServices: true,
-  traits: ({ staggerMs, keep }, when) => ({
+  traits: ({ staggerMs, keep, ...build }, when) => ({
     tests: restartPromises,
     process: 'replace',
+    needs: keep ? [...needsOfBuild(build), 'keepBuild'] : needsOfBuild(build),
     staggerMs,
     ...(keep && { ends: 'never' }),
     ...(when?.height !== undefined && { halt: { height: when.height } }),
@@ -68,18 +63,6 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
       'remove one of the two',
     ],
   ],
-  serverRules: {
-    rules: [
-      ...buildServerRules('replace', 'has(self.image)'),
-      {
-        path: 'spec.faults[].replace',
-        rule: '!has(self.keep) || !self.keep',
-        message: 'works on one machine only, because the operator restores the image: change the image of the Testnet',
-        fieldPath: '.keep',
-      },
-    ],
-  },
-  localRules: localBuildRules,
   withPrograms: withBuildPrograms,
   act: (compiled, run) => {
     const { action } = compiled.fault

@@ -99,13 +99,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
       ],
     ]
   },
-  testnetRules: ({ fault, selected }, { nodes }) => {
-    const own = nodes.find(({ name, processes }) => selected.has(name) && !processes)
-    const message = `has \`run\` or \`files\`, but ${own?.name} is Trellis' own node and has no client`
-    return [[fault.action.maintenance && own, 'restart', message, 'remove them, or select other nodes']]
-  },
   withPrograms: (fields, find) => (fields.run ? { ...fields, run: fields.run.map(find.nodeCommand) } : fields),
-  command: ({ traits }) => (traits.commands === 'in-nodes' ? undefined : 'stop'),
   act: (compiled, run) => {
     const { maintenance } = compiled.fault.action
     const plain = { inject: (node: string) => run.processes.restart(node), lift: async () => {} }

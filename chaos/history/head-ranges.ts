@@ -1,5 +1,6 @@
 // Which heads a node can have had in a time. Only samples and events show its head, and both come late.
 
+import { can } from '../../api/abilities.ts'
 import { UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
@@ -63,7 +64,7 @@ const networkOf = oncePerHistory(({ rounds, events, blocks, record }) => {
 })
 
 function rangeFinder(history: RunHistory, node: string): (from: number, to: number) => HeadRange {
-  const { readLag = 1, finality, isAttached } = history.record.testnet
+  const { readLag = 1, finality } = history.record.testnet
   const { answers, stops, partlyEnded, slowed } = timelineOf(history, node)
   const { highestByRound, earliestByHeight, isPolled, heads } = networkOf(history)
   const tree = blockTreeOf(history)
@@ -104,7 +105,7 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
       .every(({ status }) => status.startedAt === before.status.startedAt && !status.problem)
     // The restart of an attached node shows only as a silence, and a node without blocks may be loading a snapshot.
     const mayBeStarting =
-      (isAttached && after.round - before.round >= seen.length) ||
+      (!can(history.record.testnet, 'starts') && after.round - before.round >= seen.length) ||
       (floor?.height === 0 && before.status.startedAt > history.began)
     // A node may execute a block before it shows it, and one that catches up is far ahead of its sidecar.
     const highest = highestMade(highestByRound[after.round]!, answers[soon - 1]?.at ?? after.at)

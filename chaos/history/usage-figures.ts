@@ -38,7 +38,7 @@ export function usageIn(record: RunRecord, spans: readonly TimeSpan[]): NodeUsag
   })
 }
 
-const usageFields = {
+export const usageFields = {
   memory: 'memoryBytes',
   cpu: 'cpuShare',
   disk: 'diskBytes',

@@ -1,7 +1,7 @@
 // The validators of a chain over the run, as its nodes reported them.
 
+import { can } from '../../api/abilities.ts'
 import type { RunRecord, Sample } from '../journal/record.ts'
-import { hasForeignGenesis } from '../model/testnet-facts.ts'
 
 /** Weights by the name of the node; a validator that is no node of the testnet has its key as its name. */
 export type Weights = ReadonlyMap<string, number>
@@ -27,7 +27,7 @@ export class EraLog {
 
   constructor({ nodes, validators, ...testnet }: RunRecord['testnet']) {
     // Only the reports show the validators that a testnet of attached nodes does not list.
-    this.#isFixed = validators === 'fixed' && !hasForeignGenesis(testnet)
+    this.#isFixed = validators === 'fixed' && can(testnet, 'members')
     this.#names = new Map(nodes.map(({ name, validator }) => [validator, name]))
   }
 
@@ -56,7 +56,7 @@ export class EraLog {
 
 /** Returns the weights of the validators in the last reported set that a testnet of attached nodes does not list. */
 export function unlistedWeights({ nodes, ...testnet }: RunRecord['testnet'], eras: readonly ValidatorEra[]): number[] {
-  const all = hasForeignGenesis(testnet) ? [...(eras.at(-1)?.weights ?? [])] : []
+  const all = can(testnet, 'members') ? [] : [...(eras.at(-1)?.weights ?? [])]
   return all.flatMap(([key, weight]) => (nodes.some(({ name }) => name === key) ? [] : weight))
 }
 

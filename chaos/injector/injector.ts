@@ -3,9 +3,11 @@
 import type { LinkRow } from '../../api/link.ts'
 import { listed } from '../../foundation/listed.ts'
 import { missingFor, type Primitive } from '../../runtime/network/preflight.ts'
-import { compile, whyOnlyKernel } from '../faults/compile.ts'
+import { compile } from '../faults/compile.ts'
+import { traitsOf } from '../faults/table.ts'
 import { rowsOf } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { whyOnlyKernel } from '../model/traits.ts'
 import type { Experiment } from '../model/values.ts'
 
 export interface AgentStatus {
@@ -82,7 +84,7 @@ export function whyUnsupported(
   { fidelity, reasons }: InjectorChoice,
 ): string | undefined {
   if (injector === 'kernel' && reasons.length > 0) return `\`injector: kernel\` is not possible: ${reasons.join('; ')}`
-  const needed = faults.map(whyOnlyKernel).find(why => why !== undefined)
+  const needed = faults.map(({ action }) => whyOnlyKernel(traitsOf(action))).find(why => why !== undefined)
   if (fidelity === 'kernel' || needed === undefined) return undefined
   return `${needed}, but the kernel cannot be used: ${reasons.join('; ') || 'the experiment says `injector: userspace`'}`
 }

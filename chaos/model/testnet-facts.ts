@@ -1,6 +1,7 @@
 // What an experiment knows of its testnet. The record of a run stores it.
 
 import { z } from 'zod'
+import { lacksSchema } from '../../api/abilities.ts'
 import { joinTimeSchema } from '../../api/join-time.ts'
 import { promiseFields } from '../../api/promises.ts'
 import { MAX_COMPOSE_SERVICES } from '../../api/selection.ts'
@@ -40,8 +41,8 @@ const runNodeSchema = z.object({
   validatorIndex: z.int().min(0).optional(),
   /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
   peers: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** For a node that is attached by its URL: the names of the user's commands, and `isolate` if its `cut` can do only that. */
-  commands: z.array(text).max(16).optional(),
+  /** What this node lacks besides what the whole testnet does. */
+  lacks: lacksSchema.optional(),
   /** The processes of its client, with the ports between them. */
   processes: z
     .array(z.object({ name: node, ports: z.array(z.int()).max(16) }))
@@ -69,10 +70,8 @@ export const testnetFactsSchema = z.object({
   /** `isMajority`: it takes more than this half of the weight, whatever the kind of finality. */
   quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1), isMajority: z.literal(true).optional() }),
   ...promiseFields,
-  /** Present when Trellis did not start the nodes, so that they have no supervisor. */
-  isAttached: z.literal(true).optional(),
-  /** Present when Trellis supervises nodes that others have configured. */
-  isListed: z.literal(true).optional(),
+  /** The abilities that Trellis lacks where the nodes run. Ask for one with `can`. */
+  lacks: lacksSchema,
   load: loadFactsSchema,
   /** True when Trellis decides when blocks are produced. */
   triggersBlocks: z.boolean().optional(),
@@ -108,10 +107,3 @@ export type TestnetFacts = z.infer<typeof testnetFactsSchema>
 /** The properties of a testnet that the length of a run depends on. */
 export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
   Partial<Pick<TestnetFacts, 'blocks' | 'finality'>>
-
-/** Whether others have made the keys and the genesis. The nodes may then be only a part of their network. */
-export const hasForeignGenesis = ({ isAttached, isListed }: Pick<TestnetFacts, 'isAttached' | 'isListed'>): boolean =>
-  Boolean(isAttached ?? isListed)
-
-/** Whether only the user's commands act on the nodes. Trellis then sees neither their packets nor their exits. */
-export const actsByCommands = ({ nodes }: Pick<TestnetFacts, 'nodes'>): boolean => nodes[0]?.commands !== undefined

@@ -1,8 +1,9 @@
 // What a fault does, in the terms in which the planner, the runner, the judge and the search ask for it. They never ask
 // for its kind. Several faults set each trait: what only one fault needs belongs in its module (ADR 97).
 
-import type { HostAbility } from '../../api/host-faults.ts'
+import type { Ability } from '../../api/abilities.ts'
 import type { Link } from '../../api/link.ts'
+import { openLink, whyKernelOnly } from '../../api/link.ts'
 import type { SearchKind } from '../../api/search.ts'
 import type { FindingId } from '../../api/verdict.ts'
 import type { ProcessAim } from './process-names.ts'
@@ -41,6 +42,8 @@ export interface FaultTraits {
   readonly link?: Link
   /** It cuts the links between sets of nodes. */
   readonly splitsNetwork?: boolean
+  /** It makes one cut that no block can pass in either direction, so its effect shows without counters of links. */
+  readonly cutsCleanly?: boolean
   /** It is aimed at all its sides but the last, which is the rest of the network. */
   readonly isolates?: boolean
   /** Each of its sides may build a branch of its own. */
@@ -68,8 +71,8 @@ export interface FaultTraits {
    */
   readonly commands?: 'in-nodes' | 'beside-nodes'
 
-  /** What the hosts of its targets must be able to do. */
-  readonly needs?: HostAbility
+  /** The abilities that it needs besides those that follow from its other traits (faults/needs.ts). */
+  readonly needs?: readonly Ability[]
   /** Nodes hold a host fault for it, which an earlier run may have left. */
   readonly leasesHostFault?: boolean
 
@@ -114,3 +117,9 @@ export const isMomentary = (traits: FaultTraits): boolean =>
 /** True when its targets may come back without data that they had synced. */
 export const losesData = ({ loses }: FaultTraits): boolean =>
   loses === 'chain' || loses === 'integrity' || loses === Infinity
+
+/** Returns why only the kernel can make it; undefined when nodes can make it themselves. */
+export const whyOnlyKernel = ({ link = openLink, oneProcess }: FaultTraits): string | undefined =>
+  oneProcess?.does === 'cut'
+    ? 'a cut between two processes needs the kernel, and `pause` does not'
+    : whyKernelOnly(link)

@@ -28,6 +28,7 @@ const testnetOf = (protocol: keyof typeof promisesOfProtocol): TestnetFacts => (
   name: 'net',
   seed: 'net',
   blockIntervalMs: 1_000,
+  lacks: {},
   checkpointInterval: 4,
   load: { modestRate: 0, payloadBytes: 0 },
   quorum: { numerator: 2, denominator: 3 },

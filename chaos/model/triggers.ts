@@ -33,10 +33,6 @@ const failpoint: EventType = {
   did: 'reached the failpoint',
   recurs: false,
   heightIn: report => (report.kind === 'failpoint' ? report.height : undefined),
-  whyNever: ({ isAttached }, nodes) =>
-    isAttached || nodes.some(({ processes }) => !processes)
-      ? 'only a client that Trellis has started can be held'
-      : undefined,
 }
 
 export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {

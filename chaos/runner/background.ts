@@ -1,5 +1,6 @@
 // What the runner does during the whole run, beside its samples. Each function resolves when the signal aborts.
 
+import { can } from '../../api/abilities.ts'
 import { MAX_LIVE_INTERVALS } from '../../api/traffic.ts'
 import type { MetricsQuery } from '../../api/usage.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -46,7 +47,7 @@ export async function sampleUsage(
   { clients, recorder }: Pick<Session, 'clients' | 'recorder'> = session,
 ): Promise<void> {
   const { now } = session
-  if (!session.target.reportsUsage) return
+  if (!can(session.testnet, 'usage')) return
   const { steadyMs, restMs } = runLength(session.experiment, session.compiled, session.testnet)
   const everyMs = Math.max(USAGE_EVERY_MS, ((steadyMs + restMs) * clients.size) / MAX_USAGE_SAMPLES)
   const pending = new Map<string, Promise<void>>()

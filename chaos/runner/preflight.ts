@@ -4,18 +4,15 @@ import type { JoinTime } from '../../api/join-time.ts'
 import { hasFinishedTask } from '../../api/node-exit.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
-import { whyImpossible } from '../experiment/plan.ts'
 import { commandsOf } from '../experiment/resolve.ts'
-import { whyOnlyKernel } from '../faults/compile.ts'
-import { testnetLinkOf } from '../faults/link.ts'
 import { allFaultTypes } from '../faults/table.ts'
 import { isOverdue } from '../history/newcomers.ts'
 import { withServicesAsNodes } from '../history/services.ts'
-import { type CompiledFault, rowId } from '../model/link-rules.ts'
+import { rowId } from '../model/link-rules.ts'
 import { servicesOf } from '../model/select.ts'
 import { writtenName } from '../model/values.ts'
 import { reasonOf } from '../target/reason.ts'
-import type { ChaosTarget } from '../target/target.ts'
+import { runProblems } from './obstacles.ts'
 import type { Session } from './session.ts'
 
 /** The experiment cannot run on this testnet: a problem of usage or environment, not a verdict. */
@@ -28,22 +25,27 @@ export class PreflightFailed extends Error {
   }
 }
 
+/** Throws PreflightFailed with the problems, if there are any. */
+export function refuseRun(problems: readonly string[]): void {
+  if (problems.length > 0) throw new PreflightFailed(problems)
+}
+
 /** Nodes that the experiment before this one stopped or replaced may still be starting. */
 const STARTING_MS = 20_000
 const RETRY_MS = 250
 
 /**
  * Also ends rows and faults of machines that an earlier run of the experiment may have left. Resolves early when the signal aborts. Throws
- * PreflightFailed with all problems.
+ * PreflightFailed with all problems, among them the given gaps.
  */
-export async function preflight(session: Session): Promise<void> {
+export async function preflight(session: Session, gaps: readonly string[]): Promise<void> {
   const { signal, now } = session
   await Promise.all(allFaultTypes.map(({ cleanUp }) => cleanUp?.(session))).catch(error => {
     throw new PreflightFailed([reasonOf(error)])
   })
   const deadline = now() + Math.max(STARTING_MS, session.target.startsWithinMs ?? 0)
   for (;;) {
-    const { problems, awaited, mayPass } = await inspect(session)
+    const { problems, awaited, mayPass } = await inspect(session, gaps)
     if (problems.length === 0 || signal.aborted) return
     if (!mayPass || now() >= deadline) throw new PreflightFailed(problems.sort())
     session.waitUntil(deadline, `${listed(awaited)} to answer`)
@@ -69,55 +71,6 @@ export async function prepareCommands({ experiment, target, signal }: Session, i
   }
 }
 
-/** Asks the targets of these faults whether their machines can make them, and returns one reason for each fault that one cannot. */
-export async function machineProblems(
-  { processClients: clients, signal, recorder }: Session,
-  compiled: readonly CompiledFault[],
-): Promise<string[]> {
-  const problems: string[] = []
-  for (const [name, own] of Map.groupBy(compiled, ({ fault }) => writtenName(fault))) {
-    const ability = own[0]!.traits.needs
-    if (!ability) continue
-    const targets = [...new Set(own.flatMap(each => each.targets))]
-    // A node that does not answer is another problem.
-    const reports = await Promise.all(
-      targets.map(node =>
-        clients
-          .get(node)
-          ?.machine({ signal })
-          .catch(() => undefined),
-      ),
-    )
-    if (ability === 'powerLoss' && reports.some(report => report?.ranUnwatched))
-      recorder.note(`fault ${name} cannot prove durability: start the testnet with \`spec.chaos.watchWrites: true\``)
-    const unable = reports.findIndex(report => report?.unsupported[ability] !== undefined)
-    if (unable >= 0) problems.push(`fault ${name}: ${targets[unable]}: ${reports[unable]!.unsupported[ability]}`)
-  }
-  return problems
-}
-
-/** Returns the reasons why the target cannot make these faults. */
-export function faultProblems(target: ChaosTarget, all: readonly CompiledFault[]): string[] {
-  const problems: string[] = []
-  const compiled = all.filter(({ fault }) => !fault.elsewhere)
-  for (const { fault, targets } of compiled.filter(each => !testnetLinkOf(each)))
-    if (targets.length === 0) problems.push(`fault ${fault.name}: hits no node of the testnet; fix its selection`)
-  for (const [name, own] of Map.groupBy(compiled, ({ fault }) => writtenName(fault))) {
-    const { fault, traits } = own[0]!
-    const reasons = [
-      // The seed gives each repetition other targets.
-      own.map(each => whyImpossible(each, target.testnet)).find(Boolean),
-      traits.commands === 'beside-nodes' && !target.commands && 'steps cannot run here',
-      traits.commands === 'in-nodes' &&
-        !target.maintenance &&
-        'a script in a cluster cannot run commands in nodes or change their files',
-      target.fidelity === 'userspace' && whyOnlyKernel(fault),
-    ]
-    problems.push(...reasons.flatMap(why => (why ? `fault ${name}: ${why}` : [])))
-  }
-  return problems
-}
-
 interface Inspection {
   readonly problems: string[]
   /** Nodes that should answer on both ports and do not. */
@@ -126,13 +79,9 @@ interface Inspection {
   readonly mayPass: boolean
 }
 
-async function inspect(session: Session): Promise<Inspection> {
+async function inspect(session: Session, gaps: readonly string[]): Promise<Inspection> {
   const { testnet, processClients: clients, compiled, experiment, target, signal, now } = session
-  const problems = faultProblems(target, compiled)
-  if (!testnet.emptyBlocks && testnet.load.whyNoSending)
-    problems.push(
-      `this chain needs transactions for its blocks, and ${testnet.load.whyNoSending}, or let it make empty blocks`,
-    )
+  const problems = [...gaps]
   const ours = new Set(
     compiled.flatMap(({ fault }) => [fault.name, writtenName(fault)]).map(name => rowId(experiment.name, name)),
   )
@@ -171,7 +120,7 @@ async function inspect(session: Session): Promise<Inspection> {
       }
     }),
   )
-  problems.push(...(await machineProblems(session, compiled)))
+  problems.push(...(await runProblems(session)))
   const missing = silent.filter(({ joins }) => !joins || isOverdue(joins, highest, now(), testnet.blockIntervalMs))
   return {
     problems: [...problems, ...closedPorts.values(), ...(missing.length > 0 ? [silenceText(missing)] : [])],

@@ -10,8 +10,9 @@ import { holdStandingLoad, publishTraffic, sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
 import { recordDiskCalls } from './failpoint.ts'
 import { injectFaults } from './injection.ts'
+import { brokenChecks, gapProblems } from './obstacles.ts'
 import { OwnWorkload } from './own-workload.ts'
-import { preflight, prepareCommands } from './preflight.ts'
+import { preflight, prepareCommands, refuseRun } from './preflight.ts'
 import { abortForJudge, recover } from './recovery.ts'
 import { ServiceWatch } from './service-watch.ts'
 import { Session } from './session.ts'
@@ -32,6 +33,8 @@ export interface ChainOptions {
   readonly signal?: AbortSignal | undefined
   /** No stage begins after which the run would not be over at this time, in milliseconds since the epoch. */
   readonly endsBy?: number | undefined
+  /** True for a run whose purpose is to show the gaps, so that none keeps it from beginning. */
+  readonly showsGaps?: boolean | undefined
   /** Called on every round and change; must not throw. */
   readonly onProgress?: ((progress: JournalProgress) => void) | undefined
   /** Receives every entry before it changes the record. */
@@ -59,7 +62,7 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
   })
   const { shared } = session
   session.enter('preflight', 'every node to answer', null)
-  await preflight(session)
+  await preflight(session, options.showsGaps ? [] : gapProblems(session))
   await prepareCommands(session, shared.playScript !== undefined)
   let endRepeatedChecks = async (): Promise<void> => {}
   const services = new ServiceWatch(session)
@@ -71,6 +74,7 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
       // The steady state is the baseline of all comparisons, so it must have the same load as the rest of the run.
       await own?.start()
       const isReady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
+      if (isReady && !options.showsGaps) refuseRun(gapProblems(session, session.history()))
       const steady = await shared.steady(isReady)
       session.recorder.set({ steady })
       await session.flush()
@@ -78,6 +82,7 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
       await watched
       if (session.signal.aborted) return
       endRepeatedChecks = await startRepeatedChecks(session)
+      refuseRun(brokenChecks(session))
       if (shared.playScript) await shared.playScript(fault => syncs.prepare(fault))
       else await injectFaults(session, options.endsBy)
     } finally {

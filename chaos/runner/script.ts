@@ -11,7 +11,7 @@ import { endOf, staggerOf } from '../model/link-rules.ts'
 import { withWaitForOthers } from '../model/run-length.ts'
 import type { Experiment } from '../model/values.ts'
 import { injectFault } from './injection.ts'
-import { faultProblems, machineProblems } from './preflight.ts'
+import { faultProblems } from './obstacles.ts'
 import type { Session } from './session.ts'
 import type { PrepareFault } from './shared-run.ts'
 
@@ -90,7 +90,7 @@ export async function injectScript(
     if (!chain) return abort(`fault ${name} selects a testnet that is not part of the run`)
     const { session, prepare } = chain
     const own = [compiledOf(name)]
-    const [problem] = [...faultProblems(session.target, own), ...(await machineProblems(session, own))]
+    const [problem] = await faultProblems(session, own)
     if (problem !== undefined) return abort(problem)
     if (await prepare(compiledOf(name))) {
       step.spec = spec = { ...spec, at: asDuration(now() - startedAt) }

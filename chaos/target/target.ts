@@ -44,8 +44,6 @@ export interface ChaosTarget {
   readonly startsWithinMs?: number
   /** How long a client may take to shut down, where orders for maintenance must outlast that. */
   readonly stopsWithinMs?: number
-  /** Whether the nodes are processes, whose memory, CPU time and disk space can be measured. */
-  readonly reportsUsage?: boolean
   /** Lists the latest ends of processes, also those that it has listed before. */
   readonly exits: () => readonly NodeExit[]
   /** Lists the images that have run so far. Absent where the nodes have none. */

@@ -1,6 +1,7 @@
 // Decides which failures are not the client's, because Trellis, Kubernetes or a person may have caused them. Each
 // excuse reaches only some nodes, some time and some kinds of failure (ADR 99).
 
+import { can } from '../../api/abilities.ts'
 import { shutdownOf } from '../../api/node-exit.ts'
 import { isRateLimit } from '../../api/observation.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
@@ -20,7 +21,6 @@ import { MAX_ERRORS_OF_NODE, MAX_NODE_ERRORS } from '../journal/record.ts'
 import { Reachability, type TimeSpan } from '../model/connectivity.ts'
 import { isLasting } from '../model/link-rules.ts'
 import { isSafeWith } from '../model/quorum.ts'
-import { actsByCommands } from '../model/testnet-facts.ts'
 import { losesData } from '../model/traits.ts'
 import { watchedNodes } from '../model/triggers.ts'
 import { effectsOf } from './effects.ts'
@@ -98,9 +98,9 @@ const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: R
 /** Returns the user's commands of which the record does not show what they have done to attached nodes. */
 function unknownCommands(history: RunHistory): Excuse[] {
   const { record, compiled, stops, stopped, names, lastRoundAt } = history
-  if (!record.testnet.isAttached) return []
+  if (can(record.testnet, 'supervisor')) return []
   const excuse = { to: Infinity, harm: 'unknown', doubt: 'failed-command', unnoticedMs: POLL_MS } as const
-  const place = actsByCommands(record.testnet) ? 'in `commands`' : 'as a fault'
+  const place = can(record.testnet, 'exits') ? 'as a fault' : 'in `commands`'
   const unproven = record.windows.flatMap(({ fault, plannedStart: from, failures: [failure] }) => {
     const onAll = (text: string): Excuse[] => names.map(node => ({ ...excuse, node, from, text }))
     if (compiled.get(fault)?.traits.commands === 'beside-nodes')
@@ -110,7 +110,7 @@ function unknownCommands(history: RunHistory): Excuse[] {
     return effect?.holds === false && !effect.isIdle ? onAll(`the fault ${fault} did not do what it should`) : []
   })
   // An engine or a kubelet reports whether it has started a node.
-  if (!actsByCommands(record.testnet)) return unproven
+  if (can(record.testnet, 'exits')) return unproven
   const neverBack = stops.flatMap(({ node, how, from, to }) => {
     if (to >= lastRoundAt || stopped.has(node) || timelineOf(history, node).answers.some(({ at }) => at >= to))
       return []

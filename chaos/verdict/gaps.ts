@@ -12,15 +12,16 @@ type Faults = readonly Pick<FaultTraits, 'tests'>[]
 export const isTestedBy = (id: Finding['id'], faults: Faults): boolean =>
   !findingIds.includes(id as FindingId) || faults.some(({ tests }) => tests?.includes(id as FindingId))
 
+/** Returns the setting that accepts these gaps. A list in a file replaces that of its preset, so it must name all. */
+export const acceptanceOf = (ids: readonly string[]): string => `\`chain.promises.acceptGaps: [${ids.join(', ')}]\``
+
 /** Returns the gap with what it means for the result. */
 export function judgeGap(id: Finding['id'], gap: Gap, { acceptGaps = [] }: TestnetFacts, faults: Faults): JudgedGap {
   const { reason, fix, isPromised = true } = gap
   if (!isPromised || !isTestedBy(id, faults))
     return { id, reason, fix, status: isPromised ? 'no-fault' : 'not-promised' }
   if (acceptGaps.includes(id)) return { id, reason, fix, status: 'accepted' }
-  // A list in a file replaces that of its preset, so the advice has the whole list.
-  const acceptance = `chain.promises.acceptGaps: [${[...acceptGaps, id].join(', ')}]`
-  return { id, reason, fix: `${fix}, or write \`${acceptance}\``, status: 'blocking' }
+  return { id, reason, fix: `${fix}, or write ${acceptanceOf([...acceptGaps, id])}`, status: 'blocking' }
 }
 
 /** Returns a sentence for each gap that the file shows, and that keeps these faults from passing; by default any. */

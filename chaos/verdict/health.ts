@@ -1,5 +1,6 @@
 // When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
 
+import { can } from '../../api/abilities.ts'
 import { LONGEST_LATENCY_MS } from '../../api/geography.ts'
 import { composeLinks, type Link, linkValue, openLink } from '../../api/link.ts'
 import { mayHaveLeader } from '../../api/promises.ts'
@@ -16,7 +17,6 @@ import { drops } from '../model/grudge.ts'
 import { isLasting, staggerOf } from '../model/link-rules.ts'
 import { votingPower } from '../model/quorum.ts'
 import { LEASE_MS } from '../model/run-length.ts'
-import { actsByCommands } from '../model/testnet-facts.ts'
 import { effectsOf, partitionsOf } from './effects.ts'
 
 interface Disturbance extends TimeSpan {
@@ -65,7 +65,7 @@ function ordinaryDelays({ windows, record: { testnet } }: RunHistory): FaultWind
 /** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */
 export const answersOwed = oncePerHistory(history =>
   // A command of the user may cut a node from its observer too.
-  mayHaveLeader(history.record.testnet) || actsByCommands(history.record.testnet)
+  mayHaveLeader(history.record.testnet) || !can(history.record.testnet, 'linkRules')
     ? healthOf(history)
     : undisturbed(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
 )
@@ -108,7 +108,7 @@ function touches(history: RunHistory, harmless: readonly FaultWindow[]): (Distur
     if (!compiled || effect?.isIdle || compiled.fault.when?.halt || harmless.includes(window)) return []
     const { traits } = compiled
     // The user's commands cut and heal one link after the other, which may take long.
-    if (effect && traits.splitsNetwork && actsByCommands(history.record.testnet))
+    if (effect && traits.splitsNetwork && !can(history.record.testnet, 'linkRules'))
       return window.targets.flatMap(node => [
         { node, from: window.plannedStart, to: effect.window.from, isUnproven: true },
         { node, from: effect.window.to, to: effect.window.gone, isUnproven: false },

@@ -24,6 +24,7 @@ import {
 import { healthyRun, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { executing, sending, stranded } from '../../test/fixtures/chaos/transaction-changes.ts'
 import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
+import { lacksAt } from '../../test/fixtures/sites.ts'
 import { changeAt } from '../history/interruptions.ts'
 import { judge, openFindings } from './judge.ts'
 
@@ -151,10 +152,8 @@ test.each<[string, FindingId[], ...RecordChange[]]>([
 )
 
 describe('attached nodes', () => {
-  const inContainers = testnet({ isAttached: true })
-  const byCommands = all(inContainers, run => {
-    for (const node of run.testnet.nodes) node.commands = ['cut', 'heal']
-  })
+  const inContainers = testnet({ lacks: lacksAt('attachedContainer') })
+  const byCommands = testnet({ lacks: lacksAt('url') })
   const staysCut: RecordChange = run => {
     const side = ['b', 'd']
     const last = run.samples.findLast(({ node, at }) => node === 'b' && at < times.lifted)!.status!

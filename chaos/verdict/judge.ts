@@ -1,5 +1,6 @@
 // The verdict: a pure function of the recorded run. docs/how-it-works/verdicts.md defines what it means.
 
+import { can } from '../../api/abilities.ts'
 import {
   type Finding,
   type FindingGroup,
@@ -224,7 +225,10 @@ export function judgeChain(history: RunHistory, own: readonly Finding[] = []): V
     testnet: record.testnet.name,
     ...conclude(history, findings, caveats, results.find(({ id }) => id === 'healed')!.answers[0]),
     // The link to another testnet is a relay, except within a Compose project.
-    fidelity: history.compiled.values().some(testnetLinkOf) && !record.testnet.isListed ? 'userspace' : record.injector,
+    fidelity:
+      history.compiled.values().some(testnetLinkOf) && !can(record.testnet, 'testnetPackets')
+        ? 'userspace'
+        : record.injector,
     ...(record.simulation && { simulation: record.simulation }),
     ...(record.images && { images: record.images }),
     targets: record.windows.flatMap(({ fault, targets, sides }) => {

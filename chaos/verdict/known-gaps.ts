@@ -1,20 +1,28 @@
 // The gaps that follow from the file of a testnet. The judge adds them to those of its checks, and `plan`, `check` and
 // the search report them before anything runs.
 
+import { can } from '../../api/abilities.ts'
 import { hasRotation, hasSlots, isFinalByVotes } from '../../api/promises.ts'
 import type { Finding, FindingId, Gap } from '../../api/verdict.ts'
 import { sumOfWeights } from '../model/quorum.ts'
-import { actsByCommands, hasForeignGenesis, type TestnetFacts } from '../model/testnet-facts.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 
-/** Returns the gap of blocks whose producers are unknown. Only a schedule promises each validator a block. */
-export const unknownProducers = (testnet: TestnetFacts, reason = 'no block names its producer'): Gap => ({
-  reason,
-  fix: actsByCommands(testnet)
-    ? 'give each node its `validator`'
-    : hasForeignGenesis(testnet)
-      ? 'write `validators` beside the `port` of each group'
-      : "report a validator's name or public key as `producer` (with keys from `setup`, let that write trellis-identities.json)",
-  isPromised: (hasRotation(testnet) || hasSlots(testnet)) && sumOfWeights(testnet.nodes) > 0,
+/** Only a schedule promises each validator a block. */
+const promisesTurns = (testnet: TestnetFacts): boolean =>
+  (hasRotation(testnet) || hasSlots(testnet)) && sumOfWeights(testnet.nodes) > 0
+
+/** Returns the gap of blocks that do not say who has produced them. */
+export const unnamedProducers = (testnet: TestnetFacts): Gap => ({
+  reason: 'no block names its producer',
+  fix: `report a validator's name or key as \`producer\`, in a mapping with \`api.block.producer\`${can(testnet, 'members') ? ' (with keys from `setup`, let that write trellis-identities.json)' : ''}`,
+  isPromised: promisesTurns(testnet),
+})
+
+/** Returns the gap of blocks whose producers are no validators that Trellis knows. */
+export const unknownProducers = (testnet: TestnetFacts): Gap => ({
+  reason: 'some blocks name no `validator` of the file as their producer',
+  fix: 'give each listed node its `validator`, or write `validators` beside the `port` of each selection',
+  isPromised: promisesTurns(testnet),
 })
 
 export const unknownValidatorSet: Gap = { reason: 'the clients report no validator set', fix: 'report `validators`' }
@@ -31,10 +39,10 @@ export function knownGaps(testnet: TestnetFacts, id: Finding['id']): Gap[] {
     ['signing', reportsDoubleSigning ? unreported.includes('doubleSigners') : isFinalByVotes(finality), unproven],
     [
       'crash',
-      actsByCommands(testnet),
+      !can(testnet, 'exits'),
       { reason: 'Trellis sees no exit codes of attached nodes', fix: 'read their logs in a check' },
     ],
-    ['validators', unreported.includes('producer'), unknownProducers(testnet)],
+    ['validators', unreported.includes('producer'), unnamedProducers(testnet)],
     ['validators', unreported.includes('validators') && validators === 'changing', unknownValidatorSet],
   ]
   return all.flatMap(([name, applies, gap]) => (name === id && applies ? gap : []))

@@ -24,10 +24,12 @@ import { openSavedIfNamed } from '../../sdk/local/saved.ts'
 import { readResolved } from '../../sdk/local/selections.ts'
 import { runWarnings } from '../../sdk/model/run-warnings.ts'
 import { numbered } from '../../sdk/recorded-run.ts'
+import { assertAble, assertRunnable } from '../../sdk/refusals.ts'
 import type { RunResult } from '../../sdk/run.ts'
 import { runAll } from '../../sdk/run-all.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
+import { chosenWorld } from '../../testnet/abilities.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { stderrProgress } from '../progress.ts'
 import { RunDisplay } from '../run-display.ts'
@@ -80,6 +82,7 @@ export async function chaosRun(
   const isForOperator = cluster !== undefined && !inFolder && typeof on !== 'object'
   if (isForOperator) assertFollowable(document, options)
   else if (cluster) for (const source of sources) assertSingle(source, options)
+  if (options.from && typeof on === 'object') assertAble('save', on, chosenWorld({ cluster, simulated }))
   const start = await startOf(options, typeof on === 'object')
   const driver: RunDriver = simulated
     ? (await import('../../sdk/simulated/driver.ts')).simulatedDriver(terminal.env)
@@ -90,7 +93,7 @@ export async function chaosRun(
     if (!simulated)
       progress.line(`aborting: lifting the faults, then judging what was recorded; press Ctrl-C again to ${next}`)
   })
-  const display = new RunDisplay(progress, terminal, { isSimulated: simulated })
+  const display = new RunDisplay(progress, terminal, { hasVirtualTime: simulated })
   try {
     const { planned, unfit } = await planAll(driver, sources, on, inFolder && progress, stop)
     const isCompared = inFolder !== undefined || experiment.spec.variations !== undefined || options.seeds !== undefined
@@ -207,9 +210,7 @@ function checkWorld(options: RunOptions, isInCluster: boolean): void {
   }
   if (isInCluster) refuse(['simulated'], 'works only on this machine', 'leave out --context')
   if (!options.simulated) refuse(['seed', 'seeds', 'jobs'], 'needs --simulated', 'add it')
-  if (isInCluster)
-    refuse(['from'], 'works only on this machine: Trellis cannot copy saved data into pods', 'leave it out')
-  else refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
+  if (!isInCluster) refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
 }
 
 /** Refuses what only the operator can do, for runs that this command starts one by one. */
@@ -283,10 +284,8 @@ function requestsOf(
 
 /** Prints before the first run what may make one inconclusive. Throws UsageError when a run could not prove anything. */
 function warn(runs: readonly PlannedRun[], progress: Pick<StepListener, 'line'>, prefix = ''): void {
-  const warnings = runWarnings(runs)
-  const fatal = warnings.find(warning => warning.fatal)
-  if (fatal) throw new UsageError(runWarningText(fatal).replace(/^(error: )?/, prefix), 'see `trellis plan EXPERIMENT`')
-  for (const warning of warnings) progress.line(`${prefix}${runWarningText(warning)}`)
+  assertRunnable(runs, prefix)
+  for (const warning of runWarnings(runs)) progress.line(`${prefix}${runWarningText(warning)}`)
 }
 
 /** Chooses the runs of `--seeds` that leave a folder: the first of each result but a pass. A seed repeats any other. */

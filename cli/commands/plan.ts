@@ -120,7 +120,9 @@ async function experimentPlan(
         )
       : planRuns(
           document,
-          localTestnetUnderTest(await readResolved(on ?? spec.testnet, terminal.env), terminal.env),
+          typeof target === 'object'
+            ? { testnet: target, world: 'cluster' }
+            : localTestnetUnderTest(await readResolved(on ?? spec.testnet, terminal.env), terminal.env),
           Date.now(),
         )
   const all = {

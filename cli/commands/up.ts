@@ -1,7 +1,6 @@
 // trellis up FILE: runs a Testnet on this machine until Ctrl-C, in the background with --detach, or in a cluster.
 
 import { type Command, Option } from 'commander'
-import { isAttached } from '../../api/attached.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import { readTestnetFile, renamed } from '../../sdk/documents.ts'
 import type { StartedTestnet } from '../../sdk/driver.ts'
@@ -10,6 +9,8 @@ import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { openSavedIfNamed, savedTestnet } from '../../sdk/local/saved.ts'
 import { resolveSelections } from '../../sdk/local/selections.ts'
 import { nodeTroubles } from '../../sdk/model/node-troubles.ts'
+import { assertAble } from '../../sdk/refusals.ts'
+import { canAt, chosenWorld } from '../../testnet/abilities.ts'
 import { explainError } from '../errors.ts'
 import type { SetExit } from '../exit-codes.ts'
 import { exitCode } from '../exit-codes.ts'
@@ -51,14 +52,15 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   if (file === undefined)
     throw new UsageError("missing required argument 'file'", 'name a Testnet, or a saved one with --from')
   const chosen = await clusterOf(options, terminal)
-  if (chosen && from)
-    throw new UsageError('--from works only on this machine: Trellis cannot copy saved data into pods', 'leave it out')
   const saved = named === undefined ? savedTestnet(from!.manifest) : undefined
   const document = saved ? { testnet: renamed(saved, options.name) } : readTestnetFile(file, options.name)
   const { name } = document.testnet.metadata
   const cluster = chosen?.withNamespaceOf(document.testnet)
   const command = (words: string): string => cluster?.command(words) ?? `\`trellis ${words}\``
-  const words = isAttached(document.testnet.spec)
+  const world = chosenWorld({ cluster })
+  if (from) assertAble('save', document.testnet, world)
+  const onlyWatches = !canAt(document.testnet, 'supervisor', world)
+  const words = onlyWatches
     ? { up: 'is attached', down: 'is detached', ends: `${command(`down ${name}`)} detaches, and deletes no node` }
     : { up: 'runs', down: 'is down', ends: `${command(`down ${name}`)} deletes it with its data` }
   const next = `${command(`status ${name}`)} shows its status, ${words.ends}`
@@ -66,8 +68,7 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   const driver = await driverOf(cluster, terminal)
   const progress = stderrProgress(terminal.live)
   const { stop, force, release } = listenForInterrupts(() => {
-    if (!cluster && !isAttached(document.testnet.spec))
-      progress.line('stopping; press Ctrl-C again to kill the nodes immediately')
+    if (!cluster && !onlyWatches) progress.line('stopping; press Ctrl-C again to kill the nodes immediately')
   })
   const ended = new AbortController()
   let started: StartedTestnet | undefined

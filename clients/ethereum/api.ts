@@ -42,6 +42,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     height: block.number,
     timestamp: block.timestamp * 1_000,
     producer: findValidator(block.miner ?? '') ?? '',
+    ...(/^(0x)?0*$/.test(block.miner ?? '') && { isAnonymous: true }),
     transactionCount: block.transactions.length,
   })
 

@@ -49,6 +49,7 @@ export class AnswerFields {
       height,
       timestamp: time,
       producer: this.#find(producer) ?? '',
+      ...(!producer && { isAnonymous: true }),
       ...(nextProposer && { nextProposer: this.keyOf(nextProposer) }),
       transactionCount: transactions.length,
       ...(signers && { unsigned: [...all().difference(new Set(signers.map(this.keyOf)))] }),

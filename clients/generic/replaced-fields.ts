@@ -107,7 +107,8 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
 }
 
 /** The names that fields of the file have in a reader's head and blocks, where they differ. */
-const readerNames: Readonly<Record<string, string>> = {
+const readerNames: Readonly<Record<string, string | string[]>> = {
+  producer: ['producer', 'isAnonymous'],
   chainId: 'parameters',
   stateRoot: 'state',
   time: 'timestamp',
@@ -118,7 +119,7 @@ const readerNames: Readonly<Record<string, string>> = {
 
 /** Returns the usual value, in which each field of the mapping is that of the mapped value, or absent. */
 function replace<T extends object>(usual: T, mapped: T, mapping: object): T {
-  const names = Object.keys(mapping).map(name => readerNames[name] ?? name)
+  const names = Object.keys(mapping).flatMap(name => readerNames[name] ?? name)
   const kept = Object.entries(usual).filter(([name]) => !names.includes(name))
   return Object.fromEntries([...kept, ...Object.entries(mapped).filter(([name]) => names.includes(name))]) as T
 }

@@ -1,9 +1,10 @@
 // The link rows of a run on a testnet with namespaces. The supervisor passes them to the network process.
 
+import { can } from '../../api/abilities.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
 import { chooseInjector, rowsNeeded } from '../../chaos/injector/injector.ts'
-import { hasForeignGenesis, type TestnetFacts } from '../../chaos/model/testnet-facts.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import type { NodeStore } from '../../chaos/target/node.ts'
@@ -23,7 +24,7 @@ export interface RunLinks {
 
 /** The caller must hold the claim on the testnet. @throws PreflightFailed when the faults cannot be injected, LocalError */
 export async function runLinks(folder: string, experiment: Experiment, facts: TestnetFacts): Promise<RunLinks> {
-  const otherwise = hasForeignGenesis(facts) ? 'choose other faults' : USE_RELAYS
+  const otherwise = can(facts, 'members') ? USE_RELAYS : 'choose other faults'
   if (experiment.injector === 'userspace')
     throw new PreflightFailed([
       `\`injector: userspace\` is not possible, because the clients of ${facts.name} connect directly: remove that line, or ${otherwise}`,

@@ -116,7 +116,7 @@ describe('an experiment that waits', () => {
       { storedTestnet: { ...testnet(), spec: { ...(testnet().spec as object), chaos: { kernel: false } } } },
       { injector: 'kernel' },
       ['Inconclusive', 'Unsupported'],
-      /spec\.chaos\.kernel/,
+      /chaos\.kernel: false/,
     ],
     ['an abort', {}, { abort: true }, ['Aborted', 'Aborted'], /before it began/],
   ])('because of %s', (_name, more, spec, phase, words) => {

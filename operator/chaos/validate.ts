@@ -7,18 +7,27 @@ import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/stat
 import { blockIntervalOf, testnetDocument } from '../../api/testnet.ts'
 import { checkNodeCount } from '../../chaos/experiment/check.ts'
 import { checkShared, runsOf, violationsInRuns } from '../../chaos/experiment/document.ts'
+import { findObstacles, obstacleText } from '../../chaos/experiment/obstacles.ts'
 import { healWithinMs } from '../../chaos/experiment/resolve.ts'
 import { type ChaosExperiment, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
+import { SCRIPT_ANNOTATION } from '../../chaos/experiment/script.ts'
 import { compile } from '../../chaos/faults/compile.ts'
 import { testnetsNamedBy } from '../../chaos/faults/link.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
 import { isLasting, lengthOf } from '../../chaos/model/link-rules.ts'
 import { healLimitMs, latestStarts, runLength, withWaitForOthers } from '../../chaos/model/run-length.ts'
 import { type Experiment, writtenName } from '../../chaos/model/values.ts'
+import { findGapObstacles } from '../../chaos/verdict/foresight.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { placements } from '../../testnet/expand.ts'
-import { checkPart, type ExperimentPart, experimentParts, resolveRun } from '../../testnet/experiment-parts.ts'
+import {
+  checkPart,
+  type ExperimentPart,
+  experimentParts,
+  intendedRun,
+  resolveRun,
+} from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { whyUnfit } from '../../testnet/portable.ts'
 import { blockIntervalSource, chainPromises } from '../../testnet/promises.ts'
@@ -41,14 +50,12 @@ export function whyNot(experiment: ValidExperiment, testnet: ValidTestnet, other
       message: `${listed(names)} are linked, and a run may have ${MAX_TESTNETS} Testnets: delete some`,
     }
   const joined = joinTestnets(all.map(testnetDocument))
-  return all
-    .map((own, index) => whyNotOn(documentOf(experiment), own, run => experimentParts(run, joined)[index]!))
-    .find(Boolean)
+  return all.map((own, index) => whyNotOn(experiment, own, run => experimentParts(run, joined)[index]!)).find(Boolean)
 }
 
 /** `partOf` returns what this testnet has of the experiment, or of one run of its matrix. */
 function whyNotOn(
-  whole: ChaosExperiment,
+  stored: ValidExperiment,
   testnet: ValidTestnet,
   partOf: (run: ChaosExperiment) => ExperimentPart,
 ): { reason: string; message: string } | undefined {
@@ -57,16 +64,16 @@ function whyNotOn(
     it => it.type === 'Provisioned' && it.status === 'True' && it.observedGeneration === testnet.metadata.generation,
   )
   if (selectsPods(testnet.spec) && !isProvisioned) return undefined
+  const whole = documentOf(stored)
+  const isScripted = stored.metadata.annotations?.[SCRIPT_ANNOTATION] !== undefined
   const { experiment, testnet: document } = partOf(whole)
   const tooLarge = checkNodeCount(placements(document))
   if (tooLarge) return { reason: 'TooLarge', message: `${tooLarge.message}: ${tooLarge.fix}` }
-  if (experiment.spec.injector === 'kernel' && testnet.spec.chaos?.kernel === false)
-    return {
-      reason: 'Unsupported',
-      message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: remove its spec.chaos.kernel, or write \`injector: auto\``,
-    }
-  const faults = violationsInRuns(whole, run => checkPart(partOf(run.experiment)))
+  const faults = violationsInRuns(whole, run => checkPart(partOf(run.experiment), 'cluster'))
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
+  const runs = runsOf(whole).map(run => ({ ...intendedRun(partOf(run.experiment), 'cluster'), isScripted }))
+  const obstacles = new Set(runs.flatMap(run => [...findObstacles(run), ...findGapObstacles(run)]).map(obstacleText))
+  if (obstacles.size > 0) return { reason: 'Unsupported', message: [...obstacles].join('; ') }
   const unfit = experiment.spec.portable && whyUnfit(experimentOn(experiment, document), document)
   return unfit
     ? { reason: 'Unsupported', message: `it does not fit Testnet ${testnet.metadata.name}: ${unfit}` }

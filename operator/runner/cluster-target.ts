@@ -24,6 +24,7 @@ import type { NodeStore, TargetNode } from '../../chaos/target/node.ts'
 import type { NodeEndpoint } from '../../chaos/target/node-client.ts'
 import { reasonOf } from '../../chaos/target/reason.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
+import { lacksOf } from '../../testnet/abilities.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { processesIn } from '../../testnet/services.ts'
 import { longestStartMs, longestStopMs } from '../../testnet/start-timeout.ts'
@@ -93,7 +94,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     const pod = (selected?.observers ?? pods).of(node)
     return pod ? `http://${inUrl(pod.ip)}:${port}` : `http://${NOWHERE}:${NOWHERE_PORT}`
   }
-  const facts = testnetFacts(expanded, hostOf, given.startedAt)
+  const facts = testnetFacts(expanded, lacksOf(given.testnet, 'cluster'), hostOf, given.startedAt)
   const readers = new CompactReaders()
   const endpoints = processesIn(expanded).map(
     ({ name }): NodeEndpoint => ({
@@ -239,7 +240,6 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     fidelity: choice.fidelity,
     endsBy,
     linksToOthers: podRelayRows(() => endpoints.filter(({ name }) => usesOthers(name) && pods.of(name)), endsBy),
-    reportsUsage: !selected,
     wallet: walletsOf(expanded, endpoints),
     startsWithinMs: longestStartMs(expanded),
     stopsWithinMs: longestStopMs(expanded),

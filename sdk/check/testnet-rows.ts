@@ -1,6 +1,7 @@
 // The lines of `trellis check FILE`. They restate the verdict of its run in the terms of the testnet's file: each names the field that
 // a user has to change. Pure.
 
+import { can } from '../../api/abilities.ts'
 import { shortHash } from '../../api/hash.ts'
 import { isCrash, stopSignalOf } from '../../api/node-exit.ts'
 import type { NodeStatus } from '../../api/observation.ts'
@@ -36,15 +37,16 @@ const fixes = {
   crash: 'let the client keep its chain in `{home}`, or promise less in `promises.survivesCrash`',
 } as const
 
-type FixFacts = Pick<TestnetFacts, 'finality'> & Partial<Pick<TestnetFacts, 'blocks' | 'isAttached'>>
+type FixFacts = Pick<TestnetFacts, 'finality'> & Partial<Pick<TestnetFacts, 'blocks' | 'lacks'>>
 
 /** Returns the fixes that name what only some testnets accept. */
-export function fittingFixes({ finality, blocks = 'unknown', isAttached }: FixFacts) {
-  const canProduce = !isAttached && ['unknown', 'lottery', 'leader'].includes(blocks)
+export function fittingFixes({ finality, blocks = 'unknown', lacks = {} }: FixFacts) {
+  const startsNodes = can({ lacks }, 'supervisor')
+  const canProduce = startsNodes && ['unknown', 'lottery', 'leader'].includes(blocks)
   const hasDistance = finality === 'checkpoints' || finality === 'reported'
   return {
     growth: `a client that makes blocks only for transactions needs \`promises.emptyBlocks: false\`${canProduce ? ', and one that makes none by itself `exec.produce`' : ''}`,
-    agreement: `each node must have the same genesis, ${isAttached ? 'and be connected to the others' : 'listen on `{host}:{port.p2p}` and dial `{peers}`'}`,
+    agreement: `each node must have the same genesis, ${startsNodes ? 'listen on `{host}:{port.p2p}` and dial `{peers}`' : 'and be connected to the others'}`,
     finalizing: `${fixes.finality}${hasDistance ? ' and `promises.finalityDistance`' : ''}`,
   }
 }
@@ -169,7 +171,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...restate('alarms', 'alarms', 'fix the client, or set `exec.alarms`').filter(({ state }) => state === 'missing'),
     ...stop,
     ...loading,
-    ...(record.testnet.isAttached && !hasLost ? [] : restate('crash', 'durability', fixes.crash)),
+    ...(!can(record.testnet, 'supervisor') && !hasLost ? [] : restate('crash', 'durability', fixes.crash)),
     ...storedRow(seen),
     ...laterGapRows('crash of one', record, foreseeHiddenLoss(seen)),
     ...gaps.flatMap(gap => (shown.has(gap.id) ? [] : gapRow(gap.id, gap))),
@@ -179,7 +181,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
   const others = verdict.findings.filter(({ id, passed }) => passed === false && !shown.has(id))
   if (verdict.result === 'inconclusive' && verdict.cause?.kind !== 'untested')
     return [...rows, unmeasured('recovery', verdict.reason, 'run it again')]
-  if (others.length === 0 && record.testnet.isAttached)
+  if (others.length === 0 && !can(record.testnet, 'supervisor'))
     return [...rows, unmeasured('recovery', 'a check stops no attached node', 'run an experiment with `commands`')]
   if (others.length === 0) return [...rows, ok('recovery', 'one growing chain again after a restart and a kill')]
   const found = others.map(({ value }) => value).join('; ')

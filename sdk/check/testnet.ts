@@ -9,6 +9,7 @@ import { listed } from '../../foundation/listed.ts'
 import { LocalError } from '../../local/errors.ts'
 import { unsupportedHere } from '../../local/program.ts'
 import { localEndpoints } from '../../local/target-nodes.ts'
+import { lacksOf } from '../../testnet/abilities.ts'
 import { expand } from '../../testnet/expand.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
@@ -77,7 +78,7 @@ async function tryPowerLoss(
     const stop = AbortSignal.any([signal, enough.signal])
     const { record } = await run(
       driver,
-      { ...request, recordFile: undefined, needsFolder: () => false, onProgress },
+      { ...request, recordFile: undefined, needsFolder: () => false, showsGaps: true, onProgress },
       progress,
       stop,
     )
@@ -99,7 +100,7 @@ async function checkStarted(
 ): Promise<TestnetCheck> {
   const { testnet } = request
   const expanded = expand(testnet)
-  const facts = testnetFacts(expanded, () => '', Date.now())
+  const facts = testnetFacts(expanded, lacksOf(testnet, 'local'), () => '', Date.now())
   const experiment = trialExperiment(testnet)
   progress.line(`checking ${testnet.metadata.name} with ${listed(facts.nodes.map(({ name }) => name))}`)
   for (const warning of gapWarnings(facts)) progress.line(warning)
@@ -124,7 +125,9 @@ async function checkStarted(
     request.onProgress?.(now)
   }
   const stop = AbortSignal.any([signal, mistaken.signal])
-  const [ran] = await Promise.allSettled([run(driver, { ...request, experiment, onProgress }, progress, stop)])
+  const [ran] = await Promise.allSettled([
+    run(driver, { ...request, experiment, showsGaps: true, onProgress }, progress, stop),
+  ])
   faultsBegin.abort()
   const late = await watching
   if (late) return stoppedAt(late)

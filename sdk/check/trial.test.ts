@@ -5,6 +5,7 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
 import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { lacksAt } from '../../test/fixtures/sites.ts'
 import { earlyMistake, reorgMistake, testnetRows } from './testnet-rows.ts'
 import { smallestForm } from './trial.ts'
 
@@ -107,5 +108,7 @@ test('what the judge could not measure has a line with its fix', () => {
 test('the check of attached nodes foresees that a restart of one would hide a loss', () => {
   const run = healthyRun()
   expect(rowOf(run, 'crash of one')).toBeUndefined()
-  expect(rowOf({ ...run, testnet: { ...run.testnet, isAttached: true } }, 'crash of one')?.fix).toContain('all nodes')
+  expect(
+    rowOf({ ...run, testnet: { ...run.testnet, lacks: lacksAt('attachedContainer') } }, 'crash of one')?.fix,
+  ).toContain('all nodes')
 })

@@ -1,12 +1,12 @@
 // What `trellis check FILE` runs: the smallest form of a testnet, and the experiments on it. Pure.
 
-import { hasListedNodes, isAttached } from '../../api/attached.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain } from '../../api/parse.ts'
 import { isProducer } from '../../api/roles.ts'
 import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
 import { type ChaosExperiment, experimentSchema } from '../../chaos/experiment/schema.ts'
+import { canAt } from '../../testnet/abilities.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { whyUnfit } from '../../testnet/portable.ts'
 import { chainPromises } from '../../testnet/promises.ts'
@@ -29,12 +29,12 @@ export function trialExperiment(testnet: Testnet): ChaosExperiment {
     { name: 'restart', ...common, restart: {} },
     { name: 'kill', when: { after: 'restart', event: 'restarted', delay: '5s' }, ...common, kill: {} },
   ]
-  return experimentWith(testnet, isAttached(testnet.spec) ? [] : faults)
+  return experimentWith(testnet, canAt(testnet, 'supervisor') ? faults : [])
 }
 
 /** Returns a power loss that shows whether Trellis sees the client's writes; undefined where no run needs that. */
 export function trialPowerLoss(testnet: Testnet): ChaosExperiment | undefined {
-  if (isAttached(testnet.spec) || !runsClients(testnet.spec)) return undefined
+  if (!canAt(testnet, 'powerLoss') || !runsClients(testnet.spec)) return undefined
   const groups = testnet.spec.groups.filter(isThereFromTheStart).map(({ name }) => name)
   const experiment = experimentWith(testnet, [{ name: 'power', duration: '1s', select: { groups }, powerLoss: {} }])
   return whyUnfit(experimentOn(experiment, testnet), testnet) ? undefined : experiment
@@ -54,7 +54,7 @@ function experimentWith(testnet: Testnet, faults: readonly object[]): ChaosExper
  * node, because it may have an adapter of its own or be the sentries of another. Without such a form it returns the testnet itself.
  */
 export function smallestForm(testnet: Testnet): Testnet {
-  if (hasListedNodes(testnet.spec)) return testnet
+  if (!canAt(testnet, 'members')) return testnet
   const forms = SIZES.flatMap(size => {
     const checked = checkPlain(testnetKind, withValidators(testnet, size))
     return 'value' in checked ? checked.value : []

@@ -1,6 +1,6 @@
 // Testnets in a cluster: their objects from the API server, their nodes from the operator.
 
-import { notStartedByTrellis } from '../../api/attached.ts'
+import type { Ability } from '../../api/abilities.ts'
 import type { Branch } from '../../api/branch.ts'
 import { selectsPods } from '../../api/pod-members.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
@@ -14,6 +14,7 @@ import { assertNotAborted, planRuns } from '../experiment-plan.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { clusterRow } from '../model/experiment-rows.ts'
 import { podRows } from '../model/node-rows.ts'
+import { assertAble } from '../refusals.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
 import { clusterAccess } from './access.ts'
 import { chooseExperiment, listExperiments, runningExperimentOn } from './chaos-experiments.ts'
@@ -113,12 +114,8 @@ export function clusterDriver(
     logs: async (request, onLines, stop) =>
       await podLogs(cluster, await chooseClusterTestnet(cluster, request.testnet, stop), request, onLines, stop),
     down: async ({ name, keepData, timeoutMs = DOWN_TIMEOUT_MS }, onProgress, stop) => {
-      if (keepData)
-        throw new UsageError(
-          '--keep-data is for testnets on this machine',
-          'in a cluster set `suspend: true` in the Testnet: its pods are deleted and its data is kept',
-        )
       const testnet = await chooseClusterTestnet(cluster, name, stop)
+      if (keepData) assertAbleThere('keepData', testnet)
       const others = await appliedWith(cluster, testnet, stop)
       await Promise.all([testnet, ...others].map(each => takeDownTestnet(cluster, each, timeoutMs, onProgress, stop)))
       return {
@@ -132,15 +129,9 @@ export function clusterDriver(
       throw new UsageError('only a testnet on this machine can be saved', 'in a cluster take snapshots of its volumes')
     },
     restart: async ({ testnet: named, node, wipe, force }, _onProgress, stop) => {
-      if (wipe)
-        throw new UsageError(
-          '--wipe is for testnets on this machine',
-          'in a cluster delete the PersistentVolumeClaim of the node, then restart it',
-        )
       const testnet = await chooseClusterTestnet(cluster, named, stop)
       const { name } = testnet.metadata
-      if (selectsPods(testnet.spec as Testnet['spec']))
-        throw new UsageError(...notStartedByTrellis(name, 'restart one', 'use `kubectl delete pod`, or a fault'))
+      assertAbleThere(wipe ? 'manualWipe' : 'manualRestart', testnet)
       const found = (await chosenPods(cluster, testnet, node, stop))[0]!
       const experiment = force ? undefined : await runningExperimentOn(cluster, testnet, stop)
       if (experiment !== undefined)
@@ -156,6 +147,10 @@ export function clusterDriver(
       cluster.close()
     },
   }
+}
+
+function assertAbleThere(need: Ability, { metadata: { name }, spec }: StoredTestnet): void {
+  assertAble(need, { metadata: { name }, spec: spec as Testnet['spec'] }, 'cluster')
 }
 
 /** Adds the operator's latest view, as the stored status is updated less often. */

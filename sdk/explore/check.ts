@@ -1,36 +1,39 @@
 // Checks a candidate as `trellis plan` would, and gives a drawn one the time limits that its faults call for.
 
+import type { Lacks } from '../../api/abilities.ts'
 import { checkAmong } from '../../api/check/several-testnets.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import type { RuleViolation } from '../../api/errors.ts'
 import { checkPlain } from '../../api/parse.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
-import { runsClients, type Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { Varied } from '../../api/vary.ts'
-import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
+import { checkAgainst } from '../../chaos/experiment/check.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'
+import { checkSeriesAbility } from '../../chaos/experiment/obstacles.ts'
 import { planExperiment, type Warning } from '../../chaos/experiment/plan.ts'
 import { type ChaosExperiment, USUAL_HEAL_MS } from '../../chaos/experiment/schema.ts'
 import type { Candidate, CheckedCandidate, WrittenExperiment, WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import { whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
 import type { StoragePromises } from '../../chaos/faults/choices.ts'
 import { tenthsText } from '../../chaos/faults/choices.ts'
-import { compile, whyOnlyKernel } from '../../chaos/faults/compile.ts'
+import { compile } from '../../chaos/faults/compile.ts'
 import { faultTypeOf } from '../../chaos/faults/table.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
 import { type CompiledFault, endOf } from '../../chaos/model/link-rules.ts'
 import { usualSteadyMs } from '../../chaos/model/run-length.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
+import { findGapObstacles } from '../../chaos/verdict/foresight.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
-import { unsupportedHere } from '../../local/program.ts'
+import { chosenWorld, lacksOf, type WorldName } from '../../testnet/abilities.ts'
 import { expand, placements } from '../../testnet/expand.ts'
 import { type ExperimentPart, experimentParts } from '../../testnet/experiment-parts.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { storagePromises } from '../../testnet/portable.ts'
-import { surroundingsOf } from '../experiment-plan.ts'
+import { machineLacks, surroundingsOf } from '../experiment-plan.ts'
 import type { CommonSettings } from './settings.ts'
 
 const MAX_KNOWN_TESTNETS = 16
@@ -71,7 +74,12 @@ const violationText = ([first]: readonly RuleViolation[]): string => first!.mess
 function described(testnet: Testnet): ExpandedCandidate {
   const expanded = expand(testnet)
   const others = testnet.others?.map(described) ?? []
-  return { testnet, others, facts: testnetFacts(expanded, () => '', 0), storage: storagePromises(testnet, expanded) }
+  return {
+    testnet,
+    others,
+    facts: testnetFacts(expanded, lacksOf(testnet, 'local'), () => '', 0),
+    storage: storagePromises(testnet, expanded),
+  }
 }
 
 /** Returns the testnet with its defaults and its nodes, or why it is not valid. */
@@ -97,6 +105,14 @@ export function checkWritten(written: WrittenTestnet): Varied<Testnet> {
   return violations.length > 0 ? { violations } : { value: joinTestnets(valid) }
 }
 
+/** A search does not ask a cluster for its net agents, so it counts on them only if the Testnet demands them. */
+function lacksInSearch(testnet: Testnet, world: WorldName): Lacks {
+  const lacks = lacksOf(testnet, world)
+  if (world === 'cluster' && !testnet.spec.chaos?.kernel)
+    lacks.packets ??= { reason: 'the cluster may have no net agents', fix: 'write `chaos.kernel: true` in the Testnet' }
+  return lacks
+}
+
 /** Returns the candidate with its faults and the warnings of its plan, or why it cannot run in this world. */
 export function planCandidate(candidate: Candidate, settings: CommonSettings): PlannedCandidate | string {
   const expanded = expandWritten(candidate.testnet)
@@ -120,26 +136,30 @@ export function planCandidate(candidate: Candidate, settings: CommonSettings): P
 
 function planChain(
   { testnet, experiment, others }: ExperimentPart,
-  { facts, storage }: ExpandedChain,
+  { facts: localFacts, storage }: ExpandedChain,
   { cluster, simulated }: CommonSettings,
 ): PlannedChain | string {
+  const world = chosenWorld({ cluster, simulated })
+  const facts = { ...localFacts, lacks: lacksInSearch(testnet, world) }
   const violations = [
     ...checkAgainst(experiment, facts.name, placements(testnet), others),
-    ...(cluster ? [] : checkForMachine(experiment, simulated)),
-    ...(cluster || runsClients(testnet.spec) ? [] : checkWithoutKernel(experiment)),
+    ...checkSeriesAbility(experiment, facts.lacks),
   ]
   if (violations.length > 0) return violationText(violations)
-  const values = experimentOn(experiment, testnet)
-  const { ttl, chaos } = testnet.spec
-  const [onlyKernel] = (chaos?.kernel ?? !cluster) ? [] : values.faults.flatMap(fault => whyOnlyKernel(fault) ?? [])
-  if (onlyKernel) return `${onlyKernel}, and the testnet does not have \`chaos.kernel: true\``
+  const written = experimentOn(experiment, testnet)
+  // A drawn candidate gets its time limits only after this plan.
+  const withinMs = Math.max(written.steadyState.withinMs, usualSteadyMs(facts))
+  const values = { ...written, steadyState: { ...written.steadyState, withinMs } }
+  const { ttl } = testnet.spec
   const { warnings } = planExperiment(values, facts, {
     ...surroundingsOf(testnet, facts, ttl === undefined || simulated ? undefined : milliseconds(ttl), 0),
-    unsupported: cluster || simulated ? {} : unsupportedHere(testnet.spec),
+    lacksOf: machineLacks(testnet, world),
   })
-  const fatal = warnings.find(warning => warning.fatal)
+  const compiled = compile(values, facts.nodes)
+  const fatal =
+    warnings.find(warning => warning.fatal) ?? findGapObstacles({ experiment: values, compiled, testnet: facts })[0]
   if (fatal) return fatal.text
-  return { testnet: facts, faults: compile(values, facts.nodes), storage, warnings }
+  return { testnet: facts, faults: compiled, storage, warnings }
 }
 
 /** Returns why one of the chains does not promise to survive its faults; undefined when all do. */

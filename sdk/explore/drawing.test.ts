@@ -25,7 +25,7 @@ function runsOf(theme: ThemeName, count: number, spec: object, options?: Paramet
   const terms = {
     seed: '',
     kinds: options?.faults ?? searchKinds,
-    isSimulated: false,
+    isDeterministic: false,
     mayHaveOneValidator: plan.draw(OPENING.length)?.theme === 'one validator',
     timersMs: [1],
     crashPoints: [],
@@ -249,7 +249,7 @@ test('some series are a crash loop of one node', () => {
 
 test.each([1, 4])('series of crashes meet a slow disk, with %i validators', count => {
   const crashesOnSlowDisks = mixedStages(miners(count), { faults: ['kill', 'disk'] }).map(stage => {
-    const slow = stage.filter(({ traits }) => traits.needs === 'disk' && traits.loses !== 'failed-writes')
+    const slow = stage.filter(({ traits }) => traits.needs?.includes('disk') && traits.loses !== 'failed-writes')
     const isOnSlowDisk = (crash: CompiledFault): boolean =>
       slow.some(disk => crash.selected.isSubsetOf(disk.selected) && endOf([crash]) < endOf([disk]))
     return stage.filter(fault => fault.traits.process === 'kill' && fault.fault.repetition && isOnSlowDisk(fault))
@@ -267,7 +267,9 @@ test('a wiped full node of another project is restarted while it catches up on a
   const wiped = stages.flatMap(faults => {
     const [wipe, disk, restart] = faults.slice(-5)
     const isDuringSync = restart && endsProcess(restart.traits) && restart.fault.when?.event === 'syncing'
-    return wipe?.traits.loses === 'chain' && disk?.traits.needs === 'disk' && isDuringSync ? [...wipe.selected] : []
+    return wipe?.traits.loses === 'chain' && disk?.traits.needs?.includes('disk') && isDuringSync
+      ? [...wipe.selected]
+      : []
   })
   expect(new Set(wiped)).toEqual(new Set(['full-0']))
 })

@@ -28,6 +28,7 @@ import { endOf, isLasting } from '../../chaos/model/link-rules.ts'
 import { usualObserveMs } from '../../chaos/model/run-length.ts'
 import { MAX_RUN_FAULTS } from '../../chaos/model/values.ts'
 import { Chance } from '../../foundation/chance.ts'
+import { canAt, chosenWorld } from '../../testnet/abilities.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 import { expandWritten, planCandidate, whyNotExpectedToPass, withPromisedLimits } from './check.ts'
@@ -202,12 +203,12 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
       const { crashPoints = [], unfinished } = state
       if (crashPoints.length > 0 && number >= OPENING.length) state.firstCrashRun ??= number
-      const isSimulated = settings.simulated === true
+      const isDeterministic = canAt(testnet, 'determinism', chosenWorld(settings))
       const { firstCrashRun } = state
       const theme = themeOf(number, {
         seed,
         kinds: kindsOfRun(number),
-        isSimulated,
+        isDeterministic,
         mayHaveOneValidator,
         timersMs,
         crashPoints,
@@ -221,7 +222,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
           isAsWritten: theme.isAsWritten && attempt === 0,
           hasOneValidator: theme.hasOneValidator,
         })
-        const own = isSimulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
+        const own = isDeterministic ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
         const checked = drawRun(theme, own, `${seed}/${number}/${attempt}`)
         if (!checked) continue
         empty = 0

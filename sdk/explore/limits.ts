@@ -4,16 +4,19 @@ import { API_VERSION } from '../../api/metadata.ts'
 import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parse.ts'
 import { checkLimits } from '../../chaos/experiment/check-limits.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'
+import { checkAbilities } from '../../chaos/experiment/obstacles.ts'
 import { type ChaosExperiment, experimentSchema, experimentSpecSchema } from '../../chaos/experiment/schema.ts'
 import type { WrittenExperiment } from '../../chaos/explore/candidate.ts'
 import { limitsFor } from '../../chaos/model/limits.ts'
+import { chosenWorld } from '../../testnet/abilities.ts'
+import { plannedFacts } from '../../testnet/facts.ts'
+import { experimentOn } from '../../testnet/heal-time.ts'
 import { refuse } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import { readInput } from '../input-file.ts'
 import type { HostInput } from '../library/protocol.ts'
 import { withPrograms } from '../local/programs.ts'
 import { testnetKindIn } from '../presets.ts'
-import { assertSimulatedFaults } from '../simulated/driver.ts'
 import type { CommonSettings, SearchedTestnet } from './settings.ts'
 
 /** An experiment that need not name its testnet or have faults. */
@@ -58,8 +61,12 @@ export function readLimits(
   const { steadyState, checks, workload, heal, injector } = (parsed.plain as WrittenExperiment).spec
   const limits = spec.limits && limitsFor(spec.limits, [])
   const alone = { ...parsed.value, spec: { ...spec, faults: [], schedule: undefined, repeat: undefined } }
-  if (simulated) assertSimulatedFaults({ ...parsed, value: alone })
-  else if (!cluster) withPrograms(alone, testnet, file, process.env)
+  const world = chosenWorld({ cluster, simulated })
+  refuse(
+    parsed,
+    checkAbilities({ experiment: experimentOn(alone, testnet), compiled: [], testnet: plannedFacts(testnet, world) }),
+  )
+  if (world === 'local') withPrograms(alone, testnet, file, process.env)
   return {
     spec: JSON.parse(JSON.stringify({ steadyState, limits, checks, workload, heal, injector })),
     folder: dirname(file),

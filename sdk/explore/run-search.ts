@@ -13,13 +13,14 @@ import { type SearchPlan, search } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import { type TrialRun, wasOverloaded } from '../../chaos/explore/trial.ts'
-import { gapNames, gapWarnings } from '../../chaos/verdict/gaps.ts'
+import { gapNames } from '../../chaos/verdict/gaps.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { savedPart, whyOtherChain } from '../../local/saved/manifest.ts'
-import { expand, placements } from '../../testnet/expand.ts'
-import { testnetFacts } from '../../testnet/facts.ts'
+import { canAt, chosenWorld } from '../../testnet/abilities.ts'
+import { placements } from '../../testnet/expand.ts'
+import { hasFixedSubnets } from '../../testnet/images.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
@@ -89,7 +90,7 @@ async function searchInFolder(
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
   // An engine gives a fixed subnet to only one network. Testnets that name each other cannot get other names in a namespace.
-  const isExclusive = request.testnet.spec.compose?.subnets || (settings.cluster && request.testnet.others)
+  const isExclusive = hasFixedSubnets(request.testnet.spec) || (settings.cluster && request.testnet.others)
   const fixedJobs = isExclusive
     ? 1
     : (settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism()))
@@ -161,7 +162,6 @@ async function searchInFolder(
   progress.line(
     `${which}: ${plural(jobs(), 'run')} at a time${fixedJobs ? '' : ' at first'}, for ${span(limitMs)} at most; seed ${state.seed}`,
   )
-  for (const warning of gapWarnings(testnetFacts(expand(request.testnet), () => '', 0))) progress.line(warning)
   try {
     save()
     const hasTimeFor = (runs: number): boolean => leftMs() > runs * lastFailureMs
@@ -169,7 +169,15 @@ async function searchInFolder(
     await search(
       state,
       plan,
-      { jobs, watch, isSimulated: settings.simulated === true, check, run, hasTimeFor, hasTimeToDraw },
+      {
+        jobs,
+        watch,
+        isDeterministic: canAt(request.testnet, 'determinism', chosenWorld(settings)),
+        check,
+        run,
+        hasTimeFor,
+        hasTimeToDraw,
+      },
       {
         onChange: save,
         onFailure: (failure, failed) => {

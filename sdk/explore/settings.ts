@@ -2,18 +2,19 @@
 
 import { dirname } from 'node:path'
 import { z } from 'zod'
-import { isAttached, notStartedByTrellis } from '../../api/attached.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { duration } from '../../api/units.ts'
 import type { Variations } from '../../api/variations.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
+import { chosenWorld } from '../../testnet/abilities.ts'
 import { assertAlone, assertNoNamespace, readTestnetFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
-import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput } from '../host/inputs.ts'
+import { checkArguments, hostSettingsSchema, readHostInput } from '../host/inputs.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
 import { resolveWritten } from '../local/selections.ts'
+import { assertAble } from '../refusals.ts'
 import { assertSimulated } from '../simulated/driver.ts'
 
 const MAX_JOBS = 256
@@ -70,11 +71,8 @@ export function readSearch<Settings extends CommonSettings>(
   if (settings.simulated) assertAlone(testnet, 'the simulator')
   if (settings.simulated && settings.cluster)
     throw new UsageError('a simulated search works only on this machine', 'leave out the cluster', 'invalid-input')
-  if (testnetsIn(testnet).some(({ spec }) => isAttached(spec)))
-    throw new UsageError(
-      ...notStartedByTrellis(testnet.metadata.name, 'give each trial a new chain', 'use `trellis chaos run`'),
-    )
-  checkLocalSettings(settings)
+  for (const each of testnetsIn(testnet)) assertAble('search', each, chosenWorld(settings))
+  if (settings.from !== undefined) assertAble('save', testnet, chosenWorld(settings))
   if (settings.simulated) assertSimulated(testnet)
   if (!settings.cluster) assertNoNamespace(testnet)
   const { apiVersion, kind } = testnet

@@ -6,8 +6,7 @@ import { drawBetween } from '../../chaos/explore/between.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import { Chance } from '../../foundation/chance.ts'
-import { expand } from '../../testnet/expand.ts'
-import { testnetFacts } from '../../testnet/facts.ts'
+import { plannedFacts } from '../../testnet/facts.ts'
 import { assertAlone } from '../documents.ts'
 import { type Drawing, drawingFor } from './drawing.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
@@ -38,11 +37,7 @@ export function drawingForSeveral(searched: SearchedTestnet, settings: ExploreSe
         apiVersion,
         metadata: { name },
       } = testnet
-      const faults = drawBetween(
-        testnetFacts(expand(testnet), () => '', 0),
-        kinds,
-        new Chance(`${state.seed}/${name}/${turn}`),
-      )
+      const faults = drawBetween(plannedFacts(testnet), kinds, new Chance(`${state.seed}/${name}/${turn}`))
       const experiment: Candidate['experiment'] = {
         apiVersion,
         kind: 'ChaosExperiment',

@@ -4,6 +4,7 @@ import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { withWriteWatch } from '../../chaos/faults/write-watch.ts'
+import { CANNOT_PASS } from '../../chaos/verdict/foresight.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import type { RunRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
@@ -99,7 +100,8 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
       } catch (error) {
         signal.throwIfAborted()
         if (!(error instanceof TrellisError)) throw error
-        if (!hasStarted && ['invalid-input', 'refused'].includes(error.code))
+        // What the first blocks of one trial show, those of the next will show too.
+        if ((!hasStarted && ['invalid-input', 'refused'].includes(error.code)) || error.message.includes(CANNOT_PASS))
           throw new UsageError(error.message, 'then start the search again', error.code)
         return lostRun(candidate, error, 'userspace')
       } finally {

@@ -20,6 +20,7 @@ import { verdictText } from '../../chaos/report/text.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { continuing } from '../../local/saved/manifest.ts'
+import { chosenWorld } from '../../testnet/abilities.ts'
 import { type ExperimentFile, readTestnetFile, type TestnetFile } from '../documents.ts'
 import type { Driver, RunDriver, StartedTestnet, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
@@ -31,13 +32,14 @@ import { openSavedIfNamed } from '../local/saved.ts'
 import { resolveWritten } from '../local/selections.ts'
 import { PROGRAM } from '../program-names.ts'
 import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
+import { assertAble } from '../refusals.ts'
 import { type EndedRun, run, worseOf } from '../run.ts'
 import { readRunLogs, runFiles } from '../run-folder/files.ts'
 import type { KeptEvidence } from '../run-folder/keeper.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { FunctionWorkload } from './function-workload.ts'
-import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
+import { checkArguments, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
 import { ScriptedRun, type SingleRun } from './scripted-run.ts'
 import { reachGoal } from './until.ts'
 
@@ -73,9 +75,9 @@ export class LibraryHost implements Handlers {
   async start({ testnet: input, options }: Request<'start'>, signal: AbortSignal): Promise<TestnetLayout> {
     this.#settings = checkArguments('options', hostSettingsSchema, options)
     const { simulated, cluster, within, keep } = this.#settings
-    checkLocalSettings(this.#settings)
     const { file, documents } = readHostInput(input, 'Testnet')
     const original = readTestnetFile(file, undefined, documents)
+    if (options.from !== undefined) assertAble('save', original.testnet, chosenWorld(this.#settings))
     this.#writtenName = original.testnet.metadata.name
     if (simulated) {
       if (cluster)
@@ -261,10 +263,11 @@ export class LibraryHost implements Handlers {
     workload?: number,
   ): Promise<EndedRun> {
     const ownWorkload = workload === undefined ? undefined : new FunctionWorkload()
-    if (ownWorkload && (this.#settings.cluster || this.#settings.simulated || parsed.value.spec.workload))
+    if (ownWorkload) assertAble('workloadFunction', this.#testnet, chosenWorld(this.#settings))
+    if (ownWorkload && parsed.value.spec.workload)
       throw new UsageError(
-        'a workload function works only with real nodes on this machine, and not beside `spec.workload`',
-        'name one program in `spec.workload`',
+        'a workload function cannot run beside `spec.workload`',
+        'remove one of the two',
         'invalid-input',
       )
     if (ownWorkload) this.#workloads.set(workload, ownWorkload)

@@ -9,7 +9,6 @@ import { testnetsIn } from '../../api/several-testnets.ts'
 import { duration } from '../../api/units.ts'
 import { parseResources, type Resource } from '../../chaos/experiment/resources.ts'
 import { type ExperimentFile, experimentPath, readDocuments, readExperimentFile, refuse } from '../documents.ts'
-import { UsageError } from '../errors.ts'
 import type { HostInput } from '../library/protocol.ts'
 import { testnetKindIn } from '../presets.ts'
 import { removedOptions } from '../removed-options.ts'
@@ -24,20 +23,6 @@ export const hostSettingsSchema = z.strictObject({
   within: withinSchema.optional(),
   from: text,
 })
-
-/** @throws UsageError when settings that need processes of this machine meet a cluster or a simulation */
-export function checkLocalSettings({
-  cluster,
-  simulated,
-  from,
-}: Partial<Record<'cluster' | 'simulated' | 'from', unknown>>): void {
-  if (from !== undefined && (cluster || simulated))
-    throw new UsageError(
-      'a saved testnet works only with processes of this machine',
-      `leave out the ${cluster ? 'cluster' : 'simulation'}`,
-      'invalid-input',
-    )
-}
 
 /** Checks the arguments of a call, because programs in JavaScript have no types. @throws InputError */
 export function checkArguments<T>(call: string, schema: z.ZodType<T>, value: unknown): T {

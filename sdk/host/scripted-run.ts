@@ -3,15 +3,15 @@
 import { z } from 'zod'
 import { MAX_FAULTS } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { obstacleText } from '../../chaos/experiment/obstacles.ts'
 import type { FaultSpec } from '../../chaos/experiment/schema.ts'
 import { nameOfKind } from '../../chaos/explore/candidate.ts'
 import { typesIn, writtenTraits } from '../../chaos/faults/table.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { limitListSchema, limitsFor } from '../../chaos/model/limits.ts'
 import { asDuration } from '../../chaos/runner/script.ts'
-import { expand } from '../../testnet/expand.ts'
 import { experimentParts } from '../../testnet/experiment-parts.ts'
-import { testnetFacts } from '../../testnet/facts.ts'
+import { plannedFacts } from '../../testnet/facts.ts'
 import { targetsOf } from '../cluster/chaos-progress.ts'
 import type { ExperimentFile } from '../documents.ts'
 import type { RunRequest } from '../driver.ts'
@@ -19,7 +19,6 @@ import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
 import type { HostCalls, ScriptSettings } from '../library/protocol.ts'
 import { withPrograms } from '../local/programs.ts'
-import { checkWithoutCluster } from '../local/run.ts'
 import type { RunResult } from '../run.ts'
 import { Script } from '../script.ts'
 import { checkArguments, readSingleRun, withinSchema } from './inputs.ts'
@@ -68,9 +67,10 @@ export class ScriptedRun {
       })),
       { ...modelTime(this.#written.length, false), ...written },
     ])
-    if (isLocal) checkWithoutCluster(experiment.parsed)
-    const checked = planRuns(experiment.parsed, { testnet, world: isLocal ? 'local' : 'cluster' }, Date.now())[0]!
-      .experiment
+    const runs = planRuns(experiment.parsed, { testnet, world: isLocal ? 'local' : 'cluster' }, Date.now())
+    const checked = runs[0]!.experiment
+    const obstacle = runs[0]?.plan.warnings.find(({ fatal, fault }) => fatal && fault === name)
+    if (obstacle) throw new UsageError(obstacleText(obstacle), 'correct the fault')
     const { spec } = isLocal ? withPrograms(checked, testnet, file, process.env) : checked
     const step = { ...spec.faults.at(-1)!, at: undefined, duration: written.duration }
     if (this.#started) this.#started.script.add(step, spec.limits)
@@ -97,7 +97,7 @@ export class ScriptedRun {
         ended.record!.steady ? 'interrupted' : 'not-ready',
       )
     const hit = experimentParts(checked, testnet).find(({ ownFaults }) => ownFaults.some(own => own.name === name))!
-    const { nodes } = testnetFacts(expand(hit.testnet), () => '', Date.now())
+    const { nodes } = plannedFacts(hit.testnet)
     const choices = [{ name, picked: this.#started.script.picked.get(name) }]
     return { name, ...targetsOf(hit.experiment, spec.seed ?? checked.metadata.name, nodes, choices).get(name)! }
   }

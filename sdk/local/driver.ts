@@ -1,6 +1,6 @@
 // Testnets on this machine, read from the records of their supervisors, the status of their nodes, and log files.
 
-import { notStartedByTrellis } from '../../api/attached.ts'
+import type { Ability } from '../../api/abilities.ts'
 import { nearestOf } from '../../api/explain.ts'
 import { joinsText } from '../../api/join-time.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
@@ -29,6 +29,7 @@ import { nodeTroubles } from '../model/node-troubles.ts'
 import { previewTestnet, type TestnetPreview } from '../model/testnet-preview.ts'
 import { serviceConditions, summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import type { WithNotes } from '../model/with-notes.ts'
+import { assertAble } from '../refusals.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
 import { abortHere, busyTestnets } from './abort.ts'
 import { localAccess } from './access.ts'
@@ -78,7 +79,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     logs: async (request, onLines, signal) => {
       const testnet = chooseTestnet(root, request.testnet)
       const { folder, record } = testnet
-      if (request.node !== SUPERVISOR && !record?.nodes[0]?.address.client) assertStarted(testnet, 'read their logs')
+      if (request.node !== SUPERVISOR) assertAbleHere('logs', testnet)
       const { node = SUPERVISOR } = request
       if (node !== SUPERVISOR) checkNode(testnet, node, record?.nodes.map(({ name }) => name) ?? [], [SUPERVISOR])
       await localLogs(folder, record ?? { nodes: [] }, request, onLines, signal)
@@ -87,7 +88,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     down: async ({ name, keepData }, onProgress) => {
       const testnet = chooseTestnet(root, name ?? nameOfOnlyFile(root))
       const all = startedWith(root, testnet)
-      if (keepData) all.forEach(assertKeepsData)
+      if (keepData) for (const each of all) assertAbleHere('keepData', each)
       let orphans = 0
       for (const each of all) orphans += await takeDown(each, keepData && !hasAttachedNodes(each.record), onProgress)
       const others = all.flatMap(each => (each.name === testnet.name ? [] : each.name))
@@ -97,7 +98,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     },
     restart: async ({ testnet: name, node, wipe, force }, onProgress, signal) => {
       const testnet = chooseTestnet(root, name)
-      assertStarted(testnet, 'restart them outside an experiment')
+      assertAbleHere(wipe ? 'manualWipe' : 'manualRestart', testnet)
       checkNode(testnet, node, testnet.record?.nodes.map(each => each.name) ?? [])
       onProgress(`restarting ${node}${wipe ? ' without its data' : ''}`)
       await restartNode(testnet, node, { wipe, force }, signal)
@@ -105,8 +106,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     },
     save: async ({ name, path }, onProgress, signal) => {
       const all = startedWith(root, chooseTestnet(root, name))
-      for (const testnet of all) assertStarted(testnet, 'save their data')
-      all.forEach(assertKeepsData)
+      for (const testnet of all) assertAbleHere('save', testnet)
       const { saveTestnets } = await import('../../local/saved/save.ts')
       const { height } = await saveTestnets(all, path, onProgress, signal)
       return { height }
@@ -133,14 +133,9 @@ function nameOfOnlyFile(root: string): string | undefined {
   return all[0] && startedWith(root, all[0]).length === all.length ? all[0].name : undefined
 }
 
-function assertKeepsData({ name, record }: LocalTestnet): void {
-  if ((record?.testnet as Partial<Testnet> | undefined)?.spec?.compose)
-    throw new UsageError(`${name} runs a Compose project, whose data is fresh at each start`, downAdvice(name))
-}
-
-function assertStarted({ name, record }: LocalTestnet, what: string): void {
-  if (hasAttachedNodes(record))
-    throw new UsageError(...notStartedByTrellis(name, what, 'use the tool that started them'))
+function assertAbleHere(need: Ability, { record }: LocalTestnet): void {
+  const testnet = record?.testnet as Testnet | undefined
+  if (testnet?.spec) assertAble(need, testnet, 'local')
 }
 
 async function listNodes(testnet: LocalTestnet): Promise<WithNotes<NodeRow[]>> {

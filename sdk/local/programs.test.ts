@@ -15,7 +15,6 @@ test('paths in the arguments of another build are relative to the experiment', (
 })
 
 test.each([
-  ['trellis', ['-v'], "Trellis' own nodes take no arguments"],
   ['exec', ['{hots}'], 'unknown placeholder {hots}'],
   ['cometbft', ['{port.grpc}'], 'unknown placeholder {port.grpc}'],
 ])('refuses arguments for %s: %s', (protocol, args, message) => {
@@ -45,12 +44,11 @@ test('a path that is no script need not exist yet', () => {
   expect(clientCommand('node', './client.mjs', './data').at(-1)).toMatch(/tutorial\/data$/)
 })
 
-test.each([
-  [undefined, { image: 'x' }, 'names no program, and the nodes are processes'],
-  ['own', { command: 'sh' }, 'names no image, and the nodes are containers'],
-  ['own', { args: ['./new.mjs'] }, 'the containers do not have ./new.mjs'],
-])('with the image %s, refuses the build %j', (image, replace, message) => {
-  const experiment = { spec: { faults: [{ name: 'swap', replace }] } } as ChaosExperiment
-  const testnet = { spec: { image, chain: { protocol: 'exec' }, groups: [{ name: 'a' }] } } as Testnet
-  expect(() => withPrograms(experiment, testnet, '/files/swap.yaml', {})).toThrow(message)
-})
+test.each([['own', { args: ['./new.mjs'] }, 'the containers do not have ./new.mjs']])(
+  'with the image %s, refuses the build %j',
+  (image, replace, message) => {
+    const experiment = { spec: { faults: [{ name: 'swap', replace }] } } as ChaosExperiment
+    const testnet = { spec: { image, chain: { protocol: 'exec' }, groups: [{ name: 'a' }] } } as Testnet
+    expect(() => withPrograms(experiment, testnet, '/files/swap.yaml', {})).toThrow(message)
+  },
+)

@@ -82,14 +82,7 @@ export function withPrograms(
     }
     const finder: ProgramFinder = {
       command: fields => located(fields, place),
-      build: ({ command, image }) => {
-        if (isInEngine && command && !image)
-          throw new UsageError(`${place} names no image, and the nodes are containers`, `add \`${kind}.image\``)
-        if (!isInEngine && image && !command)
-          throw new UsageError(
-            `${place} names no program, and the nodes are processes`,
-            `add \`${kind}.command\`, or give the Testnet an \`image\``,
-          )
+      build: ({ command }) => {
         if (isInEngine || !command) return { command: undefined }
         return { command: find(command, place, `${kind}.command`, runsClients(spec) ? isExecutable : existsSync) }
       },
@@ -121,8 +114,6 @@ export function withPrograms(
 }
 
 function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string, field: string): void {
-  if (!runsClients(spec))
-    throw new UsageError(`fault ${fault}: Trellis' own nodes take no arguments`, `remove \`${field}\``)
   const known = spec.groups.flatMap(({ client = presetAlone }) => placeholdersOf(client, spec))
   const unknown = placeholdersIn(args).find(name => !known.includes(name))
   if (unknown)

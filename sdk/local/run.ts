@@ -3,10 +3,8 @@
 import { dirname } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
 import { joinLogs } from '../../api/log-line.ts'
-import type { ParsedDocument } from '../../api/parse.ts'
 import { joinTestnets, testnetsIn, withoutOthers } from '../../api/several-testnets.ts'
-import { runsClients, type Testnet } from '../../api/testnet.ts'
-import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.ts'
 import { buildImagesOf } from '../../chaos/faults/families/builds.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
@@ -32,7 +30,7 @@ import {
 import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
 import { bridgesIn, experimentParts, resolveRun } from '../../testnet/experiment-parts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
-import { assertNoNamespace, refuse } from '../documents.ts'
+import { assertNoNamespace } from '../documents.ts'
 import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
@@ -45,12 +43,6 @@ import { withPrograms } from './programs.ts'
 const READ_SCRIPT_MS = 20
 /** A runner has no hot spot. Without these, the threads of V8's collector and compiler took a sixth of its time. */
 const RUNNER_FLAGS = '--no-parallel-scavenge --invocation-count-for-turbofan=50000'
-
-/** @throws InputError or UsageError when the experiment needs a cluster; called before any testnet is looked at */
-export function checkWithoutCluster(document: ParsedDocument<ChaosExperiment>): void {
-  assertNotAborted(document.value)
-  refuse(document, checkForMachine(document.value))
-}
 
 /** Returns the named testnet. @throws UsageError or LocalError when it does not run */
 export function requireRunning(root: string, name: string): LocalTestnet & { readonly record: TestnetRecord } {
@@ -71,11 +63,9 @@ export function localTestnetUnderTest(on: string | Testnet, env: NodeJS.ProcessE
 
 /** Returns the runs of the experiment, with absolute paths. @throws InputError or UsageError when one cannot run here */
 export function planHere({ document, file, on }: PlanRequest, env: NodeJS.ProcessEnv): PlannedRun[] {
-  checkWithoutCluster(document)
+  assertNotAborted(document.value)
   const place = localTestnetUnderTest(on, env)
   const all = testnetsIn(place.testnet)
-  for (const { testnet, experiment } of experimentParts(document.value, joinTestnets(all, document.value.spec.testnet)))
-    if (!runsClients(testnet.spec)) refuse(document, checkWithoutKernel(experiment))
   assertNoNamespace(document.value, ...all)
   if (typeof on === 'string') requireRunning(rootOfStateFolders(env), on)
   return planRuns(document, place, Date.now()).map(run => ({
@@ -177,7 +167,7 @@ export async function recordHere(
 
 async function recordOnClaimed(
   all: readonly Running[],
-  { testnet, experiment, script, ownWorkload, endsBy, onProgress, openJournal }: RunRequest,
+  { testnet, experiment, script, ownWorkload, endsBy, showsGaps, onProgress, openJournal }: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<RunRecord> {
@@ -214,6 +204,7 @@ async function recordOnClaimed(
     },
     journal,
     endsBy,
+    showsGaps,
     signal,
     onProgress: now => {
       onProgress?.(now)

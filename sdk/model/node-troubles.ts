@@ -14,13 +14,13 @@ interface NodeState {
 }
 
 /** One sentence for each reason, for at most five, and the number of the other nodes. */
-export function nodeTroubles(testnet: string, nodes: readonly NodeState[], isAttached = false): string[] {
+export function nodeTroubles(testnet: string, nodes: readonly NodeState[], lacksRestart = false): string[] {
   // Reasons contain the folder of the node.
   const byReason = Map.groupBy(nodes.filter(cannotRun), ({ name, reason = '' }) => reason.replaceAll(name, 'NODE'))
   const all = [...byReason].map(([reason, its]) => {
     const [first] = its
     const node = its.length === 1 && first ? first : { name: 'NODE', reason }
-    const advice = isAttached ? ATTACHED_ADVICE : restartAdvice(testnet, node.name, reason)
+    const advice = lacksRestart ? ATTACHED_ADVICE : restartAdvice(testnet, node.name, reason)
     return `${listed(its.map(({ name }) => name))} cannot run: ${node.reason || 'no reason given'}; ${advice}`
   })
   const rest = [...byReason.values()].slice(MAX_SHOWN).flat().length
@@ -33,14 +33,14 @@ export function troubleReporter(
   testnet: string,
   first: readonly NodeState[],
   report: (line: string) => void,
-  isAttached: boolean,
+  lacksRestart: boolean,
 ): (now: { readonly nodes: readonly NodeState[] }) => void {
   const known = new Map(first.map(node => [node.name, troubleOf(node)]))
   return ({ nodes }) => {
     const changed = nodes.filter(
       node => troubleOf(node) !== undefined && troubleOf(node) !== (known.get(node.name) ?? ''),
     )
-    for (const line of nodeTroubles(testnet, changed, isAttached)) report(line)
+    for (const line of nodeTroubles(testnet, changed, lacksRestart)) report(line)
     for (const node of changed) {
       known.set(node.name, troubleOf(node))
       if (node.state === 'waiting') report(`${node.name} restarts: ${node.reason}`)

@@ -1,11 +1,11 @@
 // The progress lines while a testnet starts and ends. Pure.
 
-import { isAttached } from '../../api/attached.ts'
 import { isService } from '../../api/roles.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { cannotRun, hasAttachedNodes, type NodeState, type TestnetRecord } from '../../local/record.ts'
+import { canAt } from '../../testnet/abilities.ts'
 
 const stateTexts: Partial<Record<NodeState, string>> = {
   stopped: 'not started yet',
@@ -42,4 +42,4 @@ export function readyLine({ name, nodes }: TestnetRecord): string {
 }
 
 export const endLine = ({ metadata: { name }, spec }: Testnet): string =>
-  isAttached(spec) ? `detaching from ${name}` : `taking ${name} down`
+  canAt({ spec }, 'supervisor') ? `taking ${name} down` : `detaching from ${name}`

@@ -11,7 +11,7 @@ import type { JournalEntry, JournalSink } from '../../chaos/journal/entries.ts'
 import { journalInto } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { RunPaths } from '../../local/runs.ts'
-import { usesEngine } from '../../testnet/images.ts'
+import { shipsScripts } from '../../testnet/images.ts'
 import type { Recording, RunOrigin, RunRequest, StepListener } from '../driver.ts'
 import { type RunEvidence, readShortJournal, runFiles, writeEvidence, writeRecording } from './files.ts'
 import { withPaths, wordFrom } from './paths.ts'
@@ -131,7 +131,7 @@ export class EvidenceKeeper {
       const recorded = this.#isLive && this.#folder ? {} : { record: this.record, journal }
       const folder = this.#folder ?? createRunFolder(this.#root, experiment.metadata.name, Date.now())
       // In a container an absolute path names a file of the image, and a relative one is among the Testnet's scripts.
-      const shipsFiles = usesEngine(testnet.spec) || testnet.spec.scripts
+      const shipsFiles = shipsScripts(testnet.spec)
       const origins = testnetFolder && {
         testnet: testnetFolder,
         experiment: shipsFiles ? testnetFolder : process.cwd(),

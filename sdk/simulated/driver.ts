@@ -1,14 +1,11 @@
 // Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
 
 import { isAttached } from '../../api/attached.ts'
-import type { ParsedDocument } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
-import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
-import { type ChaosExperiment, hasCommands } from '../../chaos/experiment/schema.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { fileDigest } from '../../foundation/file-digest.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { assertAlone, assertNoNamespace, refuse } from '../documents.ts'
+import { assertAlone, assertNoNamespace } from '../documents.ts'
 import type { RunDriver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, planRuns } from '../experiment-plan.ts'
@@ -37,7 +34,7 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
       return { ready: async () => undefined, stop: async () => {} }
     },
     plan: async ({ document, file, on }) => {
-      assertSimulatedFaults(document)
+      assertNotAborted(document.value)
       const testnet = typeof on === 'string' ? findSimulatedTestnet(on, file, env) : on
       assertNoNamespace(document.value, testnet)
       assertSimulated(testnet)
@@ -75,17 +72,6 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
       for (const simulator of idle) simulator.stop()
     },
   }
-}
-
-/** @throws InputError or UsageError for faults that need processes, a kernel or a cluster */
-export function assertSimulatedFaults(document: ParsedDocument<ChaosExperiment>): void {
-  if (hasCommands(document.value))
-    throw new UsageError(
-      `${document.value.metadata.name} runs your own commands, which cannot be simulated: they would neither follow virtual time nor reach the nodes`,
-      'leave out --simulated',
-    )
-  assertNotAborted(document.value)
-  refuse(document, [...checkForMachine(document.value, true), ...checkWithoutKernel(document.value)])
 }
 
 /** @throws UsageError for what only runs in processes */

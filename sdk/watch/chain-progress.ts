@@ -51,7 +51,7 @@ export class ChainFollower {
       const expanded = expand(testnet)
       const validators = expanded.nodes.filter(({ twinOf }) => !twinOf)
       return new ChainFollower(
-        testnetFacts(expanded, () => '', 0),
+        testnetFacts(expanded, {}, () => '', 0),
         validators,
       )
     } catch {

@@ -2,6 +2,7 @@
 import { libraryFiles, readExperimentFile } from '../documents.ts'
 import { planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { readInput } from '../input-file.ts'
+import { assertRunnable } from '../refusals.ts'
 import type { LibraryEntry } from './picture.ts'
 
 /** Returns the experiments that fit the testnet, sorted by file name. */
@@ -12,7 +13,7 @@ export const library = (place: TestnetUnderTest): LibraryEntry[] =>
 function entryOf(file: string, place: TestnetUnderTest): LibraryEntry | undefined {
   try {
     const { parsed } = readExperimentFile(file)
-    planRuns(parsed, place, Date.now())
+    assertRunnable(planRuns(parsed, place, Date.now()))
     const { metadata, spec } = parsed.value
     const faults = spec.faults.map(({ name, duration }) => (duration ? `${name} ${duration}` : name)).join(', ')
     return { name: metadata.name, file, faults, summary: summaryOf(readInput(file)) }

@@ -26,6 +26,7 @@ export function play(options: Play): SimulatedRun {
     name: 'net',
     seed: 'net',
     blockIntervalMs,
+    lacks: {},
     checkpointInterval: 2,
     load: { modestRate: 0, payloadBytes: 0 },
     quorum: apart ? { numerator: 1, denominator: 2 } : { numerator: 2, denominator: 3 },

@@ -67,6 +67,7 @@ export function drawTestnet(chance: Chance, isSturdy = false): SimulatedTestnet 
       name: 'simulated',
       seed: 'simulated',
       blockIntervalMs: chance.pick(blockIntervals),
+      lacks: {},
       checkpointInterval: chance.whole(2, 4),
       load: { modestRate: 0, payloadBytes: 0 },
       quorum: isSturdy || chance.is(0.8) ? { numerator: 2, denominator: 3 } : { numerator: 3, denominator: 4 },

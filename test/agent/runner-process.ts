@@ -74,6 +74,7 @@ export async function runFaultOf({
       name: 'campaign',
       seed: run,
       blockIntervalMs: 1_000,
+      lacks: {},
       checkpointInterval: 4,
       load: { modestRate: 0, payloadBytes: 0, whyNoSending: 'these nodes have no chain' },
       quorum: { numerator: 2, denominator: 3 },

@@ -123,7 +123,7 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
       ['restart', 'node1'],
       ['explore', 'net.yaml'],
     ])
-      expect((await cli.run(...args)).stderr).toContain('Trellis did not start the nodes of attached')
+      expect((await cli.run(...args)).stderr).toContain('attached: Trellis cannot')
     expect((await cli.run('up', '-d', 'net.yaml')).stderr).toContain('detaches, and deletes no node')
     expect((await cli.run('down')).stdout).toContain('is detached')
     expect(await answers(1)).toBe(true)

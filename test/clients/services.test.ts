@@ -29,7 +29,7 @@ test('a service that keeps dead blocks fails a reorg, and a sound one passes onl
   const cli = commandLine(realNodes)
   onTestFinished(() => cli.remove())
   const spec = {
-    chain: { blockInterval: '600ms' },
+    chain: { blockInterval: '600ms', promises: { acceptGaps: ['service-elsewhere'] } },
     network: { topology: { shape: 'full' } },
     groups: [{ name: 'miner', role: 'miner', count: 2 }],
     services: [follower('sound'), follower('careless', 'careless'), { ...follower('elsewhere'), uses: 'miner-1' }],
@@ -41,7 +41,7 @@ test('a service that keeps dead blocks fails a reorg, and a sound one passes onl
   expect((await cli.run('logs', 'sound')).stdout).toContain(`paying from ${address} on net`)
   expect((await cli.run('status')).stdout).toMatch(/ 2\/2 .*Service sound +ready/s)
 
-  const { findings, record } = await expectVerdict(cli, 'failed', {
+  const { findings, gaps, record } = await expectVerdict(cli, 'failed', {
     steadyState: { finalizing: false },
     faults: [
       { name: 'fork', select: { names: ['miner-0'] }, reorg: { depth: 3 } },
@@ -56,7 +56,7 @@ test('a service that keeps dead blocks fails a reorg, and a sound one passes onl
   expect(findings.filter(({ passed }) => passed === false).map(({ id }) => id)).toEqual(['service-careless'])
   expect(finding('service-careless').value).toMatch(/still differed from that of miner-0 .*: only the service has "/)
   expect(finding('service-sound')).toMatchObject({ passed: true, value: expect.stringContaining('its data agreed') })
-  expect(finding('service-elsewhere')).toMatchObject({ passed: null, cause: 'untested' })
+  expect(gaps).toContainEqual(expect.objectContaining({ id: 'service-elsewhere', status: 'accepted' }))
   expect(finding('effect')).toMatchObject({ passed: true })
   // The relay delays both directions, because the node does not shape its endpoints.
   const slow = record.windows.find(({ fault }) => fault === 'slow')!.counters.find(({ node }) => node === 'careless')!

@@ -99,7 +99,7 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
   test('refuse a fault that needs the supervisor', async () => {
     await cli.up(cli.read(testnet()))
     const refused = await cli.run('chaos', 'run', experiment([{ name: 'power', ...on(0), powerLoss: {} }]))
-    expect(refused.stderr).toContain("needs Trellis' supervisor")
+    expect(refused.stderr).toContain('because it did not start these nodes')
   })
 
   test('pass their faults, with a workload, a check, logs and digests', async () => {

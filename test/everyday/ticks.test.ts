@@ -6,10 +6,14 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
+import { compile } from '../../chaos/faults/compile.ts'
+import { historyOf } from '../../chaos/faults/history-of.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { findingsSection } from '../../chaos/report/html/findings.ts'
 import { verdictJunit } from '../../chaos/report/junit.ts'
+import { foreseeGaps } from '../../chaos/verdict/foresight.ts'
+import { gapNames } from '../../chaos/verdict/gaps.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { plural } from '../../foundation/format.ts'
 import { expectOneScreen } from '../support/one-screen.ts'
@@ -46,6 +50,16 @@ function expectConsistent(verdict: Verdict): void {
   if (loss && cause?.finding === 'fork') expect(findings[0]!.at).toBeLessThanOrEqual(loss.causedAt ?? loss.at!)
 }
 
+/** Returns the gaps that the runner would have named before the first fault. */
+function foreseenIn(record: RunRecord): string[] {
+  const { experiment, testnet } = record
+  const { injecting } = historyOf(record)
+  const samples = record.samples.filter(({ at }) => at < injecting)
+  const events = record.events.filter(({ event }) => event.at < injecting)
+  const run = { experiment, testnet, compiled: compile(experiment, testnet.nodes) }
+  return foreseeGaps(run, historyOf({ ...record, samples, events, windows: [] })).map(({ id }) => id)
+}
+
 /** Removes all that these checks read. */
 const blinded: readonly FindingId[] = ['fork', 'state', 'history', 'transactions', 'finalizing', 'validators']
 function blind(record: RunRecord): RunRecord {
@@ -62,8 +76,12 @@ test.each(globSync('*/records/**/*.json.gz', { cwd: folder, exclude: ['**/beacon
     const record = parseRunRecord(gunzipSync(readFileSync(join(folder, file))).toString('utf8'))
     const verdict = judge(record)
     expectConsistent(verdict)
+    expect(gapNames(verdict.gaps ?? [], 'blocking')).toEqual(expect.arrayContaining(foreseenIn(record)))
     if (verdict.result !== 'passed') return
-    const without = judge(blind(record))
+    const blindRecord = blind(record)
+    const without = judge(blindRecord)
+    const hasProducerGap = without.gaps?.some(({ reason, status }) => status === 'blocking' && /producer/.test(reason))
+    expect(foreseenIn(blindRecord).includes('validators')).toBe(hasProducerGap ?? false)
     expectConsistent(without)
     expect(without.findings.filter(({ id, passed }) => passed && blinded.includes(id as FindingId))).toEqual([])
   },

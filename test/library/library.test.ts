@@ -62,7 +62,7 @@ describe('on one testnet', () => {
           expect(refused).toMatchObject({ code: 'invalid-input', message: expect.stringContaining('`miner-0`') })
           // Faults after the first one are checked for this machine too.
           const image = await failure(chaos.inject({ replace: { image: 'node:2' } }))
-          expect(image.message).toContain('names no program, and the nodes are processes')
+          expect(image.message).toContain('another image, because the nodes are processes')
           // The samples go on while the test blocks its own process.
           Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4_000)
           heldMs = performance.now() - began

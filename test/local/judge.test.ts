@@ -33,6 +33,7 @@ function record(finalized: readonly string[]): RunRecord {
       name: 'net',
       seed: 'net',
       blockIntervalMs: 1_000,
+      lacks: {},
       checkpointInterval: 4,
       load: { modestRate: 0, payloadBytes: 0 },
       quorum: { numerator: 2, denominator: 3 },

@@ -85,9 +85,6 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       if (/^(attach|compose)\//.test(file) && document.kind === 'Testnet')
         return expect(body.message).toContain('do not work in a cluster')
       if (file === 'attach/fork.yaml') return expect(body.message).toContain('name the image')
-      // A cluster replaces images, and these examples replace arguments.
-      if (/^(cosmos|ibc)\/upgrade/.test(file) && document.kind === 'ChaosExperiment')
-        return expect(body.message).toContain('works on one machine only')
       const lacksImage = ['bitcoin', 'cosmos', 'exec'].includes(document.spec.chain?.protocol ?? '')
       const spec = { ...document.spec, ...(lacksImage && { image: 'registry.example.com/client:1' }) }
       if (document.spec.services) {
@@ -201,19 +198,7 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     ['a height beside a time', experiment({ ...halves, at: '1m', when: { height: 5 } }), 'keep one of the two'],
     ['a partition without an end', experiment({ ...halves, duration: undefined }), 'add a duration'],
     ['a share above all', experiment({ loss: { percent: '101%' } }), 'at most 100%'],
-    [
-      'another build without an image',
-      experiment({ replace: { command: './x' } }),
-      'name the image of the other build',
-    ],
-    ['other arguments', experiment({ replace: { image: 'node:2', args: ['-v'] } }), 'a pod keeps its arguments'],
-    [
-      'an upgrade without an image',
-      experiment({ duration: undefined, upgrade: { height: 9, command: './x' } }),
-      'name the image',
-    ],
     ['an upgrade that ends', experiment({ duration: '9s', upgrade: { height: 9, image: 'node:2' } }), 'is not undone'],
-    ['a build that stays', experiment({ replace: { image: 'node:2', keep: true } }), 'the operator restores the image'],
     ['a tactic of another strategy', experiment({ attack: { strategy: 'lie', tactic: 'degrade' } }), 'strategy sybil'],
     ['a clock that is right', experiment({ clock: {} }), 'either ahead or behind'],
     ['a clock wrong both ways', experiment({ clock: { ahead: '1s', behind: '1s' } }), 'either ahead or behind'],

@@ -77,14 +77,13 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
     expect(text).toContain('of 30 transfers the miners have executed 30, 30')
   })
 
-  test('a repeated check that a fault breaks fails the run, and one that never worked does not count', async () => {
+  test('a repeated check that a fault breaks fails the run', async () => {
     const example = parse(readFileSync(join(import.meta.dirname, '../../examples/commands/throughout.yaml'), 'utf8'))
     const checks = [
       ...example.spec.checks,
       { name: 'up', node: 'miner-1', every: '200ms', request: { get: '/status', expect: 'head.height > 0' } },
       { name: 'same', node: 'miner-1', every: '200ms', request: { get: '/status', expect: 'pid = $previous.pid' } },
       { name: 'other', every: '1s', node: 'miner-0', ...sh('test $TRELLIS_NODE = miner-0') },
-      { name: 'never', every: '1s', ...sh('echo $TRELLIS_ACCOUNT_0_PRIVATE_KEY; exit 1') },
       { name: 'back', node: 'miner-1', request: { get: '/status', expect: 'head.height > 0' } },
     ]
     const { code, text, record } = await run(
@@ -92,14 +91,24 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
     )
     expect(code, text).toBe(1)
     expect(text).toMatch(/the check same did not get the expected answer/)
-    expect(judge(record).findings.slice(-6)).toMatchObject([
+    expect(judge(record).findings.slice(-5)).toMatchObject([
       { id: 'check-final-stays', passed: true },
       { id: 'check-up', passed: true, value: expect.stringContaining('while miner-1 ran') },
       { id: 'check-same', passed: false, output: expect.stringContaining('gave false') },
       { id: 'check-other', passed: true },
-      { id: 'check-never', passed: null, output: '(redacted)', figures: { tries: 1 } },
       { id: 'check-back', passed: true },
     ])
+  })
+
+  test('a repeated check that does not hold on the healthy chain ends the run before its faults', async () => {
+    const never = { name: 'never', every: '1s', ...sh('echo $TRELLIS_ACCOUNT_0_PRIVATE_KEY; exit 1') }
+    const { code, stderr } = await cli.run(
+      'chaos',
+      'run',
+      fileOf([{ name: 'nap', duration: '1h', pause: {} }], [never]),
+    )
+    expect(stderr).toContain('the check never failed before any fault: (redacted)')
+    expect(code).toBe(3)
   })
 
   test('a step that times out is inconclusive, and what depends on it does not run', async () => {
@@ -148,7 +157,7 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
   test.each<[string[], string[], RegExp]>([
     [['no-such-program'], [], /check mine: no-such-program is not in PATH/],
     [['node', './missing.mjs'], [], /check mine: .*missing.mjs does not exist/],
-    [['true'], ['--simulated', '--on', 'testnet.yaml'], /runs your own commands, which cannot be simulated/],
+    [['true'], ['--simulated', '--on', 'testnet.yaml'], /cannot run your steps and checks/],
   ])('the check %j with %j is refused before any fault', async (command, options, reason) => {
     const file = fileOf([{ name: 'nap', duration: '2s', pause: {} }], [{ name: 'mine', command }])
     expect(await cli.run('chaos', 'run', file, ...options)).toMatchObject({

@@ -81,12 +81,8 @@ test.each([
     'clients of the protocol `bitcoin`, which cannot be simulated',
   ],
   ['latency: { delay: 5ms }', 'examples/clients/geth.yaml', 'runs geth, which cannot be simulated'],
-  [
-    'replace: { command: ./other }',
-    'examples/quickstart.yaml',
-    'another build of the nodes, which cannot be simulated',
-  ],
-  ['corruption: { percent: 5% }', 'examples/quickstart.yaml', 'apply the experiment to a cluster'],
+  ['replace: { command: ./other }', 'examples/quickstart.yaml', 'because simulated nodes have no processes'],
+  ['corruption: { percent: 5% }', 'examples/quickstart.yaml', 'corruption needs the kernel'],
 ])('`%s` on %s is refused with the reason', async (action, on, reason) => {
   const refused = cli.file('refused.yaml', experimentYaml('any', `{ name: a, duration: 5s, ${action} }`))
   expect(await cli.run('chaos', 'run', refused, '--simulated', '--on', resolve(on))).toMatchObject({

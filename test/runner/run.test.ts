@@ -184,13 +184,12 @@ test('an abort lifts the fault at once and leaves a record', async () => {
   expect(record.windows[0]!.endedAt! - abortedAt).toBeLessThan(2_000)
 })
 
-test('a steadyState.within that is too short for the baseline is reported', async () => {
+test('a steadyState.within that is too short for the baseline is refused', async () => {
   const toy = startToyNetwork()
-  const { verdict } = await run(toy, {
-    experiment: experiment({ steadyState: { withinMs: 4 * toy.facts.blockIntervalMs, samples: 2, finalizing: false } }),
-  })
-  expect(verdict.result).toBe('inconclusive')
-  expect(verdict.reason).toMatch(/spec\.steadyState\.within is .* s, but the baseline takes .* s: raise it/)
+  const steadyState = { withinMs: 4 * toy.facts.blockIntervalMs, samples: 2, finalizing: false }
+  await expect(run(toy, { experiment: experiment({ steadyState }) })).rejects.toThrow(
+    /spec\.steadyState\.within is .*s, but the baseline takes .*s: raise it/,
+  )
 })
 
 test('a declared interval that the chain contradicts stops the run before its fault', async () => {
@@ -430,7 +429,7 @@ test('preflight names every node that is missing or has another name, and inject
   })
   await expect(
     run(toy, { experiment: experiment({ faults: [{ ...halves, action: { kind: 'clock', offsetMs: 500 } }] }) }),
-  ).rejects.toThrow(/fault \S+: a: a toy has no clock/)
+  ).rejects.toThrow(/fault \S+: .*a toy has no clock \(says a\)/)
   const damage = { kind: 'corruption', corruption: 0.1 } as const
   await expect(run(toy, { experiment: experiment({ faults: [{ ...halves, action: damage }] }) })).rejects.toThrow(
     'corruption needs the kernel',

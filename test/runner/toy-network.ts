@@ -317,6 +317,7 @@ export class ToyNetwork {
       name: 'toy',
       seed: 's',
       blockIntervalMs: TURN_MS,
+      lacks: {},
       checkpointInterval: CHECKPOINT,
       quorum: { numerator: 2, denominator: 3 },
       ...promisesOfProtocol.trellis,

@@ -2,80 +2,40 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
-import { whyKernelOnly } from '../../api/link.ts'
 import { API_VERSION } from '../../api/metadata.ts'
+import { type Site, sites } from '../../api/sites.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
+import { needsOfTraits } from '../../chaos/faults/needs.ts'
 import { allFaultTypes } from '../../chaos/faults/table.ts'
 import { toDocumentedSchema } from './documented.ts'
 import { fieldList, fieldsOf } from './field-lists.ts'
+import { sitePage, siteTitles, supportText, table } from './site-page.ts'
 
 type Fault = (typeof allFaultTypes)[number]
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8')
 
-const places = {
-  ownNode: 'On one machine, built-in node',
-  clients: 'On one machine, other clients',
-  simulated: '[Simulated](../../guides/simulation.md), built-in node',
-  cluster: 'On Kubernetes',
-  agents: 'On Kubernetes with [net agents](../../guides/kubernetes/real-packets.md)',
-  system: 'What the machine needs, unless simulated',
-}
-type Support = Record<keyof typeof places, string>
+/** The sites that run only the built-in node, and those that never do. */
+const withoutClients: readonly Site[] = ['builtIn', 'simulator']
+const withOnlyClients: readonly Site[] = ['process', 'compose']
 
-const TRACED = 'Linux'
-const systemFor: Readonly<Record<string, string>> = {
-  disk: TRACED,
-  powerLoss: TRACED,
-  clock: `${TRACED}, for other clients`,
-  cpu: 'Linux',
-}
-
-const betweenTestnets: Support = {
-  ownNode: 'yes',
-  clients: 'yes',
-  simulated: 'no',
-  cluster: 'yes',
-  agents: 'yes',
-  system: 'nothing special',
-}
-
-/** Returns where the fault works with these fields, by the traits and rules with which the planner and the runner refuse it. */
-function supportOf(fault: Fault, fields: unknown): Support {
-  if (fault.page.onlyOn === 'several testnets') return betweenTestnets
-  const action = fault.resolve(fault.schema.parse(fields))
-  const { link, commands, needs } = fault.traits(action)
-  const maintenance = commands === 'in-nodes'
-  const step = commands === 'beside-nodes'
-  const isRefused = (isSimulated: boolean) => fault.localRules?.(action, isSimulated).some(([isBroken]) => isBroken)
-  const needsKernel = link !== undefined && whyKernelOnly(link) !== undefined
-  const onOwnNode = !isRefused(false) && !needsKernel && !maintenance && fault.page.onlyOn !== 'clients'
-  const onClients = !isRefused(false) && fault.page.onlyOn !== 'built-in node'
-  const answer = (works: boolean) => (works ? 'yes' : 'no')
-  const someOrAll = fault.page.requires ? 'some' : 'yes'
-  const forClients = (works: boolean) => (!works ? 'no' : needsKernel ? 'in network namespaces' : someOrAll)
-  // The cells of a cluster are about both kinds of nodes. What `requires` names, the built-in node has.
-  const clients = fault.page.requires ? 'some other clients' : 'other clients'
-  const kinds = [
-    !maintenance && fault.page.onlyOn !== 'clients' && 'built-in node',
-    fault.page.onlyOn !== 'built-in node' && clients,
-  ].filter(Boolean)
-  const inPods = kinds.length === 2 && !fault.page.requires ? 'yes' : kinds.join(' and ')
-  return {
-    ownNode: answer(onOwnNode),
-    clients: forClients(onClients),
-    simulated: answer(onOwnNode && !isRefused(true) && !step),
-    cluster: needsKernel ? 'no' : inPods,
-    agents: inPods,
-    system: systemFor[needs ?? ''] ?? (needsKernel ? 'Linux' : 'nothing special'),
-  }
+/** Says for each site whether the fault works there with these fields. */
+function supportOf(fault: Fault, fields: unknown): string[] {
+  const needs = needsOfTraits(fault.traits(fault.resolve(fault.schema.parse(fields))))
+  const { onlyOn } = fault.page
+  return sites.map(site => {
+    const text = supportText(needs, site)
+    if (onlyOn === 'clients' && withoutClients.includes(site)) return 'no'
+    if (onlyOn !== 'built-in node' || text === 'no' || withoutClients.includes(site)) return text
+    return withOnlyClients.includes(site) ? 'no' : 'built-in node only'
+  })
 }
 
 function exampleText({ kind, page: { example } }: Fault): string {
   if ('file' in example) return read(example.file).replace(/^(#.*\n)+/, '')
   return `apiVersion: ${API_VERSION}
 kind: ChaosExperiment
-metadata: { name: ${kind} }
+metadata: { name: ${kind.toLowerCase()} }
 spec:
   testnet: cometbft
   faults:
@@ -84,7 +44,7 @@ spec:
 }
 
 /** @throws Error when the example does not have the fault */
-function formsOf(fault: Fault): [label: string, support: Support, tests: string][] {
+function formsOf(fault: Fault): [label: string, support: string[], tests: string][] {
   const entries = parseAllDocuments(exampleText(fault)).flatMap(document => document.toJS().spec.faults ?? [])
   const written = entries.find(entry => fault.kind in entry)?.[fault.kind]
   if (!written) throw new Error(`the example in the module of \`${fault.kind}\` does not have that fault`)
@@ -116,11 +76,6 @@ ${commands(`trellis chaos run ${file} --on ${on}`)}
 \`--on\` starts that testnet for the run.${onlyOn && onlyOn !== 'clients' ? '' : ` ${OTHER_CLIENTS}`}`
 }
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`
-  return [line(head), `${'|---'.repeat(head.length)}|`, ...rows.map(line)].join('\n')
-}
-
 function otherTargets({ onOneProcess, suitsServices }: Fault): string {
   const ofCut =
     ' It then cuts that process from the others of its node, which needs network namespaces or net agents. That was never run in a cluster.'
@@ -136,10 +91,7 @@ function otherTargets({ onOneProcess, suitsServices }: Fault): string {
 function faultPage(fault: Fault, fields: string): string {
   const { kind, meaning, page } = fault
   const forms = formsOf(fault)
-  const rows = Object.entries(places).map(([place, label]) => [
-    label,
-    ...forms.map(([, support]) => support[place as keyof Support]),
-  ])
+  const rows = siteTitles.map((title, index) => [title, ...forms.map(([, support]) => support[index] ?? '')])
   return [
     `# \`${kind}\`: ${page.title}`,
     meaning,
@@ -157,7 +109,7 @@ function faultPage(fault: Fault, fields: string): string {
     forms.map(([label, , tests]) => `- ${forms.length > 1 ? `${label}: ` : ''}${tests}`).join('\n'),
     '## Where it works',
     page.requires,
-    table(['Where', ...forms.map(([label]) => label)], rows),
+    table(['[Site](../sites.md)', ...forms.map(([label]) => label)], rows),
     otherTargets(fault),
   ]
     .filter(Boolean)
@@ -167,13 +119,9 @@ function faultPage(fault: Fault, fields: string): string {
 function indexPage(): string {
   const link = ({ kind }: Fault) => `[\`${kind}\`](${kind}.md)`
   const support = allFaultTypes.flatMap(fault =>
-    formsOf(fault).map(([label, { ownNode, clients, simulated, cluster, system }]) => [
+    formsOf(fault).map(([label, cells]) => [
       `${link(fault)}${fault.page.forms ? ` (${label.replace(/^\w/, first => first.toLowerCase())})` : ''}`,
-      ownNode,
-      clients,
-      simulated,
-      cluster === 'no' ? 'with net agents' : cluster,
-      system === 'nothing special' ? '' : system,
+      ...cells,
     ]),
   )
   return `# All faults
@@ -188,13 +136,12 @@ ${table(
 ## Which fault works where
 
 \`trellis check\` says which faults this machine lacks, and why. Trellis refuses a fault that it cannot inject, and gives the reason.
-The columns of the built-in node and of other clients are for one machine. Where a fault works with only some clients, its page says with which.
+[What works where](../sites.md) explains the sites and what they need. Where a fault works with only some clients, its page says with which.
 
-${table(['Fault', 'Built-in node', 'Other clients', 'Simulated', 'Kubernetes', 'Needs'], support)}
+${table(['Fault', ...siteTitles], support)}
 
 A "yes" means that Trellis accepts the fault there. Its tests do not run every combination, and [the installation](../../start/install.md) says on which platforms it was run.
 Faults that need Linux run on x86-64 and arm64. On macOS they need containers or a simulated run.
-In a cluster, \`clock\`, \`disk\` and \`powerLoss\` are refused for a node whose processes run in different images.
 `
 }
 
@@ -206,5 +153,9 @@ export function faultPages(): Record<string, string> {
     `docs/reference/faults/${fault.kind}.md`,
     faultPage(fault, fieldList(fieldsOf(schemas[fault.kind]!, ''))),
   ])
-  return { 'docs/reference/faults/README.md': indexPage(), ...Object.fromEntries(pages) }
+  return {
+    'docs/reference/sites.md': sitePage(),
+    'docs/reference/faults/README.md': indexPage(),
+    ...Object.fromEntries(pages),
+  }
 }

@@ -41,7 +41,7 @@ export const clockFault: FaultType<typeof schema, ClockAction> = {
     offsetMs: ahead ? milliseconds(ahead) : -milliseconds(behind),
   }),
   suitsServices: true,
-  traits: () => ({ tests: consensusPromises, impairs: 'time', needs: 'clock', leasesHostFault: true }),
+  traits: () => ({ tests: consensusPromises, impairs: 'time', needs: ['clock'], leasesHostFault: true }),
   rules: ({ ahead, behind }) => [
     [
       !ahead === !behind,

@@ -1,7 +1,7 @@
 // What the faults share that give nodes another build.
 
 import { z } from 'zod'
-import type { Rule } from '../../../api/check/rules.ts'
+import type { Ability } from '../../../api/abilities.ts'
 import type { OtherBuild } from '../../../api/node-action.ts'
 import { image } from '../../../api/pod-settings.ts'
 import { span } from '../../../foundation/format.ts'
@@ -9,7 +9,7 @@ import { listed } from '../../../foundation/listed.ts'
 import { haltHeightOf } from '../../history/halts.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
-import type { FaultRule, ProgramFinder } from '../fault-type.ts'
+import type { ProgramFinder } from '../fault-type.ts'
 
 export const buildFields = {
   command: z
@@ -30,25 +30,14 @@ export const buildFields = {
 
 export const namesBuild = ({ command, image, args }: OtherBuild): boolean => Boolean(command ?? image ?? args)
 
-/** Returns the rules of an API server for the build in this field. `needsImage` is in CEL. */
-export const buildServerRules = (field: string, needsImage: string): Rule[] => [
-  {
-    path: `spec.faults[].${field}`,
-    rule: needsImage,
-    message: 'is missing: in a cluster, name the image of the other build',
-    fieldPath: '.image',
-  },
-  {
-    path: `spec.faults[].${field}`,
-    rule: '!has(self.args)',
-    message: 'works on one machine only, because a pod keeps its arguments: put them into the other image',
-    fieldPath: '.args',
-  },
-]
-
-export const localBuildRules = ({ kind }: { readonly kind: string }, isSimulated: boolean): FaultRule[] => [
-  [isSimulated, kind, 'runs another build of the nodes, which cannot be simulated', 'leave out --simulated'],
-]
+/** Returns what the fields of a build need. One that names both a program and an image suits processes and containers. */
+export function needsOfBuild({ command, image, args }: OtherBuild): Ability[] {
+  const needs: Ability[] = []
+  if (command && !image) needs.push('replaceProgram')
+  if (image && !command) needs.push('replaceImage')
+  if (args) needs.push('replaceArgs')
+  return needs
+}
 
 export const withBuildPrograms = <Fields extends OtherBuild>(fields: Fields, find: ProgramFinder): Fields => ({
   ...fields,

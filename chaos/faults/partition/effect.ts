@@ -1,11 +1,11 @@
 // A partition took effect when its drops held bytes, nothing passed it, and its sides could not hear each other.
 
+import { can } from '../../../api/abilities.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { type BlockFacts, proposedAfter } from '../../history/blocks.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
-import { hasForeignGenesis } from '../../model/testnet-facts.ts'
 import type { FaultEffect } from '../effect.ts'
 
 /** Nodes named as the connection between two sides. */
@@ -35,7 +35,7 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
   if (met) return result(false, met)
   if (record.counters.length === 0) return result(null, 'no node reported its link counters')
   if (leaked > 0) return result(false, `${byteText(leaked)} leaked through`)
-  const fix = hasForeignGenesis(history.record.testnet) ? '; the Testnet must name every node that relays blocks' : ''
+  const fix = can(history.record.testnet, 'members') ? '' : '; the Testnet must name every node that relays blocks'
   if (crossed.length > 0)
     return result(
       false,
@@ -53,7 +53,7 @@ function crossings(history: RunHistory, window: Window): { node: string; block: 
   const networks = [history.connectivity, history.connectivity.only(window.compiled)]
   const last = rounds.findLast(({ at }) => at > from && at < to - CLOCK_MS)
   // Somebody else's network may have nodes that no rule names, so a block without a known maker counts too.
-  const isOpen = hasForeignGenesis(record.testnet)
+  const isOpen = !can(record.testnet, 'members')
   const made = [...blocks.known.values()].filter(
     block =>
       (block.maker || isOpen) &&

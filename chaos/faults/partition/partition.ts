@@ -1,10 +1,10 @@
 // `partition` cuts the links between sets of nodes, in one of the shapes of shapes/.
 
 import { z } from 'zod'
+import { can } from '../../../api/abilities.ts'
 import { namesSchema } from '../../../api/criteria.ts'
 import { pluralIs } from '../../../foundation/format.ts'
 import { directions } from '../../model/grudge.ts'
-import { actsByCommands } from '../../model/testnet-facts.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import type { FaultDraft } from '../choices.ts'
 import { faultOn } from '../choices.ts'
@@ -72,6 +72,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
       '`trellis plan` shows the sides before the run, and which of them keep the quorum.',
       'Where the kernel injects the fault, packets are dropped. Elsewhere Trellis holds the bytes back and delivers them afterwards, so a connection can survive a cut that would end it in a real network. The verdict says which way was used.',
     ],
+    forms: { 'Separate sides': { shape: 'halves' }, 'One direction, a bridge or a ring': { shape: 'bridge' } },
   },
   schema,
   resolve: fields => ({ kind: 'partition', ...fields }),
@@ -80,6 +81,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
     tests: consensusPromises,
     link: { drop: true },
     splitsNetwork: true,
+    cutsCleanly: direction === 'both' && !UNDIRECTED.includes(shape),
     isolates: shape === 'isolate',
     mayFork: direction === 'both',
   }),
@@ -184,12 +186,9 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
       ],
     ]
   },
-  // Blocks are the only evidence there, and they pass every other cut.
-  command: ({ fault: { action } }) =>
-    action.direction === 'both' && !UNDIRECTED.includes(action.shape) ? 'cut' : undefined,
   act: holdLinks,
   effect: (history, window) =>
-    (actsByCommands(history.record.testnet) ? observedPartitionEffect : partitionEffect)(history, window),
+    (can(history.record.testnet, 'linkRules') ? partitionEffect : observedPartitionEffect)(history, window),
   search: {
     variants: [
       { kind: 'partition', weight: 3, draw: faultOn(['one', 'one', 'spare'], [8, 26], () => isolation) },

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { healthyRun } from '../../../test/fixtures/chaos/recorded-runs.ts'
-import { faultProblems } from '../../runner/preflight.ts'
-import type { ChaosTarget } from '../../target/target.ts'
+import { findFaultObstacles, obstacleText } from '../../experiment/obstacles.ts'
 import { compile } from '../compile.ts'
 
 test('refuses a reorg whose second repetition hits the nodes with the quorum', () => {
@@ -14,7 +13,9 @@ test('refuses a reorg whose second repetition hits the nodes with the quorum', (
     select: { names },
     action: { kind: 'reorg', depth: 1, newBlocks: 2 } as const,
   }))
-  expect(faultProblems({ testnet } as ChaosTarget, compile({ seed: 's', faults }, testnet.nodes))).toEqual([
+  const experiment = { ...healthyRun().experiment, faults }
+  const obstacles = findFaultObstacles({ experiment, compiled: compile(experiment, testnet.nodes), testnet })
+  expect(obstacles.map(obstacleText)).toEqual([
     expect.stringContaining('fault fork: the selected nodes have the quorum'),
   ])
 })

@@ -77,7 +77,7 @@ export const reorgFault: FaultType<typeof schema, ReorgAction> = {
       },
     ],
   },
-  whyImpossible: whyNoReorg,
+  whyNotOnChain: whyNoReorg,
   act: runReorg,
   effect: reorgEffect,
   search: {

@@ -69,3 +69,5 @@ export interface ReorgAction {
   /** Blocks of the other branch, at least. */
   readonly newBlocks: number
 }
+
+export const isReorg = ({ fault }: CompiledFault): boolean => fault.action.kind === 'reorg'

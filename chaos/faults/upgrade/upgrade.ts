@@ -5,7 +5,7 @@ import { planName, proposalVote } from '../../../api/governance.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { restartPromises } from '../../model/traits.ts'
-import { buildFields, buildServerRules, localBuildRules, namesBuild, withBuildPrograms } from '../families/builds.ts'
+import { buildFields, namesBuild, needsOfBuild, withBuildPrograms } from '../families/builds.ts'
 import type { FaultType } from '../fault-type.ts'
 import { beginUpgrade, runUpgrade } from './act.ts'
 import type { UpgradeAction } from './action.ts'
@@ -61,6 +61,7 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
       'Trellis recognizes a halt by a clean exit at that height, or by a log message that names the halt and its height. Silence does not count, because a hang looks the same.',
       'The nodes keep the next release after the run. For a rolling upgrade without a halt, use [`replace`](replace.md).',
     ],
+    forms: { 'With `command`': { height: 9, command: 'new' }, 'With `image`': { height: 9, image: 'new' } },
     onlyOn: 'clients',
     requires: 'It needs a client that halts at a height, and `plan` needs a Cosmos SDK chain.',
   },
@@ -76,6 +77,7 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
     tests: restartPromises,
     halt: { height: action.height, backWithinMs: action.backWithinMs },
     ends: 'never',
+    needs: ['replace', ...needsOfBuild(action)],
     extraMs: (pace, faultsMs) => haltWithinMs(action, pace, faultsMs) + (action.backWithinMs ?? 0),
     ...(!action.backWithinMs && { process: 'replace' }),
   }),
@@ -97,7 +99,6 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
   ],
   serverRules: {
     rules: [
-      ...buildServerRules('upgrade', 'has(self.image) || !has(self.command)'),
       {
         path: 'spec.faults[]',
         rule: '!has(self.upgrade) || !has(self.duration)',
@@ -106,7 +107,6 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
       },
     ],
   },
-  localRules: localBuildRules,
   testnetRules: ({ fault: { action, when } }, { earlier }) => [
     [
       !(action.height ?? action.plan) &&
@@ -122,7 +122,7 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
       'remove it; for a late node, write `when: { after: NAME }` with the name of that fault',
     ],
   ],
-  whyImpossible: ({ fault }, { takesProposals }) =>
+  whyNotOnChain: ({ fault }, { takesProposals }) =>
     fault.action.plan && !takesProposals
       ? '`upgrade.plan` needs the governance of a Cosmos SDK chain: write the `height` at which these clients halt'
       : undefined,

@@ -1,6 +1,8 @@
 // What a pass of the finding `durability` rests on, and what the run could not test of it.
 
+import { can } from '../../../api/abilities.ts'
 import { MAIN_PROCESS } from '../../../api/exec.ts'
+import { isFinalByVotes } from '../../../api/promises.ts'
 import type { Gap } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
@@ -8,7 +10,10 @@ import { unseenWrites } from '../../faults/unseen-writes.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { highestFinalized } from '../../history/rounds.ts'
 import { startedAgain } from '../../history/stops.ts'
+import type { CompiledFault } from '../../model/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import { writtenName } from '../../model/values.ts'
+import { findLoneRestarts } from './lone-restarts.ts'
 import { hasEndedProcess } from './lost-blocks.ts'
 import { findRestarts, isSettledByDepth, judgeRestart, type RestartOnData, type RestartOutcome } from './restarts.ts'
 
@@ -28,7 +33,7 @@ function findMissingCrashPromise({ survivesCrash, finality }: TestnetFacts): Gap
 /** Returns the count for the tick, the clauses that explain it, and the gaps. */
 export function measureCoverage(history: RunHistory, restarts: readonly RestartOnData[]) {
   const unpromised = findMissingCrashPromise(history.record.testnet)
-  const partial = findPartialRestarts(history)
+  const partial = findPartialRestarts(history.windows.map(({ compiled }) => compiled))
   if (unpromised && (hasEndedProcess(history) || partial.length > 0)) return { basis: [], gaps: [unpromised] }
   const judged = restarts.map(restart => ({ ...restart, outcome: judgeRestart(history, restart, restarts) }))
   const { kept = [], together = [] } = Object.groupBy(judged, ({ outcome }) => outcome)
@@ -83,20 +88,19 @@ function explainUnchecked(
     }
   const problem = start?.stored?.problem
   if (problem) return { reason: `could not be read by \`exec.stored\`: ${problem}`, fix: 'correct that command' }
-  const { isAttached } = history.record.testnet
   if (outcome === 'uneven')
     return { reason: 'lost more than a peer, and may have synced from it unseen', fix: ADD_STORED }
   if (outcome === 'unlinked')
     return {
       reason: 'came back too far ahead to compare the old blocks',
-      fix: isAttached ? 'let the nodes make blocks more slowly' : ADD_STORED,
+      fix: can(history.record.testnet, 'starts') ? ADD_STORED : 'let the nodes make blocks more slowly',
     }
   return hiddenLoss(history.record.testnet)
 }
 
-const hiddenLoss = ({ isAttached }: TestnetFacts): Gap => ({
+const hiddenLoss = (testnet: TestnetFacts): Gap => ({
   reason: 'may have synced before the first answer after a start, which would hide a loss',
-  fix: isAttached ? HIT_ALL : `${HIT_ALL}, or ${ADD_STORED}`,
+  fix: can(testnet, 'starts') ? `${HIT_ALL}, or ${ADD_STORED}` : HIT_ALL,
 })
 
 /** Returns the gap that a restart of a single node would have, by a run that restarted all nodes together or none. */
@@ -105,16 +109,31 @@ export function foreseeHiddenLoss(history: RunHistory): Gap | undefined {
   if (findMissingCrashPromise(testnet) || highestFinalized(history.rounds) === 0) return undefined
   const isHidden = findRestarts(history).some((restart, _, all) => judgeRestart(history, restart, all) === 'together')
   const { reason, fix } = hiddenLoss(testnet)
-  return testnet.isAttached || isHidden ? { reason: `a node ${reason}`, fix } : undefined
+  return !can(testnet, 'starts') || isHidden ? { reason: `a node ${reason}`, fix } : undefined
 }
 
 /** Returns a gap for each fault that ended only the main process: nothing keeps the peers from it when it starts. */
-const findPartialRestarts = ({ windows }: RunHistory): Gap[] =>
-  windows
-    .filter(
-      ({ compiled: { traits } }) => traits.oneProcess?.name === MAIN_PROCESS && traits.tests?.includes('durability'),
-    )
-    .map(({ record }) => ({
-      reason: `${record.fault} restarted a single process, which may have synced before its first answer`,
+const findPartialRestarts = (faults: readonly CompiledFault[]): Gap[] =>
+  faults
+    .filter(({ traits }) => traits.oneProcess?.name === MAIN_PROCESS && traits.tests?.includes('durability'))
+    .map(({ fault }) => ({
+      reason: `${writtenName(fault)} restarted a single process, which may have synced before its first answer`,
       fix: 'select the whole node',
     }))
+
+/** Returns the gaps that these faults will leave. `hasFinalBlocks`: the nodes have some before the first fault. */
+export function foreseeDurabilityGaps(
+  testnet: TestnetFacts,
+  faults: readonly CompiledFault[],
+  hasFinalBlocks: boolean,
+): Gap[] {
+  if (findMissingCrashPromise(testnet)) return []
+  const partial = findPartialRestarts(faults)
+  if (can(testnet, 'starts')) return partial
+  const isSettled = testnet.survivesCrash === 'blocks' && !isFinalByVotes(testnet.finality)
+  const { reason, fix } = hiddenLoss(testnet)
+  const hidden = findLoneRestarts(faults, testnet)
+    .filter(({ traits }) => hasFinalBlocks || (isSettled && traits.process === 'restart'))
+    .map(({ fault }) => ({ reason: `a target of the fault ${writtenName(fault)} ${reason}`, fix }))
+  return [...partial, ...hidden]
+}

@@ -1,5 +1,6 @@
 // What each restart of a node on its data shows about durability (ADR 106).
 
+import { can } from '../../../api/abilities.ts'
 import { type LostData, MAX_NAMED_FILES } from '../../../api/host-faults.ts'
 import type { BlockRef, ClientStart } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
@@ -143,7 +144,7 @@ export function isInStoredData(history: RunHistory, { start, stake }: RestartOnD
 
 /** Returns whether the first answer came before any traffic with peers. The built-in node has no event of a start. */
 function wasHeld({ record, events }: RunHistory, { node, start }: RestartOnData): boolean {
-  if (record.testnet.isAttached) return false
+  if (!can(record.testnet, 'starts')) return false
   return start ? start.data === 'kept' && !start.ranOut : !events('start').some(each => each.node === node)
 }
 

@@ -1,12 +1,12 @@
 // Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
+import { can } from '../../../api/abilities.ts'
 import { isMaskedByLeakCheck, shutdownOf } from '../../../api/node-exit.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { crashText } from '../../history/process-lines.ts'
 import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
-import { actsByCommands } from '../../model/testnet-facts.ts'
 import {
   type Answer,
   type CheckResult,
@@ -23,7 +23,7 @@ import { hasEndedWith } from './alarms.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {
   const timelines = [...timelinesOf(history).values()]
-  if (actsByCommands(history.record.testnet))
+  if (!can(history.record.testnet, 'exits'))
     return { answers: timelines.flatMap(own => unexplainedReturn(history, own)) }
   // A crash that has an excuse must not hide a later one.
   const hasExcuse = ({ node, at }: NodeExit): boolean => !!findExcuse(history, 'start', [node], { from: at, to: at })
@@ -33,7 +33,7 @@ export function checkCrash(history: RunHistory): CheckResult {
   const answers = [
     ...first.map(own => crashAnswer(history, own)),
     // An observer outside of a node takes any closed port for its end.
-    ...(history.record.testnet.isAttached
+    ...(!can(history.record.testnet, 'starts')
       ? timelines.flatMap(own => (own.crashes.length > 0 ? [] : unexplainedReturn(history, own)))
       : proofsOf(timelines.flatMap(own => unexplainedRestarts(history, own)))),
   ]
@@ -80,6 +80,6 @@ function unexplainedRestarts(history: RunHistory, { name, processes, crashes }: 
 function unexplainedReturn(history: RunHistory, { name, processes }: NodeTimeline): Answer[] {
   const at = processes.find(({ cause }) => cause === 'none')?.startedAt
   if (at === undefined) return []
-  const text = `${name} went away and came back ${moment(history, at)}, and no fault had stopped it${actsByCommands(history.record.testnet) ? ' through `commands`' : ''}; its log shows whether it crashed`
+  const text = `${name} went away and came back ${moment(history, at)}, and no fault had stopped it${can(history.record.testnet, 'exits') ? '' : ' through `commands`'}; its log shows whether it crashed`
   return [doubts('interrupted', { text, at, nodes: [name] }, false)]
 }

@@ -1,7 +1,9 @@
 // Finding: after the heal every validator proposes and signs again, and the validator set changed only as the experiment allows.
 
+import { can } from '../../../api/abilities.ts'
 import { hasRotation } from '../../../api/promises.ts'
 import { hasSignatureOf } from '../../../api/signers.ts'
+import type { Gap } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
@@ -26,10 +28,9 @@ import { aimedAt } from '../../model/link-rules.ts'
 import { sumOfWeights } from '../../model/quorum.ts'
 import { settleMs } from '../../model/run-length.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
-import { hasForeignGenesis } from '../../model/testnet-facts.ts'
 import type { Experiment } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
-import { unknownProducers, unknownValidatorSet } from '../known-gaps.ts'
+import { unknownProducers, unknownValidatorSet, unnamedProducers } from '../known-gaps.ts'
 import { missedHarm } from '../missed-harm.ts'
 import type { Work } from './duties.ts'
 import { doingDuties } from './duties.ts'
@@ -52,13 +53,7 @@ export function checkValidators(history: RunHistory): CheckResult {
   const heal = healOf(history)
   const changes = setChanges(history, rules)
   if (!heal) return { answers: changes.filter(({ holds }) => !holds), limit }
-  // Without a reported set, nobody knows the shares of attached validators among those that the file does not name.
-  if (hasForeignGenesis(record.testnet) && eras.length === 0 && keptBlocks(history).some(({ maker }) => !maker))
-    return {
-      answers: changes,
-      limit,
-      gaps: [unknownProducers(record.testnet, 'some blocks name no `validator` of the file as their producer')],
-    }
+  if (hasUnknownShares(history)) return { answers: changes, limit, gaps: [producerGap(history)] }
   const unlisted = unlistedWeights(record.testnet, eras).length
   // Turns count under the last set of members.
   const members = eras.map(({ weights }) => `${[...weights.keys()].sort()}`)
@@ -72,15 +67,44 @@ export function checkValidators(history: RunHistory): CheckResult {
   const signed = signing(history, work)
   const parts = [proposing(history, work, signed.answers.length > 0), signed, doingDuties(history, work)]
   const hasLeader = record.testnet.blocks === 'leader'
-  const isUnreported = eras.length === 0 && record.testnet.validators === 'changing'
   return {
     answers: [...changes, ...parts.flatMap(({ answers }) => answers)],
     limit,
     checked: hasLeader ? { count: chain.length, unit: 'block' } : { count: due.length, unit: 'validator' },
     passTitle: hasLeader && 'Leader at work',
-    gaps: [...parts.flatMap(({ gaps = [] }) => gaps), ...(isUnreported ? [unknownValidatorSet] : [])],
+    gaps: [...parts.flatMap(({ gaps = [] }) => gaps), ...unreportedSet(history)],
     remarks: unlisted > 0 ? [`the chain also has ${plural(unlisted, 'validator')} that the file does not list`] : [],
   }
+}
+
+/** Without a reported set, nobody knows the shares of the file's validators among those that it does not name. */
+const hasUnknownShares = (history: RunHistory): boolean =>
+  !can(history.record.testnet, 'members') &&
+  history.eras.length === 0 &&
+  keptBlocks(history).some(({ maker }) => !maker)
+
+const knowsNoMaker = ({ blocks }: RunHistory): boolean =>
+  blocks.known.values().every(({ maker }) => maker === undefined)
+
+/** Returns whether blocks without a known maker may name validators that the file does not. */
+const mayNameOthers = ({ record: { testnet }, events }: RunHistory): boolean =>
+  !can(testnet, 'members') &&
+  !testnet.unreported?.includes('producer') &&
+  events('block').some(({ event }) => !event.isAnonymous)
+
+const producerGap = (history: RunHistory): Gap =>
+  (mayNameOthers(history) ? unknownProducers : unnamedProducers)(history.record.testnet)
+
+const unreportedSet = ({ eras, record }: RunHistory): Gap[] =>
+  eras.length === 0 && record.testnet.validators === 'changing' ? [unknownValidatorSet] : []
+
+/** Returns the gaps that the blocks of the steady state already show. */
+export function foreseeValidatorGaps(steady: RunHistory): Gap[] {
+  if (steady.blocks.known.size < REPEATS) return []
+  // Among validators that the file does not list, its own may not have had a turn yet.
+  const mayComeLater = mayNameOthers(steady) && unlistedWeights(steady.record.testnet, steady.eras).length > 0
+  const lacksProducers = hasUnknownShares(steady) || (knowsNoMaker(steady) && !mayComeLater)
+  return lacksProducers ? [producerGap(steady), ...unreportedSet(steady)] : unreportedSet(steady)
 }
 
 function setChanges(history: RunHistory, rules: SetRules): Answer[] {
@@ -90,7 +114,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     // A node that catches up passes through the sets of the past.
     if (at < injecting || fromHeight <= highestHead(before.at(-1))) return []
     return [...new Set([...earlier.keys(), ...weights.keys()])].flatMap(name => {
-      if (hasForeignGenesis(history.record.testnet) && !history.names.includes(name)) return []
+      if (!can(history.record.testnet, 'members') && !history.names.includes(name)) return []
       const was = earlier.get(name) ?? 0
       const is = weights.get(name) ?? 0
       const kind = is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
@@ -121,8 +145,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
 function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatures: boolean): CheckResult {
   const { record, blocks, windows, names } = history
   const { testnet, experiment } = record
-  if (blocks.known.values().every(({ maker }) => maker === undefined))
-    return { answers: [], gaps: [unknownProducers(testnet)] }
+  if (knowsNoMaker(history)) return { answers: [], gaps: [producerGap(history)] }
   // A validator with duties that does not propose leaves empty slots. Where the clients name their owners, chance plays no part.
   if (testnet.blocks === 'duties' && emptySlots(history)?.every(({ at, node }) => at < since || node !== undefined))
     return { answers: [] }

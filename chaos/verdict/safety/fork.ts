@@ -1,5 +1,6 @@
 // Finding: no final blocks contradict each other, no running node gives one up, and none became final without the quorum.
 
+import { can } from '../../../api/abilities.ts'
 import { hashKey, shortHash } from '../../../api/hash.ts'
 import type { BlockRef } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
@@ -12,7 +13,6 @@ import type { Weights } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import { hasQuorum } from '../../model/quorum.ts'
-import { actsByCommands, hasForeignGenesis } from '../../model/testnet-facts.ts'
 import { type CheckResult, doubts, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
 import { unprovenBarriers } from '../effects.ts'
 import { setbacksOf } from '../setbacks.ts'
@@ -27,12 +27,12 @@ export interface FinalityReport {
 
 /** Returns whether the nodes are all validators that there are. Of a genesis that others have made, only reports show that. */
 const knowsAllWeights = ({ record: { testnet }, eras, names }: RunHistory): boolean =>
-  !hasForeignGenesis(testnet) ||
+  can(testnet, 'members') ||
   (eras.length > 0 && eras.every(({ weights }) => weights.keys().every(name => names.includes(name))))
 
 export function checkFork(history: RunHistory): CheckResult {
   const { record } = history
-  const { finality, isAttached } = record.testnet
+  const { finality } = record.testnet
   if (finality === 'none') return { answers: [] }
   const reports = finalityReports(history)
   const highest = reports.reduce((most, { height }) => Math.max(most, height), 0)
@@ -52,10 +52,10 @@ export function checkFork(history: RunHistory): CheckResult {
   const setbacks = setbacksOf(history).filter(({ isRestart }) => !isRestart)
   // A command may have restarted an attached node between two polls.
   const reverted = setbacks.flatMap(it =>
-    it.isCertain ? { ...it, ...(isAttached && { premises: ['disk' as const] }) } : [],
+    it.isCertain ? { ...it, ...(!can(record.testnet, 'starts') && { premises: ['disk' as const] }) } : [],
   )
   // The user's commands do not show exactly when which votes could pass.
-  const knowsVoters = isVoted && !actsByCommands(record.testnet) && knowsAllWeights(history)
+  const knowsVoters = isVoted && can(record.testnet, 'linkRules') && knowsAllWeights(history)
   const breaches = knowsVoters ? withoutQuorum(history, reports) : []
   const answers = [
     ...proofsOf([...(isApart ? [] : conflicts), ...reverted]),
@@ -67,7 +67,7 @@ export function checkFork(history: RunHistory): CheckResult {
     limit: `${isApart ? 'only the sides contradict each other' : 'no conflict'}; no final block reverted${knowsVoters ? '; none without the quorum' : ''}`,
     remarks:
       isVoted && !knowsVoters && history.windows.length > 0
-        ? [`${isAttached ? 'attached' : 'these'} nodes are not checked for blocks that became final without the quorum`]
+        ? ['these nodes are not checked for blocks that became final without the quorum']
         : [],
     checked: {
       count: new Set(reports.flatMap(({ hash, height }) => (height > 0 ? hash : []))).size,
@@ -121,7 +121,7 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
   // Votes may have passed a fault whose effect is not proven.
   // Only for a partition does that proof rule out a way through nodes that the Testnet does not name.
   const mayBeBypassed = windows.filter(({ compiled: { traits } }) => traits.link && !traits.splitsNetwork)
-  const unproven = [...unprovenBarriers(history), ...(hasForeignGenesis(record.testnet) ? mayBeBypassed : [])]
+  const unproven = [...unprovenBarriers(history), ...(can(record.testnet, 'members') ? [] : mayBeBypassed)]
   // A node may also have voted during an interruption, or where a fault could not be injected or lifted.
   const doubted = [
     ...unproven.map(window => window.record),

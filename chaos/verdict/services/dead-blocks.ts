@@ -3,11 +3,12 @@
 import { hashKey } from '../../../api/hash.ts'
 import type { Gap } from '../../../api/verdict.ts'
 import { listed } from '../../../foundation/listed.ts'
+import { isReorg } from '../../faults/reorg/roles.ts'
 import { ancestry } from '../../history/blocks.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { isWithin } from '../../history/spans.ts'
 import type { RecordedReading } from '../../journal/record.ts'
-import { aimedAt } from '../../model/link-rules.ts'
+import { aimedAt, type CompiledFault } from '../../model/link-rules.ts'
 import type { RunService } from '../../model/testnet-facts.ts'
 
 /** Returns a gap if the run had reorg faults, and none of them has tested the service. */
@@ -25,6 +26,17 @@ export function untestedByReorgs(history: RunHistory, { name, uses, hasProgress,
   return [
     { reason, fix: lacksHeight ? 'give it `progress.height`' : 'raise `depth`, or begin faults on the service later' },
   ]
+}
+
+/** Returns the gap of a service whose nodes are on the losing side of none of the planned reorgs. */
+export function foreseeMissedReorgs(
+  { name, uses, hasProgress, hasCompare }: RunService,
+  faults: readonly CompiledFault[],
+): Gap[] {
+  const reorgs = faults.filter(isReorg)
+  const mayReach = (reorg: CompiledFault) => reorg.isTentative || uses.some(node => aimedAt(reorg).includes(node))
+  if (reorgs.length === 0 || (!hasProgress && !hasCompare) || reorgs.some(mayReach)) return []
+  return [{ reason: `no reorg reverts a block of a node that ${name} uses`, fix: `select ${listed(uses)} in one` }]
 }
 
 /** A height alone proves it only while the branches are apart, and if the service has no node on the other one. */

@@ -30,6 +30,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { lacksAt } from '../../../test/fixtures/sites.ts'
 import type { ExperimentFault } from '../../model/values.ts'
 
 /** `false`: the record shows that the fault had no effect. `null`: it does not show that it had one. */
@@ -59,7 +60,7 @@ describe('partitions', () => {
       from: 'id-a',
     })
   const crossesFinal = all(reachesB(30_000, 'l25', 'l24', 25), testnet({ finality: 'instant' }))
-  const foreignMakers = all(testnet({ isAttached: true }), ({ events }) => {
+  const foreignMakers = all(testnet({ lacks: lacksAt('attachedContainer') }), ({ events }) => {
     for (const { event } of events) if (event.kind === 'block') Object.assign(event, { producer: '', from: 'other' })
   })
   const followsA: RecordChange = ({ samples }) => {

@@ -1,5 +1,6 @@
 // Finding: each fault took effect, shown by its own counters. One that did not takes away the pass, and leaves every failure standing.
 
+import { can } from '../../../api/abilities.ts'
 import { causeText, missingText, turnOf, turnsSummary } from '../../faults/starts.ts'
 import { commandEndText, failedStep } from '../../history/command-runs.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
@@ -7,7 +8,6 @@ import { lateMs, latenessText } from '../../history/lateness.ts'
 import { NOT_LIFTED } from '../../journal/record.ts'
 import { actsOnLinks, isLasting, stopsForGood } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS } from '../../model/run-length.ts'
-import { actsByCommands } from '../../model/testnet-facts.ts'
 import { writtenName } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, passes } from '../answer.ts'
 import { effectsOf, type WindowEffect } from '../effects.ts'
@@ -88,7 +88,7 @@ function judgeFault(history: RunHistory, name: string, repetitions: readonly Win
  */
 function latenessAtEnd(history: RunHistory, { holds, window }: WindowEffect): string | undefined {
   const { compiled, record, gone } = window
-  const isCounted = actsOnLinks(compiled) && !actsByCommands(history.record.testnet)
+  const isCounted = actsOnLinks(compiled) && can(history.record.testnet, 'linkRules')
   if (holds !== null || !isCounted || record.counters.length > 0) return undefined
   const lostMs = lateMs(history, { from: record.plannedEnd, to: gone })
   return lostMs >= ALLOWANCE_MS ? latenessText(lostMs) : undefined

@@ -934,16 +934,6 @@ spec:
                           keep:
                             description: "On one machine only: the nodes keep the other build after the run. Not with a `duration`. Default: `false`."
                             type: boolean
-                        x-kubernetes-validations:
-                          - rule: has(self.image)
-                            message: "is missing: in a cluster, name the image of the other build"
-                            fieldPath: .image
-                          - rule: "!has(self.args)"
-                            message: "works on one machine only, because a pod keeps its arguments: put them into the other image"
-                            fieldPath: .args
-                          - rule: "!has(self.keep) || !self.keep"
-                            message: "works on one machine only, because the operator restores the image: change the image of the Testnet"
-                            fieldPath: .keep
                       upgrade:
                         description: Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/guides/upgrades.md). Without `command`, `image` and `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`.
                         type: object
@@ -1003,13 +993,6 @@ spec:
                                 message: must be at least 1s
                               - rule: duration(self) <= duration('12h')
                                 message: must be at most 12h
-                        x-kubernetes-validations:
-                          - rule: has(self.image) || !has(self.command)
-                            message: "is missing: in a cluster, name the image of the other build"
-                            fieldPath: .image
-                          - rule: "!has(self.args)"
-                            message: "works on one machine only, because a pod keeps its arguments: put them into the other image"
-                            fieldPath: .args
                       link:
                         description: Cuts or delays all connections between the selected testnet and another one of its file.
                         type: object

@@ -1,0 +1,200 @@
+// Finds all reasons for which an experiment cannot run on a testnet, or can only end inconclusive. `plan`, the search,
+// the operator and the runner all ask here (ADR 133). verdict/foresight.ts adds the gaps of the judge. Pure.
+
+import { type Ability, type Lacks, type Refusal, refusalsOf, refusalText } from '../../api/abilities.ts'
+import type { Path, RuleViolation } from '../../api/errors.ts'
+import { hasSlots } from '../../api/promises.ts'
+import { plural, span } from '../../foundation/format.ts'
+import { needsOf } from '../faults/needs.ts'
+import { meetingOf } from '../faults/partition/effect.ts'
+import { faultTypeOf } from '../faults/table.ts'
+import { usageFields } from '../history/usage-figures.ts'
+import type { Figure } from '../model/limits.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { baselineBlocks } from '../model/run-length.ts'
+import { matchingNodes } from '../model/select.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { plannedConnectivity } from '../model/timeline.ts'
+import { whyOnlyKernel } from '../model/traits.ts'
+import { watchedNodes, whyNeverBegins } from '../model/triggers.ts'
+import { type Experiment, writtenName } from '../model/values.ts'
+import type { ChaosExperiment } from './schema.ts'
+
+export interface RunObstacle {
+  /** The name of the fault in the file; absent when the obstacle is about the whole run. */
+  readonly fault?: string | undefined
+  /** What is wrong, and what to change. */
+  readonly text: string
+}
+
+/** An experiment on its testnet. */
+export interface IntendedRun {
+  readonly experiment: Experiment
+  readonly compiled: readonly CompiledFault[]
+  readonly testnet: TestnetFacts
+  /** Returns what a node or a service lacks besides what the files show. */
+  readonly lacksOf?: ((node: string) => Lacks | undefined) | undefined
+  /** True when a script may add further faults. */
+  readonly isScripted?: boolean
+  /** True when a test brings a workload function. */
+  readonly hasOwnWorkload?: boolean
+}
+
+/** Returns the obstacle as one sentence. */
+export const obstacleText = ({ fault, text }: RunObstacle): string => (fault ? `fault ${fault}: ${text}` : text)
+
+/** Returns all obstacles of the run. */
+export const findObstacles = (run: IntendedRun): RunObstacle[] => [
+  ...findFaultObstacles(run),
+  ...refusalsOfFields(run).map(refusal => ({ text: `${refusal.subject}: ${refusalText(refusal)}` })),
+  ...impossibleDemands(run).map(text => ({ text })),
+]
+
+/** Returns the obstacles of its faults. Of the repetitions of a fault, the first that has any stands for all. */
+export function findFaultObstacles(run: IntendedRun): RunObstacle[] {
+  const { testnet } = run
+  const textsOf = (compiled: CompiledFault): string[] =>
+    [
+      ...refusalsOfFault(compiled, run).map(refusalText),
+      whyNeverBegins(compiled.fault, testnet),
+      faultTypeOf(compiled.fault.action).whyNotOnChain?.(compiled, testnet),
+      whyNoPartition(compiled, testnet),
+    ].filter(text => text !== undefined)
+  return [...repetitionsByName(run)].flatMap(([fault, repetitions]) => {
+    const texts = repetitions.map(textsOf).find(({ length }) => length > 0) ?? []
+    return texts.map(text => ({ fault, text }))
+  })
+}
+
+/** Returns what the site refuses as errors of the file, so that they can be reported together with its other errors. */
+export function checkAbilities(run: IntendedRun): RuleViolation[] {
+  const ofFaults = [...repetitionsByName(run).values()].flatMap(([first], index) => {
+    if (!first) return []
+    const path = ['spec', 'faults', index, first.fault.action.kind]
+    return refusalsOfFault(first, run).map(refusal => ({ ...refusal, path }))
+  })
+  return [...ofFaults, ...refusalsOfFields(run)]
+}
+
+/** Refuses the fields that start further runs, where nothing can start them. */
+export const checkSeriesAbility = ({ spec }: ChaosExperiment, lacks: Lacks): RuleViolation[] =>
+  (['schedule', 'repeat'] as const)
+    .filter(field => spec[field] !== undefined)
+    .flatMap(field =>
+      refusalsOf(['schedule'], lacks).map(refusal => ({ ...refusal, path: ['spec', field], atKey: true })),
+    )
+
+/** A fault on another testnet keeps its place in the order, and has no repetitions here. */
+function repetitionsByName({ compiled }: IntendedRun): Map<string, CompiledFault[]> {
+  const byName = new Map<string, CompiledFault[]>()
+  for (const each of compiled) {
+    const repetitions = byName.getOrInsert(writtenName(each.fault), [])
+    if (!each.fault.elsewhere) repetitions.push(each)
+  }
+  return byName
+}
+
+/** Returns the nodes or services that must have the ability for the fault. */
+export function nodesNeeding(need: Ability, { fault, targets }: CompiledFault, { nodes }: TestnetFacts): string[] {
+  if (need === 'failpoint') return watchedNodes(fault, nodes).map(({ name }) => name)
+  if (need === 'testnetLink') return nodes.map(({ name }) => name)
+  return fault.select.pick ? matchingNodes(nodes, fault.select).map(({ name }) => name) : [...targets]
+}
+
+function refusalsOfFault(compiled: CompiledFault, { testnet, lacksOf }: IntendedRun): Refusal[] {
+  const needs = needsOf(compiled, testnet.nodes.length)
+  const durationMs = compiled.traits.ends === 'by-itself' ? 0 : (compiled.fault.durationMs ?? Infinity)
+  const written = new Map(testnet.nodes.map(({ name, lacks }) => [name, lacks]))
+  const lacks: Lacks = {}
+  for (const need of needs) {
+    const ofNodes = nodesNeeding(need, compiled, testnet).flatMap(node => [written.get(node), lacksOf?.(node)])
+    lacks[need] = [testnet.lacks, ...ofNodes].find(own => own && refusalsOf([need], own, durationMs).length > 0)?.[need]
+  }
+  // Only some fields of a fault need real packets, so the refusal names the field.
+  const cause = lacks.packets && whyOnlyKernel(compiled.traits)
+  return refusalsOf(needs, lacks, durationMs).map(({ message, fix }) => ({
+    message: cause ? `${message} (${cause})` : message,
+    fix,
+  }))
+}
+
+interface FieldNeed {
+  readonly path: Path
+  /** Names the field where no line of a file is shown. */
+  readonly subject: string
+  readonly need: Ability
+}
+
+/** Returns the abilities that the fields beside `faults` need. */
+function needsOfFields({ injector, checks = [], workload, limits = [] }: Experiment): FieldNeed[] {
+  const needs: FieldNeed[] = []
+  const add = (field: string, need: Ability, subject = `spec.${field}`) =>
+    needs.push({ path: ['spec', field], subject, need })
+  if (injector !== 'auto') add('injector', injector === 'kernel' ? 'packets' : 'userspace', `\`injector: ${injector}\``)
+  if (checks.length > 0) add('checks', 'commands')
+  if (workload) add('workload', 'commands')
+  for (const figure of new Set(limits.map(({ figure }) => figure)))
+    if (figure === 'metric' || figure in usageFields) add('limits', 'usage', `the limit on \`${figure}\``)
+  return needs
+}
+
+const refusalsOfFields = ({ experiment, testnet }: IntendedRun) =>
+  needsOfFields(experiment).flatMap(({ need, ...place }) =>
+    refusalsOf([need], testnet.lacks).map(refusal => ({ ...place, ...refusal })),
+  )
+
+/** Says how nodes outside the sides of a partition still connect them. */
+function whyNoPartition(compiled: CompiledFault, { nodes }: TestnetFacts): string | undefined {
+  if (!compiled.sides) return undefined
+  const network = plannedConnectivity(nodes, [compiled]).at(compiled.fault.atMs)
+  const way = meetingOf(compiled.sides, node => network.heardBy(node))
+  const fix = 'put every node on a side, or name two single nodes to cut only the link between them'
+  return way ? `no partition: ${way}; ${fix}` : undefined
+}
+
+/** Returns the settings that ask for what the chain does not promise or show. They are refused, and never ignored. */
+function impossibleDemands({ experiment, testnet, hasOwnWorkload }: IntendedRun): string[] {
+  const { limits = [], steadyState, heal, workload } = experiment
+  const { finality, validators, unreported = [], load } = testnet
+  const texts: string[] = []
+  const refuseLimits = (figures: readonly Figure[], reason: string): void => {
+    for (const name of figures)
+      if (limits.some(({ figure }) => figure === name)) texts.push(`${reason}: remove the limit on \`${name}\``)
+  }
+
+  if (finality === 'none') {
+    const reason = 'blocks of this testnet are never final'
+    refuseLimits(['finality', 'finalityLag', 'medianFinality', 'p99Finality'], reason)
+    if (steadyState.finalizing) texts.push(`${reason}: remove \`steadyState.finalizing\``)
+  }
+  if (!hasSlots(testnet)) refuseLimits(['missedSlots'], 'this chain does not promise `blocks: slots`')
+  if (unreported.includes('producer'))
+    refuseLimits(['producers', 'blockShare', 'transactionsPerBlock'], 'the clients report no `producer`')
+
+  if (load.whyNoSending && !workload && !hasOwnWorkload)
+    refuseLimits(
+      ['medianInclusion', 'p99Inclusion', 'medianFinality', 'p99Finality'],
+      `no transactions are sent (${load.whyNoSending})`,
+    )
+  if (load.whyNoSending && !testnet.emptyBlocks)
+    texts.push(`this chain needs transactions for its blocks, and ${load.whyNoSending}, or let it make empty blocks`)
+
+  if (Object.values(heal.validators ?? {}).includes('expected')) {
+    if (validators === 'fixed') texts.push('the validators of this chain are fixed: remove `heal.validators`')
+    else if (unreported.includes('validators'))
+      texts.push('the clients report no validator set: report `validators`, or remove `heal.validators`')
+  }
+  const validatorCount = testnet.nodes.filter(({ weight }) => weight > 0).length
+  const wanted = Math.max(0, ...limits.map(({ figure, atLeast = 0 }) => (figure === 'producers' ? atLeast : 0)))
+  if (wanted > validatorCount)
+    texts.push(
+      `a limit asks for ${wanted} producers, but the testnet has ${plural(validatorCount, 'validator')}: lower it`,
+    )
+
+  const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
+  if (testnet.blockIntervalFrom !== 'measurement' && steadyState.withinMs < baselineMs)
+    texts.push(
+      `spec.steadyState.within is ${span(steadyState.withinMs)}, but the baseline takes ${span(baselineMs)}: raise it`,
+    )
+  return texts
+}

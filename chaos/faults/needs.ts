@@ -1,0 +1,31 @@
+// The abilities that a fault needs. They follow from its traits, so that a new fault knows no site.
+
+import type { Ability } from '../../api/abilities.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { type FaultTraits, whyOnlyKernel } from '../model/traits.ts'
+import { isFailpoint } from '../model/values.ts'
+
+/** Returns what a fault with these traits needs. The most specific need comes first, because a refusal names that. */
+export function needsOfTraits(traits: FaultTraits): Ability[] {
+  const { process, oneProcess, loses, commands, link, splitsNetwork, cutsCleanly, ends } = traits
+  const needs = new Set<Ability>(traits.needs)
+  if (oneProcess) needs.add('oneProcess')
+  if (commands) needs.add(commands === 'in-nodes' ? 'maintenance' : 'commands')
+  if (loses === 'chain') needs.add('wipe')
+  if (loses === 'integrity') needs.add('damage')
+  if (loses === 'unsynced-writes') needs.add('powerLoss')
+  if (loses === 'failed-writes') needs.add('disk')
+  if (process && !needs.has('deletePod')) needs.add(process)
+  if (whyOnlyKernel(traits)) needs.add('packets')
+  if (link || splitsNetwork) needs.add(cutsCleanly ? 'split' : 'linkRules')
+  // A fault that steers the chain gives orders to the nodes, and so does one that acts in no other way.
+  if (traits.leasesHostFault || ends === 'when-done' || needs.size === 0) needs.add('supervisor')
+  return [...needs]
+}
+
+/** Returns what the fault needs with its trigger and its targets, in a testnet of so many nodes. */
+export function needsOf({ fault, traits, sides = [] }: CompiledFault, nodeCount: number): Ability[] {
+  const isIsolation = sides.flat().length === nodeCount && sides.filter(side => side.length > 1).length <= 1
+  const needs = needsOfTraits(traits).map(need => (need === 'split' && isIsolation ? 'isolate' : need))
+  return isFailpoint(fault.when) ? [...needs, 'failpoint'] : needs
+}

@@ -1,0 +1,95 @@
+// The obstacles of a run as the runner sees them: those of the plan, with what only the running nodes know.
+
+import type { Lacks } from '../../api/abilities.ts'
+import { hostAbilities, lacksOfHost } from '../../api/host-faults.ts'
+import {
+  findFaultObstacles,
+  findObstacles,
+  type IntendedRun,
+  nodesNeeding,
+  obstacleText,
+} from '../experiment/obstacles.ts'
+import { testnetLinkOf } from '../faults/link.ts'
+import { needsOf } from '../faults/needs.ts'
+import type { RunHistory } from '../history/history.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { CANNOT_PASS, findGapObstacles } from '../verdict/foresight.ts'
+import type { Session } from './session.ts'
+
+const withoutKernel: Lacks = {
+  packets: {
+    reason: 'the kernel does not apply the link rules of this run',
+    fix: 'write `injector: kernel`, which uses the kernel or says what it lacks',
+  },
+}
+
+const runOf = ({ experiment, compiled, testnet, target, shared }: Session): IntendedRun => ({
+  experiment,
+  compiled,
+  testnet,
+  isScripted: shared.playScript !== undefined,
+  hasOwnWorkload: target.ownWorkload !== undefined,
+})
+
+/** Asks the nodes of whose machines these faults need something, and returns the run with all that its nodes lack. */
+async function withLiveLacks(session: Session, compiled: readonly CompiledFault[]): Promise<IntendedRun> {
+  const { processClients, target, testnet, signal, recorder } = session
+  const asked = compiled.flatMap(fault => {
+    const needs = needsOf(fault, testnet.nodes.length)
+    return hostAbilities.filter(need => needs.includes(need)).flatMap(need => nodesNeeding(need, fault, testnet))
+  })
+  const ofHosts = new Map<string, Lacks>()
+  let ranUnwatched = false
+  await Promise.all(
+    [...new Set(asked)].map(async node => {
+      // A node that does not answer is another problem.
+      const report = await processClients
+        .get(node)
+        ?.machine({ signal })
+        .catch(() => undefined)
+      if (report) ofHosts.set(node, lacksOfHost(report.unsupported, node))
+      if (report?.ranUnwatched) ranUnwatched = true
+    }),
+  )
+  const powerLoss = compiled.find(({ traits }) => traits.loses === 'unsynced-writes')
+  if (powerLoss && ranUnwatched)
+    recorder.note(
+      `fault ${powerLoss.fault.name} cannot prove durability: start the testnet with \`spec.chaos.watchWrites: true\``,
+    )
+  const lacksOf = (node: string): Lacks => ({
+    ...(target.fidelity === 'userspace' && withoutKernel),
+    ...ofHosts.get(node),
+    ...target.lacksOf(node),
+  })
+  return { ...runOf(session), compiled, lacksOf }
+}
+
+const withoutTargets = (compiled: readonly CompiledFault[]): string[] =>
+  compiled
+    .filter(each => each.targets.length === 0 && !each.fault.elsewhere && !testnetLinkOf(each))
+    .map(({ fault }) => `fault ${fault.name}: hits no node of the testnet; fix its selection`)
+
+/** Returns why the run cannot be made on the nodes as they are. */
+export async function runProblems(session: Session): Promise<string[]> {
+  const run = await withLiveLacks(session, session.compiled)
+  return [...withoutTargets(session.compiled), ...findObstacles(run).map(obstacleText)]
+}
+
+/** Returns the same for faults that a script adds. */
+export async function faultProblems(session: Session, compiled: readonly CompiledFault[]): Promise<string[]> {
+  const run = await withLiveLacks(session, compiled)
+  return [...withoutTargets(compiled), ...findFaultObstacles(run).map(obstacleText)]
+}
+
+/** Returns the gaps that will keep the run from passing. The history of the steady state shows more of them. */
+export const gapProblems = (session: Session, steady?: RunHistory): string[] =>
+  findGapObstacles(runOf(session), steady).map(obstacleText)
+
+/** Returns the repeated checks whose first try has not succeeded. The judge cannot count those. */
+export const brokenChecks = ({ record }: Session): string[] =>
+  (record.checks ?? []).flatMap(({ name, passes, misses: [miss] }) => {
+    if (!miss || passes.length > 0) return []
+    const end = miss.problem ?? (miss.exitCode === undefined ? 'timed out' : 'failed')
+    const output = miss.output ? `: ${miss.output.trim()}` : ''
+    return `${CANNOT_PASS}, because the check ${name} ${end} before any fault${output}; make it hold on the healthy chain, or remove its \`every\``
+  })

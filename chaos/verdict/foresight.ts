@@ -1,0 +1,46 @@
+// The gaps that will take away the pass, as far as they are certain before the first fault (ADR 133). Each comes from
+// the module of its check, and the judge's own rule decides whether it blocks.
+
+import { type Finding, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
+import type { IntendedRun, RunObstacle } from '../experiment/obstacles.ts'
+import type { RunHistory } from '../history/history.ts'
+import { highestFinalized } from '../history/rounds.ts'
+import { servicesOf } from '../model/select.ts'
+import { foreseeDurabilityGaps } from './durability/coverage.ts'
+import { acceptanceOf, gapSentence, judgeGap } from './gaps.ts'
+import { knownGaps } from './known-gaps.ts'
+import { foreseeValidatorGaps } from './liveness/validators.ts'
+import { foreseeMissedReorgs } from './services/dead-blocks.ts'
+
+export const CANNOT_PASS = 'the run cannot pass'
+
+/** Returns the blocking gaps that the files show. With the history of the steady state, it adds what that shows. */
+export function foreseeGaps(
+  { experiment, compiled, testnet, isScripted }: IntendedRun,
+  steady?: RunHistory,
+): JudgedGap[] {
+  const faults = compiled.filter(({ isOnServices }) => !isOnServices)
+  const traits = faults.map(fault => fault.traits)
+  const judged = (id: Finding['id'], gaps: readonly Gap[]) => gaps.map(gap => judgeGap(id, gap, testnet, traits))
+  // The later faults of a script may close the gaps that its first one leaves.
+  const settled = isScripted ? [] : faults
+  const hasFinalBlocks = steady ? highestFinalized(steady.rounds) > 0 : experiment.steadyState.finalizing
+  const all = [
+    ...findingIds.flatMap(id => judged(id, knownGaps(testnet, id))),
+    ...judged('durability', foreseeDurabilityGaps(testnet, settled, hasFinalBlocks)),
+    ...judged('validators', steady ? foreseeValidatorGaps(steady) : []),
+    ...servicesOf(testnet.nodes).flatMap(service =>
+      judged(`service-${service.name}`, foreseeMissedReorgs(service, settled)),
+    ),
+  ]
+  return all.filter(({ status }) => status === 'blocking')
+}
+
+/** Returns the same as obstacles. Their advice accepts all of them together, because a file has only one such list. */
+export function findGapObstacles(run: IntendedRun, steady?: RunHistory): RunObstacle[] {
+  const gaps = foreseeGaps(run, steady)
+  const accepted = run.testnet.acceptGaps ?? []
+  const all = acceptanceOf([...accepted, ...new Set(gaps.map(({ id }) => id))])
+  const sentences = gaps.map(gap => gapSentence(gap).replace(acceptanceOf([...accepted, gap.id]), all))
+  return [...new Set(sentences)].map(sentence => ({ text: `${CANNOT_PASS}, because ${sentence}` }))
+}

@@ -1,0 +1,99 @@
+import { describe, expect, test } from 'vitest'
+import { refusalsOf } from '../api/abilities.ts'
+import { type Site, sites } from '../api/sites.ts'
+import { planErrors, testnetAt } from '../test/fixtures/sites.ts'
+import { siteOf } from '../testnet/abilities.ts'
+import { assertAble } from './refusals.ts'
+
+const attached: Site[] = ['attachedContainer', 'url', 'attachedPod']
+const builtIn: Site[] = ['builtIn', 'simulator']
+const one = { names: ['all-0'] }
+const fault = (fields: object, name = 'hit') => ({ name, duration: '10s', ...fields })
+const only = (fields: object) => ({ faults: [fault(fields)] })
+const nap = only({ pause: {} })
+
+test.each(sites)('finds the site %s from the file and the world', site => {
+  const { testnet, world } = testnetAt(site)
+  expect(siteOf(testnet.spec, world)).toBe(site)
+})
+
+test.each<[object, Site[]]>([
+  [only({ kill: {} }), []],
+  [only({ partition: { shape: 'halves' } }), []],
+  [only({ partition: { shape: 'bridge' } }), ['url']],
+  [only({ latency: { delay: '1s' } }), ['url']],
+  [only({ corruption: { percent: '1%' } }), [...builtIn, 'url']],
+  [only({ kill: { wipe: true }, select: one }), attached],
+  [only({ kill: { how: 'pod' }, select: one }), sites.filter(site => !['pod', 'attachedPod'].includes(site))],
+  [only({ cpu: { limit: '50m' } }), attached],
+  [only({ restart: { run: [['true']] } }), [...builtIn, ...attached]],
+  [only({ replace: { image: 'node:2' } }), [...builtIn, 'process', ...attached]],
+  [only({ replace: { image: 'node:2', command: 'node' } }), ['simulator', ...attached]],
+  [{ ...nap, injector: 'kernel' }, [...builtIn, 'url']],
+  [{ ...nap, injector: 'userspace' }, ['image', 'compose', ...attached]],
+  [{ ...nap, checks: [{ name: 'own', command: ['true'], image: 'sh:1' }] }, ['simulator']],
+  [{ ...nap, limits: [{ figure: 'memory', during: 'faults', atMost: '1GiB' }] }, ['simulator', ...attached]],
+])('the plan refuses %j at exactly %j', (spec, refusing) => {
+  const refused = sites.filter(site => planErrors(testnetAt(site), spec).length > 0)
+  expect(refused.toSorted()).toEqual(refusing.toSorted())
+})
+
+test('refuses by a prerequisite that the file rules out', () => {
+  const errors = planErrors(testnetAt('pod', { chaos: { kernel: false } }), only({ corruption: { percent: '1%' } }))
+  expect(errors).toEqual([
+    expect.stringMatching(/`chaos.kernel: false`.*corruption needs the kernel.*remove that line/),
+  ])
+})
+
+test('refuses only the faults that outlast what a node allows', () => {
+  const lacks = { pause: { reason: 'a probe ends it', fix: 'shorten it', beyondMs: 20_000 } }
+  expect([20_000, 20_001].map(ms => refusalsOf(['pause'], lacks, ms).length)).toEqual([0, 1])
+})
+
+test('refuses a command by the same table', () => {
+  expect(() => assertAble('search', testnetAt('url').testnet, 'local')).toThrow('it did not start these nodes')
+})
+
+test('reports the refusals of a site together with the mistakes in a file', () => {
+  const faults = [fault({ pause: {}, select: { names: ['al-0'] } }), fault({ cpu: { limit: '50m' } }, 'slow')]
+  expect(() => planErrors(testnetAt('url'), { faults, repeat: 2 })).toThrow(
+    /(?=.*no name `al-0`)(?=.*faults\[1\].cpu.*cannot limit the CPU)(?=.*has no operator)/s,
+  )
+})
+
+test('names all reasons for which a run cannot pass at once', () => {
+  const faults = [fault({ kill: {}, select: one }), fault({ clock: { ahead: '1h' } }, 'skew')]
+  const limits = [
+    { figure: 'memory', during: 'faults', atMost: '1GiB' },
+    { figure: 'medianInclusion', during: 'faults', atMost: '5s' },
+  ]
+  expect(planErrors(testnetAt('attachedPod'), { faults, limits })).toEqual(
+    ['change the clock', 'limit on `memory`', 'limit on `medianInclusion`', '`durability` is not tested'].map(part =>
+      expect.stringContaining(part),
+    ),
+  )
+})
+
+describe.each(attached)('restarts at the site %s', site => {
+  const rest = { names: ['all-1', 'all-2', 'all-3'] }
+  const killOne = fault({ kill: {}, select: one })
+
+  test.each([
+    [[killOne]],
+    [[fault({ restart: {}, select: rest })]],
+    [[fault({ kill: { stagger: '20s' } })]],
+    [[fault({ kill: {}, select: { pick: 'most-weight' } })]],
+    [[killOne, fault({ at: '1m', kill: {} }, 'all')]],
+    [[killOne, fault({ pause: {}, select: rest }, 'rest')]],
+  ])('cannot test durability in %j, and the advised setting accepts that', faults => {
+    expect(planErrors(testnetAt(site), { faults })).toEqual([expect.stringContaining('acceptGaps: [durability]')])
+    expect(planErrors(testnetAt(site, { chain: { promises: { acceptGaps: ['durability'] } } }), { faults })).toEqual([])
+  })
+
+  test.each([
+    [[fault({ kill: { stagger: '1s' } })]],
+    [[{ ...killOne, duration: undefined }]],
+    [[killOne, fault({ at: '5s', kill: {}, select: rest }, 'rest')]],
+    [[killOne, fault({ when: { height: 20 }, kill: {}, select: rest }, 'rest')]],
+  ])('may pass in %j', faults => expect(planErrors(testnetAt(site), { faults })).toEqual([]))
+})

@@ -1,0 +1,25 @@
+// Turns what a site refuses, and the obstacles in a plan, into the errors of commands.
+
+import { type Ability, refusalsOf } from '../api/abilities.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { lacksOf, type WorldName } from '../testnet/abilities.ts'
+import { UsageError } from './errors.ts'
+import type { PlannedRun } from './experiment-plan.ts'
+import { runWarnings } from './model/run-warnings.ts'
+
+/** Throws UsageError unless the testnet has the ability that a command or a flag needs. */
+export function assertAble(need: Ability, testnet: Pick<Testnet, 'metadata' | 'spec'>, world: WorldName): void {
+  const [refusal] = refusalsOf([need], lacksOf(testnet, world))
+  if (refusal) throw new UsageError(`${testnet.metadata.name}: ${refusal.message}`, refusal.fix)
+}
+
+/** Throws a UsageError with all obstacles of the runs, if they have any. Each line begins with the prefix. */
+export function assertRunnable(runs: readonly PlannedRun[], prefix = ''): void {
+  const lines = runWarnings(runs)
+    .filter(({ fatal }) => fatal)
+    .map(({ runs, fault, text }) =>
+      [runs.length > 0 && `run ${runs.join(', ')}`, fault, text].filter(Boolean).join(': '),
+    )
+  if (lines.length > 0)
+    throw new UsageError(lines.map(line => prefix + line).join('\n'), 'see `trellis plan EXPERIMENT`')
+}
