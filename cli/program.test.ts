@@ -73,6 +73,8 @@ test.each([
   [['run', 'cut.yaml', '--on', 'net.yaml'], 'Did you mean `trellis chaos run`?'],
   [['reprot'], 'Did you mean `trellis chaos report`?'],
   [['chaos', 'run', 'halves', '--time-lapse=5'], '--time-lapse was removed; to save time, shorten'],
+  [['explore', 'net.yaml', '-d'], 'in a Job, as examples/search-job.yml does'],
+  [['explore', 'net', '--attach'], '`explore --attach` was removed'],
   [['chaos', 'replay'], 'was removed; `trellis chaos report` has the timeline'],
   [['plan', 'examples/quickstart.yaml', '-n', 'lab'], 'kubectl diff'],
   [['plan', 'examples/attach/pods/testnet.yaml'], 'needs a cluster'],

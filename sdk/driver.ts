@@ -226,7 +226,6 @@ interface AbortedExperiment {
   readonly name: string
   /** On this machine its testnet can name it too. */
   readonly testnet?: string
-  readonly isSearch?: boolean
   /** Its status, if it ended by itself before the abort reached it. */
   readonly ended?: { readonly phase?: string | undefined; readonly message?: string | undefined }
 }

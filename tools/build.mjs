@@ -239,7 +239,7 @@ await bundle({
   ],
 })
 // bin/trellis takes the time of this file for that of the build, so the programs that it starts come first.
-await bundleCommand('trellis-host', 'trellis-search')
+await bundleCommand('trellis-host')
 // These run on the user's Node, and people read the library in their debugger.
 await bundle({
   entryPoints: entryPointsOf('trellis-library', 'trellis-vitest', 'trellis-runtime'),

@@ -26,7 +26,6 @@ export const bundleSources = {
   trellis: ['cli/main.ts'],
   'trellis-runtime': ['cli/print-runtime.ts'],
   'trellis-host': ['sdk/host/main.ts'],
-  'trellis-search': ['sdk/jobs/search/main.ts'],
   'trellis-library': ['sdk/library/index.ts'],
   'trellis-vitest': ['sdk/library/vitest.ts'],
   'trellis-page': ['web/main.tsx', 'web/page.css'],

@@ -2,7 +2,7 @@
 // libraries and the native addons match the image's platform. Writes below TARGET
 //   runtime/    Node, the libraries it has loaded, the users
 //   node/       the bundles of the node and of sidecars, the native packages, which cannot be bundled, and the native tracer
-//   operator/   the bundles of the operator, the runner, the store of results and a search
+//   operator/   the bundles of the operator, the runner and the store of results
 //   agent/      the net agent's bundle, the native tracer, and the programs of the base that it runs, if BASE has them
 // The last three each get the licence notices and the bill of materials of their image, whose version is the variable VERSION.
 // Of the repository, only the files that the Dockerfile copies are present.
@@ -24,8 +24,6 @@ import { describeDebianFiles, describeNode } from './notices/system.ts'
 import { BOM_FILE, formatBom, formatNotices, listComponents, NOTICES_FILE, readInventory } from './notices/text.ts'
 
 const NATIVE_PACKAGES = ['classic-level', 'sodium-native']
-/** The only one of them that the simulator needs. */
-const SIMULATOR_PACKAGE = 'sodium-native'
 /** The unprivileged user of distroless images, as which operator runs nodes. */
 const USER = 65_532
 
@@ -85,10 +83,9 @@ function kernelTools(folder: string): string[] {
   })
 }
 
-const loadedFiles = (): string[] => Object.keys(require.cache).filter(file => file.startsWith(modules))
-
 /** What was loaded of the native packages and their dependencies, with the manifest and the licence of each. */
-function nativePackages(folder: string, loaded = loadedFiles()): void {
+function nativePackages(folder: string): void {
+  const loaded = Object.keys(require.cache).filter(file => file.startsWith(modules))
   const packages = new Set(loaded.map(file => join(modules, relative(modules, file).split('/')[0]!)))
   const papers = [...packages].flatMap(root =>
     readdirSync(root).flatMap(name => (/^package\.json$|^licen[cs]e/i.test(name) ? [join(root, name)] : [])),
@@ -112,8 +109,6 @@ function writeNotices(
 }
 
 // Load the addons first, so that their libraries are among the loaded ones. A module that is not found is missing in .dockerignore.
-require(SIMULATOR_PACKAGE)
-const filesOfSimulator = loadedFiles()
 for (const name of NATIVE_PACKAGES) require(name)
 const runtimeLibraries = runtime(join(target, 'runtime'))
 
@@ -123,22 +118,9 @@ nativePackages(join(target, 'node'))
 copy(join(source, `native/linux-${process.arch}/trellis-native`), join(target, 'node/trellis-native'))
 writeNotices('node', join(target, 'node'), [...nodePrograms, ...NATIVE_PACKAGES], runtimeLibraries)
 
-// A search shares its parts with the command.
-const operatorPrograms = [
-  'operator',
-  'lease-worker',
-  'judge-worker',
-  'command-server',
-  'runner',
-  'results',
-  'trellis-search',
-  'trellis-host',
-  'trellis',
-  'sim',
-]
+const operatorPrograms = ['operator', 'lease-worker', 'judge-worker', 'command-server', 'runner', 'results']
 bundle(operatorPrograms, join(target, 'operator'))
-nativePackages(join(target, 'operator'), filesOfSimulator)
-writeNotices('operator', join(target, 'operator'), [...operatorPrograms, SIMULATOR_PACKAGE], runtimeLibraries)
+writeNotices('operator', join(target, 'operator'), operatorPrograms, runtimeLibraries)
 
 bundle(['agent'], join(target, 'agent/app'))
 copy(join(source, `native/linux-${process.arch}/trellis-native`), join(target, 'agent/app/trellis-native'))

@@ -32,18 +32,7 @@ export type ImageName = (typeof imageNames)[number]
 /** Bundles in each image (tools/image-files.ts). */
 const programs: Readonly<Record<ImageName, readonly string[]>> = {
   node: ['node', 'sidecar', 'execution', 'pod-main', 'throttle-child', 'keeper', 'signature-worker'],
-  operator: [
-    'operator',
-    'lease-worker',
-    'judge-worker',
-    'command-server',
-    'runner',
-    'results',
-    'trellis-search',
-    'trellis-host',
-    'trellis',
-    'sim',
-  ],
+  operator: ['operator', 'lease-worker', 'judge-worker', 'command-server', 'runner', 'results'],
   agent: ['agent'],
 }
 

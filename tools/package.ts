@@ -38,16 +38,7 @@ const packageFiles = [
 const unbundled = [...nativePackageNames, 'zod']
 const NOT_FOR_RUNNING = /^(deps|src|test)$|^prebuilds\/(?!darwin-|linux-(x64|arm64))|\.(bare|md)$(?<!LICENSE\.md)/
 /** The package has every other program that tools/build.mjs bundles. */
-const onlyInImages = [
-  'operator',
-  'lease-worker',
-  'judge-worker',
-  'command-server',
-  'runner',
-  'results',
-  'trellis-search',
-  'agent',
-]
+const onlyInImages = ['operator', 'lease-worker', 'judge-worker', 'command-server', 'runner', 'results', 'agent']
 
 /**
  * Builds the programs, and writes the package to `file`, a .tgz that npm can install or publish. With `namesClone` it is meant for

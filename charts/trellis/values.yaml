@@ -105,7 +105,7 @@ runner:
     limits:
       memory: 2Gi
 
-# The store of the records, reports and logs of runs, and of the finds of searches (docs/guides/kubernetes/results.md). It has the operator's image and placement.
+# The store of the records, reports and logs of runs (docs/guides/kubernetes/results.md). It has the operator's image and placement.
 results:
   # -- A result is deleted so many days after it has ended.
   retentionDays: 30
@@ -134,15 +134,6 @@ results:
       memory: 96Mi
     limits:
       memory: 512Mi
-
-# The Job of `trellis explore --detach`, with the operator's image and the placement of `runner.pod`.
-search:
-  resources:
-    requests:
-      cpu: 250m
-      memory: 512Mi
-    limits:
-      memory: 4Gi
 
 # The net agents, one on each machine, which inject faults into the kernel (docs/guides/kubernetes/real-packets.md).
 agent:

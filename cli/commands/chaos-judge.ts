@@ -11,7 +11,6 @@ import { rootOfRunFolders } from '../../sdk/run-folder/store.ts'
 import type { SetExit } from '../exit-codes.ts'
 import type { Terminal } from '../terminal.ts'
 import { addReportOptions, checkReports, type ReportOptions, report, reportComparison } from './chaos-reports.ts'
-import { showSearch } from './explore-in-cluster.ts'
 import { addPlaceOptions, type PlaceOptions } from './place.ts'
 import { findRun, notesTo, RUN_ARGUMENT, type StoredRunEvidence, withClusterOf } from './run-source.ts'
 
@@ -25,7 +24,7 @@ export function addJudge(chaos: Command, terminal: Terminal, setExit: SetExit): 
   add(
     'report',
     'find or write the HTML report of a finished run',
-    'Prints the verdict of a finished run and the path of its report. --report writes it to a file of your choice, also for a run without a folder. For a search in a cluster it fetches the finds into NAME/. The exit code is 0 whatever the result.',
+    'Prints the verdict of a finished run and the path of its report. --report writes it to a file of your choice, also for a run without a folder. The exit code is 0 whatever the result.',
   ).action(async (run: string | undefined, options: JudgeOptions) => {
     checkReports(options)
     const found = findRun(run, options, terminal)
@@ -70,10 +69,7 @@ async function judgeRun(
     return false
   }
   const { compareRuns, finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
-  const { findSearch } = await import('../../sdk/cluster/searches.ts')
   return await withClusterOf(options, terminal, async (cluster, progress, signal) => {
-    const search = await findSearch(cluster, run, signal)
-    if (search) return await showSearch(cluster, search, options, terminal, setExit).then(() => true)
     const over = await finishedExperiment(cluster, run, progress, signal)
     const judgeOne = (recording: Recording, number: number): RunResult =>
       judgeAgain(recording, options.record && numbered(options.record, number), progress)

@@ -39,8 +39,6 @@ export function addList(chaos: Command, terminal: Terminal): void {
       if (name === undefined)
         return show(options, terminal, signal => listAll(driver, cluster, options, terminal, signal))
       if (options.allNamespaces) throw new UsageError('a name does not go with --all-namespaces', 'use -n NAMESPACE')
-      const { isSearchName } = await import('../../sdk/cluster/searches.ts')
-      if (isSearchName(name)) return show(options, terminal, signal => listSearch(cluster, name, terminal, signal))
       return show(options, terminal, signal => listHistory(cluster, name, terminal, signal))
     }),
   )
@@ -85,11 +83,11 @@ async function listAll(
   terminal: Terminal,
   signal: AbortSignal,
 ): Promise<Listing<ExperimentRow>> {
-  const { rowsBesideExperiments } = await import('../../sdk/cluster/kept-rows.ts')
+  const { listDeletedRuns } = await import('../../sdk/cluster/kept-rows.ts')
   const existing = await driver.experiments(signal)
-  const { searches, deleted, notes } = await rowsBesideExperiments(cluster, existing, namespaces, signal)
+  const { deleted, notes } = await listDeletedRuns(cluster, existing, namespaces, signal)
   const shown = output === undefined || output === 'table' ? deleted.slice(0, MAX_SHOWN_RUNS) : deleted
-  const rows = inOrder([...existing, ...searches, ...shown])
+  const rows = inOrder([...existing, ...shown])
   const older = deleted.length - shown.length
   const none = `no experiment exists ${cluster.place}; start one with \`${terminal.program} chaos run FILE\``
   return {
@@ -99,18 +97,6 @@ async function listAll(
     below: older > 0 ? ['', `${plural(older, 'older run')} not shown; \`-o wide\` shows all`] : [],
     notes: [...notes, ...(rows.length === 0 && output !== 'json' && output !== 'yaml' ? [none] : [])],
   }
-}
-
-async function listSearch(
-  cluster: Cluster,
-  name: string,
-  { columns }: Terminal,
-  signal: AbortSignal,
-): Promise<Listing<ExperimentRow>> {
-  const { requireSearch } = await import('../../sdk/cluster/searches.ts')
-  const { row } = await requireSearch(cluster, name, signal)
-  const table = (wide: boolean): string => experimentTable([row], { wide, columns, namespaces: false })
-  return { rows: [row], name: () => row.name, table, below: row.message ? ['', row.message] : [], notes: [] }
 }
 
 async function listHistory(

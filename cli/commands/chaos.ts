@@ -40,16 +40,15 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     chaos
       .command('abort [name]')
       .description(
-        'abort an experiment and lift its faults immediately; NAME is the experiment, a search in a cluster or, on this machine, a testnet',
+        'abort an experiment and lift its faults immediately; NAME is the experiment or, on this machine, a testnet',
       ),
   ).action((name: string | undefined, options: PlaceOptions) => abort(name, options, terminal))
 }
 
 async function abort(named: string | undefined, options: PlaceOptions, terminal: Terminal): Promise<void> {
-  const { name, testnet, ended, isSearch } = await callDriver(options, terminal, (driver, onProgress, stop) =>
+  const { name, testnet, ended } = await callDriver(options, terminal, (driver, onProgress, stop) =>
     driver.abort(named, onProgress, stop),
   )
   if (ended) terminal.out(`${name} ended by itself: ${ended.phase}: ${ended.message}`)
-  else if (isSearch) terminal.out(`${name} has ended; its finds are kept`)
   else terminal.out(`${name}${testnet ? ` on ${testnet}` : ''} is aborted; its faults are lifted`)
 }

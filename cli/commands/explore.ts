@@ -4,23 +4,28 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { nearestOf } from '../../api/explain.ts'
 import type { SearchKind, SearchReport } from '../../api/search.ts'
 import { duration } from '../../api/units.ts'
+import { exitCodes } from '../../api/verdict.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
+import { verdictJson } from '../../chaos/report/json.ts'
+import { searchJunit } from '../../chaos/report/junit.ts'
+import { searchText } from '../../chaos/report/search-text.ts'
 import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import type { SearchSettings } from '../../sdk/library/protocol.ts'
-import { exitCode, type SetExit } from '../exit-codes.ts'
-import { outputOption } from '../output.ts'
+import { writeReport } from '../../sdk/output-file.ts'
+import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
+import { encode, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { checkReports } from './chaos-reports.ts'
-import { attach, detach, reportSearch, type SearchFlags } from './explore-in-cluster.ts'
+import { checkReports, linesFor, type ReportOptions } from './chaos-reports.ts'
 import { numberFrom } from './numbers.ts'
-import { addPlaceOptions, clusterOf } from './place.ts'
+import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
 /** The time between two lines of progress in a log. */
 const LOGGED_PROGRESS_MS = 30_000
 
+type SearchFlags = SearchSettings & PlaceOptions & Pick<ReportOptions, 'output' | 'reportJson' | 'junit'>
 type Search = (settings: SearchSettings, progress: StepListener, signal: AbortSignal) => Promise<SearchReport>
 
 export function addExplore(program: Command, terminal: Terminal, setExit: SetExit): void {
@@ -45,22 +50,15 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     .option('--runs <count>', 'end after this many random experiments', numberFrom(1))
     .option('--finds <count>', 'after this many different failures, only shrink them; 10 by default', numberFrom(1))
     .option('--seed <seed>', 'the same seed and options draw the same faults; a new one by default')
-    .addOption(
-      new Option('-d, --detach', 'run the search as a Job in the cluster, and print its name').conflicts([
-        'out',
-        'resume',
-        'from',
-        'reportJson',
-        'junit',
-        'attach',
-      ]),
-    )
-    .option('--attach', 'follow the search of that name in the cluster, and fetch its finds into --out or NAME/')
+    .addOption(new Option('-d, --detach').hideHelp())
+    .addOption(new Option('--attach').hideHelp())
   addSearchOptions(explore, '10m', 'found').action(
-    async (file: string, options: SearchFlags & { detach?: true; attach?: true }) => {
-      const { detach: detaches, attach: attaches, ...flags } = options
-      if (detaches) return await detach(file, flags, terminal)
-      if (attaches) return await attach(file, flags, terminal, setExit)
+    async (file: string, { detach, attach, ...flags }: SearchFlags & { detach?: true; attach?: true }) => {
+      if (detach || attach)
+        throw new UsageError(
+          `\`explore ${detach ? '--detach' : '--attach'}\` was removed`,
+          'to search without your terminal, run `explore --context` in a Job, as examples/search-job.yml does',
+        )
       const { explore } = await import('../../sdk/explore/explore.ts')
       await runShown('explore', (...rest) => explore(file, ...rest), flags)
     },
@@ -80,10 +78,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
   async function runShown(verb: string, search: Search, flags: SearchFlags): Promise<void> {
     const { output, reportJson, junit, context, namespace, kubeconfig, ...settings } = flags
     if (flags.simulated && (context ?? namespace ?? kubeconfig))
-      throw new UsageError(
-        '--simulated works only on this machine',
-        `leave out --context${verb === 'explore' ? ', or add --detach' : ''}`,
-      )
+      throw new UsageError('--simulated works only on this machine', 'leave out --context')
     checkReports(flags)
     const cluster = await clusterOf(flags, terminal)
     cluster?.close()
@@ -99,7 +94,12 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
         interrupts.stop,
       )
       progress.clear()
-      reportSearch(report, verb, flags, terminal, setExit)
+      if (reportJson) writeReport(reportJson, verdictJson(report))
+      if (junit) writeReport(junit, searchJunit(report))
+      terminal.out(
+        output === 'json' || output === 'yaml' ? encode(report, output) : searchText(report, verb, linesFor(terminal)),
+      )
+      setExit(exitCodes[report.result] as ExitCode)
     } finally {
       progress.clear()
       interrupts.release()

@@ -1,7 +1,6 @@
 // What the store of results and its clients agree on (README.md). Pure.
 
 import { z } from 'zod'
-import { accountPodSchema } from '../../api/pod-options.ts'
 import { experimentStatusSchema } from '../../api/status.ts'
 
 /** Name of the ConfigMap that the store writes into each namespace with results. Anyone who may read it may read them. */
@@ -39,8 +38,7 @@ export const resultsPath = (namespace: string, id?: string, part?: string): stri
 
 const objectText = z.string().max(253)
 export const resultSummarySchema = z.object({
-  kind: z.enum(['run', 'search']),
-  /** The name of the experiment, or of the search's Job. */
+  /** The name of the experiment. */
   name: objectText,
   uid: objectText,
   testnet: objectText,
@@ -70,22 +68,11 @@ export const keptResultSchema = z.object({
 })
 export type KeptResult = z.infer<typeof keptResultSchema>
 
-const amounts = z.record(z.string(), z.union([z.string(), z.number()]))
 /** What any user of the cluster may know about the store. */
 export const storeFactsSchema = z.object({
-  /** Its address inside the cluster. */
-  url: z.url(),
   /** `pod`: the results end with the store's pod. */
   keptIn: z.enum(['bucket', 'volume', 'pod']),
   retentionDays: z.number().positive(),
-  /** The pod of a search. */
-  search: z.object({
-    image: z.string(),
-    imagePullPolicy: z.string(),
-    imagePullSecrets: z.array(z.string()),
-    resources: z.object({ requests: amounts.optional(), limits: amounts.optional() }),
-    pod: accountPodSchema,
-  }),
 })
 export type StoreFacts = z.infer<typeof storeFactsSchema>
 

@@ -115,7 +115,6 @@ export async function serveResults({ config, backend, api, log, signal }: Result
     .route(`${RESULTS}/:id/parts/:part`)
     .get(guarded(async ({ namespace, id, part }, _, out) => pipeline(await store.getPart(namespace, id, part), out)))
     .put(guarded(({ namespace, id, part }, request) => store.putPart(namespace, id, part, request, lengthOf(request))))
-    .delete(guarded(({ namespace, id, part }) => store.deletePart(namespace, id, part)))
   app.all(`${RESULTS}/:id{/parts/:part}`, ({ method }) => {
     throw new ResultStoreError(405, `${method} is not allowed here`)
   })

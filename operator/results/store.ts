@@ -20,7 +20,7 @@ import { type Retention, resultsToDelete } from './retention.ts'
 
 const SUMMARY = 'summary.json'
 const ARCHIVE = '.tar.gz'
-/** A search has at most 100 finds, and a few other parts. */
+/** The folder of a run has about ten. */
 const MAX_PARTS = 128
 /** The largest record has 512 MiB before it is compressed. */
 const MAX_PART_BYTES = 1024 ** 3
@@ -117,10 +117,6 @@ export class ResultStore {
     const body = await this.#backend.get(keyOf(this.#existing(namespace, id), part + ARCHIVE))
     if (!body) throw new ResultStoreError(404, `${id} has no ${part}`)
     return body
-  }
-
-  async deletePart(namespace: string, id: string, part: string): Promise<void> {
-    await this.#delete(this.#existing(namespace, id), part + ARCHIVE)
   }
 
   /** Deletes the results that are beyond the retention, and resolves with whether the others are within it. */

@@ -96,7 +96,7 @@ export function experimentOfResult({ id, summary, parts }: KeptResult, namespace
 
 /** Returns the runs that a name means: one with that id, or all of that experiment or series. */
 export const resultsNamed = (all: readonly KeptResult[], name: string): KeptResult[] =>
-  all.filter(({ id, summary }) => summary.kind === 'run' && [id, summary.name, summary.series].includes(name))
+  all.filter(({ id, summary }) => [id, summary.name, summary.series].includes(name))
 
 /** Returns the results of the namespace, the oldest first. If they cannot be read, it returns none and the reason. */
 export async function listKept(

@@ -25,7 +25,6 @@ import { nodesFromPods } from './nodes-from-pods.ts'
 import { chosenPods, podLogs } from './pod-logs.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
 import { recordInCluster } from './run.ts'
-import { findSearch, stopSearch } from './searches.ts'
 import { withSelectedPods } from './selected-pods.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
 import { chooseClusterTestnet, clusterTestnetUnderTest, listClusterTestnets } from './testnet-objects.ts'
@@ -62,12 +61,6 @@ export function clusterDriver(
     },
     record: (request, progress, stop) => recordInCluster(cluster, env, request, progress, stop),
     abort: async (named, onProgress, stop) => {
-      const search = named && (await findSearch(cluster, named, stop))
-      if (search)
-        return await stopSearch(cluster, search, onProgress, stop).then(() => ({
-          name: search.row.name,
-          isSearch: true,
-        }))
       const experiment = await chooseExperiment(cluster, named, stop)
       const { name } = experiment.metadata
       if (isOver(experiment))

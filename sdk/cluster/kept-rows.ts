@@ -1,4 +1,4 @@
-// What `trellis chaos list` shows of a cluster beside its experiments: searches, and the runs whose experiments are deleted.
+// What `trellis chaos list` shows of a cluster beside its experiments: the runs whose experiments are deleted.
 
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { clusterRow, type ExperimentRow } from '../model/experiment-rows.ts'
@@ -6,22 +6,20 @@ import { chooseExperiment, findExperiment, listRuns } from './chaos-experiments.
 import { experimentOfResult, listKept, resultsNamed } from './chaos-record.ts'
 import { isStoredSeries } from './chaos-results.ts'
 import type { Cluster } from './connect.ts'
-import { listSearches } from './searches.ts'
 
-/** `deleted` has the newest first. Results are read namespace by namespace, so a list of all namespaces has none. */
-export async function rowsBesideExperiments(
+/** Returns the runs of deleted experiments, the newest first. Results are read namespace by namespace, so a list of all namespaces has none. */
+export async function listDeletedRuns(
   cluster: Cluster,
   existing: readonly ExperimentRow[],
   allNamespaces: boolean,
   signal: AbortSignal,
-): Promise<{ searches: ExperimentRow[]; deleted: ExperimentRow[]; notes: string[] }> {
+): Promise<{ deleted: ExperimentRow[]; notes: string[] }> {
   const { kept, notes } = allNamespaces ? { kept: [], notes: [] } : await listKept(cluster, signal)
   const listed = new Set(existing.map(({ uid }) => uid))
   const deleted = kept
-    .filter(({ summary }) => summary.kind === 'run' && !listed.has(summary.uid))
+    .filter(({ summary }) => !listed.has(summary.uid))
     .map(result => clusterRow(experimentOfResult(result, cluster.namespace), Date.now()))
-  const searches = await listSearches(cluster, allNamespaces ? undefined : cluster.namespace, kept, signal)
-  return { searches: searches.map(({ row }) => row), deleted: deleted.reverse(), notes }
+  return { deleted: deleted.reverse(), notes }
 }
 
 /**

@@ -10,8 +10,6 @@ import {
   RESULTS_KEY_HEADER,
   ResultStoreError,
   resultsPath,
-  type StoreFacts,
-  storeFactsSchema,
 } from '../../operator/results/protocol.ts'
 import { answerText } from '../../operator/runtime/api.ts'
 import { ApiError, ConnectionError, ifFound } from '../../operator/runtime/api-error.ts'
@@ -19,7 +17,6 @@ import { resources } from '../../operator/runtime/resource.ts'
 import type { HttpAnswer } from '../../operator/runtime/transport.ts'
 import { unpackPart } from '../run-folder/parts.ts'
 import type { Cluster } from './connect.ts'
-import { operatorServices } from './operator-service.ts'
 
 const ANSWER_WITHIN_MS = 15_000
 const DOWNLOAD_WITHIN_MS = 600_000
@@ -36,15 +33,6 @@ export class ResultReader {
   constructor(cluster: Cluster, patienceMs = 0) {
     this.#cluster = cluster
     this.#patienceMs = patienceMs
-  }
-
-  /** Describes the store beside the operator. It needs no permission in the namespace, and no result there. */
-  async facts(env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<StoreFacts> {
-    const beside = async (): Promise<StoreAccess> => {
-      const [operator] = await operatorServices(this.#cluster, env, signal)
-      return { service: `${operator!.namespace}/${operator!.name.replace(/-operator$/, '')}-results`, key: '' }
-    }
-    return storeFactsSchema.parse(await this.#get('/v1/store', jsonOf, signal, beside))
   }
 
   /** Returns the results, the oldest first. */
@@ -87,16 +75,11 @@ export class ResultReader {
     }
   }
 
-  async #get<T>(
-    path: string,
-    read: (answer: HttpAnswer) => Promise<T>,
-    signal: AbortSignal,
-    findAccess: () => Promise<StoreAccess | undefined> = () => this.#access(signal),
-  ): Promise<T | undefined> {
+  async #get<T>(path: string, read: (answer: HttpAnswer) => Promise<T>, signal: AbortSignal): Promise<T | undefined> {
     const deadline = performance.now() + this.#patienceMs
     for (let attempt = 1; ; attempt++) {
       try {
-        const access = await findAccess()
+        const access = await this.#access(signal)
         return access && (await this.#getOnce(access, path, read, signal))
       } catch (error) {
         signal.throwIfAborted()

@@ -38,14 +38,12 @@ export const exploreSettingsSchema = shrinkSettingsSchema.extend({
     .array(duration({ min: '1s', max: '1h' }))
     .max(16)
     .optional(),
-  /** The name of the Job in which the search runs. Its Testnets get it as a label. */
-  job: z.string().optional(),
   runs: z.int().min(1).optional(),
   finds: z.int().min(1).max(MAX_FINDS).optional(),
 })
 
 export type ExploreSettings = z.infer<typeof exploreSettingsSchema>
-export type CommonSettings = z.infer<typeof shrinkSettingsSchema> & Pick<ExploreSettings, 'job'>
+export type CommonSettings = z.infer<typeof shrinkSettingsSchema>
 
 export interface SearchedTestnet {
   readonly testnet: Testnet

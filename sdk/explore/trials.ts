@@ -8,7 +8,6 @@ import { CANNOT_PASS } from '../../chaos/verdict/foresight.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import type { RunRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
-import { SEARCH_LABEL } from '../jobs/search/objects.ts'
 import { TrellisError } from '../library/error.ts'
 import { HostProcess } from '../library/host-process.ts'
 import type { HostCalls } from '../library/protocol.ts'
@@ -72,7 +71,7 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
 }
 
 /** Each run has its own host process, which removes the testnet even when this process is killed. */
-export function realTrials({ cluster, from, job }: CommonSettings, origins: Origins): Trials {
+export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
   return {
     async run({ candidate }, signal, { endsBy, onState }) {
@@ -84,12 +83,8 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
       const host = new HostProcess()
       let asking: NodeJS.Timeout | undefined
       try {
-        const metadata = {
-          ...testnet.metadata,
-          ...(job && { labels: { ...testnet.metadata.labels, [SEARCH_LABEL]: job } }),
-        }
         const request = cluster
-          ? { testnet: { ...testnet, metadata, spec: { ttl: BACKSTOP_TTL, ...testnet.spec } }, options: { cluster } }
+          ? { testnet: { ...testnet, spec: { ttl: BACKSTOP_TTL, ...testnet.spec } }, options: { cluster } }
           : { testnet, options: { from } }
         await host.call('start', request, signal)
         hasStarted = true

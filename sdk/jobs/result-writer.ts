@@ -21,7 +21,7 @@ import {
   type StoreFacts,
   storeFactsSchema,
 } from '../../operator/results/protocol.ts'
-import { fingerprintParts, packPart, unpackPart } from '../run-folder/parts.ts'
+import { listParts, packPart } from '../run-folder/parts.ts'
 
 const MAX_ANSWER_BYTES = 1024 * 1024
 const backoff = { baseMs: 250, maxMs: 3_000 }
@@ -41,8 +41,7 @@ export interface ResultPlace {
 /** Its methods retry for `patienceMs` or until their signal aborts, and then throw the last ResultStoreError. */
 export class ResultWriter {
   readonly #place: ResultPlace
-  /** The fingerprints of the parts that this process knows the store to have. */
-  #stored = new Map<string, string>()
+  readonly #stored = new Set<string>()
 
   constructor(place: ResultPlace) {
     this.#place = place
@@ -53,17 +52,7 @@ export class ResultWriter {
   }
 
   async facts(signal: AbortSignal): Promise<StoreFacts> {
-    return storeFactsSchema.parse(await this.#send('GET', '/v1/store', signal, jsonOf))
-  }
-
-  /** Resolves with undefined when the store does not have the result. */
-  async find(signal: AbortSignal): Promise<KeptResult | undefined> {
-    try {
-      return keptResultSchema.parse(await this.#send('GET', this.#path(), signal, jsonOf))
-    } catch (error) {
-      if (error instanceof ResultStoreError && error.status === 404) return undefined
-      throw error
-    }
+    return storeFactsSchema.parse(await this.#send('GET', '/v1/store', signal))
   }
 
   /** Creates the result, or replaces its summary. */
@@ -71,52 +60,36 @@ export class ResultWriter {
     const short = (text: string | undefined) => text && truncated(text, MAX_SUMMARY_MESSAGE_CHARS - 10)
     const status = { ...summary.status, message: short(summary.status.message) }
     const body = JSON.stringify(resultSummarySchema.parse({ ...summary, values: short(summary.values), status }))
-    return keptResultSchema.parse(await this.#send('PUT', this.#path(), signal, jsonOf, () => ({ body })))
+    return keptResultSchema.parse(await this.#send('PUT', this.#path(), signal, () => ({ body })))
   }
 
-  /** Fills an empty folder with what an earlier pod has stored. */
-  async restore({ parts }: KeptResult, folder: string, signal: AbortSignal): Promise<void> {
-    for (const part of parts)
-      await this.#send('GET', this.#path(part), signal, answer => unpackPart(folder, part, answer.body!))
-    this.#stored = fingerprintParts(folder)
-  }
-
-  /**
-   * Makes the parts of the result equal to the folder as it is now. `kept` is the result as the store has just described it.
-   * `index` names the part that refers to the others, which is stored after them.
-   */
-  async mirror(kept: KeptResult, folder: string, signal: AbortSignal, index?: string): Promise<void> {
-    const present = fingerprintParts(folder)
-    const changed = [...present.keys()]
-      .filter(part => !kept.parts.includes(part) || this.#stored.get(part) !== present.get(part))
-      .sort((a, b) => Number(a === index) - Number(b === index))
+  /** Stores each part of the folder. The part `last` comes after the others, so that it marks a complete result. */
+  async upload(folder: string, signal: AbortSignal, last?: string): Promise<void> {
+    const parts = listParts(folder).sort((a, b) => Number(a === last) - Number(b === last))
     const archives = mkdtempSync(join(tmpdir(), 'trellis-parts-'))
     try {
-      for (const part of changed) packPart(folder, part, join(archives, part))
-      for (const part of changed) {
+      for (const part of parts) {
         const file = join(archives, part)
+        packPart(folder, part, file)
         const headers = { 'content-length': String(statSync(file).size) }
-        this.#stored.delete(part)
-        await this.#send('PUT', this.#path(part), signal, jsonOf, () => ({ body: createReadStream(file), headers }))
-        this.#stored.set(part, present.get(part)!)
+        await this.#send('PUT', this.#path(part), signal, () => ({ body: createReadStream(file), headers }))
+        this.#stored.add(part)
       }
     } finally {
       rmSync(archives, { recursive: true, force: true })
     }
-    for (const part of kept.parts) if (!present.has(part)) await this.#send('DELETE', this.#path(part), signal, jsonOf)
   }
 
   #path(part?: string): string {
     return resultsPath(this.#place.namespace, this.#place.id, part)
   }
 
-  async #send<T>(
+  async #send(
     method: string,
     path: string,
     signal: AbortSignal,
-    read: (answer: Response) => Promise<T>,
     content?: () => { readonly body: string | AsyncIterable<Uint8Array>; readonly headers?: object },
-  ): Promise<T> {
+  ): Promise<unknown> {
     const { url, tokenFile = RESULTS_TOKEN_FILE, patienceMs = STORE_RESTART_MS } = this.#place
     const deadline = performance.now() + patienceMs
     let last: ResultStoreError | undefined
@@ -131,7 +104,7 @@ export class ResultWriter {
           redirect: 'error',
           signal,
         })
-        if (answer.ok) return await read(answer)
+        if (answer.ok) return await jsonOf(answer)
         const { error = answer.status } = ((await jsonOf(answer)) ?? {}) as { error?: string }
         last = new ResultStoreError(answer.status, `the store of results answers: ${error}`)
       } catch (error) {

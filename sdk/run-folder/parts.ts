@@ -1,34 +1,14 @@
-// A folder as the store of results keeps it: one archive, a part, for each file or folder at its top.
-
-import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { create, extract, type ReadEntry } from 'tar'
 import { RESULT_PART } from '../../operator/results/protocol.ts'
 
-/** A search writes its small files again and again, so they are compared by content. */
-const MAX_HASHED_BYTES = 65_536
-/** Two records of the largest size, as a find has them, and the logs of two runs. */
+/** The size of the largest journal. */
 const MAX_UNPACKED_BYTES = 2 * 1024 ** 3
 const MAX_UNPACKED_FILES = 10_000
 
-/** Returns for each part of the folder a text that changes with it. Hidden files belong to no part. */
-export function fingerprintParts(folder: string): Map<string, string> {
-  const parts = readdirSync(folder, { withFileTypes: true }).filter(({ name }) => RESULT_PART.test(name))
-  return new Map(
-    parts.map(part => {
-      const path = join(folder, part.name)
-      const digest = createHash('sha256')
-      for (const name of part.isDirectory() ? readdirSync(path, { recursive: true, encoding: 'utf8' }).sort() : ['']) {
-        const stats = statSync(join(path, name))
-        if (!stats.isFile()) continue
-        digest.update(`${name} ${stats.size} `)
-        digest.update(stats.size > MAX_HASHED_BYTES ? `${stats.mtimeMs}` : readFileSync(join(path, name)))
-      }
-      return [part.name, digest.digest('hex')]
-    }),
-  )
-}
+/** Returns the names of the parts of a folder. Hidden files belong to no part. */
+export const listParts = (folder: string): string[] => readdirSync(folder).filter(name => RESULT_PART.test(name))
 
 /** Writes the archive of a part. It is synchronous, so that this process cannot change the folder meanwhile. */
 export function packPart(folder: string, part: string, file: string): void {

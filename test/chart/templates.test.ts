@@ -215,6 +215,12 @@ function testChart(helm: string, line: (typeof helmLines)[number]): void {
       'watch.namespaces.0: Does not match',
     ],
     [
+      'the removed value of a search',
+      'search.resources.limits.memory=1Gi',
+      'examples/search-job.yml',
+      'examples/search-job.yml',
+    ],
+    [
       'a namespace twice',
       'watch.namespaces={a,a}',
       "at '/watch/namespaces': items at 0 and 1 are equal",

@@ -22,7 +22,6 @@ const MEGABYTE = 1_000_000
 const retention = { maxAgeMs: 3_600_000, maxBytes: 10 * MEGABYTE, maxResults: 100 }
 const idOf = (number: number): string => `20260131-12000${number}-cut-abcdef`
 const summary: ResultSummary = {
-  kind: 'run',
   name: 'cut',
   uid: 'u',
   testnet: 'net',

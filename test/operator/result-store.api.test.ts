@@ -10,6 +10,7 @@ import { parseResources } from '../../chaos/experiment/resources.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { runRecordSchema } from '../../chaos/journal/record.ts'
 import {
+  keptResultSchema,
   RESULTS_ACCESS_OBJECT,
   RESULTS_KEY_HEADER,
   type ResultSummary,
@@ -19,6 +20,7 @@ import { resources } from '../../operator/runtime/resource.ts'
 import { type ResultPlace, ResultWriter } from '../../sdk/jobs/result-writer.ts'
 import { jobEvidence } from '../../sdk/jobs/runner/evidence.ts'
 import { readRunFolder } from '../../sdk/run-folder/files.ts'
+import { unpackPart } from '../../sdk/run-folder/parts.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { never, openTestNamespace, type TestNamespace } from '../support/api-server.ts'
 import { startTestStore, type TestStore } from '../support/test-store.ts'
@@ -26,7 +28,7 @@ import { startTestStore, type TestStore } from '../support/test-store.ts'
 const tier = inject('apiTier')
 const idOf = (name: string): string => `20260131-120041-${name}-abcdef`
 const createdAt = '2026-01-31T12:00:41Z'
-const summary: ResultSummary = { kind: 'search', name: 'a', uid: 'u', testnet: 'net', createdAt, status: {} }
+const summary: ResultSummary = { name: 'a', uid: 'u', testnet: 'net', createdAt, status: {} }
 
 function emptyFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'trellis-result-'))
@@ -34,10 +36,12 @@ function emptyFolder(): string {
   return folder
 }
 
-async function fetched(place: ResultPlace): Promise<string> {
-  const writer = new ResultWriter(place)
+async function fetched({ url, namespace, id, tokenFile = '' }: ResultPlace): Promise<string> {
+  const headers = { authorization: `Bearer ${readFileSync(tokenFile, 'utf8').trim()}` }
+  const get = (part?: string) => fetch(url + resultsPath(namespace, id, part), { headers })
+  const { parts } = keptResultSchema.parse(await (await get()).json())
   const folder = emptyFolder()
-  await writer.restore((await writer.find(never))!, folder, never)
+  for (const part of parts) await unpackPart(folder, part, (await (await get(part)).blob()).stream())
   return folder
 }
 
@@ -76,26 +80,23 @@ describe.skipIf(tier.missing !== undefined)('the store of results', () => {
     expect(await status(resultsPath(ours.namespace), data!.key!)).toBe(200)
     expect(await status(resultsPath(ours.namespace), '')).toBe(403)
     expect(await status(resultsPath(theirs.namespace, idOf('a')), data!.key!)).toBe(403)
-    expect(await status(resultsPath(ours.namespace, idOf('a'), 'logs'), data!.key!, 'DELETE')).toBe(403)
+    expect(await status(resultsPath(ours.namespace, idOf('a'), 'logs'), data!.key!, 'PUT')).toBe(403)
   })
 
-  test('follows the changes of a folder, and hands out no link', async () => {
-    const place = await store.placeOf(ours.namespace, idOf('search'))
-    const writer = new ResultWriter(place)
+  test('replaces a part that another runner has stored, and hands out no link', async () => {
+    const place = await store.placeOf(ours.namespace, idOf('twice'))
     const folder = emptyFolder()
-    const mirror = async () => await writer.mirror(await writer.putSummary(summary, never), folder, never)
-    for (const find of ['1-halt', '2-halt']) {
-      mkdirSync(join(folder, find))
-      writeFileSync(join(folder, find, 'summary.md'), 'first')
+    mkdirSync(join(folder, 'logs'))
+    symlinkSync('a.log', join(folder, 'logs/link'))
+    for (const text of ['first', 'later']) {
+      writeFileSync(join(folder, 'logs/a.log'), text)
+      const writer = new ResultWriter(place)
+      await writer.putSummary(summary, never)
+      await writer.upload(folder, never)
     }
-    await mirror()
-    rmSync(join(folder, '2-halt'), { recursive: true })
-    writeFileSync(join(folder, '1-halt/summary.md'), 'later')
-    symlinkSync('summary.md', join(folder, '1-halt/link'))
-    await mirror()
     const copy = await fetched(place)
-    expect(readdirSync(copy, { recursive: true })).toEqual(['1-halt', '1-halt/summary.md'])
-    expect(readFileSync(join(copy, '1-halt/summary.md'), 'utf8')).toBe('later')
+    expect(readdirSync(copy, { recursive: true })).toEqual(['logs', 'logs/a.log'])
+    expect(readFileSync(join(copy, 'logs/a.log'), 'utf8')).toBe('later')
   })
 
   const [testnet, experiment] = ['quickstart', 'partition-halves'].map(

@@ -35,7 +35,6 @@ export async function startTestStore(kubeconfig: string, more: Partial<ResultSto
   const cluster = connect({ kubeconfig }, 'trellis', {})
   const { api } = cluster
   const config = resultStoreConfigSchema.parse({
-    url: 'http://results:8083',
     service: 'system/results',
     host: '127.0.0.1',
     port: 0,
@@ -43,7 +42,6 @@ export async function startTestStore(kubeconfig: string, more: Partial<ResultSto
     folder,
     retentionDays: 1,
     size: '64Mi',
-    search: { image: 'operator:1', imagePullPolicy: 'Never', imagePullSecrets: [], resources: {}, pod: {} },
     ...more,
   })
   const closed = new AbortController()

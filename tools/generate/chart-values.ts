@@ -84,7 +84,8 @@ export const chartValuesSchema = z.strictObject({
     }),
     resources: ownResources,
   }),
-  search: z.strictObject({ resources: ownResources }),
+  /** It was removed. The templates refuse it, because a schema cannot say what to use. */
+  search: kubernetes.optional(),
   agent: z.strictObject({
     enabled: z.boolean(),
     namespace: z.union([z.literal(''), namespaceName]),

@@ -2,28 +2,17 @@
 {{- $results := .Values.results }}
 {{- $keptIn := include "trellis.resultsKeptIn" . }}
 {{- $image := include "trellis.image" (dict "image" .Values.image "version" .Chart.AppVersion) }}
-{{- $search := dict
-  "image" $image
-  "imagePullPolicy" .Values.image.pullPolicy
-  "imagePullSecrets" (list)
-  "resources" .Values.search.resources
-  "pod" (deepCopy .Values.runner.pod) }}
-{{- with include "trellis.machines" (list . .Values.runner.pod.nodeSelector) }}
-{{- $_ := set $search.pod "nodeSelector" (fromYaml .) }}
-{{- end }}
-{{- range .Values.nodes.imagePullSecrets }}
-{{- $_ := set $search "imagePullSecrets" (append $search.imagePullSecrets .name) }}
+{{- if .Values.search }}
+{{- fail "the value search was removed: delete it, and set the resources in a Job of your own, such as examples/search-job.yml" }}
 {{- end }}
 {{- $config := dict
-  "url" (include "trellis.resultsUrl" .)
   "service" (printf "%s/%s" .Release.Namespace $name)
   "port" 8083
   "namespaces" .Values.watch.namespaces
   "keptIn" $keptIn
   "retentionDays" (int $results.retentionDays)
   "size" $results.size
-  "folder" "/var/lib/trellis-results"
-  "search" $search }}
+  "folder" "/var/lib/trellis-results" }}
 {{- if eq $keptIn "bucket" }}
 {{- $_ := set $config "bucket" (pick $results.bucket "url" "prefix" "region") }}
 {{- end -}}

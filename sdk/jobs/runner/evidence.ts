@@ -46,9 +46,9 @@ export function jobEvidence(
       const folder = concluded?.folder
       if (!concluded) problems.push('the run has no folder')
       try {
-        const kept = await writer.putSummary(summaryOf(over), signal)
+        await writer.putSummary(summaryOf(over), signal)
         const notLasting = whyNotLasting(await writer.facts(signal))
-        if (folder) await writer.mirror(kept, folder, signal, runFiles.verdict)
+        if (folder) await writer.upload(folder, signal, runFiles.verdict)
         if (notLasting) problems.push(notLasting)
       } catch (error) {
         problems.unshift((error as Error).message)
@@ -61,7 +61,6 @@ export function jobEvidence(
 function summaryOf(over: StoredExperiment): ResultSummary {
   const { name, uid = '', creationTimestamp = '', labels, annotations } = over.metadata
   return {
-    kind: 'run',
     name,
     uid,
     testnet: testnetOf(over) ?? '',

@@ -305,7 +305,7 @@ metadata:
     helm.sh/chart: trellis-0.1.0
     team: protocol
 rules:
-  # To check the tokens of runners and searches.
+  # To check the tokens of runners.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
@@ -960,7 +960,7 @@ spec:
           imagePullPolicy: Always
           command: [/usr/local/bin/node, /app/results.js]
           args:
-            - "{\"folder\":\"/var/lib/trellis-results\",\"keptIn\":\"volume\",\"namespaces\":[],\"port\":8083,\"retentionDays\":30,\"search\":{\"image\":\"registry.example:5000/trellis/operator@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef\",\"imagePullPolicy\":\"Always\",\"imagePullSecrets\":[\"registry\"],\"pod\":{},\"resources\":{\"limits\":{\"memory\":\"4Gi\"},\"requests\":{\"cpu\":\"250m\",\"memory\":\"512Mi\"}}},\"service\":\"trellis-system/trellis-results\",\"size\":\"10Gi\",\"url\":\"http://trellis-results.trellis-system.svc:8083\"}"
+            - "{\"folder\":\"/var/lib/trellis-results\",\"keptIn\":\"volume\",\"namespaces\":[],\"port\":8083,\"retentionDays\":30,\"service\":\"trellis-system/trellis-results\",\"size\":\"10Gi\"}"
           ports:
             - name: api
               containerPort: 8083

@@ -270,7 +270,7 @@ metadata:
     app.kubernetes.io/part-of: trellis
     helm.sh/chart: trellis-0.1.0
 rules:
-  # To check the tokens of runners and searches.
+  # To check the tokens of runners.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
@@ -856,7 +856,7 @@ spec:
           imagePullPolicy: IfNotPresent
           command: [/usr/local/bin/node, /app/results.js]
           args:
-            - "{\"folder\":\"/var/lib/trellis-results\",\"keptIn\":\"volume\",\"namespaces\":[],\"port\":8083,\"retentionDays\":30,\"search\":{\"image\":\"trellis-operator:0.1.0\",\"imagePullPolicy\":\"IfNotPresent\",\"imagePullSecrets\":[],\"pod\":{},\"resources\":{\"limits\":{\"memory\":\"4Gi\"},\"requests\":{\"cpu\":\"250m\",\"memory\":\"512Mi\"}}},\"service\":\"trellis-system/trellis-results\",\"size\":\"10Gi\",\"url\":\"http://trellis-results.trellis-system.svc:8083\"}"
+            - "{\"folder\":\"/var/lib/trellis-results\",\"keptIn\":\"volume\",\"namespaces\":[],\"port\":8083,\"retentionDays\":30,\"service\":\"trellis-system/trellis-results\",\"size\":\"10Gi\"}"
           ports:
             - name: api
               containerPort: 8083

@@ -343,7 +343,7 @@ spec:
           imagePullPolicy: IfNotPresent
           command: [/usr/local/bin/node, /app/results.js]
           args:
-            - "{\"folder\":\"/var/lib/trellis-results\",\"keptIn\":\"volume\",\"namespaces\":[],\"port\":8083,\"retentionDays\":30,\"search\":{\"image\":\"trellis-operator:0.1.0\",\"imagePullPolicy\":\"IfNotPresent\",\"imagePullSecrets\":[],\"pod\":{},\"resources\":{\"limits\":{\"memory\":\"4Gi\"},\"requests\":{\"cpu\":\"250m\",\"memory\":\"512Mi\"}}},\"service\":\"trellis-system/testnets-results\",\"size\":\"10Gi\",\"url\":\"http://testnets-results.trellis-system.svc:8083\"}"
+            - "{\"folder\":\"/var/lib/trellis-results\",\"keptIn\":\"volume\",\"namespaces\":[],\"port\":8083,\"retentionDays\":30,\"service\":\"trellis-system/testnets-results\",\"size\":\"10Gi\"}"
           ports:
             - name: api
               containerPort: 8083

@@ -60,9 +60,9 @@ describe.skipIf(!root)('the image', () => {
         ['/etc/group', '/etc/nsswitch.conf', '/etc/passwd', '/usr/local/bin/node', ...expected[name].files].toSorted(),
       )
       expect(libraries.length).toBeLessThanOrEqual(expected[name].libraries)
-      // LevelDB and libsodium, for this platform only. The simulator of a search needs libsodium.
+      // LevelDB and libsodium, for this platform only.
       expect(contents[name].files.filter(file => file.endsWith('.node')).length).toBe(
-        { node: 2, operator: 1, agent: 0 }[name],
+        { node: 2, operator: 0, agent: 0 }[name],
       )
       expect(bytes[name]).toBeLessThan(MAX_COMPRESSED_BYTES)
     })

@@ -1,27 +1,29 @@
-// Results outlive their experiments, and a search outlives its command and its pod.
+// Results outlive their experiments, and a search in a Job reads them.
 // @module-tag full
+
+import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { SearchReport } from '../../../api/search.ts'
-import { resources } from '../../../operator/runtime/resource.ts'
-import { SEARCH_LABEL } from '../../../sdk/jobs/search/objects.ts'
-import type { ExperimentRow } from '../../../sdk/model/experiment-rows.ts'
+import { resource } from '../../../operator/runtime/resource.ts'
+import { buildCommandImage } from '../../../tools/images.ts'
 import { withoutWaiting } from '../../clients/experiment.ts'
-import { exampleOf } from '../../guide-examples.ts'
+import { exampleOf, findExample } from '../../guide-examples.ts'
 import { installed } from '../chart.ts'
-import { list, remove } from '../cluster-api.ts'
+import { create, list, remove } from '../cluster-api.ts'
+import { loadImages } from '../cluster-components.ts'
 import { Experiments } from '../experiments.ts'
 import { miners, TestNamespace, testnetKind } from '../testnets.ts'
 import { type Shell, shellIn } from '../typed.ts'
-import { notInstallable } from '../under-test.ts'
-import { until } from '../until.ts'
+import { given, notInstallable, notOurMachines } from '../under-test.ts'
 
-const small = `<<'EOF'
-apiVersion: trellis.dev/v1alpha1
+const storageClasses = resource('storage.k8s.io/v1', 'StorageClass', 'storageclasses', { namespaced: false })
+const small = `apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata: { name: small }
 spec:
-  groups: [{ name: boot, role: bootstrap }, { name: miner, role: miner, count: 2 }]
-EOF`
+  chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
+  network: { topology: { shape: full } }
+  groups: [{ name: miner, role: miner, count: 2 }]`
 
 describe.skipIf(notInstallable)('the store of results', () => {
   let space: TestNamespace
@@ -32,13 +34,12 @@ describe.skipIf(notInstallable)('the store of results', () => {
     await installed()
     space = await TestNamespace.create('results')
     shell = await shellIn(space.name)
-    // A kubeconfig for an account with this role alone.
-    for (const role of ['view', 'edit'])
-      await shell.type(`kubectl create serviceaccount ${role} &&
-        kubectl create rolebinding ${role} --clusterrole=${role} --serviceaccount=${space.name}:${role} &&
-        kubectl config view --raw --minify --flatten > ${role} && token=$(kubectl create token ${role}) &&
-        kubectl --kubeconfig ${role} config set-credentials ${role} --token $token &&
-        kubectl --kubeconfig ${role} config set-context --current --user ${role}`)
+    // A kubeconfig for an account with the role view alone.
+    await shell.type(`kubectl create serviceaccount view &&
+        kubectl create rolebinding view --clusterrole=view --serviceaccount=${space.name}:view &&
+        kubectl config view --raw --minify --flatten > view && token=$(kubectl create token view) &&
+        kubectl --kubeconfig view config set-credentials view --token $token &&
+        kubectl --kubeconfig view config set-context --current --user view`)
   })
   afterAll(async () => {
     await shell?.remove()
@@ -78,42 +79,40 @@ describe.skipIf(notInstallable)('the store of results', () => {
     )
   })
 
-  test.concurrent('lets a simulated search resume in another pod, and keeps its folder when it is stopped', async () => {
-    const start = (flags: string) =>
-      printed(`trellis explore - --detach ${flags} --for 1h --jobs 1 --faults partition ${small}`)
-    await expect(start('--simulated --kubeconfig view')).rejects.toThrow('you may not create Jobs')
-    await expect(start('--kubeconfig edit')).rejects.toThrow('you may not give it its role')
-    const name = await start('--simulated --kubeconfig edit')
-    const pods = () => list(resources.pods, space.name, `${SEARCH_LABEL}=${name}`)
-    const describe = async () => JSON.stringify((await pods()).map(({ status }) => status))
-    const wait = { withinMs: 180_000, everyMs: 3_000, describe }
-    const runs = await until('it has stored a run', wait, async () => {
-      const [row] = JSON.parse(await printed(`trellis chaos list ${name} -o json --kubeconfig view`)) as ExperimentRow[]
-      return Number(/^(\d+) runs? done/.exec(row!.message)?.[1]) || undefined
-    })
-    await remove(resources.pods, (await pods())[0]!.metadata, { gracePeriodSeconds: 0 })
-    await until('another pod continues', { ...wait, everyMs: 1_000 }, async () =>
-      (await printed(`kubectl logs job/${name} --pod-running-timeout=1s || true`)).includes('continuing the search'),
-    )
-    await shell.type(`trellis chaos abort ${name} --kubeconfig edit`)
-    const report = JSON.parse(
-      await printed(`trellis explore ${name} --attach --out found -o json --kubeconfig view || test $? -le 2`),
-    ) as SearchReport
-    expect(Object.values(report.runs).reduce((sum, count) => sum + count, report.furtherRuns)).toBeGreaterThanOrEqual(
-      runs,
-    )
-    expect(await printed('ls found')).toContain('search.json')
-    expect(await printed('trellis chaos list --kubeconfig view')).toMatch(new RegExp(`^${name} +small +Aborted `, 'm'))
-  })
+  test
+    .skipIf(notOurMachines)
+    .concurrent(
+      'lets a search in a plain Job finish a run, as the guide says',
+      { timeout: 600_000 },
+      async ({ onTestFinished }) => {
+        const { archive } = await buildCommandImage()
+        const machines = given.machines!
+        await Promise.all(machines.nodes.map(({ name }) => loadImages(machines, name, [archive])))
+        const metadata = { name: space.name }
+        const provisioned = { metadata, provisioner: 'kubernetes.io/host-path' }
+        await create(storageClasses, { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', ...provisioned })
+        onTestFinished(async () => void (await remove(storageClasses, metadata)))
+        const example = (file: string) => readFileSync(`examples/${file}`, 'utf8').replace('REGISTRY/', '')
+        const files = {
+          'explore.yaml': small,
+          'search-finds.yml': example('search-finds.yml'),
+          'search-job.yml': example('search-job.yml')
+            .replace('--for=8h', '--for=30s, --runs=1, --as-written, --faults=partition, --seed=job')
+            .replace('accessModes:', `storageClassName: ${space.name}\n  accessModes:`),
+        }
+        for (const [name, text] of Object.entries(files)) await shell.type(`cat > ${name} <<'EOF'\n${text}\nEOF`)
 
-  test('lets a search start testnets with its own account, and deletes them when it is stopped', async () => {
-    const name = await printed(
-      `trellis explore - --context --detach --for 1h --jobs 1 --as-written --faults partition ${small}`,
+        const [, section = ''] = readFileSync('docs/guides/kubernetes/README.md', 'utf8').split(
+          '## Run a search in a cluster',
+        )
+        for (const line of findExample(section)?.text.split('\n') ?? []) await shell.type(line.replace('examples/', ''))
+
+        const log = await printed('kubectl logs job/search')
+        const report = JSON.parse(await printed('cat search/report.json')) as SearchReport
+        // The faults are counted in the record, which only the store has.
+        expect(report.tried.faults.partition, log).toBeGreaterThan(0)
+        const left = (await list(testnetKind, space.name)).map(testnet => testnet.metadata.name)
+        expect(left.filter(name => name.startsWith('small'))).toEqual([])
+      },
     )
-    const testnets = () => list(testnetKind, space.name, `${SEARCH_LABEL}=${name}`)
-    const describe = () => printed(`kubectl logs job/${name} || true`)
-    await until('it has a testnet', { withinMs: 120_000, describe }, async () => (await testnets()).length > 0)
-    await shell.type(`trellis chaos abort ${name} --context`)
-    expect((await testnets()).filter(({ metadata }) => !metadata.deletionTimestamp)).toEqual([])
-  })
 })
