@@ -187,9 +187,6 @@ export const walletVariables = ({ read }: { readonly read?: unknown }) => ({
   read: ['key'],
 })
 
-/** The functions that Trellis adds to those of JSONata. */
-export const ownFunctions = ['rpc', 'get', 'post', 'hex', 'sha256', 'recode', 'json'] as const
-
 /** Whether a text in a request is an expression. */
 export const isExpression = (value: unknown): value is string => typeof value === 'string' && value.startsWith('$')
 

@@ -14,14 +14,33 @@ export const { rawJSON, isRawJSON: isLargeInteger } = JSON as unknown as {
 /** A reviver makes parsing several times slower, and most texts need none. */
 const MAY_BE_LARGE = /(?<![\w".])\d(\d{15}|[\d.]*e)/i
 
+/** The large integers that are in use. An entry goes when its integer is collected. */
+const inUse = new Map<string, WeakRef<LargeInteger>>()
+const collected = new FinalizationRegistry<string>(digits => {
+  if (!inUse.get(digits)?.deref()) inUse.delete(digits)
+})
+
+/** Returns the same object for the same digits, because JSONata's `in` compares with `===`. */
+function largeInteger(digits: string): LargeInteger {
+  const known = inUse.get(digits)?.deref()
+  if (known) return known
+  const made = rawJSON(digits)
+  inUse.set(digits, new WeakRef(made))
+  collected.register(made, digits)
+  return made
+}
+
+/** Tells whether a value is a double that is so large that it stands for several whole numbers. */
+export const isRounded = (value: unknown): boolean => Number.isInteger(value) && !Number.isSafeInteger(value)
+
 export const exactInteger = (value: bigint): number | LargeInteger =>
-  Number.isSafeInteger(Number(value)) ? Number(value) : rawJSON(String(value))
+  Number.isSafeInteger(Number(value)) ? Number(value) : largeInteger(String(value))
 
 /** Returns the number that a JSON text such as `12` or `1.5e30` stands for. A large one loses its fraction. */
 export function exactNumber(source: string): number | LargeInteger {
   const value = Number(source)
   if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value
-  if (/^-?[1-9]\d*$/.test(source)) return rawJSON(source)
+  if (/^-?[1-9]\d*$/.test(source)) return largeInteger(source)
   if (!Number.isFinite(value)) return value
   const [, whole, fraction = '', exponent = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(source)!
   const digits = BigInt(whole + fraction)

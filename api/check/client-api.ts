@@ -1,5 +1,7 @@
 // Rules of `exec.api`, and of the requests beside it, such as `exec.submit`.
 import { describeApi } from '../../clients/families/specs.ts'
+import { isRounded } from '../../foundation/exact-json.ts'
+import { syntaxNodesOf } from '../../foundation/jsonata-syntax.ts'
 import { loadJsonata } from '../../foundation/load-jsonata.cjs'
 import {
   type ApiRequest,
@@ -170,7 +172,13 @@ export function checkExpression(path: Path, text: string, known: readonly string
   try {
     // A number is valid with and without quotes. Its length keeps the positions in an error.
     loadJsonata()(fill(text, name => '1'.repeat(name.length + 2)))
-    return []
+    const nodes = syntaxNodesOf(loadJsonata()(fill(text, () => '1')))
+    if (!nodes.some(({ value }) => isRounded(value))) return []
+    return violation(
+      path,
+      `has a number above 2^53, which JSONata would round: \`${text.trim()}\``,
+      'write it as a text, as in `$number("1e18")`',
+    )
   } catch (error) {
     const { message, position = 0 } = error as { readonly message: string; readonly position?: number }
     const fix = 'correct the expression (docs.jsonata.org); in `{ ... }` of YAML, put one with a comma in quotes'

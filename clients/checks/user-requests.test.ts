@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { CANNOT_TELL } from '../../api/commands.ts'
 import type { UserRequest } from '../../api/user-checks.ts'
 import { readMappedField } from '../generic/mapped-api.ts'
 import { compareAnswers } from '../sidecar/service/difference.ts'
@@ -63,25 +64,23 @@ describe('whole numbers above 2^53', () => {
 
   test.each<[string, number]>([
     ['a = b', 1],
-    ['a >= b', 1],
-    ['a < b and b < ten and b > 0.5 and 0 - b = -9007199254740993', 0],
-    ['b = 9007199254740992', 1],
-    ['b = 9007199254740993 and ten = 1e16 and ten = $power(10, 16) and float = 15 * $power(10, 29)', 0],
-    ['a + 1 = a', 1],
-    ['b - a = 1 and b % 2 = 1 and b * 3 / 3 = b and ten * 1.5 = 15e15 and $floor(b / 1e15) = 9', 0],
-    ['$sum([9007199254740991, 2]) = b and $max([a, b]) = b and $min([b, a]) = a and $sum([]) = 0', 0],
+    ['$compare(a, b) >= 0', 1],
+    ['a >= b', CANNOT_TELL],
+    ['$add(a, 1) = b and ten = $number("1e16") and float = $multiply(15, "1e29")', 0],
     ['$number(text) = a', 1],
     ['$number(hex) = b and text.$number() = b and $number(b) = b and $number("1.5") = 1.5', 0],
     ['$string(b) = text and "" & b = text and $hex(b) = hex and $json(inner)[0] = b', 0],
-    ['$count([a, b][$ > 9007199254740992]) = 1 and "a" < "b"', 0],
-    ['$average([a, b + 1]) = a', 1],
   ])('`%s` ends with %i', async (condition, exitCode) => {
     const send = await senderTo({ get: '/', expect: condition }, amounts)
     expect(await send(20_000)).toMatchObject({ exitCode })
   })
 
   test('differ from the previous answer in their last digit', async () => {
-    const send = await senderTo({ get: '/', expect: '$ >= $previous' }, '9007199254740993', '9007199254740992')
+    const send = await senderTo(
+      { get: '/', expect: '$compare($, $previous) >= 0' },
+      '9007199254740993',
+      '9007199254740992',
+    )
     await send(20_000)
     expect((await send(20_000)).output).toContain('9007199254740992\nthe one before: 9007199254740993')
   })

@@ -22,7 +22,7 @@ export const apiProbes: readonly ApiProbe[] = [
       {
         rpc: 'status',
         params: {},
-        value: `node_info.{ 'id': id, 'network': network, 'isValidator': $number($$.validator_info.voting_power) > 0 }`,
+        value: `node_info.{ 'id': id, 'network': network, 'isValidator': $compare($$.validator_info.voting_power, 0) > 0 }`,
       },
     ],
   },

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { checkExpression } from '../../api/check/client-api.ts'
 import { parseExactJson } from '../../foundation/exact-json.ts'
 import { loadJsonata } from '../../foundation/load-jsonata.cjs'
 import { evaluate, type RequestFunctions } from './expressions.ts'
@@ -9,45 +9,23 @@ const answer = `{"i": 1, "half": 2.5, "word": "b", "list": [3, 1, 2], "lists": [
   "rows": [{"k": "x", "n": 2, "id": 3e20}, {"k": "y", "n": 1, "id": 1e20}, {"k": "x", "n": 3, "id": 2e20}],
   "ns": 1700000000123000000, "work": 1e20, "a": 9007199254740992, "b": 9007199254740993}`
 
-const exactly = (text: string) =>
-  evaluate({ field: 'value', text, input: parseExactJson(answer), variables: {} }, {} as RequestFunctions)
+const exactly = (text: string, json = answer) =>
+  evaluate({ field: 'value', text, input: parseExactJson(json), variables: {} }, {} as RequestFunctions)
 const outcomeOf = (value: Promise<unknown>) => value.then(JSON.stringify, () => 'an error')
 
 test.each([
-  'list[$$.i + 1]',
-  'list[-$$.i]',
-  'list[$ > 1]',
   'rows[n > 1].k',
-  'rows^(>n).n',
-  'rows^(k, >n).n',
-  'rows^(none).n',
   'rows{k: $sum(n) * 2}',
-  '(i + half)[0]',
-  '(i + 1).($ * 2)',
-  '-half',
-  '-none',
-  '-word',
-  '[i..i + 2]',
-  '[1 + 1, [2]]',
-  '$power(?, 2)(3)',
   '$round(?, 1)(2.55)',
   'list ~> $sum()',
   'list ~> $max',
   'half ~> $number() + 1',
   '$sum()',
   '($f := function($n, $s) { $n = 0 ? $s : $f($n - 1, $s + $n) }; $f(500, 0))',
-  'rows.n.(%.n + 1)',
-  'rows#$p.($p + n)',
-  'none + 1',
-  'none < 1',
-  'nil + 1',
-  'word < "c"',
-  'word < 1',
-  'list + 1',
   '1 / 0',
-  '-7 % 2',
-  '7 / 2',
-  '(none + 1) ?? 4',
+  '$sum([half, 1])',
+  '$max([word])',
+  '$min(list)',
   '$sum([])',
   '$sum(none)',
   '$sum(i)',
@@ -63,20 +41,8 @@ test.each([
   '$number("1e3")',
   '$number("")',
   '$map(["1"], $number)',
-  'i in list',
-  'i in i',
-  'none in list',
-  'i in none',
-  'nil in [nil]',
-  'i in lists',
-  '$map([half], $floor)',
-  'half.$ceil()',
   '$round(half)',
   '$round(125, -1)',
-  '$floor(none)',
-  '$floor(rows[0])',
-  '$formatBase(half)',
-  '$formatBase(9, 1)',
   '$sort(list)',
   '$sort([word, "a"])',
   '$sort(none)',
@@ -88,120 +54,120 @@ test.each([
   '$sort(rows, function($l, $r) { $l.n > $r.n }).n',
   '$type(list)',
   '$clone(list)',
-  '$parseInteger("12", "0")',
-  '$floor(ns / 1e6)',
-  '$floor(ns)',
-  '$ceil(work)',
   '$round(work)',
-  '$round(work / 3e10, 2)',
-  '$abs(-work)',
-  '$sqrt(work)',
   '$string(work)',
-  '"" & work',
   '$type(work)',
   '$exists(work)',
   '$boolean(work)',
   'work != ns',
-  'work = 1e20',
-  'work * 0.5',
   'work in rows.id',
   'ns in rows.id',
-  'rows^(>id).n',
   '$sort(rows.id)',
-  '$average(rows.id)',
-  '$distinct([work, 1e20])',
-  '$formatBase(a, 16)',
-  '$formatNumber(work, "#,###")',
-  'work.$formatInteger("0")',
-  '$fromMillis(ns / 1e6)',
-  'list[$$.work]',
-  'list[1e20]',
-  'list[[0, 1]]',
-  'lists[$$.i][0]',
-  'lists[-1][$$.i - 1]',
-  'i ~> -half',
-  'i ~> half + 1',
-  'work.*',
-  '$count(*.*)',
-  'rows.*',
-  'rows[0].*[0]',
-  '{"x": 1}.*[]',
-  'lists.*',
-  '$count(**)',
-  'rows.**.n',
-  'work.**',
-  'i.**[]',
   '$max([work, half])',
   '$min([work, 0.1])',
-  '10 / 3',
-  '-1 / 3',
-  '$round(135, -1)',
-  '$round(-126, -1)',
   '$number("1e999")',
+  'rows.*',
+  'lists.**',
+  '$keys({"x": 1})[]',
+  'rows.$keys()',
+  '$spread(rows[0])',
+  '$merge(rows)',
+  '$merge([work])',
+  '$merge(none)',
+  '$each(rows[0], function($value, $key) { $key & $$.word })',
+  '$each(work, $string)',
+  'rows.$sift(function($value) { $value = $$.work })',
   '(rows ~> |$|{"n": 0}|)[id = $$.work].k',
 ])('`%s` gives what plain JSONata gives', async text => {
   expect(await outcomeOf(exactly(text))).toBe(await outcomeOf(loadJsonata()(text).evaluate(JSON.parse(answer))))
 })
 
 test.each([
-  'b in [a, 9007199254740993] and $not(b in [a])',
-  '[b, a]^($) = [a, b] and [a, b]^(>$) = [b, a] and $sort([b, a, 1]) = [1, a, b]',
-  '$abs(-b) = b and $floor(b) = b and $round(b) = b and $average([a, b + 1]) = b',
-  '$floor((b * 1000 + 1) / 1000) = b',
-  '$formatBase(b, 16) = "20000000000001" and ($ ~> |$|{"i": 0}|).b = b',
+  'b in [a, $add(a, 1)] and $not(b in [a]) and $eval("b in [$add(a, 1)]")',
+  '$sort([b, a, 1]) = [1, a, b] and $sort(rows, function($a, $b) { $compare($a.id, $b.id) > 0 }).n = [1, 3, 2]',
+  '$max([a, b, 0.5]) = b and $min([b, a]) = a and $compare(b, 0.5) = 1',
+  '$sum([9007199254740991, 2]) = b and $sum([9007199254740991, 2, -5]) = 9007199254740988',
+  '$reduce([a, 1], $add) = b and $map([a], $add(?, 1)) = b and (b ~> $subtract(a)) = 1',
+  '$round(9007199254740991, 2) = 9007199254740991',
+  '$quotient("4999999999999999999", "1e18") = 4 and $fromMillis($quotient(ns, 1e6)) = "2023-11-14T22:13:20.123Z"',
+  '$not($exists($add(none, b)))',
+  '($ ~> |$|{"i": 0}|).b = b',
   '$hex([1, 255]) = "0x01ff"',
-  'b / a > 1 and a / b < 1 and -b / a < -1',
-  '$floor(4999999999999999999 / 1e18) = 4 and $ceil(5000000000000000001 / 1e18) = 6',
-  '$floor(1700000000123999999 / 1e6) = 1700000000123',
-  'b * 1.5 != a * 1.5 and b / 0.5 = b + b and (b * 10) * 0.1 = b and b % 2.5 = 0.5',
-  '$max([a, b, 0.5]) = b and $min([-b, 0.5]) = -b and $sum([b, 0.5, 0.5]) = b + 1',
-  '$round(123456789012345678901250, -2) = 123456789012345678901200 and $round(-b * 10 - 5, -1) = -(b + 1) * 10',
   '$number("9007199254740993.000000000000000000") = b and $number("9.007199254740993e15") = b',
-  '$number("0x20000000000001") = b and $number("0o400000000000000001") = b and $number("-9007199254740993") = -b',
-  '($x := $power(2, 250) + $power(2, 150); [$x + 1, -$x, $x, -$x - 1]^($) = [-$x - 1, -$x, $x, $x + 1])',
-  '[a] != [b] and {"x": [b]} = {"x": [a + 1]} and $count($distinct([a, b, a + 1])) = 2',
-  'a - b = -1 and -b < -a and -b % 2 = -1 and 1-9007199254740993 = -a and $string(-b) = "-9007199254740993"',
+  '$number("0x20000000000001") = b and $number("0o400000000000000001") = b',
+  '[a] != [b] and {"x": [b]} = {"x": [$add(a, 1)]} and $count($distinct([a, b, $add(a, 1)])) = 2',
+  '<<{b}>> = "9007199254740993" and "" & $subtract(0, b) = "-9007199254740993"',
 ])('`%s` holds', async text => expect(await exactly(text)).toBe(true))
 
-test('a large number in a template keeps its digits', async () =>
-  expect(await exactly('<<{1}, {9007199254740993}>>')).toBe('1, 9007199254740993'))
+test.each([
+  ['b + 1', '$add'],
+  ['9007199254740991 + 2 - 5', '$add'],
+  ['1 - b', '$subtract'],
+  ['-b', '$subtract'],
+  ['b * 2', '$multiply'],
+  ['3000000001 * 3000000001 > 0', '$multiply'],
+  ['b / a', '$quotient'],
+  ['9e15 / 0.1', '$quotient'],
+  ['b % 2', '$remainder'],
+  ['a < b', '$compare(a, b) < 0'],
+  ['0 >= b', '$compare(a, b) >= 0'],
+  ['rows^(id)', '$sort'],
+  ['list[$$.b]', '$compare'],
+  ['[1..b]', '$quotient'],
+  ['rows{id: n}', '$string'],
+  ['b = 9007199254740993', '$number'],
+  ['<<{-1e18}>>', '$number'],
+  ['$power(3, 40)', '$multiply'],
+  ['$power(b, 2)', '$multiply'],
+  ['$string($map([3, 4], $power(?, 40)))', '$number'],
+  ['($power(?, 40) ~> $string)(3)', '$number'],
+  ['$abs(b)', '$max'],
+  ['b.$floor()', '$quotient'],
+  ['$ceil(b)', '$quotient'],
+  ['$round(b, -1)', '$quotient'],
+  ['$sqrt(b)', '$quotient'],
+  ['$average([9007199254740991, 2, 0])', '$quotient($sum'],
+  ['$sum([b, 0.5])', '$multiply'],
+  ['$multiply(b, 1.5)', '$quotient'],
+  ['$formatBase(b, 16)', '$hex'],
+  ['$formatNumber(b, "0")', '$string'],
+  ['$formatInteger(b, "0")', '$string'],
+  ['$join([a, b])', '$string'],
+  ['$parseInteger("9007199254740993", "0")', '$number'],
+  ['$fromMillis(ns)', '$quotient'],
+  ['$number("9007199254740993.5")', '$substringBefore'],
+  ['$eval("b + 1")', '$add'],
+  ['$eval("9e15 * 3 > 0")', '$multiply'],
+  ['$each({"x": 9e15}, function($v) { $v * 3 > 0 })', '$multiply'],
+  ['$spread(b)', 'names of the fields'],
+  ['b.$keys()', 'names of the fields'],
+  ['[a, b] ~> $merge', 'names of the fields'],
+  ['b.*', 'names of the fields'],
+  ['$count(**)', 'names of the fields'],
+  ['$quotient(b, 0)', 'zero'],
+])('`%s` is refused with a mention of %s', async (text, fix) => {
+  await expect(exactly(text)).rejects.toThrow(new RegExp(`failed: .*${RegExp.escape(fix)}`))
+})
 
-// If this fails after an update of JSONata, compare `rewrite` with its parser and its evaluator (ADR 129).
-test('JSONata has the syntax tree that is rewritten, and no further kinds of nodes or operators', () => {
-  const expression = loadJsonata()('(x[y]^(>z)) ~> $f(*, **, -x + -10)')
-  const name = (value: string) => ({ type: 'name', value })
-  const path = (...steps: object[]) => ({ type: 'path', steps })
-  const steps = [
-    { ...name('x'), stages: [{ type: 'filter', expr: path(name('y')) }] },
-    { type: 'sort', terms: [{ descending: true, expression: path(name('z')) }] },
-  ]
-  expect(expression.ast()).toBe(expression.ast())
-  expect(expression.ast()).toMatchObject({
-    type: 'apply',
-    lhs: { type: 'block', expressions: [path(...steps)] },
-    rhs: {
-      type: 'function',
-      procedure: { type: 'variable', value: 'f' },
-      arguments: [
-        { type: 'wildcard' },
-        { type: 'descendant' },
-        {
-          type: 'binary',
-          value: '+',
-          lhs: { type: 'unary', value: '-', expression: path(name('x')) },
-          rhs: { type: 'number', value: -10, position: 33 },
-        },
-      ],
-    },
+test.each<[string, string, (a: bigint, b: bigint) => bigint | boolean]>([
+  ['$add(a, b)', 'a + b', (a, b) => a + b],
+  ['$subtract(a, b)', 'a - b', (a, b) => a - b],
+  ['$multiply(a, b)', 'a * b', (a, b) => a * b],
+  ['$quotient(a, b)', '(a - a % b) / b', (a, b) => a / b],
+  ['$remainder(a, b)', 'a % b', (a, b) => a % b],
+  ['$compare(a, b) < 0', 'a < b', (a, b) => a < b],
+])('`%s` is exact, and `%s` is exact or refused', async (call, operator, compute) => {
+  const integers = fc.oneof(...[30n, 54n, 256n].map(bits => fc.bigInt(-(2n ** bits), 2n ** bits)))
+  const property = fc.asyncProperty(integers, integers.filter(Boolean), async (a, b) => {
+    const json = `{"a": ${a}, "b": ${b}}`
+    const expected = String(compute(a, b))
+    expect(await outcomeOf(exactly(call, json))).toBe(expected)
+    expect([expected, 'an error']).toContain(await outcomeOf(exactly(operator, json)))
   })
-  const source = readFileSync(createRequire(import.meta.url).resolve('jsonata'), 'utf8')
-  const casesIn = (name: string): string => {
-    const [body] = new RegExp(`^( *)async function ${name}\\(.*?^\\1}`, 'ms').exec(source)!
-    return Array.from(body.matchAll(/case '(.+)':/g), ([, label]) => label).join(' ')
-  }
-  expect(['evaluate', 'evaluateBinary', 'evaluateUnary'].map(casesIn)).toEqual([
-    'path binary unary name string number value wildcard descendant parent condition template block bind regex function variable lambda partial apply transform',
-    '+ - * / % = != < <= > >= & .. in',
-    '- [ {',
-  ])
+  await fc.assert(property)
+})
+
+test('a large literal is refused before a run, but a long placeholder is none', () => {
+  expect(checkExpression([], 'rows[id = -1e18]', [])).toMatchObject([{ fix: expect.stringContaining('$number') }])
+  expect(checkExpression([], '{aVeryLongPlaceholder} < 9e15', ['aVeryLongPlaceholder'])).toEqual([])
 })

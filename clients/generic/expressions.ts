@@ -1,13 +1,14 @@
 // Evaluates the JSONata expressions of a testnet's file, within bounds (docs/guides/json-apis.md).
 import { createHash } from 'node:crypto'
 import type { Expression } from 'jsonata'
-import type { ownFunctions } from '../../api/client-api.ts'
 import { isLargeInteger, type LargeInteger, parseExactJson } from '../../foundation/exact-json.ts'
+import { type SyntaxNode, syntaxNodesOf } from '../../foundation/jsonata-syntax.ts'
 import { loadJsonata } from '../../foundation/load-jsonata.cjs'
 import { truncated } from '../../foundation/truncated.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { shownJson } from '../observer/json-request.ts'
-import { makeExact } from './exact-arithmetic.ts'
+import { registerExactFunctions } from './exact-arithmetic.ts'
+import { type ExpressionError, explainExpressionError, guardAgainstRounding } from './rounding-guard.ts'
 
 const bounds = { timeout: 3_000, stack: 200, sequence: 100_000 }
 /** JSONata's code for an evaluation that took too long. */
@@ -44,14 +45,15 @@ const conversions = {
   sha256: (text: string, from?: string) => createHash('sha256').update(bytesOf(text, from)).digest('hex'),
   recode: (text: string, from?: string, to?: string) => bytesOf(text, from).toString(encoding(to)),
   json: parseExactJson,
-} satisfies Record<Exclude<(typeof ownFunctions)[number], RequestFunction>, unknown>
+}
 
 /** Parsed expressions by their text. Only the file adds to them. */
 const parsed = new Map<string, Expression>()
 
 function parse(text: string): Expression {
   const expression = loadJsonata()(text, bounds)
-  makeExact(expression, text)
+  registerExactFunctions(expression)
+  guardAgainstRounding(expression)
   // Like JSONata's own functions, these give nothing for nothing.
   for (const [name, convert] of Object.entries<(value: never, from?: string, to?: string) => unknown>(conversions))
     expression.assign(name, (value: never, from?: string, to?: string) =>
@@ -62,14 +64,12 @@ function parse(text: string): Expression {
 
 /** Returns whether an expression reads its input or sends a request, and not only its variables. */
 export function needsAnswer(text: string): boolean {
-  const reads = (part: unknown): boolean => {
-    if (typeof part !== 'object' || part === null) return false
-    const { type, value, arguments: given } = part as { type?: string; value?: string; arguments?: unknown[] }
-    if (type === 'variable' && ['', '$', 'rpc', 'get', 'post'].includes(value!)) return true
+  const reads = ({ type = '', value, arguments: given }: SyntaxNode): boolean => {
+    if (type === 'variable') return ['', '$', 'rpc', 'get', 'post'].includes(String(value))
     // A function without arguments takes the input.
-    return given?.length === 0 || ['name', 'wildcard', 'descendant'].includes(type!) || Object.values(part).some(reads)
+    return given?.length === 0 || ['name', 'wildcard', 'descendant'].includes(type)
   }
-  return reads(parsed.getOrInsertComputed(text, parse).ast())
+  return syntaxNodesOf(parsed.getOrInsertComputed(text, parse)).some(reads)
 }
 
 /** Returns the value of an expression. @throws ContractError when it fails, or the error of a request that it sends */
@@ -90,8 +90,8 @@ export async function evaluate(evaluation: Evaluation, requests: RequestFunction
       .evaluate(input, { ...Object.fromEntries(functions), ...variables })
   } catch (error) {
     if (failures.has(error)) throw error
-    const { code, message } = error as { readonly code?: string; readonly message: string }
-    throw wrongExpression(evaluation, `failed: ${message}`, code === TOO_SLOW)
+    const failure = error as ExpressionError
+    throw wrongExpression(evaluation, `failed: ${explainExpressionError(failure)}`, failure.code === TOO_SLOW)
   }
 }
 
