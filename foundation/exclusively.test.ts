@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdtempDisposableSync, readdirSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempDisposableSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -24,6 +24,15 @@ test('the lock of a dead process is taken without a wait, and then keeps others 
   cpSync(left, lock, { recursive: true })
   await exclusively(lock, 0, () => expect(exclusively(lock, 0, async () => {})).rejects.toThrow(LockBusy))
   expect(readdirSync(folder.path)).toEqual(['left'])
+})
+
+test('the lock of an earlier process with the same pid is taken, as in a new container', async () => {
+  const holder = join(lock, `${process.pid}-earlier`)
+  const takenAt = new Date(performance.timeOrigin - 3_000)
+  mkdirSync(lock)
+  writeFileSync(holder, '')
+  utimesSync(holder, takenAt, takenAt)
+  expect(await exclusively(lock, 0, async () => 'done')).toBe('done')
 })
 
 test('only one of those that find the same dead holder gets the lock', async () => {

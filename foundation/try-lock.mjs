@@ -7,6 +7,9 @@ import { mkdir, readdir, rename, rm, stat, unlink, writeFile } from 'node:fs/pro
 import { uptime } from 'node:os'
 import { join } from 'node:path'
 
+/** The coarsest file systems round the times of files by this much. */
+const FILE_TIME_STEP_MS = 2_000
+
 /** Takes the lock under the name `own`, or returns the pid of its holder. The lock of a dead process is taken over. */
 export async function tryLock(path, own) {
   const holders = await readdir(path).catch(async error => {
@@ -17,9 +20,10 @@ export async function tryLock(path, own) {
   })
   for (const holder of holders) {
     const pid = Number.parseInt(holder, 10)
-    const ageMs = Date.now() - ((await stat(join(path, holder)).catch(() => undefined))?.mtimeMs ?? 0)
-    // After a reboot, another process may have that pid.
-    if (pid > 0 && alive(pid) && ageMs <= uptime() * 1_000) return pid
+const takenAt = (await stat(join(path, holder)).catch(() => undefined))?.mtimeMs ?? 0
+// After a reboot, another process may have that pid. In a new container, it is often this one.
+const validSince = pid === process.pid ? performance.timeOrigin - FILE_TIME_STEP_MS : Date.now() - uptime() * 1_000
+if (pid > 0 && alive(pid) && takenAt >= validSince) return pid
     await rm(join(path, holder), { force: true })
   }
   const prepared = `${path}.${own}`
