@@ -97,3 +97,19 @@ describe.each(attached)('restarts at the site %s', site => {
     [[killOne, fault({ when: { height: 20 }, kill: {}, select: rest }, 'rest')]],
   ])('may pass in %j', faults => expect(planErrors(testnetAt(site), { faults })).toEqual([]))
 })
+
+test('refuses a reorg that cannot reach a service', () => {
+  const progress = { get: '/', height: 'height' }
+  const place = testnetAt('builtIn', {
+    services: [{ name: 'index', uses: 'all-1', command: ['true'], ports: { api: 8000 }, progress }],
+  })
+  const errorsWith = (node: string) =>
+    planErrors(place, { faults: [{ name: 'fork', select: { names: [node] }, reorg: { depth: 2 } }] })
+  expect(errorsWith('all-0')).toEqual([expect.stringMatching(/`service-index` is not tested.*select all-1/)])
+  expect(errorsWith('all-1')).toEqual([])
+})
+
+test('refuses a kill of the main process alone, which cannot test durability', () => {
+  const errors = planErrors(testnetAt('process'), only({ kill: {}, select: { ...one, process: 'main' } }))
+  expect(errors).toEqual([expect.stringContaining('select the whole node')])
+})

@@ -66,6 +66,15 @@ export function lacksOf({ spec }: Pick<Testnet, 'spec'>, world: WorldName): Lack
   return lacks
 }
 
+/** Returns what the site lacks where a prerequisite does not hold, for this reason. */
+export function lacksWithout(prerequisite: Prerequisite, site: Site, lack: Lack): Lacks {
+  const dependent = abilities.filter(ability => {
+    const cell = siteTable[ability][site]
+    return cell !== 'yes' && 'needs' in cell && cell.needs.includes(prerequisite)
+  })
+  return Object.fromEntries(dependent.map(ability => [ability, lack]))
+}
+
 /** Returns whether the testnet has the ability in this world, as far as its file shows. */
 export const canAt = (testnet: Pick<Testnet, 'spec'>, ability: Ability, world: WorldName = 'local'): boolean =>
   lacksOf(testnet, world)[ability] === undefined

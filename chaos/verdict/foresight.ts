@@ -41,6 +41,8 @@ export function findGapObstacles(run: IntendedRun, steady?: RunHistory): RunObst
   const gaps = foreseeGaps(run, steady)
   const accepted = run.testnet.acceptGaps ?? []
   const all = acceptanceOf([...accepted, ...new Set(gaps.map(({ id }) => id))])
-  const sentences = gaps.map(gap => gapSentence(gap).replace(acceptanceOf([...accepted, gap.id]), all))
+  const sentences = gaps.map(gap =>
+    gapSentence(gap).replace(acceptanceOf([...accepted, gap.id]), `${all} in the Testnet`),
+  )
   return [...new Set(sentences)].map(sentence => ({ text: `${CANNOT_PASS}, because ${sentence}` }))
 }

@@ -26,6 +26,8 @@ interface RelayReason {
   readonly fix: string
 }
 
+export const noAgents = { reason: 'the cluster has no net agents', fix: INSTALL_AGENTS }
+
 const hasAgents = ({ settings }: Input): boolean => settings.runner?.agentPort !== undefined
 
 /** Returns whether the clients of a new testnet connect directly. */
@@ -83,7 +85,6 @@ export function checkConnections(input: Input & Pick<BuildInput, 'direct'>): Rul
     const message = `needs relays, because ${relays.reason}, but the clients were started with direct connections`
     return [{ path: ['spec', ...relays.path], message, fix: `undo the change, or ${again}` }]
   }
-  const noAgents = { reason: 'the cluster has no net agents', fix: INSTALL_AGENTS }
   if (need !== undefined) {
     const { reason, fix } =
       relays ?? (hasAgents(input) ? { reason: 'the testnet was started with them', fix: again } : noAgents)

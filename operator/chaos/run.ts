@@ -132,7 +132,10 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, limits, bus
   const before = storedStatus(experiment)
   const standing = standingOfAll(experiment, world)
   if (standing.is === 'stalled') return nothing(ended(before, 'Inconclusive', 'TestnetStalled', standing.message, now))
-  const never = standing.is === 'absent' ? undefined : whyNot(experiment, standing.testnet, standing.others)
+  const never =
+    standing.is === 'absent'
+      ? undefined
+      : whyNot(experiment, standing.testnet, standing.others, { hasAgents: runner.agentPort !== undefined })
   if (never) return nothing(ended(before, 'Inconclusive', never.reason, never.message, now))
   if (busy) {
     if (busy.refuse) return nothing(ended(before, 'Inconclusive', 'Busy', busy.message, now))

@@ -20,6 +20,7 @@ import { type Experiment, writtenName } from '../../chaos/model/values.ts'
 import { findGapObstacles } from '../../chaos/verdict/foresight.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import { lacksWithout, siteOf } from '../../testnet/abilities.ts'
 import { placements } from '../../testnet/expand.ts'
 import {
   checkPart,
@@ -31,6 +32,7 @@ import {
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { whyUnfit } from '../../testnet/portable.ts'
 import { blockIntervalSource, chainPromises } from '../../testnet/promises.ts'
+import { noAgents } from '../build/connections.ts'
 import { problemLines } from '../stored-document.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
 import type { StoredTestnet, ValidTestnet } from '../testnet/world.ts'
@@ -41,7 +43,12 @@ import type { ChaosWorld } from './world.ts'
 export type RunPlan = NonNullable<ExperimentStatus['plan']>
 
 /** Returns why the experiment can never run on the testnet and those that are linked with it; undefined when it can. */
-export function whyNot(experiment: ValidExperiment, testnet: ValidTestnet, others: readonly ValidTestnet[] = []) {
+export function whyNot(
+  experiment: ValidExperiment,
+  testnet: ValidTestnet,
+  others: readonly ValidTestnet[] = [],
+  { hasAgents = true } = {},
+) {
   const all = [testnet, ...others]
   const names = all.map(({ metadata }) => metadata.name)
   if (all.length > MAX_TESTNETS)
@@ -50,13 +57,16 @@ export function whyNot(experiment: ValidExperiment, testnet: ValidTestnet, other
       message: `${listed(names)} are linked, and a run may have ${MAX_TESTNETS} Testnets: delete some`,
     }
   const joined = joinTestnets(all.map(testnetDocument))
-  return all.map((own, index) => whyNotOn(experiment, own, run => experimentParts(run, joined)[index]!)).find(Boolean)
+  return all
+    .map((own, index) => whyNotOn(experiment, own, hasAgents, run => experimentParts(run, joined)[index]!))
+    .find(Boolean)
 }
 
 /** `partOf` returns what this testnet has of the experiment, or of one run of its matrix. */
 function whyNotOn(
   stored: ValidExperiment,
   testnet: ValidTestnet,
+  hasAgents: boolean,
   partOf: (run: ChaosExperiment) => ExperimentPart,
 ): { reason: string; message: string } | undefined {
   // Until then, selected pods and their weights may be missing. No run starts before it either.
@@ -71,7 +81,12 @@ function whyNotOn(
   if (tooLarge) return { reason: 'TooLarge', message: `${tooLarge.message}: ${tooLarge.fix}` }
   const faults = violationsInRuns(whole, run => checkPart(partOf(run.experiment), 'cluster'))
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
-  const runs = runsOf(whole).map(run => ({ ...intendedRun(partOf(run.experiment), 'cluster'), isScripted }))
+  const lacks = hasAgents ? {} : lacksWithout('agents', siteOf(document.spec, 'cluster'), noAgents)
+  const runs = runsOf(whole).map(run => ({
+    ...intendedRun(partOf(run.experiment), 'cluster'),
+    isScripted,
+    lacksOf: () => lacks,
+  }))
   const obstacles = new Set(runs.flatMap(run => [...findObstacles(run), ...findGapObstacles(run)]).map(obstacleText))
   if (obstacles.size > 0) return { reason: 'Unsupported', message: [...obstacles].join('; ') }
   const unfit = experiment.spec.portable && whyUnfit(experimentOn(experiment, document), document)

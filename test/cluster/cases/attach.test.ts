@@ -70,6 +70,8 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     const { spec } = readExample('examples/attach/cometbft.yaml')
     expect(file).toEqual(readExample(`${EXAMPLE}/testnet.yaml`))
     file.spec.load = spec.load
+    // Some tests kill a single pod.
+    file.spec.chain.promises = spec.chain.promises
     file.spec.groups[0].client = spec.groups[0].client
     await shell.type(`cat > testnet.yaml <<'EOF'\n${JSON.stringify(file)}\nEOF`)
     await trellis('up testnet.yaml')
@@ -125,7 +127,7 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
       faults: [cut, frozen, faultOn('comet-1', 'full', { disk: { full: true } })],
     })
     expect((await chaos.untilOver('refused')).message).toMatch(
-      /^fault cut: .*--agents.*fault frozen: .*--agents.*fault full: .*supervisor/s,
+      /^fault cut: .*--agents.*fault frozen: .*--agents.*fault full: .*did not start/s,
     )
   })
 
