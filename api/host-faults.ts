@@ -11,6 +11,8 @@ export const MAX_NAMED_FILES = 8
 export const MAX_UNSYNCED_FILES = 32
 /** The folder in a node's data with the faults in force and the files of the tracer. No fault acts on it, and a wipe keeps it. */
 export const HOST_FOLDER = '.trellis-host'
+/** The entries of that folder which stay true in a saved copy of a container's data. */
+export const PORTABLE_HOST_FILES = { initialData: 'initial', initialNote: 'initial-saved', finishedTask: 'finished' }
 
 const lease = {
   id: z.string().min(1).max(253),

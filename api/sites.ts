@@ -66,7 +66,6 @@ const noSockets = simulated('nothing outside a simulation can reach its nodes or
 const fromGenesis = simulated('each simulated run starts its own nodes from the genesis')
 const foreignGenesis = no('others have made the keys and the genesis', 'let the nodes report their `validators`')
 const directOnly = no('these nodes connect directly', 'remove `injector: userspace`')
-const freshProject = no('a Compose project has fresh data at each start', 'let Trellis start the nodes from an `image`')
 const inRunnerPod = no('a pod of the cluster runs the experiment', 'write the workload as a program in `spec.workload`')
 
 export const noClient = no('these are built-in nodes, which have no client', 'use a testnet of another client')
@@ -176,8 +175,6 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
   save: {
     ...started(yes),
     ...attached(notStarted('use the tool that started them')),
-    image: no('their data is in containers', 'set TRELLIS_PROCESSES=1 to run the programs of this machine'),
-    compose: freshProject,
     pod: no(
       'it does not copy data into pods or out of them',
       'take snapshots of the volumes, or run the testnet on one machine',
@@ -186,7 +183,6 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
   },
   keepData: {
     ...everywhere(yes),
-    compose: freshProject,
     pod: no('a cluster deletes it with the Testnet', 'set `suspend: true` in the Testnet, which keeps its data'),
     simulator: fromGenesis,
   },

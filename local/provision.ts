@@ -4,7 +4,7 @@ import { hash, randomBytes } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { refusalsOf } from '../api/abilities.ts'
-import { hasListedNodes } from '../api/attached.ts'
+import { hasListedNodes, isAttached } from '../api/attached.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { milliCores } from '../api/quantity.ts'
@@ -22,7 +22,7 @@ import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
 import { namesImages, usesEngine } from '../testnet/images.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
 import { SERVICE_PROGRAM } from '../testnet/program.ts'
-import { chainDifference, GENESIS_FILE_ANNOTATION } from '../testnet/same-chain.ts'
+import { GENESIS_FILE_ANNOTATION } from '../testnet/same-chain.ts'
 import { limitsOf, processesIn } from '../testnet/services.ts'
 import { clientPorts } from '../testnet/sidecar-config.ts'
 import type { ExpandedTestnet, ProcessSpec } from '../testnet/spec.ts'
@@ -39,7 +39,7 @@ import { identityOf } from './process-identity.ts'
 import { nodeProgram } from './program.ts'
 import { hasAttachedNodes, type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
 import type { SavedFile } from './saved/manifest.ts'
-import { continuing, whyOtherChain } from './saved/manifest.ts'
+import { continuing, dataDifference, whyOtherChain } from './saved/manifest.ts'
 import { setUp } from './setup.ts'
 import { claimFolder, discardUnused, keepFromNowOn, makeRoot, nodeConfigFile, testnetFolder } from './state-folder.ts'
 import { endOrphans, leaveStopped } from './stop-testnet.ts'
@@ -86,7 +86,7 @@ export async function provision(
   const attaching = hasListedNodes(given.spec) ? await import('./attached/configs.ts') : undefined
   const [refusal] = refusalsOf(from ? ['save'] : [], lacksOf(given, 'local'))
   if (refusal) throw new LocalError('refused', refusal.message, `leave out --from, or ${refusal.fix}`)
-  const testnet = attaching
+  const testnet = isAttached(given.spec)
     ? given
     : withSavedIdentity(root, withGenesisHash(given, file, from?.manifest.testnet ?? stopped), from)
   const { name } = testnet.metadata
@@ -101,7 +101,7 @@ export async function provision(
   if (!images) checkResourceLimits(testnet)
   assertKnownVariables(testnet, used)
   const expanded = expand(testnet)
-  images?.checkForContainers(testnet, expanded, from !== undefined)
+  images?.checkForContainers(testnet, expanded)
   for (const node of images || attaching ? [] : processesIn(expanded))
     for (const program of programsOf(node)) clientCommand(node, [program])
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)
@@ -155,7 +155,7 @@ export async function provision(
       await setUp(writeConfigs(folder, forSetup, record, clientCommand), signal)
       if (used[0]) writeConfigs(folder, expand(relayedTestnet(record)), record, clientCommand)
     }
-    return { folder, record, resumed: resumed && !attaching }
+    return { folder, record, resumed: resumed && !isAttached(testnet.spec) }
   })
 }
 
@@ -240,14 +240,14 @@ function usable(root: string, testnet: Testnet, engine: string | undefined): Loc
   if (!record) return found
   const kept = testnetSchema.safeParse(testnetsIn(record.testnet as Testnet)[0]).data
   // Such a folder keeps no chain.
-  if (kept && hasListedNodes(kept.spec) && hasListedNodes(testnet.spec)) return found
+  if (kept && isAttached(kept.spec) && isAttached(testnet.spec)) return found
   if (record.engine?.host !== engine)
     throw new LocalError(
       'other-spec',
       `testnet ${name} has data from a run ${record.engine ? `in the container engine at ${record.engine.host}` : 'as processes'}`,
       `${downAdvice(name)}; --name NAME starts this one under another name`,
     )
-  const difference = kept ? chainDifference(testnet, kept) : 'the version of Trellis'
+  const difference = kept ? dataDifference(testnet, kept) : 'the version of Trellis'
   if (difference) {
     throw new LocalError(
       'other-spec',

@@ -8,6 +8,7 @@
 //   <root>/<testnet>/supervisor.log     output of the supervisor
 //   <root>/<testnet>/unused             exists until a node is ready for the first time
 //   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces netns (network/)
+//   <root>/<testnet>/engine/            what containers need besides their volumes to go on (containers/kept-data.ts)
 //   <root>/.runs/<run>/                 what a run has left, which outlives its testnet (sdk/run-folder/)
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -39,6 +40,7 @@ export const runListFile = (folder: string): string => join(folder, 'runs.jsonl'
 export const runTimesFile = (folder: string): string => join(folder, 'run-times')
 export const targetsFile = (folder: string): string => join(folder, 'prometheus-targets.json')
 export const supervisorLog = (folder: string): string => join(folder, 'supervisor.log')
+export const engineFolder = (folder: string): string => join(folder, 'engine')
 export const nodeFolder = (folder: string, node: string): string => join(folder, 'nodes', node)
 export const nodeConfigFile = (folder: string, node: string): string => join(nodeFolder(folder, node), 'config.json')
 export const nodeDataFolder = (folder: string, node: string): string => join(nodeFolder(folder, node), 'data')

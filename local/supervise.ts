@@ -119,7 +119,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   await relays?.stop()
   await site.close()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
-  const keepsNothing = isUnproven || isListed
+  const keepsNothing = isUnproven || hasAttachedNodes(record)
   const isDeleted =
     (by === 'ttl' && failure === undefined) || (keepsNothing && by !== 'request') || isInVain || options.isUnwanted?.()
   if (isDeleted || (by !== 'request' && isUnused(folder))) await clearEngine(record).catch(error => warn(error.message))

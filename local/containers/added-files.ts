@@ -1,8 +1,9 @@
-// A node may keep data outside its volumes. It must not lose them when its container is replaced.
+// A node may keep data outside its volumes. It must not lose them when its container is replaced or removed.
 import { createReadStream, createWriteStream, mkdtempSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type Dockerode from 'dockerode'
+import { readJson, writeFileWhole } from '../state-folder.ts'
 import { type Engine, unlessMissing } from './engine.ts'
 import { CONTAINER_CONFIG } from './images/container.ts'
 
@@ -18,6 +19,27 @@ export function addedPaths(changes: readonly { Path: string; Kind: number }[], m
   return [...added].filter(path => !added.has(dirname(path)))
 }
 
+/** Lists the paths in a store. The archive of each has its index as its name. */
+const indexFile = (store: string): string => join(store, 'paths.json')
+
+/** Copies the added files of a container into an empty folder. */
+export async function storeAddedFiles(container: Dockerode.Container, store: string): Promise<void> {
+  const mounts = (await container.inspect()).Mounts.map(({ Destination }) => Destination)
+  const paths = addedPaths((await container.changes()) ?? [], mounts)
+  for (const [at, path] of paths.entries())
+    await pipeline(await container.getArchive({ path }), createWriteStream(`${store}/${at}`))
+  writeFileWhole(indexFile(store), JSON.stringify(paths))
+}
+
+/** Gives a container the files in such a folder, if that exists. */
+export async function putAddedFiles(container: Dockerode.Container, store: string): Promise<void> {
+  const paths = (readJson(indexFile(store)) ?? []) as string[]
+  for (const [at, path] of paths.entries())
+    await unlessMissing(
+      container.putArchive(createReadStream(`${store}/${at}`), { path: dirname(path), copyUIDGID: false }),
+    )
+}
+
 /** `replace` gets the stopped container if it exists, and returns the id of a new one, which then receives its added files. */
 export async function withAddedFiles(
   { engine: { docker }, folder }: { readonly engine: Engine; readonly folder: string },
@@ -27,17 +49,11 @@ export async function withAddedFiles(
   const before = await unlessMissing(docker.getContainer(nameOrId).inspect())
   if (!before || before.State.Status === 'removing') return await replace()
   const old = docker.getContainer(before.Id)
-  const mounts = before.Mounts.map(({ Destination }) => Destination)
-  const paths = addedPaths((await old.changes()) ?? [], mounts)
   const stage = mkdtempSync(join(folder, 'added-'))
   try {
-    for (const [at, path] of paths.entries())
-      await pipeline(await old.getArchive({ path }), createWriteStream(`${stage}/${at}`))
+    await storeAddedFiles(old, stage)
     const created = docker.getContainer(await replace(old))
-    for (const [at, path] of paths.entries())
-      await unlessMissing(
-        created.putArchive(createReadStream(`${stage}/${at}`), { path: dirname(path), copyUIDGID: false }),
-      )
+    await putAddedFiles(created, stage)
     return created.id
   } finally {
     rmSync(stage, { recursive: true })

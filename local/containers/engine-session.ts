@@ -1,21 +1,28 @@
 // What all sites of containers share: the engine with its events, the testnet's agent, and the nodes' ports on this machine.
 import { EventEmitter, setMaxListeners } from 'node:events'
+import { mkdirSync } from 'node:fs'
 import type { NodeRecord } from '../record.ts'
 import type { NodeSite, SiteOptions } from '../site.ts'
+import { engineFolder } from '../state-folder.ts'
 import { EngineAgent, type EngineAgentOptions, type EngineEventDetails } from './agent.ts'
 import type { Engine } from './engine.ts'
+import { importVolumes, keepAddedFiles, returnAddedFiles } from './kept-data.ts'
 import { ownedLabels } from './labels.ts'
-import { connectEngineOf } from './testnet-engine.ts'
+import { connectEngineOf, removeFromEngine } from './testnet-engine.ts'
+import { TestnetVolumes } from './volumes.ts'
 
-interface SessionTerms extends Pick<EngineAgentOptions, 'claims' | 'hasTools' | 'keepVolumes' | 'nodesAwaitRules'> {
+interface SessionTerms extends Pick<EngineAgentOptions, 'claims' | 'nodesAwaitRules'> {
+  /** Whether Trellis creates the containers, which then need its tools, and whose data it keeps. */
+  readonly ownsNodes?: boolean
   /** Returns the ports at which the gate holds the peers of a starting client; undefined for a node without a gate. */
   readonly gatePorts?: (node: string) => number[] | undefined
 }
 
 export class EngineSession {
-  /** These two exist after `open`. */
+  /** These three exist after `open`. */
   engine!: Engine
   agent!: EngineAgent
+  volumes!: TestnetVolumes
   readonly folder: string
   /** The labels of all that is created for the testnet. */
   readonly labels: Record<string, string>
@@ -26,6 +33,7 @@ export class EngineSession {
   readonly signal = this.#closed.signal
   readonly #options: SiteOptions
   readonly #terms: SessionTerms
+  #hasAddedFiles = false
 
   constructor(options: SiteOptions, terms: SessionTerms = {}) {
     this.#options = options
@@ -37,18 +45,32 @@ export class EngineSession {
 
   /** @throws LocalError, or the engine's error */
   async open(): Promise<void> {
-    const { record, warn } = this.#options
+    const { record, warn, keepsData } = this.#options
+    const { ownsNodes = false } = this.#terms
     const onLost = (what: string): void => {
       if (!this.signal.aborted) this.#options.onLost(what)
       this.#closed.abort()
     }
     this.engine = await connectEngineOf(record)
+    this.volumes = new TestnetVolumes(this.engine, this.labels)
+    // An earlier supervisor may have died together with its agent.
+    if (ownsNodes) await removeFromEngine(record, true)
     const terms = { ...this.#terms, owner: record.engine!.owner, testnet: record.name, progress: warn, onLost }
     this.agent = await EngineAgent.start(this.engine, {
       ...terms,
+      hasTools: ownsNodes,
+      keepVolumes: ownsNodes && keepsData,
       relayPorts: record.relays?.map(({ at }) => at.port),
       onEvent: (...event) => this.events.emit('container', ...event),
     })
+    mkdirSync(engineFolder(this.folder), { recursive: true })
+    if (record.restored) await importVolumes(this)
+  }
+
+  /** Gives the new containers what those of an earlier start had outside their volumes. From now on, `close` keeps theirs. */
+  async returnAddedFiles(): Promise<void> {
+    await returnAddedFiles(this)
+    this.#hasAddedFiles = true
   }
 
   /** Resolves when the node's rules are installed in this container. */
@@ -69,9 +91,12 @@ export class EngineSession {
 
   readonly links: NodeSite['links'] = (call, request) => this.agent.links[call](request as never)
 
-  /** Ends all faults, and removes what has the labels. Never rejects. */
-  async close(keepVolumes?: boolean): Promise<void> {
+  /** Ends all faults, and removes what has the labels. The data of the nodes goes only with the testnet's folder. Never rejects. */
+  async close(): Promise<void> {
+    const { keepsData, warn } = this.#options
     this.#closed.abort()
-    await this.agent?.close(keepVolumes).catch(error => this.#options.warn(`containers may be left: ${error.message}`))
+    if (keepsData && this.#hasAddedFiles)
+      await keepAddedFiles(this).catch(error => warn(`the files outside the volumes are lost: ${error.message}`))
+    await this.agent?.close(this.#terms.ownsNodes).catch(error => warn(`containers may be left: ${error.message}`))
   }
 }

@@ -4,6 +4,8 @@ import type Dockerode from 'dockerode'
 
 export const OWNER_LABEL = 'trellis.dev/owner'
 export const TESTNET_OF_OWNER_LABEL = 'trellis.dev/testnet'
+/** The name of the node or the service that a container runs. */
+export const NODE_OF_CONTAINER_LABEL = 'trellis.dev/node'
 const MAX_REMOVAL_ROUNDS = 40
 const REMOVAL_PAUSE_MS = 250
 
@@ -12,6 +14,13 @@ export const ownedLabels = (owner: string, testnet: string): Record<string, stri
   [OWNER_LABEL]: owner,
   [TESTNET_OF_OWNER_LABEL]: testnet,
 })
+
+/** Removes a container immediately, with its volumes that have no name. */
+export async function removeContainer(container: Dockerode.Container): Promise<void> {
+  // Podman's forced removal would first wait for a clean stop.
+  await Promise.allSettled([container.kill()])
+  await container.remove({ force: true, v: true })
+}
 
 /**
  * Removes the owner's containers, and then its networks and volumes. It retries, because the agent may remove the same.
@@ -35,11 +44,7 @@ export async function removeOwned(
       return []
     })
     const containers = listed.map(({ Id }) => Id)
-    await removeAll(containers, async id => {
-      // Podman's forced removal would first wait for a clean stop.
-      await Promise.allSettled([docker.getContainer(id).kill()])
-      await docker.getContainer(id).remove({ force: true, v: true })
-    })
+    await removeAll(containers, id => removeContainer(docker.getContainer(id)))
     const networks = (await docker.listNetworks({ filters })).map(({ Id }) => Id)
     await removeAll(networks, id => docker.getNetwork(id).remove())
     const volumes = keepVolumes ? [] : (await docker.listVolumes({ filters })).Volumes?.map(({ Name }) => Name)

@@ -3,12 +3,17 @@
 import { z } from 'zod'
 import { MAX_TESTNETS } from '../../api/bridge.ts'
 import { joinTestnets } from '../../api/several-testnets.ts'
+import { siteTexts } from '../../api/sites.ts'
 import { seedOf, type Testnet, testnetSchema } from '../../api/testnet.ts'
+import { siteOf } from '../../testnet/abilities.ts'
 import { CHAIN_ID_ANNOTATION, chainIdOf } from '../../testnet/genesis.ts'
 import { chainDifference } from '../../testnet/same-chain.ts'
 import { LocalError } from '../errors.ts'
 
 const MAX_SAVED_NODES = 10_000
+
+/** The data of a testnet's containers lie beside those of its nodes, under a name that no node can have. */
+export const ENGINE_DATA = '_engine'
 
 const partSchema = z.object({
   version: z.literal(1),
@@ -20,7 +25,16 @@ const partSchema = z.object({
   /** A block that no reorg should replace. Every restored node must serve it. */
   block: z.object({ height: z.int().min(1), hash: z.string() }),
   nodes: z
-    .array(z.object({ name: z.string().regex(/^[a-z0-9-]+$/), bytes: z.int().min(0), checksum: z.string() }))
+    .array(
+      z.object({
+        name: z
+          .string()
+          .regex(/^[a-z0-9-]+$/)
+          .or(z.literal(ENGINE_DATA)),
+        bytes: z.int().min(0),
+        checksum: z.string(),
+      }),
+    )
     .max(MAX_SAVED_NODES),
 })
 /** `others`: the further testnets of its file, which were saved at the same moment. */
@@ -48,14 +62,30 @@ export function savedPart(saved: SavedFile, { metadata: { name }, others }: Test
 }
 
 /** Returns the testnet with the chain id and the keys of the saved one, which would otherwise follow from its name. */
-export const continuing = ({ metadata, spec, ...header }: Testnet, saved: Testnet): Testnet => ({
-  ...header,
-  metadata: { ...metadata, annotations: { ...metadata.annotations, [CHAIN_ID_ANNOTATION]: chainIdOf(saved) } },
-  spec: { ...spec, seed: spec.seed ?? seedOf(saved) },
-})
+export function continuing(testnet: Testnet, saved: Testnet): Testnet {
+  const { metadata, spec } = testnet
+  // A Compose project has its own in its data.
+  if (spec.compose) return testnet
+  return {
+    ...testnet,
+    metadata: { ...metadata, annotations: { ...metadata.annotations, [CHAIN_ID_ANNOTATION]: chainIdOf(saved) } },
+    spec: { ...spec, seed: spec.seed ?? seedOf(saved) },
+  }
+}
+
+/** Returns the words for what keeps a testnet from using the data of an earlier one; undefined when they fit. */
+export function dataDifference(testnet: Testnet, earlier: Testnet): string | undefined {
+  const site = siteOf(testnet.spec, 'local')
+  const earlierSite = siteOf(earlier.spec, 'local')
+  const areProcesses = [site, earlierSite].every(each => each === 'builtIn' || each === 'process')
+  if (site !== earlierSite && !areProcesses)
+    return `the site of its nodes (${siteTexts[earlierSite].title}, not ${siteTexts[site].title})`
+  // Only its images show all mounts of a Compose project, so its start compares them.
+  return site === 'compose' ? undefined : chainDifference(testnet, earlier)
+}
 
 /** Returns what differs between the chain of the testnet and the saved one; undefined when the data fit. */
 export function whyOtherChain(testnet: Testnet, manifest: SaveManifest): string | undefined {
-  const difference = chainDifference(continuing(testnet, manifest.testnet), manifest.testnet)
-  return difference && `the saved chain has another genesis; it differs in ${difference}`
+  const difference = dataDifference(continuing(testnet, manifest.testnet), manifest.testnet)
+  return difference && `the saved chain does not fit; it differs in ${difference}`
 }

@@ -9,9 +9,9 @@ import { pause } from '../../foundation/pause.ts'
 import { LocalError } from '../errors.ts'
 import { tailLog } from '../log-file.ts'
 import type { TestnetRecord } from '../record.ts'
-import { nodeDataFolder, nodeFolder, nodeLogFile, removalOptions } from '../state-folder.ts'
+import { engineFolder, nodeDataFolder, nodeFolder, nodeLogFile, removalOptions } from '../state-folder.ts'
 import { stagedData, unpackArchive } from './archive.ts'
-import type { SavedFile } from './manifest.ts'
+import { ENGINE_DATA, type SavedFile } from './manifest.ts'
 
 /** A client may answer before it has read its chain. */
 const READ_WITHIN_MS = 10_000
@@ -19,7 +19,11 @@ const POLL_EVERY_MS = 200
 const LOG_LINES = 10
 
 /** Call it on a new folder. A node that was not saved starts empty. @throws LocalError when the file is damaged */
-export async function restoreData(saved: SavedFile, folder: string, { restored }: TestnetRecord): Promise<void> {
+export async function restoreData(
+  saved: SavedFile,
+  folder: string,
+  { restored, engine }: TestnetRecord,
+): Promise<void> {
   const staging = join(folder, 'restoring')
   await mkdir(staging)
   await unpackArchive(saved, staging)
@@ -28,6 +32,7 @@ export async function restoreData(saved: SavedFile, folder: string, { restored }
     await rename(stagedData(staging, name, saved.other), nodeDataFolder(folder, name))
     await writeFile(join(nodeDataFolder(folder, name), MOVED_FILE), '')
   }
+  if (engine) await rename(stagedData(staging, ENGINE_DATA, saved.other), engineFolder(folder))
   await rm(staging, removalOptions)
 }
 
@@ -57,7 +62,7 @@ export async function checkRestored(
       throw new LocalError(
         'refused',
         `${name} has not started with the chain of ${path}: ${why}`,
-        'a client must keep all its data in {home}; its log ends with:',
+        'a client must keep all its data in {home}, or in a container in its volumes; its log ends with:',
         tailLog(nodeLogFile(folder, name), LOG_LINES),
       )
     }

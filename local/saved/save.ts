@@ -2,12 +2,9 @@
 // blocks in memory until they are stopped in order.
 
 import { constants, existsSync } from 'node:fs'
-import { access, cp, lstat, rename, rm } from 'node:fs/promises'
-import { basename, dirname, join } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { access, rename, rm } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import type { BlockRef, NodeStatus } from '../../api/observation.ts'
-import { followsChain, isService } from '../../api/roles.ts'
-import { OUTPUTS_FILE } from '../../api/service.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { span } from '../../foundation/format.ts'
@@ -19,11 +16,12 @@ import { askNodes } from '../ask-nodes.ts'
 import { askRecord, controlNode } from '../control-client.ts'
 import { fromSystemError, LocalError } from '../errors.ts'
 import { claimTestnet } from '../experiment-claim.ts'
-import { hasNamespaces, readRecord, stopGraceMs, type TestnetRecord } from '../record.ts'
+import { hasNamespaces, type NodeRecord, readRecord, stopGraceMs, type TestnetRecord } from '../record.ts'
 import { awaitReady } from '../restart-node.ts'
-import { nodeDataFolder, removalOptions } from '../state-folder.ts'
+import { removalOptions } from '../state-folder.ts'
 import type { LocalTestnet } from '../testnets.ts'
 import { measureFolder, packArchive, stagedData } from './archive.ts'
+import { testnetData } from './data.ts'
 import type { SaveManifest } from './manifest.ts'
 
 const ONE_HEAD_WITHIN_MS = 30_000
@@ -58,35 +56,37 @@ export async function saveTestnets(
       const record = await askRecord(testnet.folder)
       const statuses = await oneHead(record, signal)
       const staged = (node: string): string => stagedData(staging, node, index > 0 ? testnet.name : undefined)
-      const names = savedNames(testnet.folder, record)
-      return { testnet, record, names, staged, height: statuses[0]!.head.height, block: settledBlock(statuses) }
+      const data = testnetData(testnet.folder, record)
+      return { testnet, record, data, staged, height: statuses[0]!.head.height, block: settledBlock(statuses) }
     })
     progress(`stopping the nodes at height ${parts[0]!.height}, to copy their data`)
     const copyAll = async (): Promise<void> => {
-      for (const { testnet, names, staged } of parts)
-        for (const node of names) await copyData(nodeDataFolder(testnet.folder, node), staged(node), signal)
+      for (const { data, staged } of parts) await data.copy(staged, signal)
     }
     // No chain may know a block that the copy of another one lacks.
-    await parts.reduce(
+    const halts = parts
+      .toReversed()
+      .flatMap(({ testnet, record, data }) => stopOrder(record, data.writers).map(names => ({ testnet, names })))
+    await halts.reduceRight(
       (work, { testnet, names }) =>
         () =>
           whileHalted(testnet.folder, names, work),
       copyAll,
     )()
     progress(`writing ${path}`)
-    const [first, ...others] = await Array.fromAsync(parts, async ({ record, names, staged, height, block }) => ({
+    const [first, ...others] = await Array.fromAsync(parts, async ({ record, data, staged, height, block }) => ({
       version: 1 as const,
       testnet: testnetsIn(record.testnet as Testnet)[0]!,
       file: record.file,
       height,
       block,
-      nodes: await Array.fromAsync(names, async node => ({ name: node, ...(await measureFolder(staged(node))) })),
+      nodes: await Array.fromAsync(data.names, async node => ({ name: node, ...(await measureFolder(staged(node))) })),
     }))
     const manifest: SaveManifest = { ...first!, ...(others.length > 0 && { others }) }
     await packArchive(staging, { path: draft, manifest }, signal)
     progress('waiting until the nodes are ready again')
-    for (const { testnet, record, names, block } of parts) {
-      for (const node of names) await awaitReady(testnet, node, signal)
+    for (const { testnet, record, data, block } of parts) {
+      for (const { name } of data.writers) await awaitReady(testnet, name, signal)
       await checkKept(record, block)
     }
     if (existsSync(path)) throw isTaken(path)
@@ -103,25 +103,17 @@ export async function saveTestnets(
   }
 }
 
-/** Returns the nodes that have a chain, and the services with outputs. Those name what the chain has, so `prepare` must not run again. */
-const savedNames = (folder: string, { nodes }: TestnetRecord): string[] =>
-  nodes
-    .filter(node =>
-      isService(node)
-        ? existsSync(join(nodeDataFolder(folder, node.name), OUTPUTS_FILE))
-        : !node.joins && followsChain(node),
-    )
-    .map(({ name }) => name)
+/** Returns the names in the batches in which they stop. A node may need its database or its signer to shut down. */
+function stopOrder({ testnet }: TestnetRecord, writers: readonly NodeRecord[]): string[][] {
+  const services = (testnet as Testnet).spec.compose?.others ?? []
+  const isNeeded = (name: string): boolean => services.some(each => each.name === name && each.neededBy.length > 0)
+  const names = writers.map(({ name }) => name)
+  return [names.filter(name => !isNeeded(name)), names.filter(isNeeded)].filter(batch => batch.length > 0)
+}
 
 async function checkSave({ name, record, standing }: LocalTestnet, path: string): Promise<void> {
   if (!record || standing !== 'running')
     throw new LocalError('not-running', `testnet ${name} does not run`, upAdvice({ file: 'FILE', ...record, name }))
-  if (record.engine)
-    throw new LocalError(
-      'refused',
-      `the data of ${name} are in containers, which cannot be saved`,
-      'run it as processes',
-    )
   if (chainPromises(record.testnet as Testnet).survivesCrash === 'nothing')
     throw new LocalError(
       'refused',
@@ -130,7 +122,7 @@ async function checkSave({ name, record, standing }: LocalTestnet, path: string)
     )
   if (existsSync(path)) throw isTaken(path)
   const prepared = (record.testnet as Testnet).spec.groups.map(({ client }) => client?.exec?.prepare)
-  if (!hasNamespaces(record) && /\{(host|peers)\b/.test(JSON.stringify(prepared)))
+  if (!hasNamespaces(record) && !record.engine && /\{(host|peers)\b/.test(JSON.stringify(prepared)))
     throw new LocalError(
       'refused',
       `\`exec.prepare\` may have written addresses into the data of ${name}, and without namespaces a copy gets other ones`,
@@ -206,17 +198,3 @@ async function whileHalted(folder: string, nodes: readonly string[], work: () =>
     await Promise.all(nodes.map(node => controlNode(folder, node, 'revive')))
   }
 }
-
-/** Leaves out sockets, and the files of the native tracer. */
-const copyData = (from: string, to: string, signal: AbortSignal): Promise<void> =>
-  cp(from, to, {
-    recursive: true,
-    mode: constants.COPYFILE_FICLONE,
-    filter: async path => {
-      signal.throwIfAborted()
-      const entry = await lstat(path)
-      if (entry.isSymbolicLink())
-        throw new LocalError('refused', `${path} is a symbolic link, which is not saved`, 'put a copy in its place')
-      return (entry.isFile() || entry.isDirectory()) && basename(path) !== HOST_FOLDER
-    },
-  })

@@ -11,10 +11,19 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { join } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { dirname, join } from 'node:path'
+import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-faults.ts'
 import { processTree } from '../../foundation/process-usage.ts'
-import { copyEntry, type DataPaths, dataRoots, fileStatsOf, filesAt, liesIn, ownDataFiles } from './data-files.ts'
+import {
+  allowsAccess,
+  copyEntry,
+  type DataPaths,
+  dataRoots,
+  fileStatsOf,
+  filesAt,
+  liesIn,
+  ownDataFiles,
+} from './data-files.ts'
 import { NOT_CLIENT_DATA, readWatch } from './shadows.ts'
 
 type Place = DataPaths & { readonly dataDir: string }
@@ -22,9 +31,9 @@ type Place = DataPaths & { readonly dataDir: string }
 /** The copy delays the first start. Each file counts with at least a ten-thousandth of this. */
 const MAX_COPIED_BYTES = 2 ** 30
 
-const copyOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, 'initial')
+const copyOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.initialData)
 /** This note has the time of the copy, and as its text the reason if there is none. */
-const noteOf = (place: Place): string => `${copyOf(place)}-saved`
+const noteOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.initialNote)
 export const hasInitialData = (place: Place): boolean => fileStatsOf(noteOf(place)) !== undefined
 
 /** Keeps a copy, unless an earlier start has. */
@@ -42,7 +51,9 @@ export function saveInitialData(place: Place): void {
 /** What has not changed needs no wipe, and may be read-only. */
 function changedAmong(files: Iterable<[string, BigIntStats]>, place: Place) {
   const savedAt = fileStatsOf(noteOf(place))?.mtimeNs ?? Infinity
-  return [...files].filter(([, { ctimeNs }]) => ctimeNs >= savedAt)
+  // In a restored testnet all files are newer than the copy, also those that the node cannot have changed.
+  const isWritable = (path: string): boolean => [path, dirname(path)].some(each => allowsAccess(each, constants.W_OK))
+  return [...files].filter(([path, { ctimeNs }]) => ctimeNs >= savedAt && isWritable(path))
 }
 
 /** Restores the copy. Each of `keep` spares the files and folders whose paths end with it, below a data path. */

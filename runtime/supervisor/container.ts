@@ -12,9 +12,9 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-faults.ts'
 import { asWritten } from '../../api/log-line.ts'
-import { clientReportSchema, LAST_WORDS_LINES } from '../../api/node-exit.ts'
+import { clientReportSchema, exitSchema, LAST_WORDS_LINES } from '../../api/node-exit.ts'
 import { MACHINE_SHORT, MEMORY_EXIT_CODES } from '../../api/out-of-memory.ts'
 import { type AddressWait, addressWaitSchema } from '../../api/pod-supervisor.ts'
 import { OutputTail } from '../../foundation/output-tail.ts'
@@ -80,6 +80,10 @@ export function emptyMount(folder: string, since: number): void {
 
 /** Remembers until when a kill lasts, because another image or Kubernetes may replace the container meanwhile. */
 export const killFile = (dataDir: string) => valueFile(dataDir, 'killed-until', z.number())
+
+/** Remembers the ends of a one-off task that has succeeded, so that it does not run again on the same chain. */
+export const finishedTaskFile = (dataDir: string) =>
+  valueFile(dataDir, PORTABLE_HOST_FILES.finishedTask, z.array(exitSchema))
 
 /** Tells the supervisor that its node waits for DNS, because the node serves no requests before it has started. */
 export const addressWaitFile = (dataDir: string) => valueFile<AddressWait>(dataDir, 'address-wait', addressWaitSchema)

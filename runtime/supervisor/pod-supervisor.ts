@@ -27,7 +27,7 @@ import { isUpgraded, routeUpgrades } from '../http/upgrade.ts'
 import { Log } from '../observe/log.ts'
 import { readinessOf } from '../readiness.ts'
 import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
-import { addressWaitFile, emptyMount, killFile, terminationLog, watchMemory } from './container.ts'
+import { addressWaitFile, emptyMount, finishedTaskFile, killFile, terminationLog, watchMemory } from './container.ts'
 import { killDaemons } from './daemons.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
 import { type ProcessSite, type ProcessStatus, SupervisedProcess } from './supervised-process.ts'
@@ -101,7 +101,8 @@ async function supervise(
   const killed = killFile(dataDir)
   const waited = addressWaitFile(dataDir)
   waited.remove()
-  let exits: ProcessExit[] = []
+  const finished = finishedTaskFile(dataDir)
+  let exits: ProcessExit[] = finished.read() ?? []
   const memory = watchMemory()
   let failure: { readonly at: number; readonly reason: string | undefined } | undefined
   let requestedAt = 0
@@ -139,7 +140,9 @@ async function supervise(
       for (const exit of ended) follower?.rpc.notify('exit', exit)
       log.info(`${name} ${ended[0]!.reason}`, askedBy && { askedBy })
       // Only its end shows that a service is a one-off task.
-      if (isFinished()) queueMicrotask((): void => void node.stop())
+      if (!isFinished()) return
+      finished.write(exits)
+      queueMicrotask((): void => void node.stop())
     },
   })
 

@@ -4,7 +4,7 @@ import { testnetSchema } from '../../../api/testnet.ts'
 import { secretsIn } from '../../../foundation/secret-fields.ts'
 import { deriveProject } from './derive.ts'
 import { type ComposeModel, composeMembers, parseComposeModel, printComposeModel, projectSecrets } from './model.ts'
-import { type BindSource, planMounts, writablePaths } from './mounts.ts'
+import { type BindSource, dataLayoutOf, movedData, planMounts, writablePaths } from './mounts.ts'
 import { withComposeMembers } from './resolve.ts'
 import { effectiveProcess } from './supervised-service.ts'
 
@@ -161,4 +161,16 @@ test.each<[Services, string, string[]?]>([
   [{ a: { command: ['host.docker.internal:9'], ports: [{ target: 1, published: '9' }] } }, 'publishes no ports'],
 ])('refuses %j', (services, why, nodes) => {
   expect(() => resolved(services, nodes)).toThrow(why)
+})
+
+test.each([
+  ['the same mounts in another folder', '/q/a /q/b', []],
+  ['a mount that is now shared', '/p/a /p/a', ['b:/m']],
+  ['a mount that is now a part of another', '/p/a /p', ['a:/m', 'b:/m']],
+])('kept data are compared with %s', (_, mounts, moved) => {
+  const layoutOf = (words: string) => {
+    const [a = {}, b = {}] = words.split(' ').map(mounting)
+    return dataLayoutOf(planOf({ a, b }).plan)
+  }
+  expect(movedData(layoutOf('/p/a /p/b'), layoutOf(mounts))).toEqual(moved)
 })

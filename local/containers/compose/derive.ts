@@ -1,5 +1,6 @@
 // Derives from the user's project the one that a run starts: with names, networks and data of its own (ADR 117). Pure.
 import { posix } from 'node:path'
+import { TOOLS_FOLDER } from '../../../api/pod-layout.ts'
 import type { ComposeMember, ComposeModel, ComposeMount, ComposeService } from './model.ts'
 import type { MountPlan, PlannedMount } from './mounts.ts'
 
@@ -22,11 +23,15 @@ const DROPPED = [
 /** Setup services also join this network, through which they can download what they need. */
 const OUTSIDE = 'trellis-outside'
 
+const DO_NOTHING = [`${TOOLS_FOLDER}/node`, '--version']
+
 export interface RunPlace {
   readonly project: string
   readonly labels: Readonly<Record<string, string>>
   /** Without it, a copy of a validator cannot reach the user's real network, where it would sign with the same key. */
   readonly connectOutside?: boolean | undefined
+  /** Present when the data already have what the setup services make. This image, the toolkit, then runs in their place. */
+  readonly setupStandIn?: string | undefined
   /** Our volumes by their keys, as the engine describes them. */
   readonly volumes: Readonly<Record<string, { readonly Name: string; readonly Mountpoint?: string }>>
 }
@@ -38,7 +43,7 @@ const mapValues = <A, B>(all: Readonly<Record<string, A>>, map: (value: A) => B)
 export function deriveProject(
   model: ComposeModel,
   plan: MountPlan,
-  { project, labels, volumes, connectOutside }: RunPlace,
+  { project, labels, volumes, connectOutside, setupStandIn }: RunPlace,
   change: (member: ComposeMember, service: ComposeService) => ComposeService = (_, service) => service,
 ): ComposeModel {
   const members = [...plan.mounts.keys()]
@@ -59,6 +64,17 @@ export function deriveProject(
     const { written, hostNames, image } = member
     const { networks, depends_on = {}, deploy } = written
     const needed = members.filter(({ service }) => Object.hasOwn(depends_on, service))
+    const awaited = Object.fromEntries(needed.map(({ key, service }) => [key, depends_on[service]!]))
+    // It stays in the project, because the order of the other services may depend on it.
+    if (member.isSetup && setupStandIn)
+      return {
+        image: setupStandIn,
+        pull_policy: 'never',
+        entrypoint: DO_NOTHING,
+        network_mode: 'none',
+        labels,
+        depends_on: awaited,
+      }
     return {
       ...Object.fromEntries(Object.entries(written).filter(([field]) => !DROPPED.includes(field))),
       image,
@@ -71,7 +87,7 @@ export function deriveProject(
           ...outsideOf(member.isSetup, {}),
         },
       }),
-      depends_on: Object.fromEntries(needed.map(({ key, service }) => [key, depends_on[service]!])),
+      depends_on: awaited,
       volumes: plan.mounts.get(member)!.map(mountOf),
     }
   }

@@ -88,6 +88,20 @@ export function planMounts(
 }
 export type MountPlan = ReturnType<typeof planMounts>
 
+/** Where in our volumes each mount lies, by `SERVICE:PATH`. */
+export type DataLayout = Readonly<Record<string, string>>
+
+export const dataLayoutOf = ({ mounts }: MountPlan): DataLayout =>
+  Object.fromEntries(
+    [...mounts].flatMap(([{ key }, own]) =>
+      own.flatMap(({ target, place }) => (place ? [[`${key}:${target}`, place]] : [])),
+    ),
+  )
+
+/** Returns the mounts that would not find what they had. */
+export const movedData = (before: DataLayout, now: DataLayout): string[] =>
+  Object.keys(now).filter(mount => now[mount] !== before[mount])
+
 /**
  * Returns the paths that the member can write: those that hold only its own files, and those in which others write too.
  * @throws LocalError if a fault on the `named` data paths could change files that are no copy

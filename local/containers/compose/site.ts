@@ -23,6 +23,7 @@ import { readyTimeoutMs } from '../../ready-timeout.ts'
 import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import {
+  engineFolder,
   nodeConfigFile,
   nodeFolder,
   projectSecretsFile,
@@ -35,7 +36,7 @@ import { withAddedFiles } from '../added-files.ts'
 import { EngineSession } from '../engine-session.ts'
 import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
-import { engineFailure } from '../testnet-engine.ts'
+import { engineFailure, removeFromEngine } from '../testnet-engine.ts'
 import { type ComposeProject, OUTSIDE_ADVICE, SHOWN_LINES } from './command.ts'
 import { putState } from './data.ts'
 import { deriveProject } from './derive.ts'
@@ -49,7 +50,7 @@ import {
   restartPolicyOf,
   tmpfsPaths,
 } from './model.ts'
-import { writablePaths } from './mounts.ts'
+import { type DataLayout, dataLayoutOf, writablePaths } from './mounts.ts'
 import { composeProjectOf } from './resolve.ts'
 import { openProject, PROJECT_LABEL, type PreparedProject, prepareProject, SERVICE_LABEL } from './start.ts'
 import { effectiveProcess, STATE_MOUNT, withSupervisor } from './supervised-service.ts'
@@ -66,6 +67,9 @@ export function composeSite(options: SiteOptions): NodeSite {
   const testnets = [testnet, ...sharingProject(testnet)]
   const { startedBy = record.name, connectOutside } = testnet.spec.compose!
   const sharedFile = join(testnetFolder(dirname(folder), startedBy), 'project.json')
+  /** This file exists once the setup services have made the data. */
+  const layoutFile = join(engineFolder(folder), 'mounts.json')
+  const kept = readJson(layoutFile) as DataLayout | undefined
   const handles = new Map<string, SupervisedContainer>()
   /** The members whose containers were replaced, with the other build if they have one. */
   const builds = new Map<string, OtherBuild | undefined>()
@@ -91,7 +95,7 @@ export function composeSite(options: SiteOptions): NodeSite {
       it => it.neededBy.includes(node) && handles.get(it.name)!.status.state !== 'stopped',
     )
   const gatePorts = (name: string) => (nodeOf(name) && !needsService(name) ? [] : undefined)
-  const session = new EngineSession(options, { hasTools: true, gatePorts })
+  const session = new EngineSession(options, { ownsNodes: true, gatePorts })
 
   function portsOf(member: ComposeMember) {
     const shift = PORT_STEP * members.filter(({ namespace }) => namespace === member.namespace).indexOf(member)
@@ -199,12 +203,8 @@ export function composeSite(options: SiteOptions): NodeSite {
 
   async function startProject(read: ComposeProject, signal: AbortSignal): Promise<Map<string, string>> {
     const { engine, labels, agent } = session
-    const { place, ...prepared } = await prepareProject(engine, read, members, {
-      labels,
-      connectOutside,
-      signal,
-      progress: warn,
-    })
+    const terms = { labels, connectOutside, signal, progress: warn }
+    const { place, ...prepared } = await prepareProject(engine, read, members, terms, kept)
     const volumes = { ...place.volumes, tools: { Name: agent.toolsVolume } }
     shared = { ...prepared, place: { ...place, volumes }, adminToken: randomBytes(32).toString('hex') }
     if (testnets[1]) writeFileSync(sharedFile, JSON.stringify(shared), { mode: 0o600 })
@@ -219,7 +219,11 @@ export function composeSite(options: SiteOptions): NodeSite {
       ...configFiles(memberNames(each), each),
     ])
     await putState(engine, shared.writer, files)
-    return await project.up(derived(), ['--detach'])
+    if (kept) await project.up(derived(), ['--no-start'])
+    await session.returnAddedFiles()
+    const ids = await project.up(derived(), ['--detach', '--no-recreate'])
+    if (!kept) writeFileWhole(layoutFile, JSON.stringify(dataLayoutOf(project.plan)))
+    return ids
   }
 
   function joinProject(read: ComposeProject, signal: AbortSignal): Promise<Map<string, string>> {
@@ -245,6 +249,8 @@ export function composeSite(options: SiteOptions): NodeSite {
   }
 
   async function open(signal: AbortSignal): Promise<void> {
+    // A first start that was killed may have left half of the data.
+    if (!kept) await removeFromEngine(record, false)
     const opened = session.open()
     const [read] = await Promise.all([
       composeProjectOf(testnet, record.file, process.env).finally(() => opened),

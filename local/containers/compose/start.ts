@@ -1,6 +1,7 @@
-// Starts a private copy of a Compose project, with fresh data.
+// Starts a private copy of a Compose project, with fresh data or with those that an earlier start has left.
 import { randomBytes } from 'node:crypto'
 import { stripVTControlCharacters } from 'node:util'
+import { listed } from '../../../foundation/listed.ts'
 import { LocalError } from '../../errors.ts'
 import { EngineAgent } from '../agent.ts'
 import { connectEngine, type Engine } from '../engine.ts'
@@ -8,11 +9,12 @@ import { ownedLabels } from '../labels.ts'
 import { ensureImage, findImage } from '../pull.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { toolkitImage } from '../toolkit.ts'
+import { TestnetVolumes } from '../volumes.ts'
 import { type ComposeFiles, type ComposeProject, OUTSIDE_ADVICE, readComposeProject, SHOWN_LINES } from './command.ts'
-import { bindSourceAt, createFreshData } from './data.ts'
+import { bindSourceAt, createData } from './data.ts'
 import { deriveProject, type RunPlace } from './derive.ts'
 import { type ComposeMember, type ComposeModel, composeMembers, fixedSubnets } from './model.ts'
-import { planMounts } from './mounts.ts'
+import { type DataLayout, dataLayoutOf, movedData, planMounts } from './mounts.ts'
 
 export const PROJECT_LABEL = 'com.docker.compose.project'
 export const SERVICE_LABEL = 'com.docker.compose.service'
@@ -38,6 +40,7 @@ export async function prepareProject(
   { model, run }: ComposeProject,
   members: readonly ComposeMember[],
   { labels, connectOutside, signal, progress }: StartTerms & Pick<RunPlace, 'labels' | 'connectOutside'>,
+  kept?: DataLayout,
 ): Promise<PreparedProject> {
   const { env } = engine
   const byImage = Map.groupBy(members, ({ image }) => image)
@@ -62,9 +65,18 @@ export async function prepareProject(
   })
   const images = Object.fromEntries(await Promise.all(pulled))
   const project = `trellis-${randomBytes(4).toString('hex')}`
-  const wanted = planWith(model, members, images).volumes
-  const { volumes, writer } = await createFreshData(engine, await toolkitImage(engine), wanted, { project, labels })
-  return { images, writer, place: { project, labels, volumes, connectOutside } }
+  const plan = planWith(model, members, images)
+  const moved = kept ? movedData(kept, dataLayoutOf(plan)) : []
+  if (moved.length > 0)
+    throw new LocalError(
+      'other-spec',
+      `the earlier data do not fit the mounts of the Compose project, which differ in ${listed(moved)}`,
+      'undo that change, or start a new chain: without --from, and after `trellis down`',
+    )
+  const wanted = kept ? plan.volumes.map(({ key }) => ({ key })) : plan.volumes
+  const { volumes, writer } = await createData(engine, new TestnetVolumes(engine, labels), wanted)
+  const setupStandIn = kept && (await toolkitImage(engine))
+  return { images, writer, place: { project, labels, volumes, connectOutside, setupStandIn } }
 }
 
 /** Returns the means to start the containers of a prepared project, which another process may have prepared. */

@@ -7,6 +7,7 @@ import { type SupervisorTerms, supervisorEnvironment } from '../../../runtime/su
 import { containerStart } from '../../../testnet/container-start.ts'
 import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
 import { containerStopSignal } from '../inspected.ts'
+import { NODE_OF_CONTAINER_LABEL } from '../labels.ts'
 import type { ComposeService } from './model.ts'
 
 export const STATE_MOUNT = '/opt/trellis-state'
@@ -46,6 +47,7 @@ export function withSupervisor(
     ...service,
     entrypoint,
     command: [],
+    labels: { ...service.labels, [NODE_OF_CONTAINER_LABEL]: name },
     environment: { ...environment, ...env },
     cap_add: [...new Set([...cap_add, ...capAdd])],
     // The supervisor restarts the program, so that a fault lasts and a crash is on the record.

@@ -21,12 +21,14 @@ type ImageConfig = ImageInspectInfo['Config']
 export interface NodePlacement {
   readonly spec: Testnet['spec']
   readonly group: ProcessGroup
-  /** The name of its container, with which those of its volumes begin. */
+  /** The name of its container. */
   readonly name: string
   readonly stopTimeoutMs: number
   /** The user of the node's own image. Its other builds and its processes have it too, because it owns the data. */
   readonly imageUser: string
   readonly toolsVolume: string
+  /** Returns the name of the volume for a folder of the node. */
+  readonly volumeAt: (path: string) => string
 }
 
 /** Returns the folders besides the node's own that hold its data. */
@@ -63,7 +65,7 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
       ? containerStart({ args, ownEnv, env, user, hasTracer: !process })
       : { entrypoint: [image.Entrypoint ?? [], config].flat(), env: ownEnv, capAdd: [] }
   const paths = [DATA_DIR, '/tmp', ...dataPathsOf(node, image)]
-  const volumes = paths.map(path => ({ path, name: node.name + path.replace(/[^\w-]/g, '.') }))
+  const volumes = paths.map(path => ({ path, name: node.volumeAt(path) }))
   const { cpu, memory } = mergeResources(spec.defaults, group).limits
   const limitBytes = memory && memoryBytes(memory) + SUPERVISOR_BYTES
   const options: ContainerCreateOptions = {

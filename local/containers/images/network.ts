@@ -2,19 +2,23 @@
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { HOSTS_PER_RANGE } from '../../addresses.ts'
-import { readJson, writeFileWhole } from '../../state-folder.ts'
+import { engineFolder, readJson, writeFileWhole } from '../../state-folder.ts'
 import type { EngineSession } from '../engine-session.ts'
 
 const MAX_ATTEMPTS = 16
 
-/** Creates the network, and returns the address of each node. @throws the engine's error */
+/**
+ * Creates the network, and returns the address of each node. With `warnOfMove`, nodes whose addresses are taken get others.
+ * @throws the engine's error
+ */
 export async function createNodeNetwork(
   { engine, folder, labels }: EngineSession,
   options: { readonly Name: string; readonly Internal: boolean },
   nodes: readonly string[],
+  warnOfMove?: (message: string) => void,
 ): Promise<Record<string, string>> {
-  const file = join(folder, 'hosts.json')
-  const kept = (readJson(file) ?? {}) as Record<string, string>
+  const file = join(engineFolder(folder), 'hosts.json')
+  let kept = (readJson(file) ?? {}) as Record<string, string>
   for (let attempt = 1; ; attempt++) {
     // Only a network that names its subnet may have fixed addresses. The engine refuses a subnet that is in use.
     const range = Object.values(kept)[0]?.replace(/\.\d+$/, '') ?? `10.${randomInt(160, 240)}.${randomInt(256)}`
@@ -22,6 +26,11 @@ export async function createNodeNetwork(
     try {
       await engine.docker.createNetwork({ ...options, Labels: labels, IPAM })
     } catch (error) {
+      if (warnOfMove && attempt === 1) {
+        const fix = 'if the client stores those of its peers, take the other copy down first'
+        warnOfMove(`the saved addresses (${range}.0/24) are in use, so the nodes get others; ${fix}`)
+        kept = {}
+      }
       if (attempt < MAX_ATTEMPTS) continue
       throw error
     }

@@ -14,13 +14,12 @@ import { connectEngineOf } from '../testnet-engine.ts'
 type Progress = (line: string) => void
 
 /** @throws LocalError when the testnet cannot run in containers */
-export function checkForContainers({ spec }: Testnet, expanded: ExpandedTestnet, isRestored: boolean): void {
+export function checkForContainers({ spec }: Testnet, expanded: ExpandedTestnet): void {
   const refuse = (why: string, fix: string): never => {
     throw new LocalError('refused', `${expanded.name} names an image, but ${why}`, fix)
   }
   const why = whyNoContainers(spec)
   if (why) refuse(...why)
-  if (isRestored) refuse('saved data cannot be copied into containers', 'leave out --from')
   if (processesIn(expanded).length > HOSTS_PER_RANGE) refuse(`has more than ${HOSTS_PER_RANGE} nodes`, 'use a cluster')
 }
 

@@ -34,9 +34,10 @@ import { withAddedFiles } from '../added-files.ts'
 import { unlessMissing } from '../engine.ts'
 import { EngineSession } from '../engine-session.ts'
 import { type ContainerFile, putFiles } from '../files.ts'
+import { NODE_OF_CONTAINER_LABEL } from '../labels.ts'
 import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
-import { engineFailure, removeFromEngine } from '../testnet-engine.ts'
+import { engineFailure } from '../testnet-engine.ts'
 import { CONTAINER_CONFIG, dataPathsOf, type NodePlacement, planContainer } from './container.ts'
 import { createNodeNetwork } from './network.ts'
 
@@ -50,7 +51,7 @@ export class ImageSite implements NodeSite {
   readonly #options: SiteOptions
   readonly #testnet: Testnet
   readonly #session: EngineSession
-  /** The name of the network, with which all other names in the engine begin. */
+  /** The name of the network, with which those of the containers begin. */
   readonly #network: string
   readonly #adminToken = randomBytes(32).toString('hex')
   readonly #handles = new Map<string, SupervisedContainer>()
@@ -68,9 +69,8 @@ export class ImageSite implements NodeSite {
     const ports = [...new Set(gated.flatMap(({ client }) => peerPortsOf(client!)))]
     const gatePorts = (node: string) => (gated.some(({ name }) => name === node) ? ports : undefined)
     this.#session = new EngineSession(options, {
-      hasTools: true,
+      ownsNodes: true,
       nodesAwaitRules: true,
-      keepVolumes: options.keepsData,
       gatePorts,
     })
     this.links = this.#session.links
@@ -98,19 +98,16 @@ export class ImageSite implements NodeSite {
   }
 
   close(): Promise<void> {
-    // The volumes go with the testnet's folder.
-    return this.#session.close(true)
+    return this.#session.close()
   }
 
   async #build(signal: AbortSignal): Promise<void> {
     const { folder, record } = this.#options
     const names = record.nodes.map(({ name }) => name)
-    // An earlier supervisor may have died together with its agent.
-    await removeFromEngine(record, true)
     await this.#session.open()
     // Like processes in namespaces, clients that connect directly cannot reach the internet.
     const network = { Name: this.#network, Internal: record.engine!.appliesLinks }
-    this.#hosts = await createNodeNetwork(this.#session, network, names)
+    this.#hosts = await createNodeNetwork(this.#session, network, names, record.restored && this.#options.warn)
     this.#configs = this.#configsOf(this.#testnet)
     const kept = names
       .values()
@@ -133,6 +130,7 @@ export class ImageSite implements NodeSite {
       }
     })
     if (failure) throw failure
+    await this.#session.returnAddedFiles()
     if (record.regionLinks) await this.#session.agent.linkRegions(record)
   }
 
@@ -150,13 +148,20 @@ export class ImageSite implements NodeSite {
 
   async #place({ name, group: groupName, stopTimeoutMs = 0 }: NodeRecord): Promise<NodePlacement> {
     const { spec } = this.#testnet
-    const { engine, agent } = this.#session
+    const { engine, agent, volumes } = this.#session
     const group = processGroupsOf(spec).find(each => each.name === groupName)!
     // Another image may not know the name of that user.
     const imageUser =
       this.#handles.get(name)!.user ?? (await ensureImage(engine, groupImage(spec, group)!)).Config.User ?? ''
-    const tools = { toolsVolume: agent.toolsVolume }
-    return { spec, group, name: `${this.#network}-${name}`, stopTimeoutMs, imageUser, ...tools }
+    return {
+      spec,
+      group,
+      name: `${this.#network}-${name}`,
+      stopTimeoutMs,
+      imageUser,
+      toolsVolume: agent.toolsVolume,
+      volumeAt: path => volumes.nameOf(name + path.replace(/[^\w-]/g, '.')),
+    }
   }
 
   async #createNode(node: NodeRecord, build?: OtherBuild): Promise<string> {
@@ -180,6 +185,7 @@ export class ImageSite implements NodeSite {
     return await this.#create(plan, {
       Image,
       Hostname: node.name,
+      Labels: { [NODE_OF_CONTAINER_LABEL]: node.name },
       HostConfig: { NetworkMode: this.#network, Sysctls: { 'net.ipv4.ip_unprivileged_port_start': '0' } },
       NetworkingConfig: {
         EndpointsConfig: { [this.#network]: { IPAMConfig: { IPv4Address: this.#hosts[node.name]! } } },
@@ -212,7 +218,12 @@ export class ImageSite implements NodeSite {
     return await withAddedFiles(this.#session, options.name!, async old => {
       await old?.remove({ force: true })
       const HostConfig = { ...options.HostConfig, ...more.HostConfig }
-      const created = await docker.createContainer({ ...options, ...more, HostConfig, Labels })
+      const created = await docker.createContainer({
+        ...options,
+        ...more,
+        HostConfig,
+        Labels: { ...Labels, ...more.Labels },
+      })
       await putFiles(engine, created.id, '/', files)
       return created.id
     })

@@ -1,0 +1,100 @@
+// The data of a testnet in containers, be they of images or of a Compose project (ADR 140). A stopped testnet keeps its
+// volumes in the engine, and all else in its folder engine/. A saved one has a copy of that folder with the volumes in it:
+//   added/NODE/       the files that a container has added outside its volumes
+//   volumes/KEY       a volume as the engine's tar archive, which keeps owners, modes and links; only in a copy
+//   *.json            what a site must know to go on
+
+import { createReadStream, createWriteStream } from 'node:fs'
+import { cp, mkdir, readdir, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-faults.ts'
+import { fromSystemError } from '../errors.ts'
+import type { TestnetRecord } from '../record.ts'
+import { engineFolder, removalOptions } from '../state-folder.ts'
+import { putAddedFiles, storeAddedFiles } from './added-files.ts'
+import type { Engine } from './engine.ts'
+import { NODE_OF_CONTAINER_LABEL, OWNER_LABEL, ownedLabels, removeContainer } from './labels.ts'
+import { connectEngineOf, engineFailure } from './testnet-engine.ts'
+import { fillVolume, readVolume, TestnetVolumes } from './volumes.ts'
+
+/** The tracer knows files by their inodes, and the faults were those of another testnet. */
+const FORGET_HOST_FILES = `
+  const portable = ${JSON.stringify(Object.values(PORTABLE_HOST_FILES))}
+  for (const file of fs.globSync('{*,*/*}/${HOST_FOLDER}/*'))
+    if (!portable.includes(path.basename(file))) fs.rmSync(file, { recursive: true })`
+
+interface TestnetInEngine {
+  readonly engine: Engine
+  readonly labels: Readonly<Record<string, string>>
+  readonly folder: string
+}
+
+const addedIn = (kept: string): string => join(kept, 'added')
+const volumesIn = (kept: string): string => join(kept, 'volumes')
+
+/** Returns the containers of the nodes and services that the testnet has created. */
+async function nodeContainers({ engine: { docker }, labels }: TestnetInEngine) {
+  const filters = { label: [`${OWNER_LABEL}=${labels[OWNER_LABEL]}`] }
+  return (await docker.listContainers({ all: true, filters })).flatMap(({ Id, Labels }) => {
+    const node = Labels[NODE_OF_CONTAINER_LABEL]
+    return node ? { node, container: docker.getContainer(Id) } : []
+  })
+}
+
+/** Stores what the containers have outside their volumes. Their programs must have ended. */
+export async function keepAddedFiles(testnet: TestnetInEngine, kept = engineFolder(testnet.folder)): Promise<void> {
+  for (const { node, container } of await nodeContainers(testnet)) {
+    const store = join(addedIn(kept), node)
+    const draft = `${store}.new`
+    await rm(draft, removalOptions)
+    await mkdir(draft, { recursive: true })
+    await storeAddedFiles(container, draft)
+    await rm(store, removalOptions)
+    await rename(draft, store)
+  }
+}
+
+/** Gives those files to the new containers, before their programs start. */
+export async function returnAddedFiles(testnet: TestnetInEngine): Promise<void> {
+  for (const { node, container } of await nodeContainers(testnet))
+    await putAddedFiles(container, join(addedIn(engineFolder(testnet.folder)), node))
+}
+
+/** Copies all data of the containers into a new folder. No program may write meanwhile. @throws LocalError */
+export async function exportEngineData(folder: string, record: TestnetRecord, to: string, signal: AbortSignal) {
+  const engine = await connectEngineOf(record)
+  const labels = ownedLabels(record.engine!.owner, record.name)
+  const volumes = new TestnetVolumes(engine, labels)
+  try {
+    const kept = engineFolder(folder)
+    await cp(kept, to, { recursive: true, filter: path => path !== addedIn(kept) })
+    await keepAddedFiles({ engine, labels, folder }, to)
+    await mkdir(volumesIn(to))
+    const keys = await volumes.list()
+    const helper = await volumes.open(keys)
+    try {
+      for (const key of keys)
+        await pipeline(await readVolume(helper, key), createWriteStream(join(volumesIn(to), key)), { signal })
+    } finally {
+      await removeContainer(helper)
+    }
+  } catch (error) {
+    engineFailure(`copy the data of ${record.name}`)(fromSystemError(error, to))
+  }
+}
+
+/** Moves the volumes of such a copy, which has become the testnet's folder engine/, into the engine. @throws the engine's error */
+export async function importVolumes({ engine, labels, folder }: TestnetInEngine): Promise<void> {
+  const archives = volumesIn(engineFolder(folder))
+  const keys = await readdir(archives)
+  if (keys.length > 0) {
+    const volumes = new TestnetVolumes(engine, labels)
+    for (const key of keys) await volumes.ensure(key)
+    const helper = await volumes.open(keys)
+    for (const key of keys) await fillVolume(helper, createReadStream(join(archives, key)))
+    await removeContainer(helper)
+    await volumes.run(keys, FORGET_HOST_FILES)
+  }
+  await rm(archives, removalOptions)
+}

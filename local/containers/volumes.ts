@@ -1,0 +1,82 @@
+// The volumes of a testnet. Each has a key, which stays the same through a stop and in a saved copy.
+
+import { PassThrough } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import type Dockerode from 'dockerode'
+import { TOOLS_FOLDER } from '../../api/pod-layout.ts'
+import type { Engine } from './engine.ts'
+import { OWNER_LABEL, TESTNET_OF_OWNER_LABEL } from './labels.ts'
+import { toolkitImage } from './toolkit.ts'
+
+/** A helper container has each volume in the folder of its key below this one. */
+export const VOLUMES_FOLDER = '/volumes'
+
+export class TestnetVolumes {
+  readonly #engine: Engine
+  readonly #labels: Readonly<Record<string, string>>
+  readonly #prefix: string
+
+  /** `labels` are those of `ownedLabels`. */
+  constructor(engine: Engine, labels: Readonly<Record<string, string>>) {
+    this.#engine = engine
+    this.#labels = labels
+    this.#prefix = `trellis-${labels[TESTNET_OF_OWNER_LABEL]}-${labels[OWNER_LABEL]}-`
+  }
+
+  nameOf(key: string): string {
+    return this.#prefix + key
+  }
+
+  /** Returns the keys of the volumes that exist. */
+  async list(): Promise<string[]> {
+    const filters = { label: [`${OWNER_LABEL}=${this.#labels[OWNER_LABEL]}`] }
+    const { Volumes } = await this.#engine.docker.listVolumes({ filters })
+    return (Volumes ?? []).flatMap(({ Name }) => (Name.startsWith(this.#prefix) ? Name.slice(this.#prefix.length) : []))
+  }
+
+  /** Creates the volume unless it exists, and returns the engine's description of it. */
+  async ensure(key: string): Promise<Dockerode.VolumeInspectInfo> {
+    const { docker } = this.#engine
+    await docker.createVolume({ Name: this.nameOf(key), Labels: this.#labels })
+    return await docker.getVolume(this.nameOf(key)).inspect()
+  }
+
+  /** Returns a helper container through which archives reach these volumes, and the further mounts. */
+  async open(keys: readonly string[], binds: readonly string[] = []): Promise<Dockerode.Container> {
+    const helper = await this.#createHelper(keys, binds, 'setInterval(() => {}, 1e9)')
+    // Podman's archives reach across mounts only in a container that runs.
+    if (this.#engine.isPodman) await helper.start()
+    return helper
+  }
+
+  /** Runs JavaScript as root in the folder with these volumes. @throws Error if it fails */
+  async run(keys: readonly string[], script: string): Promise<void> {
+    const helper = await this.#createHelper(keys, [], `process.chdir('${VOLUMES_FOLDER}')\n${script}`)
+    await helper.start()
+    const { StatusCode } = await helper.wait()
+    await helper.remove()
+    if (StatusCode !== 0) throw new Error(`a helper container ended with exit code ${StatusCode}`)
+  }
+
+  async #createHelper(keys: readonly string[], binds: readonly string[], script: string) {
+    const Binds = [...keys.map(key => `${this.nameOf(key)}:${VOLUMES_FOLDER}/${key}`), ...binds]
+    return await this.#engine.docker.createContainer({
+      Image: await toolkitImage(this.#engine),
+      Cmd: [`${TOOLS_FOLDER}/node`, '--eval', script],
+      Labels: this.#labels,
+      HostConfig: { Binds, NetworkMode: 'none', SecurityOpt: ['label=disable'] },
+    })
+  }
+}
+
+/** Returns a volume of the helper as a tar archive whose paths begin with its key. */
+export const readVolume = (helper: Dockerode.Container, key: string) =>
+  helper.getArchive({ path: `${VOLUMES_FOLDER}/${key}` })
+
+/** Unpacks such an archive, with its owners and modes. */
+export async function fillVolume(helper: Dockerode.Container, archive: NodeJS.ReadableStream): Promise<void> {
+  const body = new PassThrough()
+  const over = new AbortController()
+  const options = { path: VOLUMES_FOLDER, copyUIDGID: false, abortSignal: over.signal }
+  await Promise.all([pipeline(archive, body), helper.putArchive(body, options)]).finally(() => over.abort())
+}

@@ -1,0 +1,60 @@
+// Which data a testnet on this machine has, and how they are copied.
+
+import { constants, existsSync } from 'node:fs'
+import { cp, lstat } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { followsChain, isService } from '../../api/roles.ts'
+import { OUTPUTS_FILE } from '../../api/service.ts'
+import { LocalError } from '../errors.ts'
+import type { NodeRecord, TestnetRecord } from '../record.ts'
+import { nodeDataFolder } from '../state-folder.ts'
+import { ENGINE_DATA } from './manifest.ts'
+
+export interface TestnetData {
+  /** The names of the folders that a copy has. */
+  readonly names: readonly string[]
+  /** The nodes and services that must not run during a copy. */
+  readonly writers: readonly NodeRecord[]
+  /** Copies each folder to its place, which must not exist. @throws LocalError, or the system's error */
+  copy(placeOf: (name: string) => string, signal: AbortSignal): Promise<void>
+}
+
+/** Returns the data from which another testnet can continue the chain of this one. */
+export function testnetData(folder: string, record: TestnetRecord): TestnetData {
+  // The outputs of a service name what the chain has, so its `prepare` must not run again.
+  const owners = record.nodes.filter(node =>
+    isService(node)
+      ? existsSync(join(nodeDataFolder(folder, node.name), OUTPUTS_FILE))
+      : !node.joins && followsChain(node),
+  )
+  const names = owners.map(({ name }) => name)
+  const copyFolders: TestnetData['copy'] = async (placeOf, signal) => {
+    for (const name of names) await copyFolder(nodeDataFolder(folder, name), placeOf(name), signal)
+  }
+  if (!record.engine) return { names, writers: owners, copy: copyFolders }
+  return {
+    names: [...names, ENGINE_DATA],
+    // Containers may share volumes, and a node may have its chain in a database, so all are copied.
+    writers: record.nodes.filter(({ state }) => !['not-joined', 'finished', 'failed'].includes(state)),
+    async copy(placeOf, signal) {
+      await copyFolders(placeOf, signal)
+      const { exportEngineData } = await import('../containers/kept-data.ts')
+      await exportEngineData(folder, record, placeOf(ENGINE_DATA), signal)
+    },
+  }
+}
+
+/** Leaves out sockets, and the files of the native tracer. */
+const copyFolder = (from: string, to: string, signal: AbortSignal): Promise<void> =>
+  cp(from, to, {
+    recursive: true,
+    mode: constants.COPYFILE_FICLONE,
+    filter: async path => {
+      signal.throwIfAborted()
+      const entry = await lstat(path)
+      if (entry.isSymbolicLink())
+        throw new LocalError('refused', `${path} is a symbolic link, which is not saved`, 'put a copy in its place')
+      return (entry.isFile() || entry.isDirectory()) && basename(path) !== HOST_FOLDER
+    },
+  })
