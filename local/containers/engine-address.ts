@@ -50,10 +50,13 @@ export function engineAddresses(env: NodeJS.ProcessEnv): EngineAddress[] {
   const context =
     env.DOCKER_CONTEXT || readEngineSettings<{ currentContext: string }>(join(folder, 'config.json')).currentContext
   if (context && context !== 'default') return [addressOfContext(folder, context)]
+  return defaultSockets(env).map(path => ({ host: `unix://${path}` }))
+}
+
+/** Returns the default sockets of Docker and Podman that exist. */
+export function defaultSockets(env: NodeJS.ProcessEnv): string[] {
   const runtime = env.XDG_RUNTIME_DIR || `/run/user/${process.getuid?.()}`
-  const ofDocker = [DOCKER_SOCKET, join(runtime, 'docker.sock'), join(folder, 'run/docker.sock')]
+  const ofDocker = [DOCKER_SOCKET, join(runtime, 'docker.sock'), join(dockerFolder(env), 'run/docker.sock')]
   const ofPodman = [runtime, '/run'].map(parent => join(parent, 'podman/podman.sock'))
-  return [...ofDocker, ...ofPodman, join(tmpdir(), 'podman/podman-machine-default-api.sock')]
-    .filter(existsSync)
-    .map(path => ({ host: `unix://${path}` }))
+  return [...ofDocker, ...ofPodman, join(tmpdir(), 'podman/podman-machine-default-api.sock')].filter(existsSync)
 }

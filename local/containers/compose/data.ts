@@ -4,9 +4,11 @@ import { realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { create } from 'tar'
 import type { Engine } from '../engine.ts'
+import { defaultSockets, engineAddresses } from '../engine-address.ts'
 import { type ContainerFile, putFiles } from '../files.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { fillVolume, readVolume, type TestnetVolumes, VOLUMES_FOLDER } from '../volumes.ts'
+import type { ComposeMachine } from './isolation.ts'
 import type { BindSource, FreshVolume } from './mounts.ts'
 
 /** The volume with the configurations and the folders of the supervisors. */
@@ -20,6 +22,14 @@ export function bindSourceAt(path: string): BindSource {
     const kind = (error as NodeJS.ErrnoException).code === 'EACCES' ? 'folder' : 'missing'
     return { path: join(bindSourceAt(dirname(path)).path, basename(path)), kind }
   }
+}
+
+/** Returns what the checks of a project need to know of this machine. */
+export function composeMachine(env: NodeJS.ProcessEnv): ComposeMachine {
+  const chosen = engineAddresses(env).flatMap(
+    ({ host }) => /^(?:unix:(?:\/\/)?|ssh:\/\/[^/]+)(\/.+)/.exec(host)?.[1] ?? [],
+  )
+  return { sourceAt: bindSourceAt, sockets: [chosen, defaultSockets(env), env.TRELLIS_ENGINE_SOCKET || []].flat() }
 }
 
 export const putState = (engine: Engine, writer: string, files: readonly ContainerFile[]) =>

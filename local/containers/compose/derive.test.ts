@@ -3,6 +3,7 @@ import { API_VERSION } from '../../../api/metadata.ts'
 import { testnetSchema } from '../../../api/testnet.ts'
 import { secretsIn } from '../../../foundation/secret-fields.ts'
 import { deriveProject } from './derive.ts'
+import { isolationProblems } from './isolation.ts'
 import { type ComposeModel, composeMembers, parseComposeModel, printComposeModel, projectSecrets } from './model.ts'
 import { type BindSource, dataLayoutOf, movedData, planMounts, writablePaths } from './mounts.ts'
 import { withComposeMembers } from './resolve.ts'
@@ -124,7 +125,7 @@ function resolved(services: Services, nodes = ['a']) {
     groups: [group],
   }
   const testnet = testnetSchema.parse({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 't' }, spec })
-  return withComposeMembers(testnet, { name: 'p', services }).spec
+  return withComposeMembers(testnet, { name: 'p', services }, { sourceAt, sockets: [] }).spec
 }
 
 test.each([
@@ -152,7 +153,6 @@ test('finds the nodes, and which other services they need', () => {
 test.each<[Services, string, string[]?]>([
   [{ b: {} }, 'keeps no service a running'],
   [{ a: { network_mode: 'host' } }, 'those of the whole machine'],
-  [{ a: {}, b: mounting('/var/run/docker.sock:ro') }, "b has the engine's socket"],
   [{ a: { network_mode: 'bridge' } }, 'a network of your own containers'],
   [{ a: { pre_stop: [{ command: 'flush' }] } }, 'has `pre_stop`'],
   [{ a: { stop_signal: 'SIGWINCH' } }, 'cannot send'],
@@ -173,4 +173,43 @@ test.each([
     return dataLayoutOf(planOf({ a, b }).plan)
   }
   expect(movedData(layoutOf('/p/a /p/b'), layoutOf(mounts))).toEqual(moved)
+})
+
+test('names all problems in one error', () => {
+  const services = {
+    a: { pid: 'host', pre_stop: [{}] },
+    b: { pid: 'host', scale: 2 },
+    c: { network_mode: 'service:a' },
+  }
+  expect(() => resolved(services, ['a', 'c', 'd'])).toThrow(
+    /5 problems:\n.* a has `pid.*\n.* a has `pre_stop.*\n.* b has `pid.*\n.*no service d .*\n.* c shares/,
+  )
+})
+
+test.each([
+  ['/var/run/docker.sock:ro', true],
+  ['/var/run', true],
+  ['/run/:ro', true],
+  ['/var:ro', true],
+  ['/:ro', true],
+  ['/run/podman', true],
+  ['/run/user/1000:ro', true],
+  ['/run/containerd/containerd.sock', true],
+  ['/home/me/engine/api.sock', true],
+  ['/home/me:ro', true],
+  ['/p/link:ro', true],
+  ['boundRun', true],
+  // A writable folder is copied.
+  ['/home/me', false],
+  ['/home/me/eng:ro', false],
+  ['/run/udev', false],
+  ['/p/signer.sock', false],
+])("the mount %s has the engine's socket: %s", (mount, hasSocket) => {
+  const boundRun = { driver_opts: { o: 'bind', device: '/var/run' } }
+  const model = { name: 'p', services: { a: mounting(mount) }, volumes: { boundRun } }
+  const machine = {
+    sourceAt: (path: string) => sourceAt(path.replace('/p/link', '/run')),
+    sockets: ['/home/me/engine/api.sock'],
+  }
+  expect(isolationProblems(model, machine).some(({ what }) => what.includes("the engine's socket"))).toBe(hasSocket)
 })

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { API_VERSION } from '../../../api/metadata.ts'
 import { foreignUses, startsAfter } from '../../../api/several-testnets.ts'
 import { type Testnet, testnetSchema } from '../../../api/testnet.ts'
+import { composeMachine } from './data.ts'
 import type { ComposeModel } from './model.ts'
 import { resolveProjects, withComposeMembers } from './resolve.ts'
 
@@ -22,7 +23,9 @@ const testnets = (specs: Specs): Testnet[] =>
     return testnetSchema.parse({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec })
   })
 const resolved = (services: Services, all: Testnet[]) =>
-  all.map(each => withComposeMembers(each, { name: 'p', services: { a1: {}, b1: {}, c1: {}, ...services } }, all))
+  all.map(each =>
+    withComposeMembers(each, { name: 'p', services: { a1: {}, b1: {}, c1: {}, ...services } }, composeMachine({}), all),
+  )
 
 test.each<[string, Services, Specs, string]>([
   ['the last chain that it needs', { x: dials('a1', 'b1') }, {}, 'b'],
@@ -57,7 +60,7 @@ test.each<[string, Services, Specs]>([
   ['shows no chain for x', { x: {} }, {}],
   ['b depends on a/c1, which does not run', {}, { b: { dependsOn: ['a/c1'] } }],
   ['b/b1 needs a/x', { x: dials('a1'), b1: dials('x') }, {}],
-  ['a1 shares its network with another testnet', { b1: { network_mode: 'service:a1' } }, {}],
+  ['b1 shares its network with another testnet', { b1: { network_mode: 'service:a1' } }, {}],
   ['nothing connects a and b', { x: dials('a1', 'b1') }, { a: { ...listing('x'), bridges } }],
   ['the relayer x uses no node of a', { x: {} }, { a: relaying('b1') }],
   ['b/b1 dials a/a1', { b1: dials('a1') }, {}],

@@ -4,15 +4,17 @@ import { bridgesOf, foreignNamesIn, joinTestnets } from '../../../api/several-te
 import type { Testnet } from '../../../api/testnet.ts'
 import { dependencyOrder } from '../../../foundation/dependency-order.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { LocalError } from '../../errors.ts'
-import { type ComposeMember, dialsMember, needsMember, unfitService } from './model.ts'
+import { type ComposeMember, dialsMember, needsMember } from './model.ts'
+import { type ComposeProblem, inService, reset } from './problems.ts'
 
 const LIST_IT = 'in `spec.compose.services` of the Testnet to which it belongs'
-const refusal = (what: string, fix: string) => new LocalError('refused', what, fix)
+type Refuse = (what: string, fix: string) => void
 const nodeServices = ({ spec }: Testnet): string[] => spec.groups.flatMap(({ containers }) => containers!.services!)
 
-/** Returns the testnet that starts the project, that of each member, and what each relayer uses. @throws LocalError */
+/** Returns the testnet that starts the project, that of each member, what each relayer uses, and the problems. */
 export function divideProject(testnets: readonly Testnet[], members: readonly ComposeMember[]) {
+  const problems: ComposeProblem[] = []
+  const refuse: Refuse = (what, fix) => problems.push({ what, fix })
   // The order of the file must not count, because a search changes it.
   const sorted = testnets.toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
   const upstream = new Map(
@@ -22,7 +24,7 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
   const running = members.filter(({ isSetup }) => !isSetup)
   const nodes = running.filter(({ service }) => testnets.flatMap(nodeServices).includes(service))
   const services = running.filter(member => !nodes.includes(member))
-  const named = namedOwners(testnets, running)
+  const named = namedOwners(testnets, running, refuse)
   const owners = new Map(named)
   const ownersOf = (some: readonly ComposeMember[]) => order.filter(name => some.some(it => owners.get(it) === name))
   const beside = (member: ComposeMember) => running.filter(({ namespace }) => namespace === member.namespace)
@@ -51,26 +53,30 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
   }
   // After a wrong guess, a fault on one chain's database would fail the other chain.
   const unclear = [...new Set(unowned().map(({ service }) => service))]
-  if (unclear[0]) throw refusal(`the Compose file shows no chain for ${listed(unclear)}`, `list each ${LIST_IT}`)
-  const torn = running.find(member => ownersOf(beside(member))[1])
-  if (torn) throw unfitService(torn.service, 'shares its network with another testnet, so no fault could part them')
+  if (unclear[0]) refuse(`the Compose file shows no chain for ${listed(unclear)}`, `list each ${LIST_IT}`)
+  for (const { service, key, namespace } of running.filter(member => ownersOf(beside(member))[1]))
+    if (namespace !== key)
+      problems.push({
+        service,
+        what: 'shares its network with another testnet, so no fault could part them',
+        fix: inService(service, { network_mode: reset() }),
+      })
 
   const fullName = (member: ComposeMember): string => `${owners.get(member)}/${member.name}`
   for (const { metadata, spec } of testnets) {
     const { name } = metadata
     const { dependsOn = [] } = spec
-    const foreign = running.filter(member => owners.get(member) !== name)
+    const foreign = running.filter(member => (owners.get(member) ?? name) !== name)
     const known = foreign.map(fullName)
-    const unknown = dependsOn.find(each => !known.includes(each))
-    if (unknown)
-      throw refusal(
+    for (const unknown of dependsOn.filter(each => !known.includes(each)))
+      refuse(
         `${name} depends on ${unknown}, which does not run in its Compose project`,
         didYouMean(unknown, known) ?? 'name a node or a service of another Testnet with the same `compose.files`',
       )
     for (const node of nodes.filter(member => !foreign.includes(member)))
       for (const service of foreign.filter(member => services.includes(member) && needsMember(node, member)))
         if (!dependsOn.includes(fullName(service)))
-          throw refusal(
+          refuse(
             `${fullName(node)} needs ${fullName(service)}, a service of another testnet`,
             `add that to \`spec.dependsOn\` of ${name}, or list ${service.service} ${LIST_IT}`,
           )
@@ -80,7 +86,7 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
       for (const to of running.filter(member => dialsMember(from, member)))
         if (!foreign.includes(to)) dialled.add(to)
         else if (!upstream.get(name)!.includes(owners.get(to)!))
-          throw refusal(
+          refuse(
             `${fullName(from)} dials ${fullName(to)}, so its chain may wait for that`,
             `add it to \`spec.dependsOn\` of ${name}`,
           )
@@ -92,7 +98,7 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
   function usedBy(service: ComposeMember): ComposeMember[] {
     const all = running.filter(member => relayers.get(service.service)?.includes(member.service))
     if (all[0] && !all.some(member => nodes.includes(member) && owners.get(member) === owners.get(service)))
-      throw refusal(
+      refuse(
         `the relayer ${service.service} uses no node of ${owners.get(service)}`,
         'add one in `spec.compose.relayers`',
       )
@@ -104,19 +110,25 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
     ...upstream.entries().map(entry => entry.flat()),
   ]
   // The judge must know which faults hinder a bridge.
-  const loose = bridges.find(({ from, to }) => !connected.some(ends => ends.includes(from) && ends.includes(to)))
-  if (loose)
-    throw refusal(
+  const unconnected = bridges.filter(
+    ({ from, to }) => !connected.some(ends => ends.includes(from) && ends.includes(to)),
+  )
+  for (const loose of unconnected)
+    refuse(
       `nothing connects ${loose.from} and ${loose.to} for the bridge ${loose.name}`,
       'name its relayer in `spec.compose.relayers` of one of them, or write `dependsOn`',
     )
   const usesOf = (service: ComposeMember): string[] =>
     used.get(service)!.map(member => (owners.get(member) === owners.get(service) ? member.name : fullName(member)))
-  return { startedBy: order[0]!, owners, usesOf }
+  return { startedBy: order[0]!, owners, usesOf, problems }
 }
 
-/** Returns the testnet of each member that a Testnet names. @throws LocalError */
-function namedOwners(testnets: readonly Testnet[], members: readonly ComposeMember[]): Map<ComposeMember, string> {
+/** Returns the testnet of each member that a Testnet names. */
+function namedOwners(
+  testnets: readonly Testnet[],
+  members: readonly ComposeMember[],
+  refuse: Refuse,
+): Map<ComposeMember, string> {
   const owners = new Map<ComposeMember, string>()
   for (const testnet of testnets) {
     const { name } = testnet.metadata
@@ -124,7 +136,7 @@ function namedOwners(testnets: readonly Testnet[], members: readonly ComposeMemb
     const own = [...nodeServices(testnet), ...services, ...Object.keys(relayers)]
     for (const member of members.filter(({ service }) => own.includes(service)))
       if (owners.getOrInsert(member, name) !== name)
-        throw refusal(
+        refuse(
           `the Compose service ${member.service} is in both ${owners.get(member)} and ${name}`,
           'name it in only one Testnet',
         )

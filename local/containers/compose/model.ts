@@ -2,8 +2,6 @@
 // are passed on unchanged. Pure.
 import { secretsIn } from '../../../foundation/secret-fields.ts'
 import { compareNaturally, nodeNameFor } from '../../../testnet/selected.ts'
-import { LocalError } from '../../errors.ts'
-import { containerStopSignal } from '../inspected.ts'
 
 export interface ComposeMount {
   readonly type: string
@@ -28,6 +26,8 @@ export interface ComposeService {
   readonly ports?: readonly { readonly target: number; readonly published?: string }[]
   readonly volumes?: readonly ComposeMount[]
   readonly volumes_from?: readonly string[]
+  readonly configs?: readonly { readonly source: string }[]
+  readonly secrets?: readonly { readonly source: string }[]
   readonly tmpfs?: readonly string[]
   readonly depends_on?: Readonly<Record<string, { readonly condition: string }>>
   readonly labels?: object
@@ -46,6 +46,7 @@ export interface ComposeService {
 
 interface Resource {
   readonly name?: string
+  readonly file?: string
   readonly external?: boolean
   readonly driver?: string
   readonly driver_opts?: Readonly<Record<string, string>>
@@ -57,6 +58,8 @@ export interface ComposeModel {
   readonly services: Readonly<Record<string, ComposeService>>
   readonly networks?: Readonly<Record<string, Resource>>
   readonly volumes?: Readonly<Record<string, Resource>>
+  readonly configs?: Readonly<Record<string, Resource>>
+  readonly secrets?: Readonly<Record<string, Resource>>
 }
 
 /** One container of the project. */
@@ -107,7 +110,7 @@ export const tmpfsPaths = ({ tmpfs = [], volumes = [] }: ComposeService): string
   ...volumes.flatMap(({ type, target }) => (type === 'tmpfs' ? target : [])),
 ]
 
-/** No member gets the name of a group. @throws LocalError when a service cannot run apart from the user's own containers */
+/** Returns the containers that the project starts. None gets the name of a group. */
 export function composeMembers(
   model: ComposeModel,
   groups: readonly { readonly name: string }[] = [],
@@ -124,8 +127,6 @@ export function composeMembers(
     const isSetup = Object.values(services).some(
       ({ depends_on }) => depends_on?.[service]?.condition === 'service_completed_successfully',
     )
-    const why = scale > 0 && whyNotApart(written, model)
-    if (why) throw unfitService(service, why)
     return Array.from({ length: scale }, (_, index) => {
       const numbered = `${service}-${index + 1}`
       const key = index === 0 ? service : `${service}.replica${index + 1}`
@@ -141,43 +142,8 @@ export function composeMembers(
   })
 }
 
-export const unfitService = (service: string, why: string): LocalError =>
-  new LocalError(
-    'refused',
-    `the Compose service ${service} ${why}`,
-    'add a file to `spec.compose.files` that changes this, or that turns the service off with `scale: 0`',
-  )
-
-function whyNotApart(service: ComposeService, { services, networks = {} }: ComposeModel): string | undefined {
-  const { network_mode: mode = '', pid, volumes_from = [], provider, stop_signal: signal } = service
-  if (mode === 'host') return 'has `network_mode: host`, so its ports and faults would be those of the whole machine'
-  if (pid) return `has \`pid: ${pid}\`, so its faults could hit the processes of others`
-  if (provider) return 'has a `provider`, which acts outside of the engine'
-  if (
-    service.use_api_socket ||
-    service.volumes?.some(({ source = '' }) => /\/(docker|podman)\.sock(\.raw)?$/.test(source))
-  )
-    return "has the engine's socket, so it could change your containers, or start some that no fault reaches"
-  const foreign = [mode, ...volumes_from].find(each => each.startsWith('container:'))
-  if (foreign) return `uses \`${foreign}\`, which is no part of the project`
-  if (!/^(|none|service:.*)$/.test(mode))
-    return `has \`network_mode: ${mode}\`, which is a network of your own containers`
-  const hook = ['post_start', 'pre_stop'].find(field => service[field])
-  if (hook) return `has \`${hook}\`, which Trellis would not run when it restarts the program`
-  if (signal && !containerStopSignal(signal)) return `has \`stop_signal: ${signal}\`, which Trellis cannot send`
-  for (const [name, joined] of Object.entries(service.networks ?? {})) {
-    const { external, driver = 'bridge' } = networks[name] ?? {}
-    if (driver !== 'bridge') return `is in the ${driver} network ${name}, of which Trellis cannot make a private copy`
-    if (external && joined?.ipv4_address) return `has a fixed address in the external network ${name}`
-  }
-  const published = Object.values(services).flatMap(({ ports = [] }) => ports.map(port => port.published))
-  const viaHost = wordsOf(service)
-    .matchAll(/host\.(?:docker|containers)\.internal:(\d+)/g)
-    .find(([, port]) => published.includes(port))
-  return viaHost && `reaches the project at ${viaHost[0]}, but Trellis publishes no ports`
-}
-
-const wordsOf = ({ entrypoint, command, environment = {} }: ComposeService): string =>
+/** Returns the command and the variables of a service as one text. */
+export const wordsOf = ({ entrypoint, command, environment = {} }: ComposeService): string =>
   [entrypoint, command, Object.values(environment)].flat().join(' ')
 
 /** Whether the file shows that one member needs the other: by `depends_on`, or by its address in a command or a variable. */

@@ -1,6 +1,7 @@
 // Gives a run fresh data: decides which volume of ours takes the place of each mount that a service could write. Pure.
 import { posix } from 'node:path'
-import { type ComposeMember, type ComposeModel, type ComposeMount, tmpfsPaths, unfitService } from './model.ts'
+import { type ComposeMember, type ComposeModel, type ComposeMount, tmpfsPaths } from './model.ts'
+import { type ComposeProblem, inService, refuseProject } from './problems.ts'
 
 /** These belong to the engine's machine, and hold no data of the project. */
 const SYSTEM_PATH =
@@ -102,20 +103,36 @@ export const dataLayoutOf = ({ mounts }: MountPlan): DataLayout =>
 export const movedData = (before: DataLayout, now: DataLayout): string[] =>
   Object.keys(now).filter(mount => now[mount] !== before[mount])
 
+const uncopiedMounts = ({ mounts }: MountPlan, member: ComposeMember): PlannedMount[] =>
+  mounts.get(member)!.filter(({ type, place, read_only }) => type === 'bind' && !place && !read_only)
+
+/** Returns where a fault on the `named` data paths could change files that are no copy. */
+export const dataPathProblems = (
+  plan: MountPlan,
+  member: ComposeMember,
+  named: readonly string[] = [],
+): ComposeProblem[] =>
+  uncopiedMounts(plan, member)
+    .filter(({ target }) => named.some(path => overlap(path, target)))
+    .map(({ source, target }) => ({
+      service: member.service,
+      what: `has \`client.dataPaths\` in ${source}, of which Trellis makes no copy`,
+      fix: inService(member.service, { volumes: [{ type: 'volume', target }] }),
+    }))
+
 /**
  * Returns the paths that the member can write: those that hold only its own files, and those in which others write too.
- * @throws LocalError if a fault on the `named` data paths could change files that are no copy
+ * @throws LocalError for `dataPathProblems`
  */
-export function writablePaths({ mounts }: MountPlan, member: ComposeMember, named: readonly string[] = []) {
-  const kept = mounts.get(member)!.filter(({ type, place, read_only }) => type === 'bind' && !place && !read_only)
+export function writablePaths(plan: MountPlan, member: ComposeMember, named?: readonly string[]) {
+  refuseProject(dataPathProblems(plan, member, named))
+  const { mounts } = plan
+  const kept = uncopiedMounts(plan, member)
   const writable = (each: ComposeMember) => mounts.get(each)!.filter(({ place, read_only }) => place && !read_only)
   const others = [...mounts.keys()].filter(each => each !== member && !each.isSetup).flatMap(writable)
   const { own = [], shared = [] } = Object.groupBy(writable(member), ({ place }) =>
     others.some(other => overlap(place!, other.place!)) ? 'shared' : 'own',
   )
-  const exposed = kept.find(({ target }) => named.some(path => overlap(path, target)))
-  if (exposed)
-    throw unfitService(member.service, `has \`client.dataPaths\` in ${exposed.source}, of which Trellis makes no copy`)
   const spared = kept.filter(({ target }) => own.some(outer => contains(outer.target, target)))
   return { dataPaths: own.map(({ target }) => target), sharedPaths: [...shared, ...spared].map(({ target }) => target) }
 }

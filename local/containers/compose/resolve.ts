@@ -8,18 +8,20 @@ import type { Testnet } from '../../../api/testnet.ts'
 import { withSelected } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
 import { readComposeProject } from './command.ts'
-import { bindSourceAt } from './data.ts'
+import { bindSourceAt, composeMachine } from './data.ts'
 import { divideProject } from './division.ts'
+import { type ComposeMachine, isolationProblems } from './isolation.ts'
 import {
+  type ComposeMember,
   type ComposeModel,
   composeMembers,
   fixedSubnets,
   gracePeriodMs,
   needsMember,
   restartPolicyOf,
-  unfitService,
 } from './model.ts'
-import { planMounts } from './mounts.ts'
+import { dataPathProblems, planMounts } from './mounts.ts'
+import { type ComposeProblem, inService, projectRefusal, refuseProject, reset } from './problems.ts'
 
 function composeFilesOf({ spec }: Testnet, file: string) {
   const { files, profiles, envFiles, connectOutside = false } = spec.compose!
@@ -53,43 +55,51 @@ export function resolveProjects(all: readonly Testnet[], file: string, env: Node
         'give both the same `files`, `profiles`, `envFiles` and `connectOutside`',
       )
     const { model } = await projects.getOrInsertComputed(sharing[0]!, () => readComposeProject(own, env))
-    return withComposeMembers(testnet, model, sharing)
+    return withComposeMembers(testnet, model, composeMachine(env), sharing)
   })
 }
 
 /**
  * Returns the testnet with its nodes, and with the fields of `compose` that Trellis fills in. Pure.
- * `sharing`: all testnets of the project. @throws LocalError
+ * `sharing`: all testnets of the project. @throws LocalError with all its problems
  */
-export function withComposeMembers(testnet: Testnet, model: ComposeModel, sharing = [testnet]): Testnet {
+export function withComposeMembers(
+  testnet: Testnet,
+  model: ComposeModel,
+  machine: ComposeMachine,
+  sharing = [testnet],
+): Testnet {
   const { groups, compose } = testnet.spec
   const withSetups = composeMembers(
     model,
     sharing.flatMap(({ spec }) => spec.groups),
   )
   const members = withSetups.filter(({ isSetup }) => !isSetup)
+  const problems = isolationProblems(model, machine)
+  const plan = planMounts(model, withSetups, machine.sourceAt)
   const known = [...new Set(members.map(({ service }) => service))]
   const named = (path: string, services: readonly string[] = []) =>
     services.flatMap(wanted => {
       if (known.includes(wanted)) return members.filter(({ service }) => service === wanted)
       const fix = `${didYouMean(wanted, known) ?? `write one of ${known.join(', ')}`} (\`spec.compose.profiles\` enables more)`
-      throw new LocalError('not-found', `${path}: the project keeps no service ${wanted} running`, fix)
+      problems.push({ what: `${path}: the project keeps no service ${wanted} running`, fix })
+      return []
     })
   const selections = sharing.map(({ metadata, spec }) => {
     const top = sharing[1] ? `${metadata.name}: spec` : 'spec'
     named(`${top}.compose.services`, spec.compose!.services)
     named(`${top}.compose.relayers`, Object.entries(spec.compose!.relayers ?? {}).flat(2))
-    return spec.groups.map(({ containers }, at) =>
-      named(`${top}.groups[${at}].containers.services`, containers!.services),
-    )
+    return spec.groups.map(({ containers, client }, at) => {
+      const own = named(`${top}.groups[${at}].containers.services`, containers!.services)
+      problems.push(...own.flatMap(member => dataPathProblems(plan, member, client?.dataPaths)))
+      return own
+    })
   })
   const found = selections[sharing.indexOf(testnet)]!
   const exiting = sharing.flatMap(({ spec }) => named('spec.compose.allowExits', spec.compose!.allowExits))
-  const { startedBy, owners, usesOf } = divideProject(sharing, withSetups)
+  const { startedBy, owners, usesOf, problems: ofDivision } = divideProject(sharing, withSetups)
+  problems.push(...ofDivision, ...selections.flatMap(groups => sharedNetworks(groups.flat())))
   const nodes = found.flat()
-  for (const [first, second] of Map.groupBy(new Set(nodes), ({ namespace }) => namespace).values())
-    if (second)
-      throw unfitService(second.service, `shares its network with ${first!.service}, so no fault could part them`)
   const others = members
     .filter(member => !nodes.includes(member) && owners.get(member) === testnet.metadata.name)
     .map(member => {
@@ -106,7 +116,11 @@ export function withComposeMembers(testnet: Testnet, model: ComposeModel, sharin
       }
     })
   if (others.length > MAX_COMPOSE_SERVICES)
-    throw unfitService(others.at(-1)!.name, `is one of more than ${MAX_COMPOSE_SERVICES} that are no nodes`)
+    problems.push({
+      what: `the Compose project has more than ${MAX_COMPOSE_SERVICES} services that are no nodes`,
+      fix: 'turn some off with `scale: 0`',
+    })
+  refuseProject(problems)
   const subnets = fixedSubnets(model)
   const filled = { others, startedBy: sharing[1] && startedBy, ...(subnets.length > 0 && { subnets }) }
   const spec = { ...testnet.spec, compose: { ...compose!, ...filled } }
@@ -115,9 +129,19 @@ export function withComposeMembers(testnet: Testnet, model: ComposeModel, sharin
   )
   const selected = withSelected({ ...testnet, spec }, new Map(groups.map(({ name }, index) => [name, sources[index]!])))
   if ('value' in selected) return selected.value
-  const { path, message, fix } = selected.violations[0]!
-  throw new LocalError('refused', `${formatPath(path)}: ${message}`, fix)
+  throw projectRefusal(
+    selected.violations.map(({ path, message, fix }) => ({ what: `${formatPath(path)}: ${message}`, fix })),
+  )
 }
+
+/** Returns a problem for each node that has joined the network of another. */
+const sharedNetworks = (nodes: readonly ComposeMember[]): ComposeProblem[] =>
+  nodes.flatMap(({ service, key, namespace }) => {
+    const other = nodes.find(node => node.key !== key && node.namespace === namespace)
+    if (!other || namespace === key) return []
+    const what = `shares its network with ${other.service}, so no fault could part them`
+    return { service, what, fix: inService(service, { network_mode: reset() }) }
+  })
 
 /** Returns what a run would start, copy and mount, as lists by their headings. */
 export function previewProject(model: ComposeModel): Record<string, string[]> {

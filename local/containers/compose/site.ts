@@ -38,9 +38,10 @@ import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure, removeFromEngine } from '../testnet-engine.ts'
 import { type ComposeProject, OUTSIDE_ADVICE, SHOWN_LINES } from './command.ts'
-import { putState } from './data.ts'
+import { composeMachine, putState } from './data.ts'
 import { deriveProject } from './derive.ts'
 import { entrypointConfig } from './entrypoint-config.ts'
+import { isolationProblems } from './isolation.ts'
 import {
   type ComposeMember,
   type ComposeModel,
@@ -51,6 +52,7 @@ import {
   tmpfsPaths,
 } from './model.ts'
 import { type DataLayout, dataLayoutOf, writablePaths } from './mounts.ts'
+import { refuseProject } from './problems.ts'
 import { composeProjectOf } from './resolve.ts'
 import { openProject, PROJECT_LABEL, type PreparedProject, prepareProject, SERVICE_LABEL } from './start.ts'
 import { effectiveProcess, STATE_MOUNT, withSupervisor } from './supervised-service.ts'
@@ -257,6 +259,8 @@ export function composeSite(options: SiteOptions): NodeSite {
       opened,
     ])
     model = read.model
+    // The files may have changed since the testnet was resolved.
+    refuseProject(isolationProblems(model, composeMachine(process.env)))
     writeFileWhole(projectSecretsFile(folder), JSON.stringify(projectSecrets(model)))
     members = composeMembers(
       model,

@@ -11,10 +11,12 @@ import { engineFailure } from '../testnet-engine.ts'
 import { toolkitImage } from '../toolkit.ts'
 import { TestnetVolumes } from '../volumes.ts'
 import { type ComposeFiles, type ComposeProject, OUTSIDE_ADVICE, readComposeProject, SHOWN_LINES } from './command.ts'
-import { bindSourceAt, createData } from './data.ts'
+import { bindSourceAt, composeMachine, createData } from './data.ts'
 import { deriveProject, type RunPlace } from './derive.ts'
+import { isolationProblems } from './isolation.ts'
 import { type ComposeMember, type ComposeModel, composeMembers, fixedSubnets } from './model.ts'
 import { type DataLayout, dataLayoutOf, movedData, planMounts } from './mounts.ts'
+import { refuseProject } from './problems.ts'
 
 export const PROJECT_LABEL = 'com.docker.compose.project'
 export const SERVICE_LABEL = 'com.docker.compose.service'
@@ -123,6 +125,7 @@ export function openProject(
 export async function tryProject(files: ComposeFiles, terms: StartTerms & { readonly env?: NodeJS.ProcessEnv }) {
   const { env = process.env, progress } = terms
   const project = await readComposeProject(files, env)
+  refuseProject(isolationProblems(project.model, composeMachine(env)))
   const members = composeMembers(project.model)
   const engine = await connectEngine(env)
   const owner = randomBytes(6).toString('hex')

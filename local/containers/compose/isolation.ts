@@ -1,0 +1,122 @@
+// Finds all that keeps a copy of a Compose project from running apart from the user's own containers. Pure.
+import { posix } from 'node:path'
+import { containerStopSignal } from '../inspected.ts'
+import { type ComposeMember, type ComposeModel, composeMembers, wordsOf } from './model.ts'
+import { type BindSource, type PlannedMount, planMounts } from './mounts.ts'
+import { type ComposeProblem, inService, replacing, reset } from './problems.ts'
+
+export interface ComposeMachine {
+  readonly sourceAt: (path: string) => BindSource
+  /** The paths of the engines' sockets that this machine is known to have. */
+  readonly sockets: readonly string[]
+}
+
+const SOCKET_NAME = /\/(docker|podman|containerd)(\.raw)?\.sock(\.raw)?$/
+/** The folders that usually have such a socket below them. The engine may run on another machine, so nobody looks into them. */
+const SOCKET_FOLDER = /^(\/|\/var|(\/var)?\/run(\/user(\/\d+)?)?(\/docker)?(\/podman|\/containerd)?)$/
+const SOCKET_DANGER = 'so it could change your containers, or start some that no fault reaches'
+
+type Finding = Omit<ComposeProblem, 'service'>
+
+/** Returns the problems of all services that the project starts. */
+export function isolationProblems(model: ComposeModel, machine: ComposeMachine): ComposeProblem[] {
+  const { mounts } = planMounts(model, composeMembers(model), machine.sourceAt)
+  return [...mounts].flatMap(([member, own]) => {
+    const found = [
+      ...fieldProblems(member),
+      ...networkProblems(member, model),
+      ...socketProblems(member, own, model, machine),
+    ]
+    return found.map(finding => ({ service: member.service, ...finding }))
+  })
+}
+
+function* fieldProblems({ service, written }: ComposeMember): Generator<Finding> {
+  const { pid, volumes_from = [], provider, stop_signal: signal } = written
+  const finding = (what: string, fields: Record<string, unknown>) => ({ what, fix: inService(service, fields) })
+  if (pid) yield finding(`has \`pid: ${pid}\`, so its faults could hit the processes of others`, { pid: reset() })
+  if (provider) yield finding('has a `provider`, which acts outside of the engine', { scale: 0 })
+  const { foreign, own = [] } = Object.groupBy(volumes_from, each =>
+    each.startsWith('container:') ? 'foreign' : 'own',
+  )
+  if (foreign)
+    yield finding(`has the volumes of \`${foreign[0]}\`, which is no part of the project`, {
+      volumes_from: replacing(own),
+    })
+  for (const hook of ['post_start', 'pre_stop'])
+    if (written[hook])
+      yield finding(`has \`${hook}\`, which Trellis would not run when it restarts the program`, { [hook]: reset() })
+  if (signal && !containerStopSignal(signal))
+    yield finding(`has \`stop_signal: ${signal}\`, which Trellis cannot send`, { stop_signal: 'SIGTERM' })
+}
+
+function* networkProblems(
+  { service, written }: ComposeMember,
+  { services, networks = {} }: ComposeModel,
+): Generator<Finding> {
+  const { network_mode: mode = '' } = written
+  if (!/^(|none|service:.*)$/.test(mode)) {
+    const why =
+      mode === 'host'
+        ? 'so its ports and faults would be those of the whole machine'
+        : 'which is a network of your own containers'
+    yield {
+      what: `has \`network_mode: ${mode}\`, ${why} (without it, others reach it as ${service})`,
+      fix: inService(service, { network_mode: reset() }),
+    }
+  }
+  for (const [name, joined] of Object.entries(written.networks ?? {})) {
+    const { external, driver = 'bridge' } = networks[name] ?? {}
+    if (driver !== 'bridge')
+      yield {
+        what: `is in the ${driver} network ${name}, of which Trellis cannot make a private copy`,
+        fix: [{ path: ['networks', name], value: { driver: 'bridge', driver_opts: reset() } }],
+      }
+    if (external && joined?.ipv4_address) {
+      // Other files may have that address, so it stays, and the copy gets a subnet for it.
+      const subnet = joined.ipv4_address.replace(/\d+$/, '0/24')
+      yield {
+        what: `has a fixed address in the external network ${name}`,
+        fix: [{ path: ['networks', name], value: { external: false, ipam: { config: [{ subnet }] } } }],
+      }
+    }
+  }
+  for (const [address, port] of wordsOf(written).matchAll(/host\.(?:docker|containers)\.internal:(\d+)/g))
+    for (const [other, { ports = [] }] of Object.entries(services))
+      for (const { target } of ports.filter(({ published }) => published === port))
+        yield {
+          what: `reaches the project at ${address}, but Trellis publishes no ports`,
+          fix: `write ${other}:${target} in its place`,
+        }
+}
+
+function* socketProblems(
+  { service, written }: ComposeMember,
+  mounts: readonly PlannedMount[],
+  model: ComposeModel,
+  { sourceAt, sockets }: ComposeMachine,
+): Generator<Finding> {
+  const spellings = (path: string): string[] => [posix.resolve(path), sourceAt(path).path]
+  const known = sockets.flatMap(spellings)
+  const isSocket = (path: string): boolean => SOCKET_NAME.test(path) || known.includes(path)
+  const hasSocket = (path: string): boolean =>
+    SOCKET_FOLDER.test(path) || known.some(each => each.startsWith(`${path}/`))
+  const through = (way: string): string => `has the engine's socket through ${way}, ${SOCKET_DANGER}`
+  if (written.use_api_socket)
+    yield { what: through('`use_api_socket`'), fix: inService(service, { use_api_socket: false }) }
+  for (const { type, source = '', target, place } of mounts) {
+    // A socket also works in a read-only mount. The copy of a folder has none.
+    if (type === 'bind' && spellings(source).some(path => isSocket(path) || (!place && hasSocket(path))))
+      yield {
+        what: through(`the mount ${source}:${target}`),
+        fix: inService(service, { volumes: [{ type: 'tmpfs', target }] }),
+      }
+  }
+  // Compose mounts the files of these too.
+  for (const kind of ['configs', 'secrets'] as const)
+    for (const { source } of written[kind] ?? []) {
+      const file = model[kind]?.[source]?.file
+      if (file && spellings(file).some(path => isSocket(path) || hasSocket(path)))
+        yield { what: through(`\`${kind}.${source}\``), fix: [{ path: [kind, source, 'file'], value: '/dev/null' }] }
+    }
+}
