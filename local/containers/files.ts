@@ -1,9 +1,8 @@
-// Copies files into and out of a container and its volumes, through the engine's API. The container need not run.
-import { createReadStream, mkdirSync, readdirSync, statSync } from 'node:fs'
+// Copies files into a container and its volumes, through the engine's API. The container need not run.
+import { createReadStream, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
-import { extract, Header, type HeaderData, Pax } from 'tar'
+import { Header, type HeaderData, Pax } from 'tar'
 import type { Engine } from './engine.ts'
 
 const BLOCK_BYTES = 512
@@ -50,11 +49,4 @@ export function tarOf(files: readonly ContainerFile[]): Readable {
 export async function putFiles(engine: Engine, id: string, folder: string, files: readonly ContainerFile[]) {
   // Without the option, Podman gives all files to the container's user.
   await engine.docker.getContainer(id).putArchive(tarOf(files), { path: folder, copyUIDGID: false })
-}
-
-/** Copies the contents of the container's `folder` into the folder `to` of this machine. */
-export async function getFiles(engine: Engine, id: string, folder: string, to: string): Promise<void> {
-  mkdirSync(to, { recursive: true })
-  const archive = await engine.docker.getContainer(id).getArchive({ path: folder })
-  await pipeline(archive, extract({ cwd: to, strip: 1, preserveOwner: false }))
 }

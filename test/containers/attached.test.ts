@@ -5,12 +5,15 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
+import { crashesOf } from '../../api/node-exit.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { readRecord } from '../../local/record.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectResult } from '../support/overload.ts'
 import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
 import { testImage } from './images.ts'
+import { FILL_MEMORY, startIn } from './nodes.ts'
 
 const programs = await enginePrograms()
 if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
@@ -21,6 +24,8 @@ const secrets = { variable: 'tr0ub4dor-in-env', command: 'tr0ub4dor-in-command' 
 const node = (index: number) => ({
   ...common,
   restart: 'always',
+  mem_limit: '300m',
+  memswap_limit: '300m',
   labels: { role: index < 2 ? 'validator' : 'full' },
   // The client logs both as its moniker.
   environment: { CMTHOME: `/cometbft/node${index}`, RPC_PASSWORD: secrets.variable },
@@ -47,8 +52,9 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
   let started: TestEngine
   const container = (index: number) => started.engine.docker.getContainer(`my_net-node${index}-1`)
   const states = async () => (await started.engine.docker.listContainers({ all: true })).map(it => it.State).sort()
+  const recorded = (index: number) => readRecord(join(cli.home, 'net'))?.nodes[index]
   const untouched = ['exited', 'running', 'running', 'running']
-  const on = (index: number) => ({ duration: '4s', select: { names: [`my-net-node${index}-1`] } })
+  const on = (index: number) => ({ duration: '3s', select: { names: [`my-net-node${index}-1`] } })
 
   function testnet(full: object = { names: ['my_net-node2-1'] }): string {
     const [validators] = exampleOf('docs/guides/attach.md').yaml().spec.groups
@@ -70,14 +76,6 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json')
     expect(stdout, stderr).not.toBe('')
     return JSON.parse(stdout)
-  }
-
-  /** Does something while a fault has paused the full node. */
-  async function verdictWith(act: () => Promise<unknown>): Promise<Verdict> {
-    const verdict = verdictOn(experiment([{ name: 'mark', ...on(2), pause: {} }]))
-    await expect.poll(states, soon).toContain('paused')
-    await act()
-    return await verdict
   }
 
   beforeAll(async () => {
@@ -105,10 +103,10 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
   test('pass their faults, with a workload, a check, logs and digests', async () => {
     const faults = [
       { name: 'cut', ...on(2), partition: { shape: 'isolate' } },
-      { name: 'freeze', at: '6s', ...on(1), pause: {} },
-      { name: 'kill', at: '12s', ...on(0), duration: '8s', kill: {} },
+      { name: 'freeze', at: '4s', ...on(1), pause: {} },
+      { name: 'kill', at: '9s', ...on(0), duration: '6s', kill: {} },
       // The chain has halted by then. A stop during a commit would lose that block's index (findings/).
-      { name: 'restart', at: '15s', ...on(2), restart: {} },
+      { name: 'restart', at: '12s', ...on(2), restart: {} },
     ]
     const verdict = await verdictOn(
       experiment(faults, { checks: [{ name: 'status', node: 'my-net-node1-1', request: { get: '/status' } }] }),
@@ -141,16 +139,25 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     expect(stderr).toContain('the testnet net is already attached to the container my_net-node0-1')
   })
 
-  test("are not failed for the user's own restart", async () => {
-    const verdict = await verdictWith(() => container(0).restart())
-    expect(verdict).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('node0-1 was stopped') })
+  // What the judge makes of such entries is the same at every site, and compose.test.ts shows it.
+  test("have a crash and a kill for memory on their record as crashes, and the user's own restart as none", async () => {
+    const crashes = (index: number) => crashesOf(recorded(index) ?? {})
+    await container(0).restart()
+    await startIn(container(1), 'kill -QUIT 1')
+    await startIn(container(2), FILL_MEMORY)
+    await expect.poll(() => crashes(1), soon).toMatchObject([{ code: 2 }])
+    await expect.poll(() => crashes(2), soon).toMatchObject([{ reason: 'ran out of memory under its limit of 300Mi' }])
+    await expect.poll(() => recorded(0)?.exits?.at(-1)?.askedBy, soon).toBe('user')
+    expect(crashes(0)).toEqual([])
+    expect([0, 1, 2].map(index => recorded(index)?.interruptions ?? [])).toMatchObject([
+      [{ change: 'stopped' }],
+      [],
+      [],
+    ])
   })
 
-  test('fail for a crash that the restart policy hides, and run on after `down`', async () => {
-    const verdict = await verdictWith(async () =>
-      (await container(1).exec({ Cmd: ['kill', '-QUIT', '1'] })).start({ Detach: true }),
-    )
-    expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'crash' } })
+  test('run on after `down`', async () => {
+    await expect.poll(() => recorded(1)?.state, soon).toBe('ready')
     expect((await cli.run('down')).stdout).toContain('is detached')
     expect(await states()).toEqual(untouched)
   })
@@ -165,7 +172,7 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     await expect.poll(states, soon).toEqual(untouched)
   })
 
-  test('stay as they are while `init --from` finds the roles in their file, and a copy of them passes `halves`', async () => {
+  test('stay as they are while `init --from` finds the roles in their file, and a copy of them passes a partition', async () => {
     onTestFinished(() => rm(join(cli.folder, 'new'), { recursive: true, force: true }))
     cli.file('compose.override.yml', 'services: { node2: { labels: { a: b } } }')
     const [init, run] = exampleOf('docs/guides/compose.md').commands({
@@ -174,7 +181,10 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     })
     const { stdout, stderr } = await cli.shell(init!).ended
     expect(stdout, stderr).toContain(run)
-    const ran = await cli.shell(`${run} -o json`).ended
+    const shorter = experiment([{ name: 'cut', duration: '3s', partition: { shape: 'halves' } }], {
+      testnet: undefined,
+    })
+    const ran = await cli.shell(`${run?.replace('halves', shorter)} -o json`).ended
     expect(ran.stdout, ran.stderr).toContain('"result"')
     expectResult(JSON.parse(ran.stdout), 'passed')
     expect(cli.read('new/testnet.yaml')).toMatch(

@@ -12,9 +12,12 @@ import { nodeLogFile } from '../../local/state-folder.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
 import { makeImage, testImage } from './images.ts'
+import { cometBlock, FILL_MEMORY, startIn } from './nodes.ts'
 
 const programs = await enginePrograms()
 if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
+
+const soon = { timeout: 60_000 }
 
 describe.skipIf('missing' in programs)('a Compose project', () => {
   let own: TestEngine
@@ -22,6 +25,7 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
   let project = ''
   let before = {}
   const nodeOf = (name: string) => readRecord(join(cli.home, 'net'))!.nodes.find(node => node.name === name)!
+  const containerOf = (name: string) => own.engine.docker.getContainer(nodeOf(name).container!.id)
   const up = (...flags: string[]) => cli.run('up', '-d', join(project, 'testnet.yaml'), ...flags)
 
   async function verdictOf(...faults: string[]): Promise<Verdict> {
@@ -63,6 +67,18 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
   })
   afterAll(() => cli?.remove().finally(own.stop))
 
+  test('is refused with all its problems, and with a file that corrects them', async () => {
+    const plan = (...files: string[]) => {
+      const testnet = readFileSync(join(project, 'testnet.yaml'), 'utf8').replace('compose.yaml', files.join(', '))
+      return cli.run('plan', cli.file('unfit.yaml', testnet))
+    }
+    const unfit = join(project, 'unfit.yaml')
+    const { stderr } = await plan(unfit)
+    expect(stderr).toContain('has 14 problems')
+    const corrected = await plan(unfit, cli.file('fix.yaml', stderr.slice(stderr.indexOf('    services:'))))
+    expect(corrected.code, stderr + corrected.stderr).toBe(0)
+  })
+
   test('starts, with a task that nobody waits for', async () => {
     const { code, stderr } = await up()
     expect(code, stderr).toBe(0)
@@ -72,6 +88,34 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
 
   test('refuses a second copy with the same fixed addresses', async () => {
     expect((await up('--name', 'two')).stderr).toContain('has the fixed addresses of the project (192.168.168.0/24)')
+  })
+
+  test('goes on from its height, from a saved file and then from kept data', async () => {
+    const { docker } = own.engine
+    const succeeds = async (...args: string[]) => {
+      const { code, stderr } = await cli.run(...args)
+      expect(code, stderr).toBe(0)
+    }
+    await expect.poll(() => cometBlock(nodeOf('node-0'), 2), soon).toBeDefined()
+    const saved = await cometBlock(nodeOf('node-0'))
+    await succeeds('save', 'net', 'net.tgz')
+    await succeeds('down', 'net')
+    expect(await inventory()).toEqual(before)
+    await succeeds('up', '-d', '--from', 'net.tgz')
+    expect(await cometBlock(nodeOf('node-0'), saved.height)).toEqual(saved)
+    const { height } = await cometBlock(nodeOf('node-0'))
+    await expect.poll(() => cometBlock(nodeOf('node-0'), height + 1), soon).toBeDefined()
+
+    const kept = await cometBlock(nodeOf('node-0'))
+    await succeeds('down', 'net', '--keep-data')
+    expect(await docker.listContainers()).toEqual([])
+    await succeeds('up', '-d', join(project, 'testnet.yaml'))
+    expect(await cometBlock(nodeOf('node-0'), kept.height)).toEqual(kept)
+    // Each start of the database adds a line to a copy of the user's file, and to one outside all volumes.
+    const files = $({ env: own.engine.env })`docker exec ${containerOf('db').id} cat note /starts`
+    expect(await files.text()).toBe(`mine\n${'more\n'.repeat(2 * 3)}`)
+    expect(nodeOf('task').state).toBe('finished')
+    expect((await cli.run('logs', 'task')).stdout).not.toContain('it costs')
   })
 
   test('passes a power loss in a shared folder, the end of a database that a node needs, and another image', async () => {
@@ -87,19 +131,27 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
     expect(images).toContainEqual({ image, digest, users: ['node-0'] })
   })
 
-  test('fails when a service crashes, although it has a restart policy', async () => {
-    const verdict = verdictOf('{ name: hang, duration: 5s, pause: {}, select: { names: [node-0] } }')
-    await expect.poll(() => nodeOf('node-0').state, { timeout: 60_000 }).toBe('paused')
-    const db = own.engine.docker.getContainer(nodeOf('db').container!.id)
-    await (await db.exec({ Cmd: ['sh', '-c', 'kill -9 $(pidof httpd)'] })).start({ Detach: true })
+  test('fails for a node that runs out of memory, and for a crash that a restart policy would hide', async () => {
+    const verdict = verdictOf('{ name: hang, duration: 3s, pause: {}, select: { names: [node-1] } }')
+    await expect.poll(() => nodeOf('node-1').state, soon).toBe('paused')
+    await startIn(containerOf('node-0'), FILL_MEMORY)
+    await startIn(containerOf('db'), 'kill -9 $(pidof httpd)')
     const { result, findings } = await verdict
+    const finding = (wanted: string) => findings.find(({ id }) => id === wanted)
     expect(result).toBe('failed')
-    expect(findings.find(({ id }) => id === 'service-db')!.value).toContain('db crashed')
+    expect(finding('crash')).toMatchObject({
+      passed: false,
+      cause: 'proof',
+      value: expect.stringContaining('ran out of memory under its limit of 300Mi'),
+    })
+    expect(finding('service-db')?.value).toContain('db crashed')
   })
 
-  test("leaves nothing after SIGKILL, and has changed nothing of the user's", async () => {
+  test("leaves only its data after SIGKILL, and has changed nothing of the user's", async () => {
     process.kill(readRecord(join(cli.home, 'net'))!.supervisor!.pid, 'SIGKILL')
-    await expect.poll(inventory, { interval: 500, timeout: 60_000 }).toEqual(before)
+    await expect.poll(inventory, { ...soon, interval: 500 }).toEqual({ ...before, volumes: expect.anything() })
+    await cli.run('down', 'net')
+    expect(await inventory()).toEqual(before)
   })
 
   test('cuts the link between two chains of one project, checks their bridge, and leaves nothing', async () => {

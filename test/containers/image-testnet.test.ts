@@ -3,12 +3,15 @@
 // A testnet of images in real Docker, from its start to its removal. The tests share it, in this order.
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { crashesOf } from '../../api/node-exit.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { isDisturbance } from '../../chaos/history/interruptions.ts'
 import { readRecord } from '../../local/record.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
 import { testImage } from './images.ts'
+import { cometBlock, FILL_MEMORY, startIn } from './nodes.ts'
 
 const programs = await enginePrograms()
 if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
@@ -16,15 +19,17 @@ if ('missing' in programs) console.warn(`skipped: ${programs.missing}`)
 function testnetOf(first: string, second: string): string {
   const { spec, ...header } = exampleOf('docs/guides/containers.md').yaml()
   const groups = [
-    { ...spec.groups[0], name: 'alpine', count: 1, image: first },
+    { ...spec.groups[0], name: 'alpine', count: 1, image: first, resources: { limits: { memory: '300Mi' } } },
     { ...spec.groups[1], name: 'empty', count: 1, image: second },
   ]
   return JSON.stringify({
     ...header,
     metadata: { name: 'net' },
-    spec: { ...spec, groups, chaos: { watchWrites: true } },
+    spec: { ...spec, groups, chain: { ...spec.chain, blockInterval: '500ms' }, chaos: { watchWrites: true } },
   })
 }
+
+const soon = { timeout: 60_000 }
 
 describe.skipIf('missing' in programs)('a testnet of images', () => {
   let own: TestEngine
@@ -32,6 +37,7 @@ describe.skipIf('missing' in programs)('a testnet of images', () => {
   let alpine = ''
   let empty = ''
   const record = () => readRecord(join(cli.home, 'net'))!
+  const firstOf = (testnet = 'net') => readRecord(join(cli.home, testnet))!.nodes[0]!
   const containerOf = (index: number) => own.engine.docker.getContainer(record().nodes[index]!.container!.id)
   const runOf = (...faults: string[]) => [
     'chaos',
@@ -58,9 +64,9 @@ describe.skipIf('missing' in programs)('a testnet of images', () => {
     const { stdout, stderr } = await cli.run(
       ...runOf(
         '{ name: outage, duration: 1s, powerLoss: {}, select: { names: [empty-0] } }',
-        '{ name: cut, at: 6s, duration: 10s, partition: { shape: halves } }',
+        '{ name: cut, at: 5s, duration: 7s, partition: { shape: halves } }',
         // Its user has a name, which the other image does not know.
-        `{ name: swap, at: 8s, replace: { image: '${empty}' }, select: { names: [alpine-0] } }`,
+        `{ name: swap, at: 6s, replace: { image: '${empty}' }, select: { names: [alpine-0] } }`,
       ),
     )
     const { result, reason, images }: Verdict = JSON.parse(stdout || '{}')
@@ -70,26 +76,35 @@ describe.skipIf('missing' in programs)('a testnet of images', () => {
     expect((await containerOf(0).inspect()).Config.Image).toBe(alpine)
   })
 
-  test("does not charge somebody's kill of a container to the chain", async () => {
-    const run = cli.start(runOf('{ name: hang, duration: 5s, pause: {}, select: { names: [empty-0] } }'))
-    await expect.poll(() => record().nodes[1]!.state).toBe('paused')
-    await containerOf(0).kill()
-    const reason = expect.stringContaining('Docker interrupted alpine-0')
-    expect(JSON.parse((await run.ended).stdout)).toMatchObject({ result: 'inconclusive', reason })
-    await expect.poll(() => record().nodes[0]!.state).toBe('ready')
+  test("has somebody's kill of a container on its record as an interruption, and a kill for memory as a crash", async () => {
+    const disturbances = () => record().nodes.flatMap(({ interruptions = [] }) => interruptions.filter(isDisturbance))
+    await containerOf(1).kill()
+    await startIn(containerOf(0), FILL_MEMORY)
+    await expect
+      .poll(() => record().nodes.flatMap(crashesOf), soon)
+      .toMatchObject([{ reason: 'ran out of memory under its limit of 300Mi' }])
+    await expect.poll(disturbances, soon).toMatchObject([{ node: 'empty-0', by: 'Docker', to: expect.any(Number) }])
+    await expect.poll(() => record().nodes.map(({ state }) => state), soon).toEqual(['ready', 'ready'])
   })
 
-  test('resumes with its chain and its addresses', async () => {
-    const read = async () => {
-      const { address, container } = record().nodes[0]!
-      const answer = await fetch(`http://${address.host}:${address.client!.api}/block?height=3`)
-      return [container!.host, /"hash":"(\w+)"/.exec(await answer.text())![1]]
-    }
-    const before = await read()
+  test('goes on from its height: from kept data with its addresses, and beside that from a saved file', async () => {
+    const block = await cometBlock(firstOf())
+    const host = firstOf().container?.host
+    const saved = await cli.run('save', 'net', 'net.tgz')
+    expect(saved.code, saved.stderr).toBe(0)
     await cli.run('down', 'net', '--keep-data')
     expect(await own.engine.docker.listContainers({ all: true })).toEqual([])
     await cli.up(testnetOf(alpine, empty))
-    expect(await read()).toEqual(before)
+    expect(firstOf().container?.host).toBe(host)
+    const { code, stderr } = await cli.run('up', '-d', '--from', 'net.tgz', '--name', 'copy')
+    expect(code, stderr).toBe(0)
+    expect(stderr).toContain('are in use, so the nodes get others')
+    for (const node of [firstOf(), firstOf('copy')]) {
+      expect(await cometBlock(node, block.height)).toEqual(block)
+      const { height } = await cometBlock(node)
+      await expect.poll(() => cometBlock(node, height + 2), soon).toBeDefined()
+    }
+    await cli.run('down', 'copy')
   })
 
   test('is removed completely after its supervisor was killed', async () => {
@@ -99,5 +114,14 @@ describe.skipIf('missing' in programs)('a testnet of images', () => {
     expect(await docker.listContainers({ all: true })).toEqual([])
     expect((await docker.listVolumes()).Volumes ?? []).toEqual([])
     expect(await docker.listNetworks({ filters: { type: ['custom'] } })).toEqual([])
+  })
+
+  test('fails a client that does not sync at a path of its image, and names the file of one that writes elsewhere', async () => {
+    await testImage(own.engine, 'chain-debian')
+    const run = runOf('{ name: outage, duration: 1s, powerLoss: {}, select: { groups: [careless, astray] } }')
+    const { stdout, stderr } = await cli.run(...run, '--on', join(import.meta.dirname, '../fixtures/data-paths.yaml'))
+    expect(JSON.parse(stdout || '{}').result, stderr).toBe('failed')
+    expect(stdout).toContain('/data/chain.json')
+    expect(stdout).toContain('astray-0 wrote to /tmp/chain.json')
   })
 })

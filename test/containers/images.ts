@@ -84,6 +84,7 @@ const recipes = {
     changes: [
       'USER chain',
       'ENV CMTHOME=/cometbft',
+      'ENV CMT_CONSENSUS_TIMEOUT_COMMIT=500ms',
       'WORKDIR /cometbft',
       'VOLUME /cometbft',
       'EXPOSE 26656',

@@ -24,7 +24,7 @@ export const inService = (service: string, fields: Readonly<Record<string, unkno
   Object.entries(fields).map(([field, value]) => ({ path: ['services', service, field], value }))
 
 const USE_FILE =
-  'save the lines below as a file, and add it at the end of `spec.compose.files`; `scale: 0` in it turns off a service that you do not need'
+  'save the lines below as a file, and add it at the end of `spec.compose.files`, or as another --from of `init`; `scale: 0` in it turns off a service that you do not need'
 
 function overrideLines(overrides: readonly ComposeOverride[]): string[] {
   const file = new Document({})
