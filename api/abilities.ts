@@ -67,8 +67,12 @@ const lackSchema = z.object({
 export type Lack = z.infer<typeof lackSchema>
 
 /** The abilities that a testnet or a node lacks. It has all others. */
-export const lacksSchema = z.partialRecord(z.enum(abilities), lackSchema.optional())
-export type Lacks = z.infer<typeof lacksSchema>
+export type Lacks = { [Name in Ability]?: Lack | undefined }
+
+/** It drops unknown names, so that a record stays readable when an ability is removed. */
+export const lacksSchema: z.ZodType<Lacks, Lacks> = z.object(
+  Object.fromEntries(abilities.map(name => [name, lackSchema.optional()])),
+)
 
 /** Returns whether the testnet has the ability. */
 export const can = ({ lacks }: { readonly lacks: Lacks }, ability: Ability): boolean => lacks[ability] === undefined

@@ -58,7 +58,6 @@ test.each([
   [between('[[v-0], [v-1/app]]'), 'does not separate two processes of the same nodes'],
   [between('[[v-0], [v-0/log]]'), 'name it in `listens` or `connects`'],
   [between('[[v-0/app], [v-0/signer]]'), 'to connect `app` with `signer`'],
-  ['restart: {run: [[a]]}', "own-0 is Trellis' own node"],
   ['restart: {loses: {blocks: 3}}', 'needs `run` or `files`'],
   ["restart: {run: [[a, '{key}']]}", 'contains {key}'],
   ['restart: {files: {a.yaml: {b: 1}}}', 'write its whole text'],

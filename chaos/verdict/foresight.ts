@@ -42,7 +42,7 @@ export function findGapObstacles(run: IntendedRun, steady?: RunHistory): RunObst
   const accepted = run.testnet.acceptGaps ?? []
   const all = acceptanceOf([...accepted, ...new Set(gaps.map(({ id }) => id))])
   const sentences = gaps.map(gap =>
-    gapSentence(gap).replace(acceptanceOf([...accepted, gap.id]), `${all} in the Testnet`),
+    gapSentence(gap).replace(acceptanceOf([...accepted, gap.id]), `${all} in the Testnet and start it anew`),
   )
   return [...new Set(sentences)].map(sentence => ({ text: `${CANNOT_PASS}, because ${sentence}` }))
 }

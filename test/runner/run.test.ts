@@ -204,6 +204,18 @@ test('a declared interval that the chain contradicts stops the run before its fa
   expect(calls).toEqual([])
 })
 
+test('a gap that the first blocks show stops the run before its fault', async () => {
+  const toy = startToyNetwork()
+  const testnet = { ...toy.facts, validators: 'changing' } as const
+  const calls: string[] = []
+  const kill = experiment({ faults: [{ ...halves, action: { kind: 'kill' } }] })
+  await expect(runAndJudge({ target: toy.target({ testnet }, calls), experiment: kill })).rejects.toMatchObject({
+    name: 'PreflightFailed',
+    problems: [expect.stringMatching(/report no validator set.*acceptGaps: \[.*validators\]/)],
+  })
+  expect(calls).toEqual([])
+})
+
 test('a network that is split already never gets the fault', async () => {
   const toy = startToyNetwork()
   cutOffA(toy)

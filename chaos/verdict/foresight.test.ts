@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest'
+import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { lacksAt } from '../../test/fixtures/sites.ts'
+import { compile } from '../faults/compile.ts'
+import { historyOf } from '../faults/history-of.ts'
+import { findGapObstacles } from './foresight.ts'
+
+test.each([
+  ['process', {}, /no block names its producer.*`api.block.producer`/],
+  ['compose', { isAnonymous: true }, /no block names its producer.*`api.block.producer`/],
+  ['compose', {}, /name no `validator` of the file.*write `validators`/],
+] as const)('at the site %s, blocks of unknown producers with %j get the advice %s', (site, fields, advice) => {
+  const record = healthyRun()
+  const { experiment, testnet, events } = record
+  Object.assign(testnet, { blocks: 'turns', lacks: lacksAt(site) })
+  for (const { event } of events)
+    if (event.kind === 'block') Object.assign(event, { producer: '', from: 'peer' }, fields)
+  const run = { experiment, testnet, compiled: compile(experiment, testnet.nodes) }
+  expect(findGapObstacles(run)).toEqual([])
+  expect(findGapObstacles(run, historyOf(record))).toEqual([{ text: expect.stringMatching(advice) }])
+})
