@@ -167,6 +167,8 @@ export const readingSchema = z.object({
       /** The node's value in a few words. */
       summary: text,
       differences: z.array(text).max(MAX_DIFFERENCES),
+      /** The values differ only in the order of objects that may be rows, so the difference proves nothing. */
+      isOrderUnclear: z.literal(true).optional(),
     })
     .optional(),
   compareFailure: failureSchema.optional(),

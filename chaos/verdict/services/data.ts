@@ -43,7 +43,7 @@ export function judgeData(own: RunHistory, all: readonly RecordedReading[], { si
 
   const differing = trailing(
     readings.filter(({ comparison }) => comparison),
-    reading => !matchOf(reading),
+    reading => !matchOf(reading) && !reading.comparison?.isOrderUnclear,
   )
   const { differences = [], isPinned = false } = differing.at(-1)?.comparison ?? {}
   const lasting = differences
@@ -81,6 +81,12 @@ export function judgeData(own: RunHistory, all: readonly RecordedReading[], { si
     return doubts(
       'missing-data',
       `${name} and ${node} both gave an empty answer, which proves nothing: let the experiment make data for \`compare\``,
+      isOpen,
+    )
+  if (last.comparison.isOrderUnclear)
+    return doubts(
+      'missing-data',
+      `${name} and ${node} gave an object with a list in another order, which counts only if that object is a row: select the rows as a list, as in \`value: '[items]'\`; ${last.comparison.differences[0]}`,
       isOpen,
     )
   const hint = isOpen || isPinned ? '' : '; if the chain keeps changing the answer, limit both requests to `$height`'

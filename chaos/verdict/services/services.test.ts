@@ -100,6 +100,12 @@ testFinding('service-indexer', [
     indexer(),
   ],
   [
+    'another order of what may be rows',
+    'missing-data',
+    'select the rows as a list',
+    indexer(after(compared({ service: 'y', differences: ['the order differs'], isOrderUnclear: true }))),
+  ],
+  [
     'without `compare`',
     'passed',
     'the data of indexer was not checked',

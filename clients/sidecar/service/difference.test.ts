@@ -21,7 +21,6 @@ test.each<[string, unknown, unknown, string[]]>([
     ['in `t`, the order differs: the service has [1,2], and the node [2,1]'],
   ],
   ['one row, which JSONata has taken out of its list', { t: [2, 1] }, [{ t: [2, 1] }], []],
-  ['wrapped rows in another order', { all: [{ a: 1 }, { a: 2 }] }, { all: [{ a: 2 }, { a: 1 }] }, []],
   ['a nested value', { sum: { of: 3 } }, { sum: { of: '3' } }, ['in `sum.of`, the service has 3, and the node "3"']],
 ])('compares answers with %s', (_, service, node, differences) => {
   const comparison = compareAnswers(service, node)
@@ -32,4 +31,19 @@ test.each<[string, unknown, unknown, string[]]>([
 test.each([[undefined], [[]], [{ items: [], count: 0 }], [''], ['0x0']])('%j is empty', value => {
   expect(compareAnswers(value, value).isEmpty).toBe(true)
   expect(compareAnswers(value, [value, 1]).isEmpty).toBe(false)
+})
+
+const row = { attributes: [{ key: 'a' }, { key: 'b' }] }
+const swapped = { attributes: row.attributes.toReversed() }
+test.each([
+  ['one of two rows', [row, 3], [swapped, 3], undefined],
+  ['the only row', [row], [swapped], undefined],
+  ['a row that one side has taken out of its list', row, [swapped], undefined],
+  ['the only row of a wrapper', { all: [row] }, { all: [swapped] }, undefined],
+  ['what is either a row or a wrapper of rows', row, swapped, true],
+])('notices swapped objects in %s', (_, service, node, isOrderUnclear) => {
+  const comparison = compareAnswers(service, node)
+  expect(comparison.service).not.toBe(comparison.node)
+  expect(comparison.differences).not.toEqual([])
+  expect(comparison.isOrderUnclear).toBe(isOrderUnclear)
 })

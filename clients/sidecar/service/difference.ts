@@ -1,6 +1,5 @@
 // Compares the answer of a service with that of its node. The order of fields does not count, nor that of rows, which
-// are the items of an answer that is a list, or the objects in a list that it wraps. The order of other lists does,
-// such as the topics of an event. Pure.
+// are the items of an answer that is a list. The order of other lists does, such as the topics of an event. Pure.
 import { createHash } from 'node:crypto'
 import { MAX_DIFFERENCES, type ServiceReading } from '../../../api/service.ts'
 import { isLargeInteger } from '../../../foundation/exact-json.ts'
@@ -15,18 +14,20 @@ type Fields = Readonly<Record<string, unknown>>
 const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !isLargeInteger(value)
 
+/** Which lists have no order: the value itself, all lists of objects that its fields wrap, or none. */
+type Unordered = 'itself' | 'wrapped' | 'none'
+
 /** Returns JSON that is the same for values that agree. JSONata gives a list of one item as that item, and an empty one as nothing. */
-function canonical(value: unknown, place: 'answer' | 'field' | 'row' = 'answer'): string {
+function canonical(value: unknown, unordered: Unordered = 'itself'): string {
+  const inner = unordered === 'wrapped' ? 'wrapped' : 'none'
   if (Array.isArray(value)) {
-    if (value.length < 2) return canonical(value[0], place === 'row' ? 'row' : 'field')
-    const items = value.map(item => canonical(item, 'row'))
-    const hasRows = place === 'answer' || (place === 'field' && value.every(isObject))
+    if (value.length < 2) return canonical(value[0], 'none')
+    const items = value.map(item => canonical(item, 'none'))
+    const hasRows = unordered === 'itself' || (unordered === 'wrapped' && value.every(isObject))
     return `[${(hasRows ? items.sort() : items).join(',')}]`
   }
   if (!isObject(value)) return JSON.stringify(value ?? null)
-  const fields = Object.entries(value).map(
-    ([name, each]) => [name, canonical(each, place === 'row' ? 'row' : 'field')] as const,
-  )
+  const fields = Object.entries(value).map(([name, each]) => [name, canonical(each, inner)] as const)
   const texts = fields.flatMap(([name, text]) => (text === 'null' ? [] : `${JSON.stringify(name)}:${text}`))
   return `{${texts.sort().join(',')}}`
 }
@@ -38,7 +39,7 @@ const isEmpty = (value: unknown): boolean =>
     : !value || /^(0|0x0*)$/.test(String(value))
 
 const shown = (text: string): string => truncated(text === 'null' ? 'nothing' : text, MAX_SHOWN_CHARS)
-const itemsOf = (value: unknown): string[] => [value ?? []].flat().map(item => canonical(item, 'row'))
+const itemsOf = (value: unknown): string[] => [value ?? []].flat().map(item => canonical(item, 'none'))
 
 /** Returns the items that the first list has more often than the second, in its order. */
 function surplus(items: readonly string[], others: readonly string[]): string[] {
@@ -49,8 +50,8 @@ function surplus(items: readonly string[], others: readonly string[]): string[] 
 
 /** What only the service has comes first, because its lag cannot explain that. */
 function differences(service: unknown, node: unknown, path: string): string[] {
-  const own = canonical(service, path ? 'field' : 'answer')
-  const theirs = canonical(node, path ? 'field' : 'answer')
+  const own = canonical(service, path ? 'none' : 'itself')
+  const theirs = canonical(node, path ? 'none' : 'itself')
   if (own === theirs) return []
   const at = path && `in \`${truncated(path, MAX_PATH_CHARS)}\`, `
   if (Array.isArray(service) || Array.isArray(node)) {
@@ -72,6 +73,13 @@ function differences(service: unknown, node: unknown, path: string): string[] {
   )
 }
 
+/** An object may be the only row, in which the order counts, or a wrapper of rows, whose order does not. */
+const isOrderUnclear = (service: unknown, node: unknown): boolean =>
+  isObject(service) &&
+  isObject(node) &&
+  canonical(service) !== canonical(node) &&
+  canonical(service, 'wrapped') === canonical(node, 'wrapped')
+
 const digestOf = (value: unknown): string => createHash('sha256').update(canonical(value)).digest('hex').slice(0, 16)
 
 export const compareAnswers = (
@@ -83,4 +91,5 @@ export const compareAnswers = (
   isEmpty: isEmpty(node),
   summary: Array.isArray(node) ? plural(node.length, 'item') : shown(canonical(node)),
   differences: differences(service, node, '').slice(0, MAX_DIFFERENCES),
+  ...(isOrderUnclear(service, node) && { isOrderUnclear: true }),
 })
