@@ -7,7 +7,7 @@ import * as https from 'node:https'
 import type { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { WebSocket, WebSocketServer } from 'ws'
-import { screenCalls } from './closed-methods.ts'
+import { screenCalls, screenUrl } from './closed-methods.ts'
 
 /** A transaction with six blobs has 1.6 MB in hex, and geth takes 5 MiB. */
 const MAX_REQUEST_BYTES = 8 * 1_024 * 1_024
@@ -37,7 +37,8 @@ export function createMethodFilter(client: FilteredPort): http.Server {
   const sockets = new WebSocketServer({ noServer: true, maxPayload: MAX_REQUEST_BYTES })
   server.on('upgrade', (request, socket, head) => {
     socket.on('error', () => {})
-    if (request.url?.startsWith('/') && !request.url.includes('#'))
+    const { url = '' } = request
+    if (url.startsWith('/') && !url.includes('#') && !screenUrl(url, client.closedMethods))
       forwardSocket(client, sockets, request, socket, head)
     else socket.destroy()
   })
@@ -58,6 +59,8 @@ async function forwardRequest(
     if (bytes <= MAX_REQUEST_BYTES) chunks.push(chunk)
   }
   if (bytes > MAX_REQUEST_BYTES) return answer(413, 'text/plain', `a request may have ${MAX_REQUEST_BYTES} bytes\n`)
+  const closedUrl = screenUrl(request.url ?? '', closedMethods)
+  if (closedUrl) return answer(403, 'application/json', closedUrl)
   // geth also executes the body of a GET.
   const { allowed, refusal } = bytes === 0 ? { allowed: '' } : screenCalls(String(Buffer.concat(chunks)), closedMethods)
   if (refusal !== undefined) return answer(200, 'application/json', refusal)
