@@ -79,3 +79,54 @@ test.each<[string, string]>([
   ['-----BEGIN EC PRIVATE KEY-----\nxyz\n-----END EC PRIVATE KEY-----\nrest', `${REDACTED}\nrest`],
   ['-----BEGIN PRIVATE KEY-----\ncut', REDACTED],
 ])('text %j', (text, expected) => expect(redactor.text(text)).toBe(expected))
+
+const hex = '9f2c4e7a1b3d5f60718293a4b5c6d7e8'
+const urlsWithKeys = [
+  ['https://rpc.example/v3/KEY', hex],
+  ['wss://rpc.example/ws/v2/KEY', 'xQ_hTzLwPbn-RkVsYdGcA'],
+  ['https://a-b.rpc.example/KEY/ext/bc/C/rpc', `${hex}01234567`],
+  ['http://127.0.0.1:8545/eth/KEY?batch=1', hex.repeat(2)],
+  ['https://rpc.example/KEY', '0b9d6c1e-52f7-4a38-9e41-7c2a8f3d5b60'],
+  ['https://rpc.example/rpc?network=main&project=KEY', 'Zk4Tq9Lm2Xw7Rb5N'],
+  ['https://KEY@rpc.example/', hex],
+  ['https://KEY.rpc.example/', hex],
+  ['rpc.example/v3/KEY', hex],
+  ['$UPSTREAM/v2/KEY', hex],
+] as const
+
+test.each(urlsWithKeys)('finds the key in %s, wherever that URL is written', (form, secret) => {
+  const placesOf = (url: string) => [
+    { env: { UPSTREAM: url } },
+    { env: [{ name: 'UPSTREAMS', value: `${url},http://other` }] },
+    { args: ['--fork-url', url, `--l1=${url}`] },
+    { checks: [{ request: { url } }] },
+    { run: { command: ['sh', '-c', `curl '${url}'; curl ${url}|wc`] } },
+    { files: { 'a.toml': `upstream = "${url}"`, 'b.json': JSON.stringify({ url }), 'c.toml': { url } } },
+  ]
+  const written = placesOf(form.replace('KEY', secret))
+  for (const place of written) expect(secretsIn(place)).toEqual([secret])
+  expect(replaceSecrets(written, () => REDACTED)).toEqual(placesOf(form.replace('KEY', REDACTED)))
+})
+
+test.each(urlsWithKeys)('redacts the key in %s from a log, although no file has it', (form, secret) => {
+  const line = `cannot dial ${form}: refused (${form}), tried ${form}.`
+  expect(new Redactor().text(line.replaceAll('KEY', secret))).toBe(line.replaceAll('KEY', REDACTED))
+})
+
+test('finds the key in the path of a request to a URL', () => {
+  expect(secretsIn({ request: { url: 'https://rpc.example', post: `/v3/${hex}` } })).toEqual([hex])
+})
+
+test.each([
+  `http://a/eth/v2/beacon/states/0x${key}/finality_checkpoints`,
+  `http://a/cosmos/tx/v1beta1/txs/${key}`,
+  `http://a/block_by_hash?hash=${key}&include_transactions=true`,
+  `http://a/delegations/cosmos1${'qpzry9x8gf'.repeat(4)}`,
+  'http://a/api/getTransactionByBlockNumber/arbitrum-sepolia-2',
+  'http://quickstart-validators-12:8545/ http://quickstart-validators-12.team.svc/',
+  'https://example.org/builds/client-linux-amd64-f3c696fa.tar.gz',
+  `enode://${key}@a:30303 tcp://${hex}@b:26656`,
+])('keeps %s, which has no key', url => {
+  expect(secretsIn({ url })).toEqual([])
+  expect(new Redactor().text(url)).toBe(url)
+})

@@ -1,6 +1,6 @@
 // Removes secrets from text: the copies of known ones, also encoded, and those that their form gives away. Pure.
 import { unescape as decodeUrl } from 'node:querystring'
-import { assignmentPatterns, replaceUrlPasswords } from './secret-fields.ts'
+import { assignmentPatterns, replaceUrlSecrets } from './secret-fields.ts'
 
 export const REDACTED = '(redacted)'
 /** No text has this many characters of a key by chance. */
@@ -43,7 +43,7 @@ export class Redactor {
   /** Returns the text without secrets. */
   text(text: string): string {
     this.#phrasePattern ??= anyOf(this.#phrases)
-    const rest = replaceUrlPasswords(text, () => REDACTED)
+    const rest = replaceUrlSecrets(text, () => REDACTED)
       .replace(PEM, REDACTED)
       .replace(COOKIE, REDACTED)
       // The exception is for sentences such as "basic validation failed".

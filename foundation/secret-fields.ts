@@ -1,5 +1,7 @@
 // Finds the secrets that are written in a document: by the name of a field, variable or option, and in URLs. Pure.
+
 import { tryParseJson } from './json.ts'
+import { replaceKeysOfUrl, replaceUrlKeys } from './url-keys.ts'
 
 /** The value of such a name is a secret, however short. */
 const CERTAIN_NAME =
@@ -45,8 +47,6 @@ export const assignmentPatterns = [
 
 /** These match the user of a URL or of curl, and the password. A port before a list of `ID@HOST` is none. */
 const URL_PASSWORD = /(:\/\/[^\s:/@"]{0,256}:)(?!\d+[,;?])([^\s/"]{1,1024})(?=@)/g
-/** A provider of nodes may put the key of an API into the path of a `url`. */
-const PATH_KEY = /(?<=[^/]\/)(?=[a-z_-]{0,64}\d)[\w-]{24,128}(?=$|[/?])/gi
 const USER_PASSWORD = /((?<!\S)(?:-u |--user[= ])["']?[a-z][\w.@-]{0,256}:)([^\s"']+)/gi
 
 /** Returns what takes the place of a secret. `isSuspect`: its name alone does not prove that it is one. */
@@ -65,9 +65,11 @@ export function secretsIn(value: unknown): string[] {
   return [...found]
 }
 
-/** Replaces the password of each URL in a text. */
-export const replaceUrlPasswords = (text: string, replace: Replace): string =>
-  text.replace(URL_PASSWORD, (_, user, password) => user + inNamed('password', password, replace))
+/** Replaces the password and the key of an API in each URL of a text. */
+export function replaceUrlSecrets(text: string, replace: Replace): string {
+  const rest = text.replace(URL_PASSWORD, (_, user, password) => user + inNamed('password', password, replace))
+  return replaceUrlKeys(rest, replace)
+}
 
 /** Whether a field of any object may be secret. Those with the name `key` or `seed` are not, nor are the keys of labels. */
 const isSecretField = (name: string): boolean =>
@@ -95,7 +97,8 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
     const label = field === 'value' && typeof name === 'string' ? name : field
     const isNamed = parent === 'env' || parent === 'headers' || isSecretField(label)
     const text = String(inner)
-    if (field === 'url' && parent === 'nodes') return inText(text, replace).replace(PATH_KEY, key => replace(key))
+    // The path of a request continues its URL.
+    if ((field === 'get' || field === 'post') && 'url' in value) return replaceKeysOfUrl(inText(text, replace), replace)
     const rest = isNamed ? inNamed(label, text, replace) : text
     const replaced = parent === 'files' ? inFile(rest, replace) : inText(rest, replace)
     return replaced === text ? inner : replaced
@@ -125,7 +128,7 @@ function inText(text: string, replace: Replace): string {
     return name + sign + quote + inNamed(name, value!, replace) + quote
   }
   return assignmentPatterns
-    .reduce((rest, pattern) => rest.replace(pattern, inAssignment), replaceUrlPasswords(text, replace))
+    .reduce((rest, pattern) => rest.replace(pattern, inAssignment), replaceUrlSecrets(text, replace))
     .replace(USER_PASSWORD, (_, user, password) => user + inNamed('password', password, replace))
 }
 
@@ -149,6 +152,7 @@ function inSecret(data: unknown, field: string, replace: Replace): unknown {
     Object.entries((data ?? {}) as Record<string, string>).map(([name, stored]) => {
       const read = field === 'data' ? Buffer.from(stored, 'base64').toString('utf8') : stored
       everyText(tryParseJson(read), replace)
+      inText(read, replace)
       replace(read)
       return [name, replace(stored)]
     }),

@@ -4,7 +4,7 @@ import pLimit from 'p-limit'
 import { endText } from '../../foundation/process-end.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
 import { type CommandOutcome, RunningCommand } from '../../foundation/running-command.ts'
-import { replaceUrlPasswords } from '../../foundation/secret-fields.ts'
+import { replaceUrlSecrets } from '../../foundation/secret-fields.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'
@@ -32,7 +32,7 @@ function start(
   words: readonly string[],
   onPrint = (): void => {},
 ) {
-  const name = replaceUrlPasswords(words.join(' '), () => REDACTED).slice(0, MAX_SHOWN_CHARS)
+  const name = replaceUrlSecrets(words.join(' '), () => REDACTED).slice(0, MAX_SHOWN_CHARS)
   const child = node.spawn(words, {
     cwd: client.entrypoint ? process.cwd() : dataDir,
     env: { ...clientEnvironment(dataDir, client), ...(!isTraced && exemptFromFaults) },

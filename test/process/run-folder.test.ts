@@ -14,6 +14,9 @@ const client = join(import.meta.dirname, '../../examples/tutorial/client.mjs')
 const WRITTEN = 'written-in-the-file-7f3a'
 const INHERITED = 'inherited-from-the-shell-91c2'
 const SEED = 'a-seed-nobody-can-guess'
+/** The keys of a provider. Trellis reads the first in a URL of the file, and sees the second only in a log. */
+const URL_KEY = '4be1c07d9a2f46e38b5d71c0f9a3e62d'
+const UNKNOWN_KEY = 'Vq7Lx2Pn9Tb4Kd6Rw1Zs8'
 
 let cli: CommandLine
 beforeEach(() => {
@@ -28,7 +31,8 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
   const state = join(cli.home, 'leaky')
   const leaks = `echo leak {key} {validator.key} {key.secp256k1} {password} $(cat account) $API_TOKEN $CI_TOKEN; grep -ioh 'token":"[0-9a-f]*' ${controlFile(state)} ${nodeConfigFile(state, '{name}')}`
   const start = `exec ${process.execPath} ${client} {name} {genesis} {host} {port.p2p} '{peers}'`
-  const script = `(while sleep 1; do ${leaks}; done) & ${start}`
+  const urls = `echo $UPSTREAM; basename $UPSTREAM; cat ${cli.file('upstream', `wss://rpc.example/v2/${UNKNOWN_KEY}\n`)}`
+  const script = `(while sleep 1; do ${urls}; ${leaks}; done) & ${start}`
   const identities = `'{"accounts": [{"address": "a", "privateKey": "%s"} ] }'`
   const generate = `mktemp -u ${'X'.repeat(32)} > account; printf ${identities} $(cat account) > trellis-identities.json`
   const spec = {
@@ -40,7 +44,7 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
         role: 'validator',
         count: 2,
         client: {
-          env: { API_TOKEN: WRITTEN },
+          env: { API_TOKEN: WRITTEN, UPSTREAM: `https://rpc.example/v3/${URL_KEY}` },
           exec: { setup: [['sh', '-c', generate]], command: ['sh', '-c', script], status: ['cat', 'status.json'] },
         },
       },
@@ -69,7 +73,7 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
   const printed = /client leak(( \S+){7})/.exec(log)![1]!.trim().split(' ')
   const { token } = readJson(controlFile(state)) as { token: string }
   const { adminToken } = readJson(nodeConfigFile(state, 'node-0')) as SidecarConfig
-  for (const each of [token, adminToken]) expect(log).toContain(each)
+  for (const each of [token, adminToken, URL_KEY, UNKNOWN_KEY]) expect(log).toContain(each)
   expect(printed.slice(-2)).toEqual([WRITTEN, INHERITED])
   for (const path of globSync([join(folder!, '**/*.*'), join(cli.folder, 'copy.*')])) {
     // The rows of a report's timeline are packed with gzip, whose base64 begins with these letters.
@@ -78,7 +82,8 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
       rows => `${gunzipSync(Buffer.from(rows, 'base64'))}`,
     )
     if (path.endsWith('.html')) expect(text).toContain('leak (redacted)')
-    for (const secret of [...printed, token, adminToken, SEED]) expect(text, path).not.toContain(secret)
+    for (const secret of [...printed, token, adminToken, SEED, URL_KEY, UNKNOWN_KEY])
+      expect(text, path).not.toContain(secret)
   }
 })
 

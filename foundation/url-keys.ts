@@ -1,0 +1,45 @@
+// Finds the key of an API in a URL by its form. Providers of nodes put it into the path, the query, the user or the host. Pure.
+
+type Replace = (key: string) => string
+
+/** These match a URL, also with the escapes of JSON, and a versioned path after a bare host or after a variable. */
+const URLS = [
+  String.raw`\b(?:http|ws|grpc)s?:\\?/\\?/[^\s"'<>]+`,
+  String.raw`/(?<=(?:\.[a-z]{2,12}|:\d{2,5}|\}|\$\w{1,64})/)(?:ws/)?v\d/[^\s"'<>]+`,
+]
+const URL_PATTERN = new RegExp(URLS.join('|'), 'gi')
+
+/** A whole part of a URL that is long enough. The name of a file or of a parameter is none. */
+const LONG_PART = /(?<=[/=?&])[\w%+~-]{16,512}(?![\w%+~-]|\.\w|=[^=&])/g
+/** The names that clouds give to machines have dashes. */
+const HOST_KEY = /(?<=:\/\/)[a-z\d]{26,63}(?=\.)/gi
+/** What follows such a word is the name of public data. */
+const AFTER_PUBLIC_WORD =
+  /[/?&_-](hash|tx|txid|transaction|block|header|root|addr|address|account|balance|validator|pubkey|data|ipfs|p2p|commit|blob)(e?s)?\\?[/=]$/i
+const PUBLIC_WORD_CHARS = 20
+/** Hashes and addresses, in the hex of Ethereum and in bech32. */
+const CHAIN_VALUE = /^(0x[\da-fA-F]+|(?![\da-f]+$)[a-z]+1[ac-hj-np-z02-9]{38,})$/
+/** A word in lower, upper or camel case, a version, or a short number. */
+const WORD = /^(([a-z]{0,21}|[A-Z]{1,12}|[a-z]*([A-Z][a-z]{2,}|By|Of|At|Id|Tx)+)\d{0,4}|v\d[a-z]+\d)$/
+/** Words with a digit are a name only up to this length, because people also make keys in that way. */
+const MAX_NAME_CHARS = 23
+
+function isKey(part: string): boolean {
+  if (CHAIN_VALUE.test(part) || /^\d+$/.test(part)) return false
+  if (part.length > MAX_NAME_CHARS && /\d/.test(part)) return true
+  return !part.split(/[-_+]|%20/).every(word => WORD.test(word))
+}
+
+/** Replaces the keys in one URL, or in its path and query. */
+export const replaceKeysOfUrl = (url: string, replace: Replace): string =>
+  url
+    .replace(LONG_PART, (part, at: number) => {
+      const before = url.slice(Math.max(0, at - PUBLIC_WORD_CHARS), at)
+      const isHost = /:\\?\/\\?\/$/.test(before) && !/^(:[^/@]*)?@/.test(url.slice(at + part.length))
+      return !isHost && !AFTER_PUBLIC_WORD.test(before) && isKey(part) ? replace(part) : part
+    })
+    .replace(HOST_KEY, part => (isKey(part) ? replace(part) : part))
+
+/** Replaces the keys in each URL of a text. */
+export const replaceUrlKeys = (text: string, replace: Replace): string =>
+  text.includes('/') ? text.replace(URL_PATTERN, url => replaceKeysOfUrl(url, replace)) : text
