@@ -6,8 +6,8 @@ import { MAX_BRIDGES, MAX_TESTNETS, routeProgressSchema } from './bridge.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_POD_MEMBERS, podMemberSchema } from './pod-members.ts'
 import { MAX_SERVICES } from './service.ts'
+import { stacks } from './stacks.ts'
 import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
-import { trafficSchema } from './traffic.ts'
 import { MAX_CHECKS } from './user-checks.ts'
 import { causeKinds, findingIds } from './verdict.ts'
 
@@ -31,6 +31,7 @@ export const testnetStatusSchema = z
     conditions: conditionsSchema.describe(
       '`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up, and is absent once the testnet is suspended. While it is false, either `Reconciling` or `Stalled` is true (docs/guides/kubernetes/gitops.md). `SameBuild` is false while nodes run another build of Trellis than the operator, and otherwise absent.',
     ),
+    stack: z.enum(stacks).optional().describe("The network stack of Trellis' own nodes. Absent with another protocol."),
     specDigest: z
       .string()
       .max(64)
@@ -185,7 +186,9 @@ export const experimentStatusSchema = z
           ),
         testnet: plannedTestnet
           .optional()
-          .describe('The testnet when the run began. The operator holds back changes to it until the run is over.'),
+          .describe(
+            'The testnet when the run began. The operator holds back changes to it until the run is over, and then removes this field.',
+          ),
         others: z
           .array(plannedTestnet.extend({ name: z.string().max(63).describe('Its name.') }))
           .max(MAX_TESTNETS)
@@ -193,24 +196,16 @@ export const experimentStatusSchema = z
           .describe(
             'The same for the other Testnets of the run, which are linked with it by `uses`, `dependsOn` or `bridges`.',
           ),
-        faults: z
-          .array(
-            z.strictObject({
-              name: faultName,
-              action: z.string().max(63).describe('Kind of the fault.'),
-              targets,
-              at: z.string().max(16).describe('Its earliest start, counted from `startedAt`, such as `5s`.'),
-              until: z
-                .string()
-                .max(16)
-                .describe('Its latest end, or that of its last repetition, counted from `startedAt`, such as `25s`.'),
-            }),
-          )
+        timetable: z
+          .array(z.string().max(256))
           .max(MAX_FAULTS)
-          .describe('The planned faults.'),
+          .optional()
+          .describe(
+            'A line for each fault, with its kind, its number of nodes, its earliest start, and the latest end of its last repetition. The times count from `startedAt`.',
+          ),
       })
       .optional()
-      .describe('What the run will do. It is written when the experiment starts and never changes.'),
+      .describe('What the run will do. It is written when the experiment starts, and does not change while it runs.'),
     faults: z
       .array(
         z.strictObject({
@@ -236,8 +231,16 @@ export const experimentStatusSchema = z
       )
       .max(MAX_FAULTS)
       .optional()
-      .describe('Progress of each fault.'),
-    traffic: trafficSchema.optional().describe('Throughput, errors and waiting times of the workload over the run.'),
+      .describe(
+        'Progress of each fault. After the run, only those remain that did not begin and end on all their targets.',
+      ),
+    // An API server cannot update the status of an object that an earlier build has stored, unless its type is still allowed.
+    traffic: z
+      .union([z.string().max(8_192), z.record(z.string(), z.unknown())])
+      .optional()
+      .describe(
+        'The workload over the run, for dashboards: the length of an interval, and then a word for each one. A word has 1 during a fault, the numbers of sent, failed and included transactions, and the milliseconds to inclusion and to finality as `MEDIAN/P99`. A `+` marks a lower bound.',
+      ),
     routes: z
       .array(routeProgressSchema)
       .max(2 * MAX_BRIDGES * MAX_TESTNETS)
@@ -270,7 +273,9 @@ export const experimentStatusSchema = z
           VERDICT_HEADINGS,
       )
       .optional()
-      .describe('The findings under the titles of their groups, and then the remarks, one line each, for people.'),
+      .describe(
+        'A summary for people: the findings that did not pass, a line for each group with those that did, and the first remarks. `trellis chaos report` has all details.',
+      ),
     fidelity: z
       .enum(['kernel', 'userspace'])
       .optional()

@@ -78,7 +78,11 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     },
   })
   const writer = new Writer(api, leader)
-  const recorder = new EventRecorder(writer, metrics, identity, closed.signal)
+  const recorder = new EventRecorder(
+    writer,
+    { program: 'operator', instance: identity, onDrop: reason => metrics.eventsDropped.inc({ reason }) },
+    closed.signal,
+  )
   const changed = (key: string) => {
     const delayMs = batchMs(testnets.nodeCount(key))
     if (delayMs > 0) controller.addAfter(key, delayMs)

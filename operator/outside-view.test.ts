@@ -50,7 +50,7 @@ test('heights come only from nodes that answered in the last round', () => {
 })
 
 describe('an experiment', () => {
-  const plan = { seed: 's', endsBy: '2026-01-01T00:00:10Z', faults: [] }
+  const plan = { seed: 's', endsBy: '2026-01-01T00:00:10Z', timetable: [] }
   const faults = [
     { name: 'a', targets: 3, injected: 3, recovered: 0 },
     { name: 'b', targets: 2, injected: 2, recovered: 2 },
@@ -73,8 +73,8 @@ describe('an experiment', () => {
   })
 
   test('has an end without the margins for its runner when its faults have begun', () => {
-    const cut = { name: 'cut', action: 'partition', targets: 3, at: '0s', until: '20.5s' } as const
-    const planned = { seed: 's', endsBy: '2026-01-01T00:10:00Z', faults: [cut] }
+    const cut = 'cut: partition on 3 nodes, from 0s until 20.5s'
+    const planned = { seed: 's', endsBy: '2026-01-01T00:10:00Z', timetable: [cut] }
     const spec = {
       faults: [{ name: 'cut', duration: '20.5s', partition: { shape: 'halves' } }],
       heal: { within: '40s', observe: '10s' },

@@ -1,7 +1,9 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a cluster's testnets and experiments. Pure.
+
 import { isProgressCondition, SAME_BUILD } from '../api/conditions.ts'
 import { followsChain } from '../api/roles.ts'
 import type { ExperimentStatus } from '../api/status.ts'
+import { readTraffic } from '../api/status-texts.ts'
 import type { OutsideView, RunOutcome } from '../testnet/outside-metrics.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
 import { latestEnd } from './chaos/deadlines.ts'
@@ -53,7 +55,7 @@ function seenExperiments(stored: StoredExperiment): SeenExperiment[] {
     phase: status.phase ?? 'Pending',
     faults: (status.faults ?? []).filter(({ injected, recovered }) => injected > recovered).length,
     endsAt: latestEnd(stored),
-    traffic: index === 0 ? status.traffic : undefined,
+    traffic: index === 0 ? readTraffic(status) : undefined,
   }))
 }
 

@@ -34,6 +34,8 @@ export interface KindRules {
   readonly validations?: readonly PolicyValidation[]
   /** The paths of the objects and lists of objects that a rule refuses in a cluster. The definition omits their fields. */
   readonly localFields?: readonly string[]
+  /** Whether the API server leaves the defaults to the parser, apart from those of fields that a rule reads without `has`. */
+  readonly omitsDefaults?: boolean
   /** The fix for each list that was removed, by its path. An API server would silently drop a field that it does not know. */
   readonly formerFields?: ReadonlyMap<string, string>
   /**

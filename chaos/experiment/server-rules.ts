@@ -1,7 +1,6 @@
 // The rules of a ChaosExperiment for the API server. Only the operator checks shapes against the testnet's groups, time zones, the
 // units and fault names of limits, and whether a schedule has a date that exists.
 
-import type { z } from 'zod'
 import type { KindRules, Rule } from '../../api/check/rules.ts'
 import { needsImage } from '../../api/commands.ts'
 import { CRON_PATTERN } from '../../api/cron.ts'
@@ -19,18 +18,9 @@ const timeLimits = allFaultTypes.flatMap(({ kind, timeLimit }) => (timeLimit ? [
 const ends = ['duration', ...timeLimits.map(({ kind }) => kind)].map(field => `has(self.${field})`).join(' || ')
 const length = `${timeLimits.map(({ kind, inCel }) => `has(self.${kind}) ? ${inCel} : `).join('')}self.duration`
 
-/** CEL throws when it reads a field that is absent, so a field without a default needs `has`. */
-const mayBeAbsent = (field: z.ZodType): boolean => {
-  const { success, data } = field.safeParse(undefined)
-  return success && data === undefined
-}
-const fixed = Object.entries(experimentSpecSchema.shape)
-  .filter(([name]) => name !== 'abort' && name !== 'suspend')
-  .map(([name, field]) =>
-    mayBeAbsent(field)
-      ? `has(self.${name}) == has(oldSelf.${name}) && (!has(self.${name}) || self.${name} == oldSelf.${name})`
-      : `self.${name} == oldSelf.${name}`,
-  )
+const fixed = Object.keys(experimentSpecSchema.shape)
+  .filter(name => name !== 'abort' && name !== 'suspend')
+  .map(name => `has(self.${name}) == has(oldSelf.${name}) && (!has(self.${name}) || self.${name} == oldSelf.${name})`)
 
 /** Returns the rule that a limit has the field only with the figures for which it makes sense. */
 function onlyForFigures(field: string, applies: (figure: Figure) => boolean): Rule {
@@ -163,6 +153,8 @@ export const formerFields: ReadonlyMap<string, string> = new Map([
 
 export const experimentRules: KindRules = {
   formerFields,
+  // They would fill half a screen of `kubectl describe`.
+  omitsDefaults: true,
   rules: [...rules, ...allFaultTypes.flatMap(({ serverRules }) => serverRules?.rules ?? [])],
   listKeys: {
     'spec.faults': ['name'],

@@ -13,6 +13,27 @@ export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks' | 'gap
   ].map(line => line.slice(0, MAX_VERDICT_LINE_CHARS))
 }
 
+const MAX_SUMMARY_FINDINGS = 8
+const MAX_SUMMARY_REMARKS = 3
+
+/** Returns fewer lines of the same form. Failures come first, and the findings of a group that have passed share one line. */
+export function verdictSummaryLines(verdict: Parameters<typeof statusLines>[0]): string[] {
+  const groups = groupedFindings(verdict)
+  const ofPassed = groups.flatMap(({ title, findings }) => {
+    const titles = findings.filter(({ passed }) => passed).map(finding => `${finding.title}${causeSuffix(finding)}`)
+    return titles.length > 0 ? `passed: ${title}: ${titles.join('; ')}` : []
+  })
+  const all = groups.flatMap(({ findings }) => findings)
+  const others = [false, null].flatMap(result => all.filter(({ passed }) => passed === result))
+  const omitted = others.length - MAX_SUMMARY_FINDINGS
+  return [
+    ...others.slice(0, MAX_SUMMARY_FINDINGS).map(lineOf),
+    ...(omitted > 0 ? [`remark: the report has ${omitted} more that did not pass`] : []),
+    ...ofPassed,
+    ...firstLines(remarkTexts(verdict), MAX_SUMMARY_REMARKS).map(text => `remark: ${text}`),
+  ].map(line => line.slice(0, MAX_VERDICT_LINE_CHARS))
+}
+
 /** Lines of evidence that follow the sentence of a finding that has not passed. */
 const FIRST_EVIDENCE = 2
 

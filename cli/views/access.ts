@@ -32,6 +32,8 @@ export function accessLines(access: TestnetAccess, envCommand: string): string[]
 
 /** How the pods of a cluster reach the testnet. */
 export function exposureLines({ status }: { readonly status?: TestnetStatus }): string[] {
+  // Trellis neither opens nor closes the pods that it has only attached to.
+  if (status?.members) return []
   const lines = (status?.groups ?? []).flatMap(({ name, endpoints, secret }) =>
     endpoints
       ? `pods reach group ${name} at ${Object.values(endpoints).join(', ')}${secret ? `; the Secret ${secret} has their environment` : ''}`

@@ -1,5 +1,6 @@
 // The longest time a run may take. Pure.
 
+import { readTimetable } from '../../api/status-texts.ts'
 import { milliseconds } from '../../api/units.ts'
 import { resolveExperiment } from '../../chaos/experiment/resolve.ts'
 import type { CompiledFault } from '../../chaos/model/link-rules.ts'
@@ -43,10 +44,10 @@ export function latestEnd(stored: StoredExperiment): number | undefined {
   if (!plan) return undefined
   const endsBy = Date.parse(plan.endsBy)
   const { valid } = checkStoredExperiment(stored)
-  if (startedAt === undefined || !valid || plan.others) return endsBy
+  if (startedAt === undefined || !valid || plan.others || !plan.timetable) return endsBy
   const experiment = resolveExperiment(documentOf(valid))
   const healMs = plan.healWithin === undefined ? experiment.heal.withinMs : milliseconds(plan.healWithin)
-  const faultsMs = Math.max(0, ...plan.faults.map(({ until }) => milliseconds(until)))
+  const faultsMs = Math.max(0, ...readTimetable(plan).map(({ until }) => milliseconds(until)))
   // With the usual pace: a testnet with slow blocks is observed for longer, but then no fault is in force any more.
   const restMs = faultsMs + healMs + settleMs(experiment, USUAL_PACE) + checksMs(experiment) + JUDGE_MS
   return Math.min(endsBy, Date.parse(startedAt) + restMs)

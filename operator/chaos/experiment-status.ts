@@ -2,6 +2,7 @@
 
 import { type Condition, conditionMessage } from '../../api/conditions.ts'
 import { type ExperimentStatus, experimentConditions } from '../../api/status.ts'
+import { readTimetable } from '../../api/status-texts.ts'
 import { plural } from '../../foundation/format.ts'
 import { type ConditionContent, withConditions } from '../runtime/conditions.ts'
 import { digest } from '../runtime/drift.ts'
@@ -20,12 +21,19 @@ export function statusOf(
   const { metadata, status = {} } = experiment
   const generation = metadata.generation ?? 0
   const message = said.message && conditionMessage(said.message)
-  const cut: OperatorStatus = { ...said, ...(message !== undefined && { message }) }
+  const cut: OperatorStatus = { ...said, plan: keptPlan(said), ...(message !== undefined && { message }) }
   const conditions = conditionsOf(status, cut, experimentProgress(experiment, cut), generation, now)
   const after: ExperimentStatus = { observedGeneration: generation, conditions, ...given(cut) }
   const { observedGeneration, conditions: before } = status
   const stored = given(storedStatus(experiment))
   return digest(after) === digest({ observedGeneration, conditions: before, ...stored }) ? undefined : after
+}
+
+/** Returns the plan. Once the run is over, it lacks the copies of the testnets, which would fill screens of `kubectl describe`. */
+function keptPlan(said: OperatorStatus): OperatorStatus['plan'] {
+  if (!said.plan || !isOver({ status: said })) return said.plan
+  const { testnet: _, others, ...rest } = said.plan
+  return { ...rest, ...(others && { others: others.map(({ name, uid }) => ({ name, uid })) }) }
 }
 
 /** Returns the status without undefined fields. */
@@ -78,8 +86,10 @@ export function noticesOf({ status: before = {} }: StoredExperiment, after: Expe
     return [{ type, reason: after.reason || after.phase || 'Complete', note }]
   }
   if (after.plan && !before.plan) {
-    const { faults, endsBy, seed } = after.plan
-    const targets = faults.map(({ name, targets }) => `fault ${name} on ${plural(targets, 'node')}`).join(', ')
+    const { endsBy, seed } = after.plan
+    const targets = readTimetable(after.plan)
+      .map(({ name, targets }) => `fault ${name} on ${plural(targets, 'node')}`)
+      .join(', ')
     return [
       { type: 'Normal', reason: 'Planned', note: `${targets || 'no faults'}; seed ${seed}; the run ends by ${endsBy}` },
     ]

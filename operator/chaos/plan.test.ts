@@ -20,14 +20,14 @@ import type { ChaosWorld } from './world.ts'
 
 const SECOND = 1_000
 const inShort = ({ phase, reason }: ExperimentStatus = {}) => [phase, reason]
-const plan: NonNullable<ExperimentStatus['plan']> = { seed: 'a', endsBy: iso(T0 + 600 * SECOND), faults: [] }
+const plan: NonNullable<ExperimentStatus['plan']> = { seed: 'a', endsBy: iso(T0 + 600 * SECOND), timetable: [] }
 const running = (name: string, status: ExperimentStatus = {}) =>
   experiment(name, { status: { plan, phase: 'Injecting', reason: 'FaultsInForce', message: 'm', ...status } })
 
 describe('an experiment that waits', () => {
   test('is planned with the latest end of a fault that waits for a height', () => {
     const late = experiment('a', { spec: { faults: [{ ...cut, when: { height: 600 } }] } })
-    expect(planOfOne(T0, 'a', { experiments: [late] }).status?.plan?.faults).toMatchObject([{ until: '1210s' }])
+    expect(planOfOne(T0, 'a', { experiments: [late] }).status?.plan?.timetable?.[0]).toContain('until 1210s')
   })
 
   test('is planned and gets its runner when the testnet is ready', () => {
@@ -35,7 +35,7 @@ describe('an experiment that waits', () => {
     expect(inShort(a.status)).toEqual(['Pending', 'RunnerStarting'])
     expect(a.status?.plan).toMatchObject({
       seed: 'a',
-      faults: [{ name: 'cut', action: 'partition', targets: 4, at: '0s', until: '10s' }],
+      timetable: ['cut: partition on 4 nodes, from 0s until 10s'],
     })
     // 60 s for the steady state, 10 s of fault, 30 s to heal, the longest observation, and the start of the runner.
     expect(Date.parse(a.status!.plan!.endsBy) - T0).toBe((60 + 10 + 30 + 128 + 180 + 30 + 120) * SECOND)

@@ -6,7 +6,7 @@ import { checkStoredExperiment } from './stored-experiment.ts'
 
 test('the objects of a run', async () => {
   const { valid } = checkStoredExperiment(experiment('halves'))
-  const plan = { seed: 'halves', endsBy: iso(T0 + 300_000), faults: [] }
+  const plan = { seed: 'halves', endsBy: iso(T0 + 300_000), timetable: [] }
   const objects = runnerObjects({
     experiment: valid!,
     plan,
@@ -20,7 +20,7 @@ test('the objects of a run', async () => {
 
 test("a runner is placed as its options say, and gets its rights through the chart's account", () => {
   const { valid } = checkStoredExperiment(experiment('halves'))
-  const plan = { seed: 'halves', endsBy: iso(T0 + 300_000), faults: [] }
+  const plan = { seed: 'halves', endsBy: iso(T0 + 300_000), timetable: [] }
   const pod = { labels: { team: 'a' }, nodeSelector: { pool: 'b' }, tolerations: [{ operator: 'Exists' as const }] }
   const ofChart = { ...runner, pod: { serviceAccountName: 'runners' } }
   const objects = runnerObjects({ experiment: valid!, plan, runner: ofChart, pod, now: T0 })

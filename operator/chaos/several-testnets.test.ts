@@ -28,7 +28,7 @@ const planWith = (linked: ChaosWorld['linked']) => planOfOne(T0, 'a', { storedTe
 
 test('a run holds all linked testnets, gets their tokens, and has the time for its transfers', () => {
   const planned = planWith(hub())
-  expect(planned.status?.plan?.faults).toMatchObject([{ action: 'partition', targets: 4 }])
+  expect(planned.status?.plan?.timetable).toEqual([expect.stringContaining('partition on 4 nodes')])
   expect(Date.parse(planned.status!.plan!.endsBy) - T0).toBeGreaterThan(2 * 3_600_000)
   expect(['net', 'hub'].map(name => holdBy(written(planned), name)?.testnet.uid)).toEqual(['u-net', 'u-hub'])
   expect(JSON.stringify(planned.create.at(-1))).toContain('"secretName":"hub--testnet"')

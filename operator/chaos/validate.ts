@@ -4,6 +4,7 @@ import { MAX_TESTNETS } from '../../api/bridge.ts'
 import { selectsPods } from '../../api/pod-members.ts'
 import { joinTestnets, namedTestnets } from '../../api/several-testnets.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
+import { formatTimetableEntry, type TimetableEntry } from '../../api/status-texts.ts'
 import { blockIntervalOf, testnetDocument } from '../../api/testnet.ts'
 import { checkNodeCount } from '../../chaos/experiment/check.ts'
 import { checkShared, runsOf, violationsInRuns } from '../../chaos/experiment/document.ts'
@@ -128,21 +129,27 @@ export function planOf(
     const text = JSON.stringify(spec)
     return { uid, ...(text.length <= MAX_PLANNED_TESTNET_CHARS / all.length && { spec: text }) }
   })
+  const { faults, ...ofFirst } = plans[0]!
   return {
-    ...plans[0]!,
+    ...ofFirst,
     endsBy: plans
       .map(({ endsBy }) => endsBy)
       .sort()
       .at(-1)!,
     testnet: first,
     ...(others.length > 0 && { others: rest.map((each, index) => ({ name: others[index]!.metadata.name, ...each })) }),
-    faults: plans[0]!.faults.map(
-      (_, index) => plans.map(({ faults }) => faults[index]!).find(({ action }) => action !== 'elsewhere')!,
-    ),
+    timetable: faults
+      .map((_, index) => plans.map(({ faults }) => faults[index]!).find(({ action }) => action !== 'elsewhere')!)
+      .map(formatTimetableEntry),
   }
 }
 
-function planOn(experiment: ValidExperiment, values: Experiment, testnet: ValidTestnet, now: number): RunPlan {
+function planOn(
+  experiment: ValidExperiment,
+  values: Experiment,
+  testnet: ValidTestnet,
+  now: number,
+): RunPlan & { faults: TimetableEntry[] } {
   const compiled = compile(values, placements(testnetDocument(testnet)))
   const { checkpointInterval } = testnet.spec.chain.finality
   const pace = { ...chainPromises(testnet), blockIntervalMs: blockIntervalOf(testnet.spec), checkpointInterval }

@@ -4,7 +4,7 @@ import { judge } from '../../chaos/verdict/judge.ts'
 import { beginRun } from '../../test/fixtures/chaos/begun-run.ts'
 import { reorgsUpTo } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import { statusAfter, statusRefused, statusWhile } from './outcome.ts'
+import { progressAtEnd, statusAfter, statusRefused, statusWhile, statusWhileStoring } from './outcome.ts'
 
 type Record = ReturnType<typeof healthyRun>
 const ended = { at: 60_000, aborted: false, testnetGone: false, notes: [] }
@@ -32,10 +32,12 @@ describe('the end of a run', () => {
       startedAt: '1970-01-01T00:00:20.000Z',
       healTime: expect.stringMatching(/^0\.\ds$|^1\.\ds$/),
       deepestReorg: expect.any(Number),
-      faults: [{ targets: 4, injected: 4, recovered: 4 }],
     })
+    expect(status.faults).toBeUndefined()
     expect(status.cause).toBeUndefined()
-    expect(status.verdict).toContainEqual(expect.stringMatching(/^passed: The faults took effect: /))
+    expect(status.verdict).toContainEqual(
+      expect.stringMatching(/^passed: Validity of the test: .*The faults took effect/),
+    )
   })
 
   test('that failed names the finding and its ground', () => {
@@ -116,5 +118,13 @@ test('the status during a run has the state of each fault, and when the wait and
     startedAt: '1970-01-01T00:00:01.000Z',
     dueAt: '1970-01-01T00:00:50.000Z',
     faults: [{ state: 'active', dueAt: new Date(window.plannedEnd).toISOString(), injected: 4, recovered: 0 }],
+  })
+})
+
+test('a run that waits for the store of results says so, and is not over yet', () => {
+  expect(statusWhileStoring(progressAtEnd(healthyRun()), { phase: 'Failed' }, 50_000)).toMatchObject({
+    phase: 'Healing',
+    message: expect.stringMatching(/^waiting for the store of results .*Failed$/),
+    dueAt: '1970-01-01T00:00:50.000Z',
   })
 })

@@ -3,6 +3,7 @@
 import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/conditions.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'
 import { MAX_LISTED_PICKS } from '../../api/status.ts'
+import { formatTraffic } from '../../api/status-texts.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { ProgressFold } from '../../chaos/progress/fold.ts'
@@ -10,7 +11,7 @@ import type { CountedFault, JournalProgress } from '../../chaos/progress/progres
 import { experimentPhaseOf } from '../../chaos/progress/run-phase.ts'
 import { attackFiguresOf } from '../../chaos/report/attack-figures.ts'
 import { figureOf } from '../../chaos/report/outcome.ts'
-import { statusLines } from '../../chaos/report/status-lines.ts'
+import { verdictSummaryLines } from '../../chaos/report/status-lines.ts'
 import { secondsText } from '../../foundation/format.ts'
 
 /** The runner's fields of the status (api/status.ts). */
@@ -62,9 +63,25 @@ export const statusWhile = ({
   ...dueAt(until),
   ...((fidelity === 'kernel' || fidelity === 'userspace') && { fidelity }),
   faults: faults.map(faultStatus),
-  ...(traffic && { traffic }),
+  ...(traffic && { traffic: formatTraffic(traffic) }),
   ...(routes && { routes }),
 })
+
+/** Returns the progress of a run that has ended. */
+export function progressAtEnd(record: RunRecord): JournalProgress {
+  const fold = new ProgressFold(record)
+  fold.apply({ kind: 'end' })
+  return fold.read()
+}
+
+/** Returns the status of a run that has been judged, and waits for the store of results at most until that time. */
+export const statusWhileStoring = (progress: JournalProgress, { phase }: RunnerStatus, until: number): RunnerStatus =>
+  statusWhile({
+    ...progress,
+    phase: 'done',
+    message: `the store of results to take the report and the logs; the result will be ${phase}`,
+    until,
+  })
 
 /** The final status. `notes` are added to the message. `aborted`: the run was ended by request. */
 export function statusAfter(
@@ -75,18 +92,19 @@ export function statusAfter(
     /** Its testnet was deleted. */
     readonly testnetGone: boolean
     readonly notes: readonly string[]
-    readonly traffic?: RunnerStatus['traffic']
+    readonly traffic?: JournalProgress['traffic']
   },
 ): RunnerStatus {
   const { result, reason, cause } = verdict
-  const fold = new ProgressFold(record)
-  fold.apply({ kind: 'end' })
+  const { faults = [], ...progress } = statusWhile({ ...progressAtEnd(record), traffic: ended.traffic })
+  const incomplete = faults.filter(({ state, targets, recovered }) => state !== 'over' || recovered < targets)
   const took = figureOf(verdict, 'healed', 'tookMs')
   const deepest = figureOf(verdict, 'healed', 'deepestBlocks')
   const attack = attackFiguresOf(verdict)
   const message = [reason, ...ended.notes].join('; ')
   return {
-    ...statusWhile({ ...fold.read(), traffic: ended.traffic }),
+    ...progress,
+    ...(incomplete.length > 0 && { faults: incomplete }),
     ...endPhase(record, result, ended),
     message: message.slice(0, MAX_CONDITION_MESSAGE_CHARS),
     endedAt: time(ended.at),
@@ -94,7 +112,7 @@ export function statusAfter(
     ...(deepest !== undefined && { deepestReorg: deepest }),
     ...(attack && { attack }),
     ...(cause && { cause }),
-    verdict: statusLines(verdict),
+    verdict: verdictSummaryLines(verdict),
   }
 }
 

@@ -27,6 +27,7 @@ import { checkStoredExperiment, documentOf, experiments, type StoredExperiment }
 import { otherBuildsText } from '../other-builds.ts'
 import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
+import { EventRecorder } from '../runtime/events.ts'
 import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
 import { bridgeCommandsInPod, withBridgePods } from './bridges.ts'
@@ -36,9 +37,17 @@ import { clusterCommands } from './cluster-commands.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
 import { CommandPods, deleteCommandPods } from './command-pods.ts'
 import { type JobEvidence, type OpenRun, type RecordedEnd, statusWithReceipt } from './evidence.ts'
+import { FaultEvents, MAX_FAULT_EVENTS } from './fault-events.ts'
 import { type EarlierJournal, HELD_MS, JournalStorage } from './journal-storage.ts'
 import type { RunnerMeters } from './metrics.ts'
-import { type RunnerStatus, statusAfter, statusRefused, statusWhile } from './outcome.ts'
+import {
+  progressAtEnd,
+  type RunnerStatus,
+  statusAfter,
+  statusRefused,
+  statusWhile,
+  statusWhileStoring,
+} from './outcome.ts'
 import { persistently } from './persistently.ts'
 import { type OnPodLeaving, PodAddresses } from './pod-addresses.ts'
 import { readCommandViews } from './run-variables.ts'
@@ -143,7 +152,8 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
         abandon(reason)
         return new Promise<never>(() => {})
       })
-    const parts = { ...options, stop: ending.signal, status, storage, writer, signal, state, orLeave }
+    const events = faultReporter(stored, writer, options, signal)
+    const parts = { ...options, events, stop: ending.signal, status, storage, writer, signal, state, orLeave }
     await Promise.race([runToItsEnd(stored, parts), handedOver.promise])
   } catch (error) {
     // The experiment was deleted during the run.
@@ -151,6 +161,28 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
     log.info('the experiment was deleted', { error: (error as Error).message })
   } finally {
     closed.abort()
+  }
+}
+
+/** Returns the writer of the events of faults. A run never waits long for it, and goes on if an event is lost. */
+function faultReporter(
+  stored: StoredExperiment,
+  writer: Writer,
+  { holder, log }: StoredRunOptions,
+  signal: AbortSignal,
+) {
+  const onDrop = (reason: string): void => log.warn('an event could not be written', { reason })
+  const recorder = new EventRecorder(
+    writer,
+    { program: 'runner', instance: holder, burst: MAX_FAULT_EVENTS, onDrop },
+    signal,
+  )
+  const events = new FaultEvents(stored.status?.faults)
+  return {
+    report({ faults }: JournalProgress, options?: { isRunOver: boolean }): void {
+      for (const event of events.take(faults, options)) recorder.record(stored, { ...event, action: 'Inject' })
+    },
+    flush: () => Promise.race([recorder.flush(), pause(ASK_WITHIN_MS, signal)]),
   }
 }
 
@@ -172,13 +204,14 @@ interface RunState {
   /** Whether the experiment was aborted or deleted. */
   isAborted: boolean
   testnetGone: boolean
-  traffic?: RunnerStatus['traffic']
+  traffic?: JournalProgress['traffic']
   /** They are added to the final message. */
   readonly notes: string[]
 }
 
 interface RunParts extends StoredRunOptions {
   readonly status: StatusWriter
+  readonly events: ReturnType<typeof faultReporter>
   readonly storage: JournalStorage
   readonly writer: Writer
   readonly signal: AbortSignal
@@ -215,6 +248,7 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
   }
   log.info('the run is over', { phase: last.phase, reason: last.reason, message: last.message })
   await orLeave(storage.flush(signal))
+  await parts.events.flush()
   await status.end(last)
   if (last.record !== undefined && last.evidence === undefined)
     await storage.clear(signal).catch(error => log.warn('the journal stays in ConfigMaps', { error: String(error) }))
@@ -354,6 +388,7 @@ async function recordRun(
     journal: { ...run.openJournal(storage.begin(), secrets), flush },
     onProgress: (progress: JournalProgress) => {
       state.traffic = progress.traffic
+      parts.events.report(progress)
       meters.show(progress.faults, kinds)
       if (storage.isHeld) status.say(statusWhile(progress))
     },
@@ -409,12 +444,15 @@ async function conclude(
   stored: StoredExperiment,
   run: Pick<OpenRun, 'conclude'>,
   end: RecordedEnd,
-  { evidence, state, log, stop, signal }: RunParts,
+  { evidence, events, status: writer, storage, state, log, stop, signal }: RunParts,
 ): Promise<RunnerStatus> {
   const leftMs = Date.parse(stored.status?.plan?.endsBy ?? '') - Date.now() - KEEP_WITHIN_MS.ending
   const late = new AbortController()
   const limitTo = (ms: number): void => void setTimeout(() => late.abort(), ms).unref()
-  limitTo(stop.aborted ? KEEP_WITHIN_MS.ending : Math.min(KEEP_WITHIN_MS.usual, Math.max(leftMs || 0, ASK_WITHIN_MS)))
+  const withinMs = stop.aborted
+    ? KEEP_WITHIN_MS.ending
+    : Math.min(KEEP_WITHIN_MS.usual, Math.max(leftMs || 0, ASK_WITHIN_MS))
+  limitTo(withinMs)
   stop.addEventListener('abort', () => limitTo(KEEP_WITHIN_MS.ending), { once: true })
   const inTime = AbortSignal.any([signal, late.signal])
   const at = Date.now()
@@ -423,6 +461,12 @@ async function conclude(
     error =>
       statusRefused('JudgeFailed', `judging the record failed, which is a bug in trellis: ${error.cause ?? error}`, at),
   )
+  // A record that cannot be judged may not give its progress either.
+  if (status.verdict) {
+    const progress = { ...progressAtEnd(end.record), traffic: state.traffic }
+    events.report(progress, { isRunOver: true })
+    if (storage.isHeld) writer.say(statusWhileStoring(progress, status, at + withinMs))
+  }
   log.info('storing the evidence', { phase: status.phase, message: status.message })
   const receipt = await evidence.store({ ...stored, status }, inTime)
   if (receipt.problems.length > 0) log.warn('the evidence is incomplete, or will not last', { ...receipt })

@@ -39,7 +39,12 @@ interface Series {
 export class EventSeries {
   readonly #series = new RecentMap<string, Series>(MAX_SERIES)
   readonly #tokens = new RecentMap<string, { left: number; at: number }>(MAX_SERIES)
+  readonly #burst: number
   #next = 0
+
+  constructor(burst = BURST) {
+    this.#burst = burst
+  }
 
   get size(): number {
     return this.#series.size
@@ -65,8 +70,8 @@ export class EventSeries {
   }
 
   #spend(uid: string, now: number): boolean {
-    const before = this.#tokens.get(uid) ?? { left: BURST, at: now }
-    const left = Math.min(BURST, before.left + (now - before.at) / REFILL_MS)
+    const before = this.#tokens.get(uid) ?? { left: this.#burst, at: now }
+    const left = Math.min(this.#burst, before.left + (now - before.at) / REFILL_MS)
     const spent = left >= 1
     this.#tokens.set(uid, { left: spent ? left - 1 : left, at: now })
     return spent

@@ -4,7 +4,6 @@
 import { randomBytes } from 'node:crypto'
 import { isTerminal, NotLeaderError } from './api-error.ts'
 import { EventSeries, type ObjectEvent } from './event-series.ts'
-import type { RuntimeMetrics } from './metrics.ts'
 import { type Event, type KubeObject, microTime, resources } from './resource.ts'
 import type { Intent, Writer } from './writer.ts'
 
@@ -21,21 +20,28 @@ export interface EventInput extends Omit<ObjectEvent, 'uid'> {
   readonly action: string
 }
 
+interface EventSource {
+  readonly program: 'operator' | 'runner'
+  readonly instance: string
+  /** How many events about one object it may write before a rate limits them. */
+  readonly burst?: number
+  readonly onDrop: (reason: string) => void
+}
+
 export class EventRecorder {
   readonly #writer: Writer
-  readonly #metrics: RuntimeMetrics
-  readonly #instance: string
-  readonly #series = new EventSeries()
+  readonly #source: EventSource
+  readonly #series: EventSeries
   readonly #pending: Intent<Event>[] = []
   /** Part of the names of this process's events, so that it does not change those of an earlier process. */
   readonly #run = randomBytes(4).toString('hex')
   readonly #signal: AbortSignal
   #flushing: Promise<void> | undefined
 
-  constructor(writer: Writer, metrics: RuntimeMetrics, instance: string, signal: AbortSignal) {
+  constructor(writer: Writer, source: EventSource, signal: AbortSignal) {
     this.#writer = writer
-    this.#metrics = metrics
-    this.#instance = instance
+    this.#source = source
+    this.#series = new EventSeries(source.burst)
     this.#signal = signal
   }
 
@@ -46,17 +52,21 @@ export class EventRecorder {
     const verdict = this.#series.take({ uid: metadata.uid ?? '', type, reason, note: cut }, now)
     if (verdict.kind === 'hold') return
     if (verdict.kind === 'drop') {
-      this.#drop('rate')
+      this.#source.onDrop('rate')
       return
     }
     const namespace = metadata.namespace ?? FALLBACK_NAMESPACE
     const event: Intent<Event> = {
       apiVersion: resources.events.apiVersion,
       kind: resources.events.kind,
-      metadata: { namespace, name: `${metadata.name}.${this.#run}.${verdict.id}` },
+      // `kubectl describe` lists these events in the order of their names.
+      metadata: {
+        namespace,
+        name: `${metadata.name}.${verdict.at}.${this.#run}.${String(verdict.id).padStart(4, '0')}`,
+      },
       eventTime: microTime(verdict.at),
-      reportingController: 'trellis.dev/operator',
-      reportingInstance: this.#instance.slice(0, 128),
+      reportingController: `trellis.dev/${this.#source.program}`,
+      reportingInstance: this.#source.instance.slice(0, 128),
       action,
       reason,
       type,
@@ -72,7 +82,7 @@ export class EventRecorder {
       ...(verdict.kind === 'update' && { series: { count: verdict.count, lastObservedTime: microTime(now) } }),
     }
     if (this.#pending.length >= MAX_PENDING_EVENTS) {
-      this.#drop('queue')
+      this.#source.onDrop('queue')
       return
     }
     this.#pending.push(event)
@@ -95,15 +105,11 @@ export class EventRecorder {
         } catch (error) {
           if (attempt < MAX_TRIES && !isTerminal(error) && !(error instanceof NotLeaderError) && !this.#signal.aborted)
             continue
-          this.#drop('failed')
+          this.#source.onDrop('failed')
           break
         }
       }
     }
-  }
-
-  #drop(reason: string): void {
-    this.#metrics.eventsDropped.inc({ reason })
   }
 }
 

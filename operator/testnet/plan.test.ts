@@ -17,6 +17,14 @@ const settled = (first = spec(miners())): FakeCluster => {
 const withoutRevision = (name: string): string => name.split('.')[0]!
 
 describe('a plan', () => {
+  test('reports a stack only for our own nodes', () => {
+    const ofClients = { chain: { protocol: 'cometbft' }, groups: [miners()] }
+    expect(settled().testnet.status?.stack).toBe('gossipsub')
+    const { status } = new FakeCluster(ofClients).plan()
+    expect(status).toHaveProperty('nodes')
+    expect(status).not.toHaveProperty('stack')
+  })
+
   test('counts no service among the nodes', () => {
     const withService = {
       ...spec(miners()),

@@ -5,6 +5,7 @@ import { joinsText } from '../../api/join-time.ts'
 import { AIM_EVERY_MS } from '../../api/pod-members.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { TestnetStatus } from '../../api/status.ts'
+import { protocolOf } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { BUILD_ID } from '../../foundation/build-id.ts'
 import { chainTermsOf } from '../../testnet/chain-terms.ts'
@@ -65,6 +66,7 @@ export class Planner {
     const conditions = conditionsOf(world, { blueprint, seen, rollout, changes }, now)
     const status = testnetStatus({
       generation: testnet.metadata.generation ?? 0,
+      stack: protocolOf(testnet.spec) === 'trellis' ? testnet.spec.network.stack : undefined,
       specDigest: specDigest(testnet.spec),
       conditions: [...conditions, ...buildConditions(world, this.#build, now)],
       groups: seen.groups.map(({ name, replicas, ready }) => ({

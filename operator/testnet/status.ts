@@ -14,6 +14,7 @@ const READY_EVERY_MS = 10_000
 
 export interface StatusParts {
   readonly generation: number
+  readonly stack?: TestnetStatus['stack']
   readonly specDigest?: string
   readonly conditions: NonNullable<TestnetStatus['conditions']>
   readonly groups: NonNullable<TestnetStatus['groups']>
@@ -26,10 +27,11 @@ export interface StatusParts {
 }
 
 export function testnetStatus(parts: StatusParts): TestnetStatus {
-  const { generation, specDigest, conditions, groups, members, answered, previous } = parts
+  const { generation, stack, specDigest, conditions, groups, members, answered, previous } = parts
   const { desired, ready } = parts.nodes
   return {
     observedGeneration: generation,
+    ...(stack && { stack }),
     ...(specDigest && { specDigest }),
     conditions,
     nodes: { desired, ready, summary: `${ready}/${desired}` },

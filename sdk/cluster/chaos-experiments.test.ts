@@ -4,7 +4,7 @@ import { ApiError } from '../../operator/runtime/api-error.ts'
 import { runningExperimentOn } from './chaos-experiments.ts'
 import type { Cluster } from './connect.ts'
 
-const plan = { seed: 's', endsBy: '2026-05-01T12:00:00Z', faults: [] }
+const plan = { seed: 's', endsBy: '2026-05-01T12:00:00Z', timetable: [] }
 const experiment = (testnet: string, status: StoredExperiment['status']): StoredExperiment => ({
   metadata: { name: 'halves', namespace: 'lab' },
   spec: { testnet },

@@ -1,6 +1,7 @@
 // An experiment in a cluster for the dashboard, derived from its status. Pure.
 
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
+import { readTimetable, readTraffic } from '../../api/status-texts.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { SelectableNode } from '../../chaos/model/select.ts'
@@ -36,14 +37,14 @@ export function clusterExperiment(
           ...watchedFault(fault),
           targets: fault.targets.length || planned(status, fault.name),
         }))
-      : (status.plan?.faults ?? []).map(({ name, targets }) => ({
+      : readTimetable(status.plan).map(({ name, targets }) => ({
           name,
           state: over ? 'over' : 'waiting',
           until: null,
           targets,
           sides: [],
         })),
-    traffic: testnet === testnetOf(stored) ? status.traffic : undefined,
+    traffic: testnet === testnetOf(stored) ? readTraffic(status) : undefined,
     routes: status.routes,
     verdict: status.verdict ?? [],
     timeline: timeline(metadata.creationTimestamp, status),
@@ -60,7 +61,7 @@ function asSeenFrom(testnet: string, { spec, ...rest }: ChaosExperiment, status:
 }
 
 const planned = ({ plan, faults = [] }: ExperimentStatus, fault: string): number =>
-  [...(plan?.faults ?? []), ...faults].find(({ name, targets }) => name === fault && targets > 0)?.targets ?? 0
+  [...readTimetable(plan), ...faults].find(({ name, targets }) => name === fault && targets > 0)?.targets ?? 0
 
 /** Empty when they cannot be computed; faults are then shown without their nodes. */
 function faultTargets(
@@ -85,7 +86,7 @@ function timeline(created: unknown, status: ExperimentStatus): TimelineEntry[] {
   add(time(created), 'created')
   add(time(status.waitingSince), 'waits for its testnet')
   add(startedAt, 'the faults begin')
-  for (const { name, at, until } of startedAt === null ? [] : (status.plan?.faults ?? [])) {
+  for (const { name, at, until } of startedAt === null ? [] : readTimetable(status.plan)) {
     const from = startedAt! + milliseconds(at)
     const to = startedAt! + milliseconds(until)
     // After an abort the remaining faults did not happen.

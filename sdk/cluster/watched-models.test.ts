@@ -86,7 +86,7 @@ describe('an experiment in a cluster', () => {
   const plan = {
     seed: 's',
     endsBy: '2026-01-01T00:03:00Z',
-    faults: [{ name: 'cut', action: 'partition' as const, targets: 4, at: '0s', until: '10s' }],
+    timetable: ['cut: partition on 4 nodes, from 0s until 10s'],
   }
   const nodes = ['a', 'b', 'c', 'd'].map(name => ({ name, group: 'g', role: 'miner' as const, region: 'r' }))
 
@@ -142,7 +142,7 @@ test('a fault of a run on several testnets has sides only among the nodes of the
     spec: { testnet: 'zone', faults: [fault] },
     status: {
       phase: 'Injecting',
-      plan: { seed: '1', endsBy: '', faults: [] },
+      plan: { seed: '1', endsBy: '', timetable: [] },
       faults: [{ name: 'cut', testnet: 'hub', state: 'active', targets: 4, injected: 4, recovered: 0 }],
     },
   }

@@ -954,7 +954,7 @@ export interface TestnetDocument {
                 [k: string]: string
               }
               /**
-               * On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. With this field those ports carry only JSON-RPC, without TLS unless the preset sets it up, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items.
+               * On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field those ports take no other body than JSON-RPC, and no TLS unless the preset sets it up, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items.
                *
                * @maxItems 128
                */

@@ -71,7 +71,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('n
   async function runner(name: string, status: object = {}, lastsMs = 600_000, testnet = 'net') {
     const faults = [{ name: 'cut', duration: '10s', partition: { shape: 'halves' } }]
     const experiment = await create(experiments, name, { spec: { testnet, faults } })
-    const plan = { seed: 'a', endsBy: new Date(Date.now() + lastsMs).toISOString(), faults: [] }
+    const plan = { seed: 'a', endsBy: new Date(Date.now() + lastsMs).toISOString(), timetable: [] }
     await api.send({
       method: 'PATCH',
       path: objectPath(experiments, experiment.metadata, 'status'),
@@ -166,7 +166,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('n
     const hub = await create(testnets, 'hub', { spec: { groups } })
     const { metadata } = await pod('hub-a-0', await statefulSet('hub-a', hub))
     const others = [{ name: 'hub', uid: hub.metadata.uid }]
-    const plan = { seed: 'a', endsBy: new Date(Date.now() + 600_000).toISOString(), faults: [], others }
+    const plan = { seed: 'a', endsBy: new Date(Date.now() + 600_000).toISOString(), timetable: [], others }
     const ofBoth = await admission.callerOf((await runner('both', { plan })).token)
     expect((await admission.targetOf(ofBoth, { name: metadata.name, uid: metadata.uid! })).testnet.name).toBe('hub')
   })

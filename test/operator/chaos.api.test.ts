@@ -1,7 +1,11 @@
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest'
+import { $ } from 'zx'
+import { formatTraffic } from '../../api/status-texts.ts'
 import { journalInto } from '../../chaos/journal/lines.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { OWN_IMAGE_ANNOTATION } from '../../operator/build/names.ts'
 import { JournalStorage } from '../../operator/runner/journal-storage.ts'
+import { statusAfter } from '../../operator/runner/outcome.ts'
 import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
 import { reorgsUpTo } from '../fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
@@ -64,7 +68,7 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
     const { plan } = await cut.becomes('Pending', 'RunnerStarting')
     expect(plan).toMatchObject({
       seed: 's1',
-      faults: [{ name: 'cut', action: 'partition', targets: 3, at: '0s', until: '10s' }],
+      timetable: ['cut: partition on 3 nodes, from 0s until 10s'],
     })
     const pod = await cut.runner()
     expect(pod.spec?.serviceAccountName).toBe('cut--runner')
@@ -75,7 +79,7 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
     const now = new Date().toISOString()
     const faults = [{ name: 'cut', targets: 3, injected: 3, recovered: 0 }]
     const interval = { hasFault: true, sent: 20, included: 14, errors: 0, inclusion: { medianMs: 500, p99Ms: 900 } }
-    const traffic = { intervalMs: 2_000, intervals: [interval] }
+    const traffic = formatTraffic({ intervalMs: 2_000, intervals: [interval] })
     await cut.say({ phase: 'Injecting', reason: 'FaultsInForce', message: 'x', startedAt: now, faults, traffic })
     await cut.until('Complete says Injecting', async () =>
       (await cut.status()).conditions?.some(({ type, reason }) => type === 'Complete' && reason === 'Injecting'),
@@ -95,7 +99,8 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
       const status = await cut.status()
       return status.conditions?.some(({ type, status }) => type === 'Passed' && status === 'True') && status
     })
-    expect(over).toMatchObject({ ...passed, plan })
+    expect(over).toMatchObject(passed)
+    expect(over.plan).toEqual({ ...plan, testnet: undefined })
     for (const resource of [resources.jobs, resources.serviceAccounts, resources.roleBindings] as const)
       expect((await cluster.get(resource, namespace, 'cut--runner'))?.metadata.ownerReferences?.[0]?.name).toBe('cut')
     expect(await metric('trellis_experiment_active')).toBe(0)
@@ -117,6 +122,33 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
       )
     await net.remove()
     await cut.until('its series are gone', async () => (await metric('trellis_testnet_nodes')) === 0)
+  })
+
+  test('that has failed after three faults fits two screens of kubectl describe', async () => {
+    const { experiment, namespace } = await serve()
+    const run = experiment('described')
+    const faults = [
+      { name: 'cut', duration: '10s', partition: { shape: 'halves' } },
+      { name: 'slow', at: '10s', duration: '10s', latency: { delay: '200ms' } },
+      { name: 'kill', at: '20s', duration: '5s', select: { count: 1 }, kill: {} },
+    ]
+    await run.apply({ faults })
+    await run.becomes('Pending', 'RunnerStarting')
+    const record = healthyRun()
+    reorgsUpTo(0)(record)
+    const interval = { hasFault: true, sent: 20, included: 14, errors: 0, inclusion: { medianMs: 500, p99Ms: 900 } }
+    const traffic = { intervalMs: 2_000, intervals: Array(40).fill(interval) }
+    const ended = { at: Date.now(), aborted: false, testnetGone: false, notes: [], traffic }
+    await run.say(statusAfter({ record, verdict: judge(record) }, ended))
+    const { binaries, kubeconfig } = cluster.tier
+    const text = await run.until('its end is an event', async () => {
+      const { stdout } =
+        await $`${binaries}/kubectl --kubeconfig ${kubeconfig} -n ${namespace} describe chaos described`
+      return /Warning +ExpectationsNotMet/.test(stdout) && stdout
+    })
+    expect(text).toContain('failed: Your limits')
+    // A real runner adds two events for each fault.
+    expect(text.trimEnd().split('\n').length + 2 * faults.length, text).toBeLessThanOrEqual(110)
   })
 
   test('waits for its testnet until steadyState.within has passed', async () => {

@@ -108,7 +108,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
 
     // A forged status gets no runner.
     const forged = handle('unchecked')
-    const plan = { seed: 's', endsBy: new Date(Date.now() + 600_000).toISOString(), faults: [] }
+    const plan = { seed: 's', endsBy: new Date(Date.now() + 600_000).toISOString(), timetable: [] }
     await forged.say({ phase: 'Pending', plan })
     await forged.becomes('Inconclusive', 'CommandsForbidden')
     expect(await forged.job()).toBeUndefined()

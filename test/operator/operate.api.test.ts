@@ -38,7 +38,11 @@ function copier(identity: string, { concurrency = 4 } = {}) {
   const leader = new Leader(api, { lease: { namespace, name: 'leader' }, identity, times: candidateTimes })
   const writer = new Writer(api, leader)
   const stop = new AbortController()
-  const recorder = new EventRecorder(writer, metrics, identity, never)
+  const recorder = new EventRecorder(
+    writer,
+    { program: 'operator', instance: identity, onDrop: reason => metrics.eventsDropped.inc({ reason }) },
+    never,
+  )
   const running = new Map<string, number>()
   const seen = { atOnce: 0, same: 0, calls: 0 }
   const sources = new Informer(api, resources.configMaps, {

@@ -326,7 +326,7 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
     await create('experimenter', experiment('waiting', { testnet: 'other', faults: [cut] }), {})
     const { metadata, spec } = (await net.stored())!
     const testnet = { uid: metadata.uid, spec: JSON.stringify({ ...(spec as object), image: 'other:1' }) }
-    const plan = { seed: 's', endsBy: '2100-01-01T00:00:00Z', faults: [], testnet }
+    const plan = { seed: 's', endsBy: '2100-01-01T00:00:00Z', timetable: [], testnet }
     const forged = () => patch('experimenter', experiments, 'waiting', { status: { plan } }, 'status')
     const created = await create('experimenter', { ...experiment('born', { faults: [cut] }), status: { plan } })
     return [await attempt(forged(), /written by the operator only/), 'plan' in ((created.status as object) ?? {})]

@@ -31,7 +31,8 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
   const state = join(cli.home, 'leaky')
   const leaks = `echo leak {key} {validator.key} {key.secp256k1} {password} $(cat account) $API_TOKEN $CI_TOKEN; grep -ioh 'token":"[0-9a-f]*' ${controlFile(state)} ${nodeConfigFile(state, '{name}')}`
   const start = `exec ${process.execPath} ${client} {name} {genesis} {host} {port.p2p} '{peers}'`
-  const urls = `echo $UPSTREAM; basename $UPSTREAM; cat ${cli.file('upstream', `wss://rpc.example/v2/${UNKNOWN_KEY}\n`)}`
+  const mounted = join(cli.folder, cli.file('upstream', `wss://rpc.example/v2/${UNKNOWN_KEY}\n`))
+  const urls = `echo $UPSTREAM; basename $UPSTREAM; cat ${mounted}`
   const script = `(while sleep 1; do ${urls}; ${leaks}; done) & ${start}`
   const identities = `'{"accounts": [{"address": "a", "privateKey": "%s"} ] }'`
   const generate = `mktemp -u ${'X'.repeat(32)} > account; printf ${identities} $(cat account) > trellis-identities.json`

@@ -1,9 +1,11 @@
 // `trellis watch` of a cluster, in a real terminal: a real API server with its service proxy, a real operator, simulated
 // kubelets, and a runner that says what the test says.
 // @module-tag full
+
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
+import { formatTraffic } from '../../api/status-texts.ts'
 import { listen } from '../../foundation/http-listener.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
 import { commandLine } from '../local/command-line.ts'
@@ -117,7 +119,7 @@ spec:
       reason: 'FaultsInForce',
       message: 'waiting for the end of the last fault',
       startedAt: stamp,
-      traffic: { intervalMs: 2_000, intervals: [{ hasFault: true, sent: 20, included: 14, errors: 0 }] },
+      traffic: formatTraffic({ intervalMs: 2_000, intervals: [{ hasFault: true, sent: 20, included: 14, errors: 0 }] }),
       faults: [
         {
           name: 'split',

@@ -65,7 +65,7 @@ const definitions: readonly KindDefinition[] = [
       },
       { name: 'Finalized', type: 'integer', jsonPath: '.status.finalizedHeight', priority: 1 },
       { name: 'Suspended', type: 'boolean', jsonPath: '.spec.suspend', priority: 1 },
-      { name: 'Stack', type: 'string', jsonPath: '.spec.network.stack', priority: 1 },
+      { name: 'Stack', type: 'string', jsonPath: '.status.stack', priority: 1 },
       { name: 'Reason', type: 'string', jsonPath: condition('Ready', 'reason'), priority: 1 },
       { name: 'Message', type: 'string', jsonPath: condition('Ready', 'message'), priority: 1 },
     ],

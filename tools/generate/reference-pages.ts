@@ -21,7 +21,7 @@ The reference lists every field of the two kinds of documents, with its meaning,
 | [Figures](figures.md) | what a limit of an experiment can measure |
 | [Status](status.md) | what the operator reports on Kubernetes |
 
-A field is optional unless it is marked as required. \`kubectl explain\` shows the same texts, and so does an editor with the
+A field is optional unless it is marked as required. \`kubectl explain\` shows these texts too, and so does an editor with the
 [JSON Schemas](../../schemas) that \`trellis init\` sets up.
 
 ## Units

@@ -97,10 +97,10 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
 - apiGroups: ['']
   resources: [services]
   verbs: [list]
-# For the reason why a kubelet ends a container.
+# For the reason why a kubelet ends a container, and to report when its faults begin and end.
 - apiGroups: [events.k8s.io]
   resources: [events]
-  verbs: [list, watch]
+  verbs: [list, watch, create, patch]
 {{- end -}}
 
 {{- define "trellis.bindRunner" -}}

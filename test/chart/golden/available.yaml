@@ -444,10 +444,10 @@ rules:
   - apiGroups: ['']
     resources: [services]
     verbs: [list]
-  # For the reason why a kubelet ends a container.
+  # For the reason why a kubelet ends a container, and to report when its faults begin and end.
   - apiGroups: [events.k8s.io]
     resources: [events]
-    verbs: [list, watch]
+    verbs: [list, watch, create, patch]
 ---
 # Source: trellis/templates/user-roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1

@@ -466,10 +466,10 @@ rules:
   - apiGroups: ['']
     resources: [services]
     verbs: [list]
-  # For the reason why a kubelet ends a container.
+  # For the reason why a kubelet ends a container, and to report when its faults begin and end.
   - apiGroups: [events.k8s.io]
     resources: [events]
-    verbs: [list, watch]
+    verbs: [list, watch, create, patch]
 ---
 # Source: trellis/templates/roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -597,10 +597,10 @@ rules:
   - apiGroups: ['']
     resources: [services]
     verbs: [list]
-  # For the reason why a kubelet ends a container.
+  # For the reason why a kubelet ends a container, and to report when its faults begin and end.
   - apiGroups: [events.k8s.io]
     resources: [events]
-    verbs: [list, watch]
+    verbs: [list, watch, create, patch]
 ---
 # Source: trellis/templates/user-roles.yaml
 # Allows reading the operator's read API, which has no secrets and accepts no writes.

@@ -79,13 +79,15 @@ describe.skipIf(notOurMachines)('a partition by the kernel', () => {
     const line = `kubectl trellis chaos run - --report cut.html --record run.json -o json ${halves(name)}`
     const [{ stdout, stderr }] = await Promise.all([shell.type(`{ ${line}\n} || test $? -le 2`), seeRules()])
     const verdict = JSON.parse(stdout) as Verdict
+    const { stdout: described } = await shell.type(`kubectl describe chaos ${name}`)
     expectResult(verdict, 'passed')
+    expect(described).toMatch(/\nEvents:.* Planned .* fault halves began on .* fault halves ended/s)
+    expect(described.split('\n').length, described).toBeLessThanOrEqual(100)
     expect(stderr).toMatch(/fault halves, \d+ s left \| side 1: [\w ]+ at \d+ \(.*\) \| side 2: [\w ]+ at \d+ \(/)
     expect(stderr).not.toContain('the worse result')
     expect(await chaos.status(name)).toMatchObject({
       phase: 'Passed',
       fidelity: 'kernel',
-      faults: [{ name: 'halves', targets: 4, injected: 4, recovered: 4 }],
       healTime: expect.stringMatching(/^\d+\.\ds$/),
       record: expect.stringContaining(name),
     })

@@ -94,7 +94,8 @@ describe.skipIf(notInstallable)('in pods', () => {
     expect(power!.hits![0]!.lost).toBeDefined()
     expect(full!.machines![0]!.failedCalls).toBeGreaterThan(0)
     expect(damage!.hits![0]!.lost).toEqual({ bytes: 1, files: ['LOG'] })
-    expect((await chaos.status('hosts')).faults).toMatchObject(Array(4).fill({ targets: 1, injected: 1, recovered: 1 }))
+    // Only a fault that was not injected or not lifted stays in the status.
+    expect((await chaos.status('hosts')).faults).toBeUndefined()
     await testnet.untilReady(180_000)
     expect(await restartsOf('miner-0')).toBe(before)
     expect(await restartsOf('boot-0')).toBeGreaterThan(0)

@@ -1,5 +1,5 @@
 // Converts zod's JSON Schema to the structural OpenAPI v3 schema that an API server accepts.
-import type { KindRules } from '../../../api/check/rules.ts'
+import type { KindRules, Rule } from '../../../api/check/rules.ts'
 import { SHORT_FORMS } from '../../../api/protocols.ts'
 import { RANGE, type UnitRange } from '../../../api/units.ts'
 import { rangeRules, type Validation } from './range-rules.ts'
@@ -42,7 +42,11 @@ const dropped: ReadonlySet<string> = new Set(['title', 'examples', RANGE, 'anyOf
  * The schema of a kind or of a part of it; `path` is empty at the top. Throws for schemas without a structural form, and for
  * rules with unknown paths.
  */
-export function structural(json: Schema, { rules, listKeys, formerFields, localFields }: KindRules, path = ''): Schema {
+export function structural(
+  json: Schema,
+  { rules, listKeys, formerFields, localFields, omitsDefaults }: KindRules,
+  path = '',
+): Schema {
   const used = new Set<string>()
   const schema = convert(json, path)
   for (const at of [...rules.map(rule => rule.path), ...Object.keys(listKeys)])
@@ -93,7 +97,8 @@ export function structural(json: Schema, { rules, listKeys, formerFields, localF
       converted.additionalProperties = values
     }
     if (isInUnion) return { ...converted, default: undefined }
-    if ('default' in node) converted.default = filled(node.default, converted)
+    if (omitsDefaults && within(at, 'spec') && !rules.some(rule => needsValue(rule, at))) delete converted.default
+    if ('default' in converted) converted.default = filled(node.default, converted)
     const keys = listKeys[at]
     if (keys) converted['x-kubernetes-list-type'] = keys.length === 0 ? 'set' : 'map'
     if (keys?.length) converted['x-kubernetes-list-map-keys'] = keys
@@ -105,6 +110,12 @@ export function structural(json: Schema, { rules, listKeys, formerFields, localF
     if (validations.length > 0) converted['x-kubernetes-validations'] = validations
     return converted
   }
+}
+
+/** Whether the rule may read the field at that path without testing for it. CEL throws if such a field is absent. */
+function needsValue({ path, rule }: Rule, at: string): boolean {
+  const field = `\\.${at.split('.').at(-1)}\\b`
+  return at.startsWith(path) && new RegExp(field).test(rule) && !new RegExp(`has\\([\\w.]+${field}\\)`).test(rule)
 }
 
 const outline = ({ type, description }: Schema): Schema => ({

@@ -114,13 +114,9 @@ spec:
                       message: must be at most 24h
                 steadyState:
                   description: "What must hold before the first fault: all nodes follow one growing chain."
-                  default:
-                    within: 60s
-                    samples: 6
                   type: object
                   properties:
                     within:
-                      default: 60s
                       description: "How long to wait for the steady state. If it is not reached, no fault is injected and the run is inconclusive. On Kubernetes the time in which the nodes start does not count. Default: `60s`. A duration, from `1s` to `1h`."
                       type: string
                       maxLength: 32
@@ -131,7 +127,6 @@ spec:
                         - rule: duration(self) <= duration('1h')
                           message: must be at most 1h
                     samples:
-                      default: 6
                       description: "Number of consecutive samples in which all nodes must agree while the chain grows. Nodes are usually sampled twice a second. Default: `6`. From 2 to 100."
                       type: integer
                       minimum: 2
@@ -305,7 +300,6 @@ spec:
                               - rule: duration(self) <= duration('24h')
                                 message: must be at most 24h
                           targets:
-                            default: new
                             description: "`new`: the seed chooses the nodes and sides again for each repetition. `same`: it chooses once. Default: `new`."
                             type: string
                             enum:
@@ -464,7 +458,6 @@ spec:
                         type: object
                         properties:
                           stagger:
-                            default: 0s
                             description: "Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`."
                             type: string
                             maxLength: 32
@@ -473,14 +466,12 @@ spec:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
                           how:
-                            default: process
                             description: "`process`: kills the process and keeps its pod. `pod`, on Kubernetes only: deletes the pod, which Kubernetes replaces immediately. Default: `process`."
                             type: string
                             enum:
                               - process
                               - pod
                           wipe:
-                            default: false
                             description: "The node comes back without its chain and has to sync again. Needs a `duration`. Default: `false`."
                             type: boolean
                       restart:
@@ -488,7 +479,6 @@ spec:
                         type: object
                         properties:
                           stagger:
-                            default: 0s
                             description: "Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`."
                             type: string
                             maxLength: 32
@@ -541,7 +531,6 @@ spec:
                         type: object
                         properties:
                           stagger:
-                            default: 0s
                             description: "Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`."
                             type: string
                             maxLength: 32
@@ -554,7 +543,6 @@ spec:
                         type: object
                         properties:
                           stagger:
-                            default: 0s
                             description: "Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`."
                             type: string
                             maxLength: 32
@@ -614,7 +602,6 @@ spec:
                                   - truncate
                                 description: "`flip` inverts the bits of one byte. `truncate` removes that byte and all after it."
                               at:
-                                default: 50%
                                 description: "Where in the file that byte is: `0%` is the first, and `100%` the last. Default: `50%`. A percentage, at most `100%`."
                                 type: string
                                 maxLength: 32
@@ -688,7 +675,6 @@ spec:
                               - rule: duration(self) <= duration('60s')
                                 message: must be at most 60s
                           jitter:
-                            default: 0ms
                             description: "Standard deviation of the delay. Default: `0ms`. A duration, from `0ms` to `60s`."
                             type: string
                             maxLength: 32
@@ -699,7 +685,6 @@ spec:
                               - rule: duration(self) <= duration('60s')
                                 message: must be at most 60s
                           correlation:
-                            default: 0%
                             description: "How much a packet's jitter depends on that of the previous packet. Default: `0%`. A percentage, at most `100%`."
                             type: string
                             maxLength: 32
@@ -708,7 +693,6 @@ spec:
                               - rule: double(self.replace('%', '')) <= double('100')
                                 message: must be at most 100%
                           reordering:
-                            default: 0%
                             description: "Share of the packets that skip the delay and overtake others. TCP still delivers the bytes in order. Default: `0%`. A percentage, at most `50%`."
                             type: string
                             maxLength: 32
@@ -800,7 +784,6 @@ spec:
                               minLength: 1
                               maxLength: 253
                           together:
-                            default: 5s
                             description: "How long the twins still run after the partition, so that nodes hear both copies. Default: `5s`. A duration, at most `1h`."
                             type: string
                             maxLength: 32
@@ -809,7 +792,6 @@ spec:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
                           catchUpWithin:
-                            default: 2m
                             description: "Time limit for the twins to start and follow the chain. The partition begins when they do. Default: `2m`. A duration, from `1s` to `1h`."
                             type: string
                             maxLength: 32
@@ -844,13 +826,11 @@ spec:
                               - double-sign
                               - always-new
                           requestsPerSecond:
-                            default: 100
                             description: "For a `flood`: requests, transactions or connections per second from each identity to each victim. Default: `100`. From 1 to 1000."
                             type: integer
                             minimum: 1
                             maximum: 1000
                           recoverWithin:
-                            default: 20s
                             description: "Longest time for which a victim may be off the honest chain. Default: `20s`. A duration, from `1s` to `1h`."
                             type: string
                             maxLength: 32
@@ -904,7 +884,6 @@ spec:
                         type: object
                         properties:
                           stagger:
-                            default: 0s
                             description: "Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`."
                             type: string
                             maxLength: 32
@@ -1339,7 +1318,6 @@ spec:
                       maxLength: 512
                       pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                     timeout:
-                      default: 60s
                       description: "How long the run waits for its first operation, and for its first one after the faults. Default: `60s`. A duration, from `100ms` to `1h`."
                       type: string
                       maxLength: 32
@@ -1364,9 +1342,6 @@ spec:
                     - apart
                 heal:
                   description: What must hold after the faults (docs/how-it-works/verdicts.md).
-                  default:
-                    samples: 4
-                    lostBlocks: 0
                   type: object
                   properties:
                     within:
@@ -1380,7 +1355,6 @@ spec:
                         - rule: duration(self) <= duration('2h')
                           message: must be at most 2h
                     samples:
-                      default: 4
                       description: "Number of consecutive samples in which all nodes must agree before the network counts as healed. Default: `4`. From 2 to 100."
                       type: integer
                       minimum: 2
@@ -1391,7 +1365,6 @@ spec:
                       minimum: 0
                       maximum: 1000000
                     lostBlocks:
-                      default: 0
                       description: "Maximum number of blocks that all nodes may lose in a crash or a deep reorg. Default: `0`. From 0 to 1000000."
                       type: integer
                       minimum: 0
@@ -1411,7 +1384,6 @@ spec:
                       type: object
                       properties:
                         leave:
-                          default: forbidden
                           description: "A validator leaves the set, for example because it is jailed. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `forbidden`."
                           type: string
                           enum:
@@ -1419,7 +1391,6 @@ spec:
                             - allowed
                             - expected
                         join:
-                          default: allowed
                           description: "A validator joins the set. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `allowed`."
                           type: string
                           enum:
@@ -1427,7 +1398,6 @@ spec:
                             - allowed
                             - expected
                         loseWeight:
-                          default: allowed
                           description: "A validator stays in the set with less weight, for example after slashing. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `allowed`."
                           type: string
                           enum:
@@ -1454,7 +1424,6 @@ spec:
                         - rule: "false"
                           message: "was removed: move its items to `spec.checks`"
                 injector:
-                  default: auto
                   description: "What injects link faults. `kernel`: packet rules, which in a cluster need net agents (docs/guides/kubernetes/real-packets.md). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
                   type: string
                   enum:
@@ -1462,7 +1431,6 @@ spec:
                     - kernel
                     - userspace
                 whenBusy:
-                  default: refuse
                   description: "What happens if another experiment is running on the testnet. `refuse`: this one does not run. `queue`: it waits for its turn. Default: `refuse`."
                   type: string
                   enum:
@@ -1481,7 +1449,6 @@ spec:
                         - rule: self.lowerAscii().matches('^ *((([*?]|0*[0-5]?[0-9]-0*[0-5]?[0-9])(/[0-9]+)?|0*[0-5]?[0-9])(,(([*?]|0*[0-5]?[0-9]-0*[0-5]?[0-9])(/[0-9]+)?|0*[0-5]?[0-9]))* +(([*?]|0*([01]?[0-9]|2[0-3])-0*([01]?[0-9]|2[0-3]))(/[0-9]+)?|0*([01]?[0-9]|2[0-3]))(,(([*?]|0*([01]?[0-9]|2[0-3])-0*([01]?[0-9]|2[0-3]))(/[0-9]+)?|0*([01]?[0-9]|2[0-3])))* +(([*?]|(0*([1-9]|[12][0-9]|3[01])w?|lw?)-(0*([1-9]|[12][0-9]|3[01])w?|lw?))(/[0-9]+)?|(0*([1-9]|[12][0-9]|3[01])w?|lw?))(,(([*?]|(0*([1-9]|[12][0-9]|3[01])w?|lw?)-(0*([1-9]|[12][0-9]|3[01])w?|lw?))(/[0-9]+)?|(0*([1-9]|[12][0-9]|3[01])w?|lw?)))* +(([*?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)-(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(/[0-9]+)?|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(,(([*?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)-(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(/[0-9]+)?|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))* +(([*?]|(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?-(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?)(/[0-9]+)?|(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?)(,(([*?]|(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?-(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?)(/[0-9]+)?|(0*[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5]|l)?))*|@(annually|monthly|weekly|yearly|daily|hourly)) *$')
                           message: write minute, hour, day of month, month and day of week, for example 30 3 * * *
                     timeZone:
-                      default: UTC
                       description: "The IANA time zone in which `cron` is read. Default: `UTC`. For example `Europe/Berlin`."
                       type: string
                       minLength: 1
@@ -1514,7 +1481,6 @@ spec:
                     - rule: self.all(field, !field.startsWith('testnet.'))
                       message: "a path with testnet. is a field of the Testnet, so every run needs its own testnet: run it with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`"
                 keep:
-                  default: 10
                   description: "On Kubernetes: the number of finished runs of a `schedule`, `repeat` or `variations` to keep. At least one run of each combination is kept. Default: `10`. From 1 to 100."
                   type: integer
                   minimum: 1
@@ -1549,7 +1515,7 @@ spec:
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
-                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.checks) == has(oldSelf.checks) && (!has(self.checks) || self.checks == oldSelf.checks), has(self.workload) == has(oldSelf.workload) && (!has(self.workload) || self.workload == oldSelf.workload), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.variations) == has(oldSelf.variations) && (!has(self.variations) || self.variations == oldSelf.variations), self.keep == oldSelf.keep].all(same, same)
+                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [has(self.testnet) == has(oldSelf.testnet) && (!has(self.testnet) || self.testnet == oldSelf.testnet), has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), has(self.steadyState) == has(oldSelf.steadyState) && (!has(self.steadyState) || self.steadyState == oldSelf.steadyState), has(self.faults) == has(oldSelf.faults) && (!has(self.faults) || self.faults == oldSelf.faults), has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.checks) == has(oldSelf.checks) && (!has(self.checks) || self.checks == oldSelf.checks), has(self.workload) == has(oldSelf.workload) && (!has(self.workload) || self.workload == oldSelf.workload), has(self.expect) == has(oldSelf.expect) && (!has(self.expect) || self.expect == oldSelf.expect), has(self.heal) == has(oldSelf.heal) && (!has(self.heal) || self.heal == oldSelf.heal), has(self.injector) == has(oldSelf.injector) && (!has(self.injector) || self.injector == oldSelf.injector), has(self.whenBusy) == has(oldSelf.whenBusy) && (!has(self.whenBusy) || self.whenBusy == oldSelf.whenBusy), has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.variations) == has(oldSelf.variations) && (!has(self.variations) || self.variations == oldSelf.variations), has(self.keep) == has(oldSelf.keep) && (!has(self.keep) || self.keep == oldSelf.keep)].all(same, same)
                   message: "is immutable except for `abort`: create a new experiment for another run"
                 - rule: "!has(oldSelf.schedule) || self.testnet == oldSelf.testnet"
                   message: "a schedule stays with its testnet: create another schedule under another name"
@@ -1667,7 +1633,7 @@ spec:
                   format: date-time
                   pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                 plan:
-                  description: What the run will do. It is written when the experiment starts and never changes.
+                  description: What the run will do. It is written when the experiment starts, and does not change while it runs.
                   type: object
                   properties:
                     seed:
@@ -1685,7 +1651,7 @@ spec:
                       type: string
                       maxLength: 16
                     testnet:
-                      description: The testnet when the run began. The operator holds back changes to it until the run is over.
+                      description: The testnet when the run began. The operator holds back changes to it until the run is over, and then removes this field.
                       type: object
                       properties:
                         uid:
@@ -1720,46 +1686,18 @@ spec:
                         required:
                           - uid
                           - name
-                    faults:
+                    timetable:
+                      description: A line for each fault, with its kind, its number of nodes, its earliest start, and the latest end of its last repetition. The times count from `startedAt`. At most 64 items.
                       maxItems: 64
                       type: array
                       items:
-                        type: object
-                        properties:
-                          name:
-                            type: string
-                            maxLength: 63
-                            description: Name of the fault.
-                          action:
-                            type: string
-                            maxLength: 63
-                            description: Kind of the fault.
-                          targets:
-                            type: integer
-                            minimum: 0
-                            maximum: 5000
-                            description: Number of nodes that it targets. From 0 to 5000.
-                          at:
-                            type: string
-                            maxLength: 16
-                            description: Its earliest start, counted from `startedAt`, such as `5s`.
-                          until:
-                            type: string
-                            maxLength: 16
-                            description: Its latest end, or that of its last repetition, counted from `startedAt`, such as `25s`.
-                        required:
-                          - name
-                          - action
-                          - targets
-                          - at
-                          - until
-                      description: The planned faults. At most 64 items.
+                        type: string
+                        maxLength: 256
                   required:
                     - seed
                     - endsBy
-                    - faults
                 faults:
-                  description: Progress of each fault. At most 64 items.
+                  description: Progress of each fault. After the run, only those remain that did not begin and end on all their targets. At most 64 items.
                   maxItems: 64
                   type: array
                   items:
@@ -1826,93 +1764,9 @@ spec:
                       - injected
                       - recovered
                 traffic:
-                  description: Throughput, errors and waiting times of the workload over the run.
-                  type: object
-                  properties:
-                    intervalMs:
-                      type: integer
-                      minimum: 1
-                      maximum: 9007199254740991
-                      description: Length of each interval, in milliseconds. At least 1.
-                    intervals:
-                      maxItems: 40
-                      type: array
-                      items:
-                        type: object
-                        properties:
-                          hasFault:
-                            type: boolean
-                            description: Whether a fault was in force.
-                          sent:
-                            type: integer
-                            minimum: 0
-                            maximum: 9007199254740991
-                            description: Number of transactions that were sent. At least 0.
-                          errors:
-                            type: integer
-                            minimum: 0
-                            maximum: 9007199254740991
-                            description: How many of them got a refusal or no answer. At least 0.
-                          included:
-                            type: integer
-                            minimum: 0
-                            maximum: 9007199254740991
-                            description: Number of transactions that entered the chain, whenever they were sent. At least 0.
-                          inclusion:
-                            description: Time until those that were sent were in a block.
-                            type: object
-                            properties:
-                              medianMs:
-                                type: integer
-                                minimum: 0
-                                maximum: 9007199254740991
-                                description: The median, in milliseconds. At least 0.
-                              isMedianOpen:
-                                description: That time is a lower bound, because transactions have not arrived.
-                                type: boolean
-                              p99Ms:
-                                type: integer
-                                minimum: 0
-                                maximum: 9007199254740991
-                                description: The 99th percentile, in milliseconds. At least 0.
-                              isP99Open:
-                                description: That time is a lower bound, because transactions have not arrived.
-                                type: boolean
-                            required:
-                              - medianMs
-                              - p99Ms
-                          finality:
-                            description: Time until that block was final.
-                            type: object
-                            properties:
-                              medianMs:
-                                type: integer
-                                minimum: 0
-                                maximum: 9007199254740991
-                                description: The median, in milliseconds. At least 0.
-                              isMedianOpen:
-                                description: That time is a lower bound, because transactions have not arrived.
-                                type: boolean
-                              p99Ms:
-                                type: integer
-                                minimum: 0
-                                maximum: 9007199254740991
-                                description: The 99th percentile, in milliseconds. At least 0.
-                              isP99Open:
-                                description: That time is a lower bound, because transactions have not arrived.
-                                type: boolean
-                            required:
-                              - medianMs
-                              - p99Ms
-                        required:
-                          - hasFault
-                          - sent
-                          - errors
-                          - included
-                      description: The run so far, oldest first. At most 40 items.
-                  required:
-                    - intervalMs
-                    - intervals
+                  x-kubernetes-preserve-unknown-fields: true
+                  maxLength: 8192
+                  description: "The workload over the run, for dashboards: the length of an interval, and then a word for each one. A word has 1 during a fault, the numbers of sent, failed and included transactions, and the milliseconds to inclusion and to finality as `MEDIAN/P99`. A `+` marks a lower bound."
                 routes:
                   description: The transfers in each direction of each bridge. At most 128 items.
                   maxItems: 128
@@ -2046,7 +1900,7 @@ spec:
                     - finding
                     - kind
                 verdict:
-                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 323 items.
+                  description: "A summary for people: the findings that did not pass, a line for each group with those that did, and the first remarks. `trellis chaos report` has all details. At most 323 items."
                   maxItems: 323
                   type: array
                   items:

@@ -61,7 +61,7 @@ spec:
           priority: 1
         - name: Stack
           type: string
-          jsonPath: .spec.network.stack
+          jsonPath: .status.stack
           priority: 1
         - name: Reason
           type: string
@@ -1511,7 +1511,7 @@ spec:
                                   type: string
                                   maxLength: 512
                               closedMethods:
-                                description: "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. With this field those ports carry only JSON-RPC, without TLS unless the preset sets it up, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items."
+                                description: "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field those ports take no other body than JSON-RPC, and no TLS unless the preset sets it up, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items."
                                 maxItems: 128
                                 type: array
                                 items:
@@ -3946,6 +3946,14 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                stack:
+                  description: The network stack of Trellis' own nodes. Absent with another protocol.
+                  type: string
+                  enum:
+                    - gossipsub
+                    - websocket
+                    - casper
+                    - kademlia
                 specDigest:
                   description: Digest of the spec from which the nodes are made. During an experiment that may be an earlier one.
                   type: string
