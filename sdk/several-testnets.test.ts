@@ -4,15 +4,20 @@ import { expect, test } from 'vitest'
 import { API_VERSION } from '../api/metadata.ts'
 import { joinTestnets, testnetsIn } from '../api/several-testnets.ts'
 import { parseResources } from '../chaos/experiment/resources.ts'
-import { kindsOf } from '../chaos/explore/candidate.ts'
+import { kindsOf, type WrittenFault, type WrittenTestnet } from '../chaos/explore/candidate.ts'
+import { simplifications } from '../chaos/explore/simplify.ts'
 import { newSearch } from '../chaos/explore/state.ts'
+import { Chance } from '../foundation/chance.ts'
 import { assertKnownVariables } from '../local/other-testnets/plan.ts'
 import { chainAccess } from '../testnet/endpoints.ts'
 import { withUsedTestnets } from '../testnet/used-testnets.ts'
-import { readExperiment, readTestnetFile } from './documents.ts'
+import { checkedForms } from './check/trial.ts'
+import { experimentPath, readExperiment, readTestnetFile } from './documents.ts'
 import { planRuns } from './experiment-plan.ts'
+import { type PlannedCandidate, planCandidate, whyNotPromised } from './explore/check.ts'
 import { exploreSettingsSchema, readSearch } from './explore/settings.ts'
 import { drawingForSeveral } from './explore/several.ts'
+import { testnetsFor } from './explore/testnets.ts'
 import { testnetKindIn } from './presets.ts'
 
 const FILE = 'examples/ibc/written-here.yaml'
@@ -142,4 +147,108 @@ test('a search hits the link and the relayer, and then each chain, always beside
   )
   expect(names).toEqual(['zone,hub', 'hub,zone', 'zone,hub'])
   expect(kindsOf(runs[0]!).sort()).toEqual(['kill', 'link', 'partition', 'pause'])
+})
+
+const ofSize = (count: number, more = {}) => chain({ groups: [{ name: 'v', role: 'validator', count }], ...more })
+/** `zone` uses the fourth node of `hub`. */
+const twoChains = () =>
+  read({ zone: ofSize(5, { ...relayerTo('hub/v-3'), bridges: [{ name: 'way', to: 'hub', ibc: {} }] }), hub: ofSize(5) })
+const sizesOf = (testnet: WrittenTestnet): string =>
+  testnetsIn(testnet)
+    .map(({ metadata, spec }) => `${metadata.name} ${spec.groups[0]?.count}`)
+    .join(', ')
+
+function runsWith(more: object) {
+  const spec = { testnet: 'zone', faults: [{ name: 'stop', duration: '9s', pause: {} }], ...more }
+  return planRuns(
+    readExperiment(FILE, parse('ChaosExperiment', { run: spec })),
+    { testnet: twoChains(), world: 'local' },
+    0,
+  )
+}
+
+test('variations move a fault between the chains, and change any of them', () => {
+  const variations = {
+    'faults.stop.select.testnet': ['zone', 'hub'],
+    'testnet.groups.v.count': [2],
+    'testnet.hub/groups.v.count': [4],
+  }
+  const runs = runsWith({ variations })
+  expect(runs.map(({ testnet }) => sizesOf(testnet))).toEqual(['zone 2, hub 4', 'zone 2, hub 4'])
+  expect(runs.flatMap(({ plan }) => plan.faults)).toMatchObject([
+    { testnet: 'zone', targets: { length: 2 } },
+    { testnet: 'hub', targets: { length: 4 } },
+  ])
+})
+
+test('refuses a variation of an unknown testnet, and one that removes a node which another testnet uses', () => {
+  expect(() => runsWith({ variations: { 'testnet.hob/groups.v.count': [4] } })).toThrow('no testnet `hob`')
+  expect(() => runsWith({ variations: { 'testnet.hub/groups.v.count': [4, 3] } })).toThrow(
+    /no node or service `v-3`.*count 3/,
+  )
+})
+
+test('an experiment of the library hits the first testnet, but a misspelt name is refused', () => {
+  const [run] = planRuns(readExperiment(experimentPath('halves')), { testnet: twoChains(), world: 'local' }, 0)
+  expect(run?.plan).toMatchObject({ testnet: 'zone, hub', faults: [{ testnet: 'zone' }] })
+  expect(() => runsWith({ testnet: 'hob' })).toThrow('is none of the testnets')
+})
+
+test('a check starts the smallest form of each chain, beside all that this needs, and without bridges', () => {
+  const file = read({
+    top: ofSize(5, { dependsOn: ['zone/v-4'], bridges: [{ name: 'way', to: 'zone', ibc: {} }] }),
+    zone: ofSize(5, relayerTo('hub/v-3')),
+    hub: ofSize(5),
+  })
+  const forms = checkedForms(file, false)
+  expect(forms.map(sizesOf)).toEqual(['hub 2', 'zone 2', 'top 2, zone 5, hub 5'])
+  expect(forms.flatMap(({ spec }) => spec.bridges ?? [])).toEqual([])
+  expect(checkedForms(file, true).map(sizesOf)).toEqual(['hub 5', 'zone 5, hub 5', 'top 5, zone 5, hub 5'])
+})
+
+function candidateWith(...faults: WrittenFault[]): PlannedCandidate {
+  const spec = { testnet: 'zone', faults }
+  const planned = planCandidate(
+    {
+      testnet: twoChains(),
+      experiment: { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata: { name: 'run' }, spec },
+    },
+    {},
+  )
+  if (typeof planned === 'string') throw new Error(planned)
+  return planned
+}
+
+test('shrinking keeps each fault on its chain, and each node that another chain uses', () => {
+  const planned = candidateWith(
+    { name: 'here', duration: '9s', select: { names: ['v-4'] }, pause: {} },
+    { name: 'there', duration: '9s', select: { testnet: 'hub', names: ['v-1', 'v-4'] }, pause: {} },
+  )
+  const steps = new Map(simplifications(planned).map(({ step, candidate }) => [step, candidate]))
+  const targetsAfter = (step: string) => {
+    const simpler = planCandidate(steps.get(step)!, {})
+    return typeof simpler === 'string'
+      ? simpler
+      : simpler.chains.map(({ faults }) => faults.flatMap(({ targets }) => targets).join())
+  }
+  expect(targetsAfter('there: only v-1')).toEqual(['v-4', 'v-1'])
+  expect(targetsAfter('3 in v')).toEqual(['v-0', 'v-1,v-4'])
+  expect(targetsAfter('4 in v of hub')).toEqual(['v-4', 'v-0,v-1'])
+  expect(targetsAfter('3 in v of hub')).toMatch('no node or service `v-3`')
+})
+
+test('shrinking knows what the second chain promises to survive', () => {
+  const forGood = { name: 'stop', select: { testnet: 'hub', count: 1 }, pause: {} }
+  expect(whyNotPromised(candidateWith(forGood))).toMatch('does not promise')
+  expect(whyNotPromised(candidateWith({ ...forGood, duration: '2s' }))).toBeUndefined()
+})
+
+test('a search draws the variations that the file gives a chain, and no others', () => {
+  const hub = { metadata: { name: 'hub' }, spec: ofSize(4, { variations: { 'groups.v.count': [5] } }) }
+  const file = { metadata: { name: 'zone' }, spec: ofSize(4), others: [hub] }
+  const { settings, ...searched } = readSearch(exploreSettingsSchema, {}, file)
+  const written = joinTestnets(testnetsIn(searched.written), 'hub')
+  const { variant, values } = testnetsFor({ ...searched, written }, settings)(new Chance('seed'))
+  expect(sizesOf(variant)).toBe('hub 5, zone 4')
+  expect(values).toEqual({ 'groups.v.count': 5 })
 })

@@ -1,14 +1,15 @@
 // trellis check: whether this machine or a cluster can run testnets, or whether a testnet's file describes its client correctly.
 
 import type { Command } from 'commander'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import { exitCodes } from '../../api/verdict.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
+import { tryFile } from '../../sdk/check/file.ts'
 import { TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
 import { localRows } from '../../sdk/check/local.ts'
 import { type CheckRow, isFit } from '../../sdk/check/row.ts'
-import { tryTestnet } from '../../sdk/check/testnet.ts'
-import { smallestForm } from '../../sdk/check/trial.ts'
-import { assertAlone, readTestnet } from '../../sdk/documents.ts'
+import { checkedForms } from '../../sdk/check/trial.ts'
+import { readTestnet } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { localDriver } from '../../sdk/local/driver.ts'
@@ -64,17 +65,16 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
     throw new UsageError('a testnet is checked only on this machine', 'leave out the file or the cluster')
   checkReports(options)
   const written = await resolveSelections(readTestnet(file, undefined), file, terminal.env)
-  assertAlone(written, '`check`')
-  const testnet = options.allNodes ? written : smallestForm(written)
+  const forms = checkedForms(written, options.allNodes === true)
   const driver = localDriver(terminal.env)
   const progress = stderrProgress(terminal.live)
-  const started = placements(testnet).length
-  const all = placements(written).length
+  const started = forms.flatMap(form => placements(form)).length
+  const all = testnetsIn(written).flatMap(each => placements(each)).length
   if (started < all) progress.line(`the check starts ${started} of ${all} nodes; ${ALL_NODES_HINT}`)
   const { stop, force, release } = listenForInterrupts()
   const onProgress = (now: RunProgress): void => progress.update(checkProgressLine(now))
-  const request = { testnet, file, force, recordFile: options.record, onProgress }
-  const checked = await tryTestnet(driver, request, progress, stop).finally(() => {
+  const request = { testnet: written, forms, file, force, recordFile: options.record, onProgress }
+  const checked = await tryFile(driver, request, progress, stop).finally(() => {
     progress.clear()
     release()
     driver.close()

@@ -49,3 +49,13 @@ test('a testnet whose bridge has lost its other end gets no run of its own', () 
   const { status, create } = planOfOne(T0, 'a', { storedTestnet, experiments: [experiment('a')] })
   expect([status?.reason, create]).toEqual(['TestnetNotFound', []])
 })
+
+test('a matrix runs on linked testnets, and each of its runs is checked on the testnet that it hits', () => {
+  const planMatrix = (select: object) => {
+    const variations = { [`faults.${cut.name}.select.testnet`]: ['hub'] }
+    const matrix = experiment('a', { spec: { faults: [{ ...cut, select }], variations } })
+    return planOfOne(T0, 'a', { storedTestnet, experiments: [matrix], linked: hub() })
+  }
+  expect(JSON.stringify(planMatrix({}).create)).toContain('"select":{"testnet":"hub"}')
+  expect(planMatrix({ names: ['nobody'] })).toMatchObject({ status: { reason: 'Invalid' }, create: [] })
+})

@@ -34,6 +34,7 @@ const fixes = {
   finality: 'report `finalized`, or correct `promises.finality`',
   submit: '`exec.submit` must give the id that the block then lists in `transactions`',
   loading: 'let `exec.status` fail, or `api.notReady` be true, while the client loads its chain',
+  bridge: 'correct `bridges`, or what relays the transfers (docs/guides/several-chains.md)',
   crash: 'let the client keep its chain in `{home}`, or promise less in `promises.survivesCrash`',
 } as const
 
@@ -186,6 +187,13 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
   if (others.length === 0) return [...rows, ok('recovery', 'one growing chain again after a restart and a kill')]
   const found = others.map(({ value }) => value).join('; ')
   return [...rows, missing('recovery', found, 'look into it with `trellis up` and examples/chaos/restart-all.yaml')]
+}
+
+/** Returns the lines for a run without faults on all testnets. It is steady only once a transfer has crossed each bridge. */
+export function bridgeRows({ result, reason, cause, findings }: Verdict): CheckRow[] {
+  if (result === 'failed' || cause?.kind === 'no-steady-state') return [missing('bridges', reason, fixes.bridge)]
+  if (result === 'inconclusive') return [unmeasured('bridges', reason, 'run it again')]
+  return findings.filter(({ id }) => id.startsWith('bridge-')).map(({ id, value }) => ok(id, value))
 }
 
 function unsteadyRow({ record, rounds, events }: RunHistory): CheckRow {

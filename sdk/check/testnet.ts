@@ -1,10 +1,12 @@
-// `trellis check FILE`: starts a testnet for a short trial, and finds out whether its adapter keeps the contract and its chain its promises.
+// Starts a testnet for a short trial, and finds out whether its adapter keeps the contract and its chain its promises.
 
 import type { Result } from '../../api/verdict.ts'
 import { withWriteWatch } from '../../chaos/faults/write-watch.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import { chainHistories } from '../../chaos/verdict/chains/upstream.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
+import { judgeChain } from '../../chaos/verdict/judge.ts'
 import { listed } from '../../foundation/listed.ts'
 import { LocalError } from '../../local/errors.ts'
 import { unsupportedHere } from '../../local/program.ts'
@@ -20,8 +22,8 @@ import { endLine } from '../model/start-line.ts'
 import { run } from '../run.ts'
 import { NodeQuestions, watchFirstBlocks } from './first-blocks.ts'
 import { type CheckRow, isFit, without } from './row.ts'
-import { nodeMistake, powerLossRows, refusalRow, testnetRows } from './testnet-rows.ts'
-import { trialExperiment, trialPowerLoss } from './trial.ts'
+import { bridgeRows, nodeMistake, powerLossRows, refusalRow, testnetRows } from './testnet-rows.ts'
+import { experimentWith, trialExperiment, trialPowerLoss } from './trial.ts'
 
 export interface TestnetCheck {
   readonly rows: readonly CheckRow[]
@@ -32,9 +34,9 @@ export interface TestnetCheck {
   readonly log?: readonly string[]
 }
 
-type CheckRequest = Pick<UpRequest, 'testnet' | 'file' | 'force'> & Pick<RunRequest, 'onProgress' | 'recordFile'>
+export type CheckRequest = Pick<UpRequest, 'testnet' | 'file' | 'force'> & Pick<RunRequest, 'onProgress' | 'recordFile'>
 
-/** Checks the testnet on this machine, and deletes it with its data. @throws InterruptedError, and as `driver.up` */
+/** Checks the first testnet on this machine, and deletes it with its data. @throws InterruptedError, and as `driver.up` */
 export async function tryTestnet(
   driver: RunDriver,
   request: CheckRequest,
@@ -43,22 +45,54 @@ export async function tryTestnet(
 ): Promise<TestnetCheck> {
   const powerLoss = unsupportedHere(request.testnet.spec).powerLoss ? undefined : trialPowerLoss(request.testnet)
   const testnet = withWriteWatch(request.testnet, powerLoss ? [powerLoss] : [])
-  const started = await driver.up({ ...request, testnet, lifetime: 'private' }, progress, signal)
-  try {
+  return await onNewTestnet(driver, { ...request, testnet }, progress, signal, async started => {
     const checked = await checkStarted(driver, started, { ...request, testnet }, progress, signal)
     const more =
       powerLoss && checked.result === 'passed'
         ? await tryPowerLoss(driver, { ...request, testnet, experiment: powerLoss }, progress, signal)
         : []
-    if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
     return { ...checked, rows: [...checked.rows, ...more] }
+  })
+}
+
+/** Starts all testnets as they are written, and sends transfers between them. @throws as `tryTestnet` */
+export async function tryBridges(
+  driver: RunDriver,
+  request: CheckRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<TestnetCheck> {
+  progress.line('checking the bridges with all nodes')
+  return await onNewTestnet(driver, request, progress, signal, async started => {
+    await started.ready()
+    const experiment = experimentWith(request.testnet, [])
+    const { verdict } = await run(driver, { ...request, experiment }, progress, signal)
+    const rows = bridgeRows(verdict)
+    return { rows, result: isFit(rows) ? verdict.result : 'failed', isComplete: true }
+  })
+}
+
+/** Starts the testnet for this trial, and turns a node that cannot run into a line of the check. */
+async function onNewTestnet(
+  driver: RunDriver,
+  request: CheckRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+  trial: (started: StartedTestnet) => Promise<TestnetCheck>,
+): Promise<TestnetCheck> {
+  let started: StartedTestnet | undefined
+  try {
+    started = await driver.up({ ...request, lifetime: 'private' }, progress, signal)
+    const checked = await trial(started)
+    if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
+    return checked
   } catch (error) {
     if (error instanceof PreflightFailed) return stoppedAt(refusalRow(error.problems[0]!))
     if (!(error instanceof LocalError) || (error.code !== 'node-failed' && error.code !== 'not-ready')) throw error
     return { ...stoppedAt(nodeMistake(error.message)), log: error.detail }
   } finally {
-    progress.update(endLine(request.testnet))
-    await started.stop()
+    if (started) progress.update(endLine(request.testnet))
+    await started?.stop()
   }
 }
 
@@ -132,7 +166,9 @@ async function checkStarted(
   const late = await watching
   if (late) return stoppedAt(late)
   if (ran.status === 'rejected') throw ran.reason
-  const { record, verdict } = ran.value
-  const rows = testnetRows(record!, verdict)
-  return { rows, result: isFit(rows) ? verdict.result : 'failed', isComplete: record!.steady }
+  const record = ran.value.record!
+  // The other chains have trials of their own.
+  const verdict = record.others ? judgeChain(chainHistories(record).get(record.testnet.name)!) : ran.value.verdict
+  const rows = testnetRows(record, verdict)
+  return { rows, result: isFit(rows) ? verdict.result : 'failed', isComplete: record.steady }
 }

@@ -4,6 +4,7 @@ import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain } from '../../api/parse.ts'
 import { isProducer } from '../../api/roles.ts'
+import { joinTestnets, neededTestnets, orderTestnets, sharingProject, testnetsIn } from '../../api/several-testnets.ts'
 import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
 import { type ChaosExperiment, experimentSchema } from '../../chaos/experiment/schema.ts'
 import { canAt } from '../../testnet/abilities.ts'
@@ -40,12 +41,29 @@ export function trialPowerLoss(testnet: Testnet): ChaosExperiment | undefined {
   return whyUnfit(experimentOn(experiment, testnet), testnet) ? undefined : experiment
 }
 
-function experimentWith(testnet: Testnet, faults: readonly object[]): ChaosExperiment {
+export function experimentWith(testnet: Testnet, faults: readonly object[]): ChaosExperiment {
   return experimentSchema.parse({
     apiVersion: API_VERSION,
     kind: 'ChaosExperiment',
     metadata: { name: 'check' },
     spec: { testnet: testnet.metadata.name, portable: true, faults },
+  })
+}
+
+/**
+ * Returns a form for each Testnet of a file, in the order of their start. Its others are those that it needs, with all their nodes and
+ * services. None has bridges, which get a trial of their own.
+ */
+export function checkedForms(file: Testnet, keepsAllNodes: boolean): Testnet[] {
+  const all = testnetsIn(file).map(({ spec: { bridges: _, ...spec }, ...header }): Testnet => ({ ...header, spec }))
+  const named = (names: readonly string[]): Testnet[] =>
+    names.flatMap(name => all.filter(({ metadata }) => metadata.name === name))
+  return named(orderTestnets(all).order).map(own => {
+    const needed = new Set([keepsAllNodes ? own : smallestForm(own)])
+    for (const each of needed)
+      for (const other of [...named(neededTestnets(each)), ...sharingProject({ ...each, others: all })])
+        if (other !== own) needed.add(other)
+    return joinTestnets([...needed])
   })
 }
 

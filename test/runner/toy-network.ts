@@ -35,6 +35,7 @@ const genesis: ToyBlock = { hash: 'genesis', parent: '', height: 0, timestamp: 0
 const sha = (text: string): string => createHash('sha256').update(text).digest('hex')
 
 class ToyNode {
+  readonly testnet: string
   readonly name: string
   readonly peerId: string
   readonly rows = new Map<string, { row: LinkRow; held: number }>()
@@ -53,7 +54,8 @@ class ToyNode {
   /** A node that has restarted has lost its own rows, but those of the others still keep their votes from it. */
   readonly #hasQuorum: () => boolean
 
-  constructor(name: string, hasQuorum: () => boolean) {
+  constructor(testnet: string, name: string, hasQuorum: () => boolean) {
+    this.testnet = testnet
     this.#hasQuorum = hasQuorum
     this.name = name
     this.peerId = `id-${name}`
@@ -238,7 +240,7 @@ class ToyNode {
     const { name, peerId, startedAt, head, finalized, deepest } = this
     return {
       name,
-      testnet: 'toy',
+      testnet: this.testnet,
       role: 'miner',
       group: 'miner',
       region: 'here',
@@ -304,8 +306,8 @@ export class ToyNetwork {
   #held: { from: ToyNode; to: ToyNode; message: Message }[] = []
   #turn = 0
 
-  constructor(names: readonly string[]) {
-    this.nodes = names.map(name => new ToyNode(name, () => this.nodes.every(({ rows }) => rows.size === 0)))
+  constructor(names: readonly string[], testnet = 'toy') {
+    this.nodes = names.map(name => new ToyNode(testnet, name, () => this.nodes.every(({ rows }) => rows.size === 0)))
     this.endpoints = names.map(name => ({
       name,
       statusUrl: `http://${name}.toy`,
@@ -314,7 +316,7 @@ export class ToyNetwork {
     }))
     setInterval(() => this.#make(this.nodes[this.#turn++ % this.nodes.length]!), TURN_MS)
     this.facts = {
-      name: 'toy',
+      name: testnet,
       seed: 's',
       blockIntervalMs: TURN_MS,
       lacks: {},

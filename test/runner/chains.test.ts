@@ -1,0 +1,109 @@
+// A script on two chains, in virtual time.
+// @module-tag untimed
+
+import { setTimeout as delay } from 'node:timers/promises'
+import { expect, test, vi } from 'vitest'
+import type { BridgeRoute, Transfer } from '../../api/bridge.ts'
+import { API_VERSION } from '../../api/metadata.ts'
+import { joinTestnets } from '../../api/several-testnets.ts'
+import { testnetSchema } from '../../api/testnet.ts'
+import { experimentSchema, type FaultSpec } from '../../chaos/experiment/schema.ts'
+import { journalInto, parseJournal } from '../../chaos/journal/lines.ts'
+import { recordExperiment } from '../../chaos/runner/chains/run.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
+import { Script } from '../../sdk/script.ts'
+import { resolveRun } from '../../testnet/experiment-parts.ts'
+import { startToyNetwork, ToyNetwork } from './toy-network.ts'
+
+vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
+
+const documentOf = (kind: string, name: string, spec: object) => ({
+  apiVersion: API_VERSION,
+  kind,
+  metadata: { name },
+  spec,
+})
+const testnetOf = (name: string, more = {}) =>
+  testnetSchema.parse(
+    documentOf('Testnet', name, {
+      chain: { blockInterval: '500ms' },
+      groups: [{ name: 'v', role: 'validator' }],
+      ...more,
+    }),
+  )
+const cutOf = (testnet: string): FaultSpec => ({
+  name: testnet,
+  select: { testnet },
+  partition: { shape: 'halves', direction: 'both' },
+})
+const isCut = (toy: ToyNetwork): boolean => toy.nodes.some(({ rows }) => rows.size > 0)
+
+function instantRoute(): BridgeRoute {
+  const transfers: Transfer[] = []
+  return {
+    from: 'toy',
+    to: 'hub',
+    hasTotals: false,
+    send: async ({ amount }) =>
+      void transfers.push({ id: `${amount}`, sent: `${amount}`, arrived: [`${amount}`], refunded: [] }),
+    read: async () => ({ transfers }),
+  }
+}
+
+/** Starts a script whose first fault cuts `hub`, which is the second chain. */
+async function startScript() {
+  const toy = startToyNetwork()
+  const hub = new ToyNetwork(['a', 'b', 'c', 'd'], 'hub')
+  const targets = [toy.target(), hub.target()]
+  const testnet = joinTestnets([testnetOf('toy', { bridges: [{ name: 'way', to: 'hub' }] }), testnetOf('hub')])
+  const spec = { testnet: 'toy', faults: [{ ...cutOf('hub'), duration: '2m' }], heal: { observe: '1s' } }
+  const experiment = experimentSchema.parse(documentOf('ChaosExperiment', 'script', spec))
+  const { experiments, bridges } = resolveRun(experiment, testnet)
+  const script = new Script(cutOf('hub'))
+  const lines: string[] = []
+  const ended = recordExperiment({
+    chains: targets.map((target, index) => ({ target, experiment: experiments[index]! })),
+    bridges: {
+      routes: bridges.map(({ name, withinMs }) => ({ bridge: name, withinMs, route: instantRoute() })),
+      variablesAt: targets.map(() => () => ({})),
+    },
+    script: { read: async () => script.state, everyMs: 20, resolve: faults => resolveRun(experiment, testnet, faults) },
+    journal: journalInto(line => lines.push(line)),
+    onProgress: ({ faults }) => {
+      for (const { name, state } of faults)
+        if (state === 'active' || state === 'over') script.report(name, { isOver: state === 'over' })
+    },
+  })
+  const reach = (name: string, stage: 'in force' | 'over') =>
+    Promise.race([ended, script.reached(name, stage, new AbortController().signal)])
+  await reach('hub', 'in force')
+  return { toy, hub, script, reach, stored: ended.then(() => parseJournal(lines.join(''))) }
+}
+
+test('a script cuts one chain and then the other, and the run is judged as a file with those times would be', async () => {
+  const { toy, hub, script, reach, stored } = await startScript()
+  expect([toy, hub].map(isCut)).toEqual([false, true])
+  await delay(2_000)
+  script.lift('hub')
+  await reach('hub', 'over')
+  script.add(cutOf('toy'))
+  await reach('toy', 'in force')
+  expect([toy, hub].map(isCut)).toEqual([true, false])
+  await delay(1_500)
+  script.complete()
+  const record = await stored
+  const times = record.experiment.faults.map(({ atMs, durationMs }) => ({ atMs, durationMs }))
+  expect(record.others?.[0]?.experiment.faults).toMatchObject(times)
+  expect(record.routes?.[0]?.withinMs).toBeCloseTo(62_000, -3)
+  expect(judge(record).reason).toMatch(/^toy and hub are healthy; \d+ transfers from toy to hub arrived once/)
+})
+
+test('a fault on a testnet that the run lacks ends the script, and lifts the faults of all chains', async () => {
+  const { hub, script, stored } = await startScript()
+  script.add(cutOf('far'))
+  expect(judge(await stored)).toMatchObject({
+    result: 'inconclusive',
+    reason: expect.stringContaining('not part of the run'),
+  })
+  expect(isCut(hub)).toBe(false)
+})
