@@ -1,7 +1,8 @@
 // Runs one candidate on a testnet of its own: in a simulator, or through the library on this machine or in a cluster.
 
+import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import type { Candidate } from '../../chaos/explore/candidate.ts'
+import type { Candidate, WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { withWriteWatch } from '../../chaos/faults/write-watch.ts'
 import { CANNOT_PASS } from '../../chaos/verdict/foresight.ts'
@@ -70,6 +71,9 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
   }
 }
 
+const withBackstop = (testnet: WrittenTestnet): WrittenTestnet =>
+  joinTestnets(testnetsIn(testnet).map(each => ({ ...each, spec: { ttl: BACKSTOP_TTL, ...each.spec } })))
+
 /** Each run has its own host process, which removes the testnet even when this process is killed. */
 export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
@@ -84,7 +88,7 @@ export function realTrials({ cluster, from }: CommonSettings, origins: Origins):
       let asking: NodeJS.Timeout | undefined
       try {
         const request = cluster
-          ? { testnet: { ...testnet, spec: { ttl: BACKSTOP_TTL, ...testnet.spec } }, options: { cluster } }
+          ? { testnet: withBackstop(testnet), options: { cluster } }
           : { testnet, options: { from } }
         await host.call('start', request, signal)
         hasStarted = true
