@@ -41,6 +41,8 @@ export interface ParsedDocument<T> {
   readonly value: T
   /** The document as written, with its presets and without defaults. */
   readonly plain: object
+  /** The document as written, without its presets. */
+  readonly unresolved: object
   /** The violation as a problem with its place in the file. */
   problem(violation: RuleViolation): Problem
 }
@@ -89,7 +91,7 @@ export function parseDocuments<T>(text: string, file: string, kinds: readonly Ki
 function parseOne<T>(
   document: Document,
   kinds: readonly Kind<T>[],
-): ({ kind: string; value: T; plain: object } | { violations: RuleViolation[] }) & {
+): (Omit<ParsedDocument<T>, 'problem'> | { violations: RuleViolation[] }) & {
   resolution?: Resolution | undefined
 } {
   const violation = (path: Path, message: string, fix: string, atKey = false): { violations: RuleViolation[] } => ({
@@ -131,7 +133,7 @@ function parseOne<T>(
   const checked = checkPlain(kind, whole)
   return 'violations' in checked
     ? { violations: [...checked.violations], resolution }
-    : { kind: kind.kind, value: checked.value, plain: whole, resolution }
+    : { kind: kind.kind, value: checked.value, plain: whole, unresolved: plain, resolution }
 }
 
 /** Checks data against the schema of its kind and, if it matches, against the rules. */

@@ -245,8 +245,13 @@ test('shrinking knows what the second chain promises to survive', () => {
 
 test('a search draws the variations that the file gives a chain, and no others', () => {
   const hub = { metadata: { name: 'hub' }, spec: ofSize(4, { variations: { 'groups.v.count': [5] } }) }
-  const file = { metadata: { name: 'zone' }, spec: ofSize(4), others: [hub] }
+  const file = {
+    metadata: { name: 'zone' },
+    spec: { groups: [{ name: 'v', role: 'validator', count: 4, client: { from: 'etcd' } }] },
+    others: [hub],
+  }
   const { settings, ...searched } = readSearch(exploreSettingsSchema, {}, file)
+  expect([...searched.variations.keys()]).toEqual(['hub'])
   const written = joinTestnets(testnetsIn(searched.written), 'hub')
   const { variant, values } = testnetsFor({ ...searched, written }, settings)(new Chance('seed'))
   expect(sizesOf(variant)).toBe('hub 5, zone 4')

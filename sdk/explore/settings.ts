@@ -2,6 +2,7 @@
 
 import { dirname } from 'node:path'
 import { z } from 'zod'
+import { valueAt } from '../../api/explain.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { duration } from '../../api/units.ts'
@@ -75,9 +76,14 @@ export function readSearch<Settings extends CommonSettings>(
   if (!settings.cluster) assertNoNamespace(testnet)
   const { apiVersion, kind } = testnet
   const variations = new Map<string, Variations>()
-  const all = testnetsIn(written).map(({ metadata, spec: whole }): WrittenTestnet => {
-    const { variations: own = {}, ...spec } = whole as WrittenTestnet['spec']
-    if (Object.keys(own).length > 0) variations.set(metadata.name, own as Variations)
+  const ofTestnets = documents.filter(each => each.kind === kind)
+  const all = testnetsIn(written).map(({ metadata, spec: whole }, index): WrittenTestnet => {
+    const { variations: offered = {}, ...spec } = whole as WrittenTestnet['spec']
+    const isInFile = (name: string): boolean =>
+      valueAt(ofTestnets[index]?.unresolved, ['spec', 'variations', name]) !== undefined
+    // Several testnets get no variations from their presets (ADR 137).
+    const own = Object.entries(offered).filter(([name]) => !testnet.others || isInFile(name))
+    if (own.length > 0) variations.set(metadata.name, Object.fromEntries(own) as Variations)
     return { apiVersion, kind, metadata, spec }
   })
   return {

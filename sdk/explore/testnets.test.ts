@@ -46,7 +46,7 @@ test.each([
   const input = { metadata: { name: 'net' }, spec: { chain, groups: [{ ...cometbft(3).groups[0], ...client }] } }
   const { testnet, variations } = readSearch(exploreSettingsSchema, {}, input)
   const name = clientNameOf(testnet.spec.chain, undefined)!
-  const listed = Object.keys(name === 'exec' ? variations : clients[name].variations)
+  const listed = Object.keys(name === 'exec' ? (variations.get(testnet.metadata.name) ?? {}) : clients[name].variations)
   expect(listed.length).toBeGreaterThan(3)
   expect(namesIn(drawnFrom(input))).toEqual(new Set(listed))
 })
