@@ -24,6 +24,8 @@ export const prerequisiteTexts = {
   Linux: 'The machine runs Linux.',
   tracer:
     'The machine runs Linux on x86-64 or arm64 and allows ptrace, and all processes of a node have one image. The built-in node changes its clock without that.',
+  watch:
+    'The nodes have had `chaos.watchWrites: true` from their first start on, which Trellis sets when it starts a testnet for a power loss. A Testnet that accepts the gap `durability` does not need it.',
   kernel:
     'The kernel applies the link rules. That takes network namespaces on one machine and net agents in a cluster, and a Testnet without `chaos.kernel: false`.',
   relays:
@@ -119,7 +121,7 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
   supervisor: fromInside,
   wipe: fromInside,
   damage: fromInside,
-  powerLoss: byTracer,
+  powerLoss: { ...fromInside, ...started(given('tracer', 'watch')) },
   disk: byTracer,
   clock: { ...byTracer, builtIn: yes },
   cpu: { ...fromInside, builtIn: given('Linux'), process: given('Linux') },

@@ -13,7 +13,7 @@ import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { TestnetOutlook } from '../chaos/faults/fault-type.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../chaos/model/values.ts'
-import { findGapObstacles } from '../chaos/verdict/foresight.ts'
+import { findGapObstacles, lacksWithoutWatch } from '../chaos/verdict/foresight.ts'
 import { listed } from '../foundation/listed.ts'
 import { unsupportedHere } from '../local/program.ts'
 import { lacksOf, type WorldName } from '../testnet/abilities.ts'
@@ -133,7 +133,11 @@ function planPart(
   const run = intendedRun(part, place.world, now)
   const { experiment, testnet: facts } = run
   const around = surroundingsOf(testnet, facts, endOf(place, testnet, now), beginsAt)
-  const plan = planExperiment(experiment, facts, { ...around, lacksOf: machineLacks(testnet, place.world) })
+  const ofMachine = machineLacks(testnet, place.world)
+  // A testnet that is started for the run gets the watch, and a simulated disk needs none.
+  const isWatched = place.world === 'simulated' || (testnet.spec.chaos?.watchWrites ?? !place.running)
+  const lacksOfNode = (node: string) => ({ ...(!isWatched && lacksWithoutWatch(facts, node)), ...ofMachine?.(node) })
+  const plan = planExperiment(experiment, facts, { ...around, lacksOf: lacksOfNode })
   const obstacle = plan.warnings.find(({ fatal }) => fatal)?.text
   // A fault with a warning would prove nothing on this chain.
   const doubt = plan.warnings.find(({ fault }) => fault !== undefined)?.text

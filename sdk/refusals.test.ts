@@ -113,3 +113,28 @@ test('refuses a kill of the main process alone, which cannot test durability', (
   const errors = planErrors(testnetAt('process'), only({ kill: {}, select: { ...one, process: 'main' } }))
   expect(errors).toEqual([expect.stringContaining('select the whole node')])
 })
+
+test.each(['builtIn', 'process', 'image', 'compose', 'pod'] as const)(
+  'a power loss at the site %s needs a watch from the first start',
+  site => {
+    const faults = [{ name: 'power', duration: '5s', powerLoss: {} }]
+    const refusal = [expect.stringContaining('`spec.chaos.watchWrites: true`')]
+    const running = (more = {}) => ({ ...testnetAt(site, more), running: {} })
+    const { protocol } = testnetAt(site).testnet.spec.chain
+    expect(planErrors(testnetAt(site), { faults })).toEqual([])
+    expect(planErrors(testnetAt(site, { chaos: { watchWrites: false } }), { faults })).toEqual(refusal)
+    expect(planErrors(running(), { faults })).toEqual(refusal)
+    expect(planErrors(running({ chaos: { watchWrites: true } }), { faults })).toEqual([])
+    expect(planErrors(running({ chain: { protocol, promises: { acceptGaps: ['durability'] } } }), { faults })).toEqual(
+      [],
+    )
+  },
+)
+
+test.each([
+  [{ twins: {} }, 'twin'],
+  [{ attack: { strategy: 'flood' }, select: { count: 1 } }, 'attacker'],
+])('the fault %j is refused on a running testnet that was started without the role %s', (action, role) => {
+  const faults = [{ name: 'hit', duration: '10s', ...action }]
+  expect(() => planErrors({ ...testnetAt('builtIn'), running: {} }, { faults })).toThrow(role)
+})

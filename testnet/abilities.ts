@@ -45,6 +45,7 @@ const unmet: Readonly<Record<Prerequisite, ((spec: Spec, site: Site) => Lack | f
   shell: 'known by each node',
   Linux: 'known by each node',
   tracer: 'known by each node',
+  watch: 'known by each node',
   command: 'known by each node',
 }
 

@@ -1,6 +1,7 @@
 // A power loss covers a node's whole life only if its testnet was started for that.
 
 import type { Testnet } from '../../api/testnet.ts'
+import { writtenTraits } from './table.ts'
 
 type Experiments = readonly { readonly spec: { readonly faults?: readonly object[] | undefined } }[]
 
@@ -8,7 +9,8 @@ type Experiments = readonly { readonly spec: { readonly faults?: readonly object
 export function withWriteWatch<
   Document extends { readonly spec: Pick<Testnet['spec'], 'chaos'>; readonly others?: readonly Document[] },
 >(testnet: Document, experiments: Experiments): Document {
-  if (!experiments.some(({ spec }) => spec.faults?.some(fault => 'powerLoss' in fault))) return testnet
+  const faults = experiments.flatMap(({ spec }) => spec.faults ?? [])
+  if (!faults.some(fault => writtenTraits(fault).loses === 'unsynced-writes')) return testnet
   const others = testnet.others?.map(other => withWriteWatch(other, experiments))
   return {
     ...testnet,

@@ -13,7 +13,7 @@ import { testnetLinkOf } from '../faults/link.ts'
 import { needsOf } from '../faults/needs.ts'
 import type { RunHistory } from '../history/history.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
-import { CANNOT_PASS, findGapObstacles } from '../verdict/foresight.ts'
+import { CANNOT_PASS, findGapObstacles, lacksWithoutWatch } from '../verdict/foresight.ts'
 import type { Session } from './session.ts'
 
 const withoutKernel: Lacks = {
@@ -33,13 +33,12 @@ const runOf = ({ experiment, compiled, testnet, target, shared }: Session): Inte
 
 /** Asks the nodes of whose machines these faults need something, and returns the run with all that its nodes lack. */
 async function withLiveLacks(session: Session, compiled: readonly CompiledFault[]): Promise<IntendedRun> {
-  const { processClients, target, testnet, signal, recorder } = session
+  const { processClients, target, testnet, signal } = session
   const asked = compiled.flatMap(fault => {
     const needs = needsOf(fault, testnet.nodes.length)
     return hostAbilities.filter(need => needs.includes(need)).flatMap(need => nodesNeeding(need, fault, testnet))
   })
   const ofHosts = new Map<string, Lacks>()
-  let ranUnwatched = false
   await Promise.all(
     [...new Set(asked)].map(async node => {
       // A node that does not answer is another problem.
@@ -47,15 +46,11 @@ async function withLiveLacks(session: Session, compiled: readonly CompiledFault[
         .get(node)
         ?.machine({ signal })
         .catch(() => undefined)
-      if (report) ofHosts.set(node, lacksOfHost(report.unsupported, node))
-      if (report?.ranUnwatched) ranUnwatched = true
+      if (!report) return
+      const unwatched = report.ranUnwatched && lacksWithoutWatch(testnet, node)
+      ofHosts.set(node, { ...unwatched, ...lacksOfHost(report.unsupported, node) })
     }),
   )
-  const powerLoss = compiled.find(({ traits }) => traits.loses === 'unsynced-writes')
-  if (powerLoss && ranUnwatched)
-    recorder.note(
-      `fault ${powerLoss.fault.name} cannot prove durability: start the testnet with \`spec.chaos.watchWrites: true\``,
-    )
   const lacksOf = (node: string): Lacks => ({
     ...(target.fidelity === 'userspace' && withoutKernel),
     ...ofHosts.get(node),

@@ -1,12 +1,14 @@
 // The gaps that will take away the pass, as far as they are certain before the first fault (ADR 133). Each comes from
 // the module of its check, and the judge's own rule decides whether it blocks.
 
+import type { Lacks } from '../../api/abilities.ts'
 import { type Finding, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
 import type { IntendedRun, RunObstacle } from '../experiment/obstacles.ts'
 import type { RunHistory } from '../history/history.ts'
 import { highestFinalized } from '../history/rounds.ts'
 import { servicesOf } from '../model/select.ts'
-import { foreseeDurabilityGaps } from './durability/coverage.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { findMissingCrashPromise, foreseeDurabilityGaps } from './durability/coverage.ts'
 import { acceptanceOf, gapSentence, judgeGap } from './gaps.ts'
 import { knownGaps } from './known-gaps.ts'
 import { foreseeValidatorGaps } from './liveness/validators.ts'
@@ -45,4 +47,20 @@ export function findGapObstacles(run: IntendedRun, steady?: RunHistory): RunObst
     gapSentence(gap).replace(acceptanceOf([...accepted, gap.id]), `${all} in the Testnet and start it anew`),
   )
   return [...new Set(sentences)].map(sentence => ({ text: `${CANNOT_PASS}, because ${sentence}` }))
+}
+
+/**
+ * Returns what a node or a service lacks if it has run without the watch on its writes. A power loss then takes only
+ * what the node writes during the run, which is enough where the gap that this leaves does not block a pass.
+ */
+export function lacksWithoutWatch(testnet: TestnetFacts, node: string): Lacks {
+  const { nodes, acceptGaps = [] } = testnet
+  const id = nodes.some(({ name }) => name === node) ? 'durability' : `service-${node}`
+  if (acceptGaps.includes(id) || (id === 'durability' && findMissingCrashPromise(testnet))) return {}
+  return {
+    powerLoss: {
+      reason: 'the nodes do not have `spec.chaos.watchWrites: true` from their first start on',
+      fix: 'delete the testnet with its data, and start it with that line',
+    },
+  }
 }

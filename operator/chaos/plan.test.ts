@@ -118,6 +118,13 @@ describe('an experiment that waits', () => {
       ['Inconclusive', 'Unsupported'],
       /chaos\.kernel: false/,
     ],
+    [
+      'a power loss of nodes whose writes are not watched',
+      {},
+      { faults: [{ name: 'power', duration: '5s', powerLoss: {} }] },
+      ['Inconclusive', 'Unsupported'],
+      /chaos\.watchWrites: true/,
+    ],
     ['an abort', {}, { abort: true }, ['Aborted', 'Aborted'], /before it began/],
   ])('because of %s', (_name, more, spec, phase, words) => {
     const { status, create } = planOfOne(T0, 'a', { experiments: [experiment('a', { spec })], ...more })

@@ -18,7 +18,7 @@ import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
 import { isLasting, lengthOf } from '../../chaos/model/link-rules.ts'
 import { healLimitMs, latestStarts, runLength, withWaitForOthers } from '../../chaos/model/run-length.ts'
 import { type Experiment, writtenName } from '../../chaos/model/values.ts'
-import { findGapObstacles } from '../../chaos/verdict/foresight.ts'
+import { findGapObstacles, lacksWithoutWatch } from '../../chaos/verdict/foresight.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { lacksWithout, siteOf } from '../../testnet/abilities.ts'
@@ -83,11 +83,12 @@ function whyNotOn(
   const faults = violationsInRuns(whole, run => checkPart(partOf(run.experiment), 'cluster'))
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
   const lacks = hasAgents ? {} : lacksWithout('agents', siteOf(document.spec, 'cluster'), noAgents)
-  const runs = runsOf(whole).map(run => ({
-    ...intendedRun(partOf(run.experiment), 'cluster'),
-    isScripted,
-    lacksOf: () => lacks,
-  }))
+  const isWatched = document.spec.chaos?.watchWrites
+  const runs = runsOf(whole).map(run => {
+    const intended = intendedRun(partOf(run.experiment), 'cluster')
+    const lacksOf = (node: string) => ({ ...(!isWatched && lacksWithoutWatch(intended.testnet, node)), ...lacks })
+    return { ...intended, isScripted, lacksOf }
+  })
   const obstacles = new Set(runs.flatMap(run => [...findObstacles(run), ...findGapObstacles(run)]).map(obstacleText))
   if (obstacles.size > 0) return { reason: 'Unsupported', message: [...obstacles].join('; ') }
   const unfit = experiment.spec.portable && whyUnfit(experimentOn(experiment, document), document)

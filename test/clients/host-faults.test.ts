@@ -18,8 +18,13 @@ describe.skipIf(!canRun)('four validators of CometBFT', () => {
   const cli = ordinaryUser()
   beforeAll(() => {
     const groups = `    - { name: a, role: miner, count: 4, client: { command: ${copyProgram(cli, 'cometbft')} } }`
+    // With the gap accepted, the tracer attaches to clients that already run.
+    const testnet = clientYaml('cometbft', 'net', groups, {}).replace(
+      'chain: {',
+      'chain: { promises: { acceptGaps: [durability] },',
+    )
     // An idle client may need less than a CPU limit.
-    return cli.up(`${clientYaml('cometbft', 'net', groups, {})}  load: { rate: 20 }\n`)
+    return cli.up(`${testnet}  load: { rate: 20 }\n`)
   })
   afterAll(() => cli.remove())
   const heightOf = async (node: string): Promise<number> =>
@@ -82,10 +87,27 @@ describe.skipIf(!canRun)('four validators of CometBFT', () => {
   })
 })
 
+const unwatched = testnetYaml('net', { miner: 1 }, '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }')
+const watched = unwatched.replace('spec:\n', 'spec:\n  chaos: { watchWrites: true }\n')
+
+test('a power loss is refused if the node has once run without the watch, which only the node knows', async () => {
+  const cli = commandLine(realNodes)
+  onTestFinished(() => cli.remove())
+  await cli.up(unwatched)
+  await cli.run('down', 'net', '--keep-data')
+  await cli.up(watched)
+  const file = experimentFile(cli, { faults: [faultOn('miner-0', 'power', { powerLoss: {} })] })
+  expect(await cli.run('plan', file)).toMatchObject({ code: 0 })
+  expect(await cli.run('chaos', 'run', file)).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('delete the testnet with its data'),
+  })
+})
+
 test('without the tracer a testnet runs, and these faults are refused with the fix', async () => {
   const cli = commandLine({ ...realNodes, TRELLIS_NATIVE_PROGRAM: 'no-such-program' })
   onTestFinished(() => cli.remove())
-  await cli.up(testnetYaml('net', { miner: 1 }, '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }'))
+  await cli.up(watched)
   const file = experimentFile(cli, { faults: [faultOn('miner-0', 'power', { powerLoss: {} })] })
   // With a tracer for the command, it is the node that refuses.
   for (const run of [

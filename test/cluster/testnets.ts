@@ -13,7 +13,7 @@ import { until } from './until.ts'
 export const testnetKind = resource<StoredTestnet>('trellis.dev/v1alpha1', 'Testnet', 'testnets')
 
 /** What a small testnet says besides its groups; an hour of blocks takes half an hour. */
-const quick = { chain: { blockInterval: '500ms', finality: { checkpointInterval: 4 } } }
+export const quick = { chain: { blockInterval: '500ms', finality: { checkpointInterval: 4 } } }
 export const boot = { name: 'boot', role: 'bootstrap' } as const
 export const miners = (count: number, more: Changes = {}) => ({ name: 'miner', role: 'miner', count, ...more })
 

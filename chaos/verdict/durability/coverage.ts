@@ -24,7 +24,7 @@ const START_LATER = 'start the fault later with `at`'
 const severity = { shutdown: 0, kill: 1, 'power loss': 2 }
 
 /** Returns the gap of a chain that promises nothing about a crash; undefined for any other. */
-function findMissingCrashPromise({ survivesCrash, finality }: TestnetFacts): Gap | undefined {
+export function findMissingCrashPromise({ survivesCrash, finality }: TestnetFacts): Gap | undefined {
   if (survivesCrash === 'blocks' || (survivesCrash === 'finalized' && finality !== 'none')) return undefined
   const reason = 'this chain does not promise that blocks survive a crash'
   return { reason, fix: 'set `promises.survivesCrash: blocks` if they do', isPromised: false }

@@ -55,6 +55,8 @@ async function measure(checkout: string, at: string, say: (line: string) => void
   const cli = commandLine({}, join(checkout, 'bin/trellis'))
   try {
     const testnet = JSON.parse(cometbftNodes(4))
+    // `chaos.watchWrites` would also trace the nodes that are only killed. The older commit refuses no power loss.
+    if (checkout === packageFolder()) testnet.spec.chain.promises = { acceptGaps: ['durability'] }
     await cli.up(JSON.stringify({ ...testnet, spec: { ...testnet.spec, load: { rate: TRANSACTIONS_PER_SECOND } } }))
     const faults = [
       { name: 'early', duration: '1s', select: { names: [WATCHED[1], KILLED[1]] }, kill: {} },

@@ -9,7 +9,7 @@ import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
 import { installed } from '../chart.ts'
 import { list } from '../cluster-api.ts'
 import { Experiments } from '../experiments.ts'
-import { boot, miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
+import { boot, miners, quick, type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notInstallable } from '../under-test.ts'
 
 const groups = [boot, miners(3), { name: 'twin', role: 'twin', twinOf: 'miner' }]
@@ -26,7 +26,9 @@ describe.skipIf(notInstallable)('in pods', () => {
     await installed()
     space = await TestNamespace.create('faults')
     const attacker = { name: 'x', role: 'attacker', identities: 2 }
-    testnet = await space.testnet('net', [...groups, attacker], { services })
+    // The power loss comes without `chaos.watchWrites`.
+    const chain = { ...quick.chain, promises: { acceptGaps: ['durability'] } }
+    testnet = await space.testnet('net', [...groups, attacker], { services, chain })
     chaos = new Experiments(testnet)
     // A dormant twin keeps no testnet from being ready.
     await testnet.untilReady(240_000)

@@ -54,28 +54,35 @@ describe.skipIf(notInstallable).concurrent('in pods', () => {
   })
   afterAll(() => space?.remove())
 
-  test('a kill ends on time again and again, and an image that ends immediately has crashed', async ({ expect }) => {
-    const testnet = await space.testnet('own', [boot, miners(2)])
+  test('a kill ends on time again and again, and a leak and an image that ends immediately are crashes', async ({
+    expect,
+  }) => {
+    const testnet = await space.testnet('own', [{ ...boot, resources: { limits: { memory: '400Mi' } } }, miners(2)])
     await testnet.untilReady(240_000)
     const kills = [0, 1, 2, 3].map(turn =>
       faultOn('miner-0', `kill-${turn}`, { ...(turn > 0 && { when: after(turn - 1) }), duration: '1s', kill: {} }),
     )
     // That program does not take the configuration of a node.
     const swap = faultOn('miner-1', 'swap', { when: after(2), duration: '3s', replace: { image: given.operatorImage } })
-    const record = await new Experiments(testnet).untilRecorded('again', {
-      ...withoutWaiting,
-      faults: [...kills, swap],
-    })
+    const chaos = new Experiments(testnet)
+    await chaos.apply('again', { ...withoutWaiting, faults: [...kills, swap] })
+    await testnet.until('the faults begin', 150_000, async () => (await chaos.status('again')).phase === 'Injecting')
+    const leak = 'Buffer.alloc(6e8, 1)'
+    await $({ nothrow: true, quiet: true })`${kubectl()} exec ${podName('own', 'boot-0')} -c node -- ${NODE} -e ${leak}`
+    await chaos.untilOver('again')
+    const record = await chaos.record('again')
 
     const verdict = judge(record)
-    expect
-      .soft(verdict.reason)
-      .toMatch(/^miner-1 crashed .* after swap started the other build: .*exit code 3: cannot run/)
+    const crashes = linesOfFinding(findingIn(verdict, 'crash'))
+    expect.soft(verdict.result).toBe('failed')
+    expect.soft(crashes).toMatch(/boot-0 .*ran out of memory under its limit of 400Mi/)
+    expect.soft(crashes).toMatch(/miner-1 crashed .* after swap started the other build: .*exit code 3: cannot run/)
     expect.soft(findingIn(verdict, 'effect').passed, linesOfFinding(findingIn(verdict, 'effect'))).toBe(true)
     const ends = record.exits!.filter(({ node }) => node === 'miner-0')
     expect.soft(ends).toMatchObject(Array(4).fill({ askedBy: 'experiment', signal: 'SIGKILL' }))
     expect.soft((await testnet.pod('miner-0'))!.status!.containerStatuses![0]!.restartCount).toBe(0)
-    expect.soft(new Set(record.interruptions!.map(({ node }) => node))).toEqual(new Set(['miner-1']))
+    const taken = record.interruptions?.filter(({ node, takes }) => node !== 'boot-0' || takes)
+    expect.soft(new Set(taken?.map(({ node }) => node))).toEqual(new Set(['miner-1']))
   })
 
   test('the genesis outlives its pod, and an eviction is not charged to the chain', async ({ expect }) => {
