@@ -30,7 +30,7 @@ export const exitSchema = z.object({
     .array(z.enum([...stopSignals, 'SIGKILL']))
     .max(2)
     .optional(),
-  /** The time since the first of them, in true milliseconds. */
+  /** The time since the first of them, in milliseconds. */
   tookMs: z.number().min(0).optional(),
   /** The exit code of the client, where a sidecar runs one; null when a signal ended it or it could not be started. */
   code: z.int().nullable(),

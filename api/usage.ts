@@ -16,7 +16,7 @@ export const usageSchema = z.object({
   /** The CPU time since the start of the process. */
   cpuMs: count,
   /**
-   * For how long its threads could run but waited for a CPU, summed over all of them, in true milliseconds since the
+   * For how long its threads could run but waited for a CPU, summed over all of them, in milliseconds since the
    * start of the process. It never goes down. Absent where the kernel does not count it.
    */
   waitMs: count.optional(),

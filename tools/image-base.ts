@@ -11,8 +11,8 @@ import { COMMON_LICENSES, DEBIAN_VERSION_FILE } from './notices/system.ts'
 import { lockedPackage } from './platform-package.ts'
 
 const packages = ['libc6', 'libstdc++6', 'libgcc-s1', 'libatomic1']
-/** Programs of the net agent and of a CI job. */
-const tools = ['nftables', 'iproute2', 'util-linux', 'dash', 'coreutils', 'grep', 'sed', 'procps']
+/** Programs of the net agent and of a CI job. `kubectl cp` needs tar. */
+const tools = ['nftables', 'iproute2', 'util-linux', 'dash', 'coreutils', 'grep', 'sed', 'procps', 'tar']
 
 /** A hash of everything that the base contains, such as the releases of Debian and Node. */
 export function baseKey(arch: string): string {

@@ -10,7 +10,7 @@ import { abortForJudge, healBeforeStage } from './recovery.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
 
-/** The usual time of the heals before and after a last stage, and of the observation: block intervals, and true milliseconds more. */
+/** The usual time of the heals before and after a last stage, and of the observation: block intervals, and milliseconds more. */
 const ENDING_BLOCKS = 12
 const ENDING_MS = 10_000
 

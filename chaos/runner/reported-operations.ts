@@ -69,7 +69,7 @@ export interface ReportingPlace {
   readonly urls: ReadonlyMap<string, readonly string[]>
   /** The node of a line that names none. */
   readonly node: string
-  /** When the program was launched. This and all other times are true ones, on the runner's clock. */
+  /** When the program was launched. This and all other times are on the runner's clock. */
   readonly launchedAt: number
   /** How long the fastest lines need to arrive from a machine with another clock; 0 on the runner's own. */
   readonly delayMs: number

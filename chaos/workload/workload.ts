@@ -41,7 +41,6 @@ export interface WorkloadParts {
   readonly record: Readonly<RunRecord>
   readonly append: (entry: JournalEntry) => void
   readonly setFacts: (facts: WorkloadFacts) => void
-  /** Returns the time of the chain. */
   readonly now: () => number
   /** The longest time that the run can take. */
   readonly lengthMs: number

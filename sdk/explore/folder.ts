@@ -15,7 +15,7 @@ import { numberedSecrets, RunSecrets, secretSeedOf } from '../run-folder/secrets
 import { shellLine } from '../shell-line.ts'
 import type { CommonSettings } from './settings.ts'
 
-export const SEARCH_STATE_FILE = 'search.json'
+const SEARCH_STATE_FILE = 'search.json'
 const STATE_VERSION = 4
 
 /** The names that a search gives to files and folders. */
