@@ -18,6 +18,8 @@ export type CommandChild = Pick<EventEmitter, 'once'> &
   Pick<ChildProcess, 'pid' | 'kill' | 'stdin' | 'stdout' | 'stderr'>
 
 interface CommandOptions extends ExecRequest {
+  /** Whether a command that ends by itself may leave processes. */
+  readonly keepsDaemons?: boolean
   /** Replaces the kill of its descendants and its process group. After its exit it is called too, for what it has left. */
   readonly kill?: (hasExited: boolean) => void
 }
@@ -98,8 +100,9 @@ export class RunningCommand {
 
   /** Kills the command with its descendants and its process group. What it has printed can still be read. */
   kill(): void {
-    const { kill } = this.#options
+    const { kill, keepsDaemons } = this.#options
     if (kill) return void kill(this.#hasExited)
+    if (keepsDaemons && this.#hasExited) return
     this.#signalAll('SIGKILL')
     if (this.#child.pid !== undefined) sendSignal(-this.#child.pid, 'SIGKILL')
   }

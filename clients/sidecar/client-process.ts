@@ -152,11 +152,16 @@ export class ClientProcess {
     return await this.#finish(this.spawnCommand(command), timeUp)
   }
 
-  /** Waits for a command, and writes its output to the node's log. */
+  /** Waits for a command, and writes its output to the node's log. What it leaves ends with the node. */
   async #finish(child: NodeChild, timeUp: AbortSignal): Promise<LoggedEnd> {
     const { signal } = this.#ending
     const log = new OutputLines({ name: undefined, write: this.#parts.node.writeOutput, onLine: () => {} })
-    this.#command = new RunningCommand(child, { signal: timeUp, mergesOutput: true, onOutput: text => log.take(text) })
+    this.#command = new RunningCommand(child, {
+      signal: timeUp,
+      keepsDaemons: true,
+      mergesOutput: true,
+      onOutput: text => log.take(text),
+    })
     this.#reportPids(child)
     try {
       const { exit = { code: null, signal: 'SIGKILL' }, stdout: output } = await this.#command.finish()

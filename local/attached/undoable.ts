@@ -4,7 +4,6 @@ import { closeSync, fstatSync, openSync } from 'node:fs'
 import { span } from '../../foundation/format.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { RunningCommand } from '../../foundation/running-command.ts'
-import { sendToGroup } from '../../foundation/signals.ts'
 import { boundLog, tailLog } from '../log-file.ts'
 
 /** `docker stop` and systemd wait for up to 90 s. */
@@ -52,12 +51,7 @@ export function runUndoable(first: NamedCommand, second: NamedCommand, cwd: stri
   const timeoutMs = COMMAND_WITHIN_MS
   // What a command leaves may be the node itself, and so may a second command that stays in the foreground.
   const undoing = new RunningCommand(guard, { timeoutMs, kill: () => guard.unref() })
-  const doing = new RunningCommand(child, {
-    timeoutMs,
-    kill: hasExited => {
-      if (!hasExited && child.pid !== undefined) sendToGroup(child.pid, 'SIGKILL')
-    },
-  })
+  const doing = new RunningCommand(child, { timeoutMs, keepsDaemons: true })
 
   async function succeed(running: RunningCommand, { name }: NamedCommand): Promise<void> {
     const command = `the command \`${name}\``

@@ -318,7 +318,8 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
     const script = open(true)
     const mayRun = (source = script) => source.whyForbidden!(examples['faults[].run']!.faults[0] as never) === undefined
     expect(mayRun()).toBe(true)
-    await annotate({ ...withStep, [PRIVILEGED_SCRIPT_ANNOTATION]: null })
+    const unmarked = { ...withStep, [PRIVILEGED_SCRIPT_ANNOTATION]: null }
+    await cluster.patch(experiments, stored.metadata, { metadata: { annotations: unmarked } })
     await script.read(never)
     return [creates, changes, mayRun(), mayRun(open(false)), await attempt(annotate(mark), refusal)]
   },
