@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -31,4 +32,14 @@ test('a command that finds processes by their arguments does not find the shell 
   await done.finally(undo)
   expect(output()).toContain('/bin/sh')
   expect(output()).not.toContain('node-7')
+})
+
+test('undoes a command after its end, also when the runner dies while it runs', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'trellis-undo-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const program = `const { runUndoable } = await import(${JSON.stringify(`${import.meta.dirname}/undoable.ts`)})
+    runUndoable({ words: ['sh', '-c', 'sleep 0.5; echo done'] }, { words: ['echo', 'undone'] }, '.', 'log')
+    process.kill(process.pid, 'SIGKILL')`
+  spawn(process.execPath, ['--input-type=module', '--eval', program], { cwd: folder, stdio: 'inherit' })
+  await expect.poll(() => readFileSync(join(folder, 'log'), 'utf8'), { timeout: 20_000 }).toBe('done\nundone\n')
 })
