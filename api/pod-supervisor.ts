@@ -40,6 +40,12 @@ export const supervisorActSchema = z.object({
   runningThreads: z.int().optional(),
 })
 
+/** The command that a client runs in place of its own, and until when. */
+export const otherCommandSchema = z.object({
+  build: z.object({ command: z.string(), args: z.array(z.string()) }),
+  until: z.number(),
+})
+
 export const TROUBLE_PATH = '/v1/trouble'
 /** A node that is `unable` runs, but cannot work. One that is `waiting` may still become ready by itself. */
 export const podTroubleSchema = z.object({ kind: z.enum(['crashing', 'unable', 'waiting']), reason: z.string() })

@@ -112,7 +112,7 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
   replace: ofProcesses,
   replaceProgram: { ...ofProcesses, image: inContainers, compose: inContainers, pod: inContainers },
   replaceImage: { ...ofProcesses, builtIn: asProcesses, process: asProcesses },
-  replaceArgs: { ...ofClients, pod: no('a pod keeps its arguments', 'put them into the other image') },
+  replaceArgs: ofClients,
   keepBuild: {
     ...ofProcesses,
     pod: no('the operator restores the image', 'remove `keep`, and change the image of the Testnet'),

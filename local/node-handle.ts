@@ -1,14 +1,14 @@
 // How the supervisor of a testnet reaches a node. A built-in node is its child; sidecars.ts has the handle of a client.
 
 import { spawn } from 'node:child_process'
-import { closeSync, fstatSync, openSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { OtherBuild } from '../api/node-action.ts'
 import { exitLine, LAST_WORDS_LINES, type ProcessExit } from '../api/node-exit.ts'
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import { NATIVE_PROBLEM_VARIABLE } from '../foundation/native-program.ts'
 import { type Readiness, readinessOf } from '../runtime/readiness.ts'
-import { commandLine, withOtherBuild } from '../runtime/supervisor/command-line.ts'
+import { commandLine, withOtherBuild, writeClientCommand } from '../runtime/supervisor/command-line.ts'
 import { daemonMark, killDaemons } from '../runtime/supervisor/daemons.ts'
 import { childLife, type NodeLife } from '../runtime/supervisor/node-life.ts'
 import { niceSession } from '../runtime/supervisor/priority.ts'
@@ -104,7 +104,5 @@ export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildS
 function nodeCommand(own: readonly string[], config: string, build: OtherBuild | undefined): string[] {
   const { client }: Partial<SidecarConfig> = build ? JSON.parse(readFileSync(config, 'utf8')) : {}
   if (!client) return [...own.slice(0, -1), build?.command ?? own.at(-1)!, '--config', config]
-  const change = join(dirname(config), 'other-build.json')
-  writeFileSync(change, JSON.stringify({ client: { command: withOtherBuild(client.command, build) } }), { mode: 0o600 })
-  return [...own, '--config', config, '--config', change]
+  return [...own, '--config', config, ...writeClientCommand(dirname(config), withOtherBuild(client.command, build))]
 }

@@ -1,23 +1,13 @@
 // The arguments that `replace.args` gives each client: those it would have if the testnet's file named them.
 
-import { presetAlone } from '../api/protocols.ts'
-import { serviceCommand } from '../api/service.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { withClientArguments } from '../testnet/client-arguments.ts'
 import { expand } from '../testnet/expand.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
 import { relayedTestnet } from './other-testnets/plan.ts'
 import { placesOf } from './places.ts'
 import type { TestnetRecord } from './record.ts'
 import { absoluteWord } from './relative-words.ts'
-
-export function withClientArguments(testnet: Testnet, args: readonly string[]): Testnet {
-  const groups = testnet.spec.groups.map(({ client = presetAlone, ...group }) => ({
-    ...group,
-    client: { ...client, args: [...args] },
-  }))
-  const services = testnet.spec.services?.map(each => ({ ...each, command: [serviceCommand(each)[0]!, ...args] }))
-  return { ...testnet, spec: { ...testnet.spec, groups, services } }
-}
 
 /** Returns all arguments of each client by node, with those of its preset and with placeholders filled in. */
 export function otherArguments(

@@ -2,14 +2,14 @@
 
 import type { RuleViolation } from '../api/errors.ts'
 import { bridgesOf, foreignUses, testnetsIn } from '../api/several-testnets.ts'
-import type { Testnet } from '../api/testnet.ts'
-import { blockIntervalOf } from '../api/testnet.ts'
+import { blockIntervalOf, type Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/experiment/check.ts'
 import { checkAbilities, type IntendedRun } from '../chaos/experiment/obstacles.ts'
 import type { ChaosExperiment, FaultSpec } from '../chaos/experiment/schema.ts'
 import { compile } from '../chaos/faults/compile.ts'
 import type { WorldName } from './abilities.ts'
+import { checkClientArguments } from './client-arguments.ts'
 import { expand, placements } from './expand.ts'
 import { plannedFacts } from './facts.ts'
 import { experimentOn } from './heal-time.ts'
@@ -62,6 +62,7 @@ export function checkPart(part: ExperimentPart, world: WorldName): RuleViolation
   const { experiment, testnet, others } = part
   const violations = [
     ...checkAgainst(experiment, testnet.metadata.name, placements(testnet), others),
+    ...checkClientArguments(experiment, testnet),
     ...checkLossLimit(experiment, expand(testnet)),
   ]
   return violations.length > 0 ? [...violations, ...checkAbilities(intendedRun(part, world))] : []

@@ -1,7 +1,9 @@
 // ConfigMaps and Secrets: one of each for every revision of a group, and one of each for the testnet. Keys of the data are file names.
 
+import { z } from 'zod'
 import { type NodeLayers, splitLayers } from '../../api/config-layers.ts'
 import { type Genesis, genesisSchema } from '../../api/node-config.ts'
+import { usedProcessSchema } from '../../api/several-testnets.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { scriptsOf } from '../../testnet/container-layout.ts'
 import type { ConfigMap, Secret } from '../runtime/resource.ts'
@@ -83,6 +85,11 @@ export function configuration(input: BuildInput): Configuration {
 /** Returns the genesis in the text of TESTNET_FILE; undefined when it has no valid one. */
 export const genesisIn = (text: string | undefined): Genesis | undefined =>
   genesisSchema.safeParse((tryParseJson(text) as { genesis?: unknown } | undefined)?.genesis).data
+
+const usedSchema = z.array(usedProcessSchema.extend({ version: z.string() }))
+
+/** Returns the nodes and services of other testnets in the text of USED_FILE. */
+export const usedProcessesIn = (text: string | undefined) => usedSchema.safeParse(tryParseJson(text)).data ?? []
 
 export const adminSecret = (metadata: Secret['metadata'], adminToken: string, more = {}): Secret =>
   secret(metadata, { [ADMIN_TOKEN]: adminToken, [ADMIN_FILE]: JSON.stringify({ adminToken }), ...more })

@@ -37,6 +37,7 @@ import { ifFound } from '../runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../runtime/resource.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
 import { agentClients, installGates } from './agent-access.ts'
+import { otherCommands } from './other-commands.ts'
 import { inUrl, type NodePods, type PodAddress } from './pod-addresses.ts'
 import { podLinks } from './pod-links.ts'
 import { type PodNodeOptions, podNode } from './pod-node.ts'
@@ -177,6 +178,8 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     supervisors,
     history,
     stop: options.stop,
+    endsBy,
+    commandWith: otherCommands(given, secrets, namespace),
     signal,
     deletePod: async node => {
       const pod = pods.of(node)

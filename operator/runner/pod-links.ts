@@ -13,7 +13,7 @@ import { type ServiceRoute, withMissedServices, withServices } from './selected/
 const AGAIN_MS = 200
 const PUT_TIMEOUT_MS = 1_000
 
-export interface PodNetwork {
+export interface NodeHosts {
   /** Returns the node's present IP address; empty when it has none. */
   hostOf(node: string): string
   onChange(listener: (node: string) => void): void
@@ -27,7 +27,7 @@ export interface PodNetwork {
  * Returns the function that makes the links of a node from the store that applies its rows, which is a net agent or the node
  * itself. They follow the pods until the signal aborts.
  */
-export function podLinks(network: PodNetwork, signal: AbortSignal) {
+export function podLinks(network: NodeHosts, signal: AbortSignal) {
   /** The same classes stay the same object until an address changes, by which a store recognises a renewal. */
   let known = new WeakMap<LinkRow['classes'], LinkRow['classes']>()
   network.onChange(() => {

@@ -1,7 +1,7 @@
 // Kills, pauses and restarts nodes in pods: by a request to the pod's supervisor, by deleting the pod, or by changing its image.
 // An action that needs a new container is done only when Kubernetes has started it, so that time is part of no fault and no heal.
 
-import { noProcess, type ProcessAct } from '../../api/node-action.ts'
+import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from '../../api/node-action.ts'
 import type { TargetNode } from '../../chaos/target/node.ts'
 import { NodeRefused } from '../../chaos/target/node-client.ts'
 import { span } from '../../foundation/format.ts'
@@ -29,6 +29,10 @@ export interface PodNodeOptions {
   readonly deletePod: (node: string) => Promise<void>
   /** Returns the function that gives the node's pod this image, or its own with null; undefined when it has that image. */
   readonly imageChange: (node: string, image: string | null) => (() => Promise<void>) | undefined
+  /** Returns the whole command of the node's client with these arguments. */
+  readonly commandWith: (node: string, args: readonly string[]) => readonly string[]
+  /** The absolute end of the run, milliseconds since the epoch. */
+  readonly endsBy: number
   /** When it aborts, nothing waits for Kubernetes any more. */
   readonly stop: AbortSignal
   /** Ends all requests. */
@@ -38,7 +42,7 @@ export interface PodNodeOptions {
 /** Returns a node whose pod the operator has made. */
 export function podNode(
   node: string,
-  { supervisors, history, deletePod, imageChange, stop, signal }: PodNodeOptions,
+  { supervisors, history, deletePod, imageChange, commandWith, endsBy, stop, signal }: PodNodeOptions,
 ): PodNode {
   /** Waits for a container that the experiment has requested, and for its supervisor. */
   async function untilStarted(): Promise<void> {
@@ -50,7 +54,7 @@ export function podNode(
   }
 
   /** Retries, because the container may be new. A kill and a pause also end by themselves. */
-  async function undo(action: 'revive' | 'resume'): Promise<ProcessAct> {
+  async function undo(action: 'revive' | 'resume' | 'restore'): Promise<ProcessAct> {
     await untilStarted()
     for (const deadline = Date.now() + ANSWERS_WITHIN_MS; ; await pause(AGAIN_MS, signal))
       try {
@@ -69,20 +73,39 @@ export function podNode(
     return wiped || { pid: last?.pid ?? null }
   }
 
-  async function swap(image: string | null): Promise<ProcessAct> {
-    // The own image must come back even if the other one never starts.
-    if (image !== null) await untilStarted()
+  async function replace({ image, args }: OtherBuild): Promise<ProcessAct> {
+    if (!image && !args) throw new Error('in a cluster, another build needs `image` or `args`')
+    const [command, ...words] = args ? commandWith(node, args) : []
+    // Like an image, the arguments may last until the end of the run, because nobody knows how long a container needs to start.
+    const terms = args && { build: { command, args: words }, until: endsBy }
+    await untilStarted()
+    const swapped = image ? await swap(image, terms) : undefined
+    return swapped ?? (terms ? await supervisors.act(node, 'restart', signal, terms) : noProcess)
+  }
+
+  /** Waits for nothing first, because the own image must come back even if the other one never starts. */
+  async function restore(): Promise<ProcessAct> {
+    const swapped = await swap(null)
+    const restored = await undo('restore')
+    return swapped ?? restored
+  }
+
+  /** Gives the pod this image, or its own with null. Returns undefined if it has that. `terms` name other arguments. */
+  async function swap(image: string | null, terms?: ActionOptions): Promise<ProcessAct | undefined> {
     const change = imageChange(node, image)
-    if (!change) return noProcess
+    if (!change) return undefined
     const old = await supervisors.read(node, signal)
     // The supervisor shuts the node down, so that its end is recorded as in any restart.
-    const halts = old !== undefined && old.state !== 'killed'
+    const halts = terms !== undefined || (old !== undefined && old.state !== 'killed')
     const { pid } = halts
-      ? await supervisors.act(node, 'halt', signal, { until: Date.now() + CONTAINER_STARTS_WITHIN_MS })
+      ? await supervisors.act(node, 'halt', signal, terms ?? { until: Date.now() + CONTAINER_STARTS_WITHIN_MS })
       : noProcess
     if (halts) await supervisors.read(node, signal)
+    // The own image must not start with the arguments of the other.
+    if (old && image === null) await supervisors.act(node, 'restore', signal)
     const since = Date.now()
     await change().catch(async error => {
+      if (terms) await undo('restore')
       if (halts) await undo('revive')
       throw error
     })
@@ -106,10 +129,9 @@ export function podNode(
   return {
     async act(action, { how, build, ...options } = {}) {
       if (action === 'revive' || action === 'resume') return await undo(action)
-      if (action === 'restore') return await swap(null)
+      if (action === 'restore') return await restore()
       if (how === 'pod') return await replacePod(options.wipe)
-      if (build && build.image === undefined) throw new Error('in a cluster, another build needs `image`')
-      if (build?.image) return await swap(build.image)
+      if (build) return await replace(build)
       await untilStarted()
       return await supervisors.act(node, action, signal, options)
     },

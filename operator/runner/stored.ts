@@ -12,8 +12,9 @@ import { tryParseJson } from '../../foundation/json.ts'
 import { expand } from '../../testnet/expand.ts'
 import { resolveRun } from '../../testnet/experiment-parts.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
-import { ADMIN_TOKEN, genesisIn, TESTNET_FILE } from '../build/configuration.ts'
+import { ADMIN_TOKEN, genesisIn, TESTNET_FILE, USED_FILE, usedProcessesIn } from '../build/configuration.ts'
 import { connectsDirectly } from '../build/connections.ts'
+import type { OtherTestnets } from '../build/input.ts'
 import { testnetObject } from '../build/names.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
@@ -112,10 +113,14 @@ function specDigestsOf(found: StoredTestnet): (string | undefined)[] {
 
 export interface Secrets {
   readonly adminToken: string
+  /** What the testnet uses of others. */
+  readonly used?: OtherTestnets['used']
 }
 
 /** Reads the testnet's Secret, which is mounted at `folder`. @throws file system errors */
 export async function readSecrets(folder: string): Promise<Secrets> {
   const adminToken = await readFile(join(folder, ADMIN_TOKEN), 'utf8')
-  return { adminToken: adminToken.trim() }
+  // Only a testnet that names others has this file.
+  const used = await readFile(join(folder, USED_FILE), 'utf8').catch(() => undefined)
+  return { adminToken: adminToken.trim(), used: usedProcessesIn(used) }
 }

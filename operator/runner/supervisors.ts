@@ -43,7 +43,7 @@ export class Supervisors {
 
   /** @throws NodeRefused, and an Error when no supervisor answers */
   async act(node: string, action: NodeAction, signal: AbortSignal, terms?: ActionOptions): Promise<ProcessAct> {
-    const shutsDown = action === 'halt' || action === 'restart'
+    const shutsDown = action === 'halt' || action === 'restart' || action === 'restore'
     const withinMs = ACT_WITHIN_MS + (shutsDown ? Math.max(USUAL_STOP_TIMEOUT_MS, this.#options.stopsWithinMs) : 0)
     return supervisorActSchema.parse(await this.#call(node, calls => calls.act(action, terms), withinMs, signal))
   }

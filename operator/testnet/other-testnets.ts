@@ -2,18 +2,16 @@
 // them stays in its Secret, so that it can restart while they are down (ADR 126).
 
 import { isDeepStrictEqual } from 'node:util'
-import { z } from 'zod'
 import { usableNodeNames } from '../../api/check/services.ts'
 import { checkAmong } from '../../api/check/several-testnets.ts'
 import { selectsPods } from '../../api/pod-members.ts'
 import { isService } from '../../api/roles.ts'
-import { foreignUses, namedTestnets, neededTestnets, usedProcessSchema } from '../../api/several-testnets.ts'
+import { foreignUses, namedTestnets, neededTestnets } from '../../api/several-testnets.ts'
 import { testnetDocument } from '../../api/testnet.ts'
-import { tryParseJson } from '../../foundation/json.ts'
 import { expand } from '../../testnet/expand.ts'
 import { processesIn } from '../../testnet/services.ts'
 import { usedProcessOf } from '../../testnet/used-testnets.ts'
-import { USED_FILE } from '../build/configuration.ts'
+import { USED_FILE, usedProcessesIn } from '../build/configuration.ts'
 import type { OtherTestnets } from '../build/input.ts'
 import { podName, ports, ROLE_LABEL } from '../build/names.ts'
 import { whyNotWithSelected } from '../build/other-testnets.ts'
@@ -28,8 +26,6 @@ import { isReady } from './pods.ts'
 import { linkedIn, type StoredTestnets, testnets } from './stored-testnet.ts'
 import type { Stores } from './stores.ts'
 import type { TestnetWorld, ValidTestnet } from './world.ts'
-
-const storedSchema = z.array(usedProcessSchema.extend({ version: z.string() }))
 
 /** A service whose pod is replaced may prepare again, with other outputs. */
 function versionOf({ metadata, status }: ValidTestnet, stores: Stores): string {
@@ -73,7 +69,7 @@ async function readUsed(
   stores: Stores,
   signal: AbortSignal,
 ): Promise<TestnetWorld['others']> {
-  const kept = storedSchema.safeParse(tryParseJson(storedSecretText(testnet, stored, USED_FILE))).data ?? []
+  const kept = usedProcessesIn(storedSecretText(testnet, stored, USED_FILE))
   const used: OtherTestnets['used'][number][] = []
   // Selected pods have their own settings.
   for (const name of selectsPods(testnet.spec) ? [] : neededTestnets(testnet)) {

@@ -1,6 +1,6 @@
 // Builds the command lines with which a supervisor starts the programs of a node.
 
-import { existsSync } from 'node:fs'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { OtherBuild } from '../../api/node-action.ts'
 import { SCRIPTS_FOLDER } from '../../api/pod-layout.ts'
@@ -26,6 +26,14 @@ export function commandLine(
 /** Returns the command of a client in another build. */
 export function withOtherBuild([program = '', ...args]: readonly string[], build: OtherBuild = {}): string[] {
   return [build.command ?? program, ...(build.args ?? args)]
+}
+
+/** Writes a configuration that gives the execution client of a built-in node this command. Returns the node's flags for it. */
+export function writeClientCommand(folder: string, command: readonly string[]): string[] {
+  const file = join(folder, 'other-build.json')
+  mkdirSync(folder, { recursive: true, mode: 0o700 })
+  writeFileSync(file, JSON.stringify({ client: { command } }), { mode: 0o600 })
+  return ['--config', file]
 }
 
 /** Returns the command with the absolute paths of a pod's scripts. Other relative paths lead into the node's folder. */

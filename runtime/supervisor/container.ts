@@ -1,4 +1,5 @@
 // What the supervisor of a pod reads from its container, and leaves there.
+
 import type { ChildProcess } from 'node:child_process'
 import {
   lstatSync,
@@ -16,7 +17,7 @@ import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-faults.ts'
 import { asWritten } from '../../api/log-line.ts'
 import { clientReportSchema, exitSchema, LAST_WORDS_LINES } from '../../api/node-exit.ts'
 import { MACHINE_SHORT, MEMORY_EXIT_CODES } from '../../api/out-of-memory.ts'
-import { type AddressWait, addressWaitSchema } from '../../api/pod-supervisor.ts'
+import { type AddressWait, addressWaitSchema, otherCommandSchema } from '../../api/pod-supervisor.ts'
 import { OutputTail } from '../../foundation/output-tail.ts'
 import { Log } from '../observe/log.ts'
 import { isLimitOutOfReach, oomKills, readMemory, wasKilledBelowLimit } from './memory.ts'
@@ -84,6 +85,9 @@ export const killFile = (dataDir: string) => valueFile(dataDir, 'killed-until', 
 /** Remembers the ends of a one-off task that has succeeded, so that it does not run again on the same chain. */
 export const finishedTaskFile = (dataDir: string) =>
   valueFile(dataDir, PORTABLE_HOST_FILES.finishedTask, z.array(exitSchema))
+
+/** Remembers the other arguments of a client for the next container too. */
+export const otherCommandFile = (dataDir: string) => valueFile(dataDir, 'other-command', otherCommandSchema)
 
 /** Tells the supervisor that its node waits for DNS, because the node serves no requests before it has started. */
 export const addressWaitFile = (dataDir: string) => valueFile<AddressWait>(dataDir, 'address-wait', addressWaitSchema)

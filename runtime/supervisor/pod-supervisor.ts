@@ -10,6 +10,7 @@ import { hasFinishedTask, type ProcessExit } from '../../api/node-exit.ts'
 import {
   entrypointSchema,
   MAX_POD_EXITS,
+  otherCommandSchema,
   POD_CALLS,
   type PodTrouble,
   SUPERVISOR_STOPPING,
@@ -27,7 +28,15 @@ import { isUpgraded, routeUpgrades } from '../http/upgrade.ts'
 import { Log } from '../observe/log.ts'
 import { readinessOf } from '../readiness.ts'
 import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
-import { addressWaitFile, emptyMount, finishedTaskFile, killFile, terminationLog, watchMemory } from './container.ts'
+import {
+  addressWaitFile,
+  emptyMount,
+  finishedTaskFile,
+  killFile,
+  otherCommandFile,
+  terminationLog,
+  watchMemory,
+} from './container.ts'
 import { killDaemons } from './daemons.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
 import { type ProcessSite, type ProcessStatus, SupervisedProcess } from './supervised-process.ts'
@@ -60,7 +69,7 @@ const settingsSchema = z.object({
 const termsSchema = z.object({ until: z.number(), wipe: z.boolean().optional(), loss: fileLossSchema.optional() })
 
 export interface PodCalls {
-  /** Resolves when the action is done. A kill also lasts in the next container, but a halt does not. */
+  /** Resolves when the action is done. A kill and other arguments also last in the next container, but a halt does not. */
   act(action: NodeAction, options?: ActionOptions): Promise<ProcessAct>
   /** Returns the state, with the ends of processes after this time. */
   read(since: number): SupervisorReport
@@ -99,6 +108,7 @@ async function supervise(
   const { begin, lastLines } = create(dataDir)
   const log = rootLog.child({ node: name })
   const killed = killFile(dataDir)
+  const otherCommand = otherCommandFile(dataDir)
   const waited = addressWaitFile(dataDir)
   waited.remove()
   const finished = finishedTaskFile(dataDir)
@@ -150,6 +160,8 @@ async function supervise(
     async start(isAfresh) {
       if (node.status.state !== 'stopped') return
       if (isFinished()) return void follower?.rpc.notify('status', node.status)
+      const other = otherCommand.read()
+      if (other && other.until > Date.now()) node.setBuild(other.build, other.until)
       const until = isAfresh ? 0 : (killed.read() ?? 0)
       if (until > Date.now()) await node.act('kill', { until })
       else node.start()
@@ -159,13 +171,16 @@ async function supervise(
     async act(action, options) {
       const missed = options?.wipe && whyWipeMisses({ dataDir, dataPaths, sharedPaths }, node.life?.roots ?? [])
       if (missed) throw new Error(missed)
+      const other = options?.build && otherCommandSchema.parse(options)
+      if (other) otherCommand.write(other)
+      if (action === 'restore') otherCommand.remove()
       if (!['kill', 'halt', 'pause'].includes(action))
-        return await node.act(action, { wipe: options?.wipe, byHand: options?.byHand })
+        return await node.act(action, { wipe: options?.wipe, byHand: options?.byHand, ...other })
       // Without an end, a fault would outlive a runner that dies.
       const terms = termsSchema.parse(options)
       const leftMs = Math.ceil(terms.until - Date.now())
       if (leftMs <= 0) throw new Error(`until: was ${-leftMs} ms ago; are both clocks right?`)
-      const acted = await node.act(action, terms)
+      const acted = await node.act(action, { ...terms, ...other })
       if (action === 'kill') killed.write(terms.until)
       return acted
     },

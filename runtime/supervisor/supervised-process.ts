@@ -169,6 +169,15 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     return action === 'restore' ? await this.#restore() : await this.#hold.act(action, options)
   }
 
+  /** Makes the next start run this build, or the node's own. */
+  setBuild(build: OtherBuild | undefined, until?: number): void {
+    this.#leases.forget('build')
+    const whole = build && { ...this.#keptBuild, ...build }
+    if (build?.keep) this.#keptBuild = whole
+    this.#otherBuild = build?.keep ? undefined : whole
+    if (this.#otherBuild) this.#leases.keep('build', undefined, until)
+  }
+
   /** Kills the node like a crash if it has more memory than this quantity. */
   async limitMemory(limit: string): Promise<void> {
     const life = this.#running
@@ -196,17 +205,8 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
 
   async #restore(): Promise<ProcessAct> {
     const hasOther = this.#otherBuild !== undefined
-    this.#setBuild(undefined)
+    this.setBuild(undefined)
     return hasOther && this.#state !== 'killed' ? await this.#hold.act('restart') : noProcess
-  }
-
-  /** Makes the next start run this build, or the node's own. */
-  #setBuild(build: OtherBuild | undefined, until?: number): void {
-    this.#leases.forget('build')
-    const whole = build && { ...this.#keptBuild, ...build }
-    if (build?.keep) this.#keptBuild = whole
-    this.#otherBuild = build?.keep ? undefined : whole
-    if (this.#otherBuild) this.#leases.keep('build', undefined, until)
   }
 
   /** Stops all threads. It does so again for a paused program, which the end of its node's pause has continued. */
@@ -242,7 +242,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     await this.#end(byHand ? 'user' : 'experiment', action === 'kill' ? 0 : (graceMs ?? this.#graceMs))
     if (this.#isOver) return { pid }
     if (action !== 'restart') this.#set('killed')
-    if (build) this.#setBuild(build, until)
+    if (build) this.setBuild(build, until)
     if (wipe) this.#wipe()
     return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir!, loss, Date.now(), this.#site) }) }
   }

@@ -14,13 +14,6 @@ test('paths in the arguments of another build are relative to the experiment', (
   expect(argumentsFor('exec', ['./new.mjs', '{name}', 'a/b'])).toEqual(['/files/new.mjs', '{name}', 'a/b'])
 })
 
-test.each([
-  ['exec', ['{hots}'], 'unknown placeholder {hots}'],
-  ['cometbft', ['{port.grpc}'], 'unknown placeholder {port.grpc}'],
-])('refuses arguments for %s: %s', (protocol, args, message) => {
-  expect(() => argumentsFor(protocol, args)).toThrow(message)
-})
-
 /** Returns the command of a client whose testnet is in the tutorial's folder. */
 function clientCommand(...words: string[]): string[] {
   const testnet = { spec: { chain: { protocol: 'exec' }, groups: [] } } as unknown as Testnet

@@ -2,9 +2,7 @@
 
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { placeholdersOf } from '../../api/check/exec.ts'
-import { placeholdersIn } from '../../api/placeholders.ts'
-import { isReleased, presetAlone } from '../../api/protocols.ts'
+import { isReleased } from '../../api/protocols.ts'
 import { isService } from '../../api/roles.ts'
 import { isAmongScripts, SCRIPT_NAME } from '../../api/scripts.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
@@ -96,10 +94,7 @@ export function withPrograms(
         ).command
         return [isPath ? found : program, ...words]
       },
-      buildArguments: words => {
-        checkArguments(words, spec, fault.name, `${kind}.args`)
-        return isInEngine ? inContainer(words) : words.map(word => absoluteWord(word, file))
-      },
+      buildArguments: words => (isInEngine ? inContainer(words) : words.map(word => absoluteWord(word, file))),
     }
     return locate ? { ...fault, [kind]: locate(fault[kind], finder) } : fault
   })
@@ -111,16 +106,6 @@ export function withPrograms(
     ...experiment,
     spec: { ...experiment.spec, faults, ...(checks && { checks }), ...(workload && { workload }) },
   }
-}
-
-function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string, field: string): void {
-  const known = spec.groups.flatMap(({ client = presetAlone }) => placeholdersOf(client, spec))
-  const unknown = placeholdersIn(args).find(name => !known.includes(name))
-  if (unknown)
-    throw new UsageError(
-      `fault ${fault}: \`${field}\` has the unknown placeholder {${unknown}}`,
-      `use ${[...new Set(known)].map(name => `{${name}}`).join(', ')}`,
-    )
 }
 
 /** Returns the path of a program, which is built unless this machine has it. @throws UsageError */

@@ -57,7 +57,6 @@ const fault = (action: object) => ({ faults: [{ name: 'it', ...action }] })
 const replacing = (image: string, more = {}) => fault({ duration: '5s', replace: { image, ...more } })
 const upgrading = (more: object) => fault({ upgrade: { height: 9, ...more } })
 const allowedImage = 'registry.example.com/node:2'
-/** The definition refuses `args` in a cluster before any policy sees them, so only a matrix or a script can have them. */
 const examples: Readonly<Record<string, { faults: object[]; workload?: object; checks?: object[] }>> = {
   'faults[].run': fault({ run: command }),
   'faults[].restart.run': fault({ duration: '1s', restart: { run: [['true']] } }),
@@ -72,7 +71,6 @@ const examples: Readonly<Record<string, { faults: object[]; workload?: object; c
   'checks[]': { faults: [cut], checks: [{ name: 'it', node: 'miners-0', request: { rpc: 'a' } }] },
 }
 const guarded = [...privilegedFields, ...imageFields]
-const written = guarded.filter(field => !field.endsWith('.args'))
 const varying = (field: string, ...values: string[]) => ({
   ...upgrading({}),
   variations: { [field.replace('[]', '.it')]: values },
@@ -262,7 +260,7 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
   ],
   'experiments: run any other image, command or request, or write a file': () =>
     ['experimenter', 'with-pods', 'with-secrets'].flatMap(user =>
-      written.flatMap(field => [
+      guarded.flatMap(field => [
         tryExperiment(user, examples[field]!),
         tryExperiment(user, { ...examples[field], schedule }),
       ]),
@@ -274,7 +272,7 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
     await create('developer', experiment('nightly', { ...replacing('other:1'), schedule, suspend: true }), {})
     await patch('experimenter', experiments, 'nightly', { spec: { abort: true } })
     const changes = [
-      ...written.map(field => patch('experimenter', experiments, 'harmless', { spec: examples[field] })),
+      ...guarded.map(field => patch('experimenter', experiments, 'harmless', { spec: examples[field] })),
       patch('experimenter', experiments, 'nightly', { spec: { suspend: false } }),
     ]
     return await Promise.all(changes.map(change => attempt(change, BY_POLICY)))
@@ -340,7 +338,7 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
       })
     }
     await enforce('Warn')
-    const specs = [...written.map(field => examples[field]!), varying('faults[].upgrade.image', 'other:1')]
+    const specs = [...guarded.map(field => examples[field]!), varying('faults[].upgrade.image', 'other:1')]
     const results = await Promise.all(specs.map((spec, index) => runs('experimenter', `unchecked-${index}`, spec)))
     await enforce('Deny')
     return results
@@ -353,7 +351,7 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
       patch('experimenter', resources.pods, 'net-miners-0'),
     ].map(request => attempt(request, BY_ROLES)),
   'experiments and pods, and read Secrets: run any image or command in an experiment': () => [
-    ...written.map(field => tryExperiment('developer', examples[field]!)),
+    ...guarded.map(field => tryExperiment('developer', examples[field]!)),
     runs('developer', 'mine', varying('faults[].upgrade.image', 'other:1')),
   ],
 

@@ -3,7 +3,7 @@
 import { afterEach, expect, test } from 'vitest'
 import type { LinkRow } from '../../api/link.ts'
 import type { NodeStore } from '../../chaos/target/node.ts'
-import { type PodNetwork, podLinks } from '../../operator/runner/pod-links.ts'
+import { type NodeHosts, podLinks } from '../../operator/runner/pod-links.ts'
 import { until } from '../cluster/until.ts'
 
 const closed: AbortController[] = []
@@ -12,7 +12,7 @@ afterEach(() => {
 })
 
 /** Three nodes whose addresses change, with the rows that each has received. */
-class Place implements PodNetwork {
+class Place implements NodeHosts {
   readonly hosts = new Map([
     ['a', '10.0.0.1'],
     ['b', '10.0.0.2'],

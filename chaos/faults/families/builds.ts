@@ -23,9 +23,7 @@ export const buildFields = {
     .array(z.string().min(1).max(4_096))
     .max(63)
     .optional()
-    .describe(
-      'On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`.',
-    ),
+    .describe('Arguments that replace `client.args`. They follow those of the preset or of `exec.command`.'),
 }
 
 export const namesBuild = ({ command, image, args }: OtherBuild): boolean => Boolean(command ?? image ?? args)

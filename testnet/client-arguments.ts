@@ -1,0 +1,38 @@
+// What `replace.args` and `upgrade.args` mean. Pure.
+
+import { placeholdersOf } from '../api/check/exec.ts'
+import type { RuleViolation } from '../api/errors.ts'
+import { placeholdersIn } from '../api/placeholders.ts'
+import { presetAlone } from '../api/protocols.ts'
+import { serviceCommand } from '../api/service.ts'
+import type { Testnet } from '../api/testnet.ts'
+import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+
+/** Returns the testnet as it would be if its file gave these arguments to every client and service. */
+export function withClientArguments(testnet: Testnet, args: readonly string[]): Testnet {
+  const groups = testnet.spec.groups.map(({ client = presetAlone, ...group }) => ({
+    ...group,
+    client: { ...client, args: [...args] },
+  }))
+  const services = testnet.spec.services?.map(each => ({ ...each, command: [serviceCommand(each)[0]!, ...args] }))
+  return { ...testnet, spec: { ...testnet.spec, groups, services } }
+}
+
+/** Returns an error for each fault whose arguments have an unknown placeholder. A client would get it as it is, and crash. */
+export function checkClientArguments(
+  { spec: { faults } }: ChaosExperiment,
+  { metadata, spec }: Testnet,
+): RuleViolation[] {
+  return faults.flatMap(({ select, replace, upgrade }, index) => {
+    const args = (replace ?? upgrade)?.args
+    if (!args || (select?.testnet ?? metadata.name) !== metadata.name) return []
+    const known = new Set(spec.groups.flatMap(({ client = presetAlone }) => placeholdersOf(client, spec)))
+    const unknown = placeholdersIn(args).find(name => !known.has(name))
+    if (!unknown) return []
+    return {
+      path: ['spec', 'faults', index, replace ? 'replace' : 'upgrade', 'args'],
+      message: `has the unknown placeholder {${unknown}}`,
+      fix: `use ${[...known].map(name => `{${name}}`).join(', ')}`,
+    }
+  })
+}
