@@ -1,10 +1,11 @@
 // Four CometBFT nodes that a plain script has started (examples/attach), and the verdicts on them.
 // @module-tag full
+
 import { once } from 'node:events'
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync } from 'node:fs'
 import { request } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
-import { type AddressInfo, connect, createServer, type Server } from 'node:net'
+import type { AddressInfo, Server } from 'node:net'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
@@ -13,6 +14,7 @@ import { cometbft } from '../../clients/cometbft/preset/cometbft.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectResult } from '../support/overload.ts'
+import { cutCommands, relayPeers } from './peer-relays.ts'
 import { hasClient } from './testnet.ts'
 
 const canRun = await hasClient('cometbft')
@@ -28,6 +30,7 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     NETWORK_DATA: 'data',
   })
   const servers: Server[] = []
+  let closeRelays: (() => void) | undefined
   let example: { spec: { groups: [{ nodes: { name: string; url: string }[]; commands: object }] } }
 
   async function shell(line: string): Promise<string> {
@@ -40,25 +43,6 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     servers.push(server)
     await once(server.listen(0, host), 'listening')
     return (server.address() as AddressInfo).port
-  }
-
-  /** Leads each connection of the node through a relay that is closed while the file `cut-NODE-OTHER` exists. */
-  async function relayPeers(node: string): Promise<void> {
-    const file = join(cli.folder, 'data', node, 'peers')
-    const peers = readFileSync(file, 'utf8').trim().split(',')
-    const relayed = peers.map(async peer => {
-      const relay = createServer(near => {
-        const ends = [near, connect(Number(peer.slice(-5)), host)] as const
-        const close = (): void => void ends.map(end => end.destroy())
-        const isCut = (): boolean => existsSync(join(cli.folder, `cut-${node}-node${peer.at(-2)}`))
-        for (const [index, end] of ends.entries()) {
-          end.on('error', close).on('close', close)
-          end.on('data', data => (isCut() ? close() : ends[1 - index]!.write(data)))
-        }
-      })
-      return peer.replace(/\d+$/, String(await listen(relay)))
-    })
-    writeFileSync(file, (await Promise.all(relayed)).join())
   }
 
   /** Returns the URL of a proxy for node0, which needs TLS, a path and a password. */
@@ -102,13 +86,14 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     await shell('./network.sh init')
     example = parse(cli.read('cometbft.yaml').replaceAll('127.0.0.1', host))
     const { nodes } = example.spec.groups[0]
-    for (const { name } of nodes) await relayPeers(name)
+    closeRelays = await relayPeers(join(cli.folder, 'data'), cli.folder, host)
     nodes[0]!.url = await startProxy()
     await shell('./network.sh up')
     for (const number of [0, 1, 2, 3]) await vi.waitUntil(() => answers(number), soon)
   }, 120_000)
   afterAll(async () => {
     await shell('./network.sh down')
+    closeRelays?.()
     for (const server of servers) server.close()
     await cli.remove()
   })
@@ -166,10 +151,9 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
   })
 
   test('survive partitions with and without a quorum', async () => {
-    const commands = { cut: ['touch', 'cut-{name}-{other.name}'], heal: ['rm', 'cut-{name}-{other.name}'] }
     const alone = { ...onNode3, duration: '14s', partition: { shape: 'isolate' } }
     const halves = { name: 'halves', at: '30s', duration: '14s', partition: { shape: 'halves' } }
-    expectResult(await verdictOn(experiment(alone, halves), { commands }), 'passed')
+    expectResult(await verdictOn(experiment(alone, halves), { commands: cutCommands }), 'passed')
   })
 
   test('get no pass from commands that do nothing', async () => {

@@ -5,7 +5,6 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { findNativeTracer } from '../../foundation/native-program.ts'
 import { commandLine, realNodes, testnetYaml } from '../local/command-line.ts'
-import { getJson, patiently, sidecarUrl } from './application.ts'
 import { experimentFile, faultOn, injectFaults } from './experiment.ts'
 import { ordinaryUser } from './ordinary-user.ts'
 import { clientYaml, copyProgram, hasClient, hasNamespaces, skipped } from './testnet.ts'
@@ -27,8 +26,6 @@ describe.skipIf(!canRun)('four validators of CometBFT', () => {
     return cli.up(`${testnet}  load: { rate: 20 }\n`)
   })
   afterAll(() => cli.remove())
-  const heightOf = async (node: string): Promise<number> =>
-    (await getJson(`${sidecarUrl(cli, node)}/status`)).head.height
 
   test('get a clock that is behind through a restart, a CPU limit that a pause interrupts, and a slow disk', async () => {
     const { record, effect } = await injectFaults(
@@ -64,26 +61,16 @@ describe.skipIf(!canRun)('four validators of CometBFT', () => {
     expect(effect.passed, effect.value).toBe(true)
   })
 
-  test('catch up after a power loss, damage to a file, a wipe, and a kill of the next proposer', async () => {
-    const { record } = await injectFaults(
-      cli,
-      { name: 'proposer', when: { event: 'signed' }, duration: '1s', select: { pick: 'next-proposer' }, kill: {} },
-      ...[
-        faultOn('a-0', 'power', { powerLoss: {} }),
-        faultOn('a-1', 'damage', { disk: { damage: { file: 'data/*.db/LOG', how: 'truncate' } } }),
-        faultOn('a-2', 'wipe', { kill: { wipe: true } }),
-      ].map(fault => ({ ...fault, when: { after: 'proposer', delay: '4s' } })),
-    )
-    const lostBy = (name: string) => record.windows.find(({ fault }) => fault === name)!.hits![0]!.lost
-    // CometBFT syncs nearly all that it writes, so a power loss may cost it nothing.
-    expect(lostBy('power')).toBeDefined()
-    expect(lostBy('damage')!.bytes).toBeGreaterThan(0)
+  test('lose their next proposer', async () => {
+    const { record } = await injectFaults(cli, {
+      name: 'proposer',
+      when: { event: 'signed' },
+      duration: '1s',
+      select: { pick: 'next-proposer' },
+      kill: {},
+    })
     const { cause, picked } = record.starts!.find(({ fault }) => fault === 'proposer')!
     expect(picked!.height).toBeGreaterThan(cause!.height!)
-
-    const before = await heightOf('a-3')
-    for (const node of ['a-0', 'a-1', 'a-2'])
-      await expect.poll(() => heightOf(node), patiently).toBeGreaterThan(before + 2)
   })
 })
 

@@ -6,7 +6,7 @@ import { inOrder } from '../in-order.ts'
 // Cases share the cluster, and run in phases. The quickstart installs the operator, and the one verdict has the machine to itself.
 // The others mostly wait for pods and judge nothing, so they run side by side. Then one stops the store that all use, and the last one
 // looks back at the whole run.
-const first = ['quickstart', 'chaos-partition', 'attach']
+const first = ['quickstart', 'chaos-partition', 'attach', 'sites']
 const last = ['store-outage', 'afterwards']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)

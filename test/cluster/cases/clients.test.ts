@@ -70,36 +70,6 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
     expect(await (await fetch(metrics!)).text()).toContain('cometbft_consensus_height')
   })
 
-  test('gets a wrong clock, a CPU limit and a slow disk, and comes back without its data', async () => {
-    const record = await new Experiments(testnet).untilRecorded('hosts', {
-      ...withoutWaiting,
-      faults: [
-        faultOn('validator-0', 'ahead', { duration: '8s', clock: { ahead: '20s' } }),
-        faultOn('validator-0', 'disk', { duration: '8s', disk: { delay: '20ms' } }),
-        faultOn('validator-1', 'slow', { at: '4s', duration: '6s', cpu: { limit: '10m' } }),
-        faultOn('full-0', 'wipe', { kill: { wipe: true } }),
-      ],
-    })
-    expect(record.windows.flatMap(({ failures }) => failures)).toEqual([])
-    const evidence = judge(record)
-      .findings.find(({ id }) => id === 'effect')!
-      .evidence.join('\n')
-    expect(evidence).toMatch(/validator-0: [1-9]\d* timestamps? of its own showed the skewed time/)
-    expect(evidence).toMatch(/validator-1: stopped for \S+ m?s, ran for \d+ ms/)
-    expect(record.windows.find(({ fault }) => fault === 'disk')!.machines![0]!.delayedCalls).toBeGreaterThan(0)
-    // A kill ends only the client, so its next start waits for no process of Node.js.
-    const { until } = record.windows.find(({ fault }) => fault === 'wipe')!.hits![0]!
-    const starts = record.events.flatMap(({ node, event }) =>
-      node === 'full-0' && event.kind === 'start' ? event : [],
-    )
-    expect(starts.at(-1)!.launchedAt! - until!).toBeLessThan(1_500)
-    const { height } = (await testnet.nodeStatus('validator-0')).head
-    await testnet.until('it has caught up', 180_000, async () => {
-      const status = await testnet.nodeStatus('full-0').catch(() => undefined)
-      return status !== undefined && status.head.height > height
-    })
-  })
-
   test('gets a service, which is cut off from its node and killed', async () => {
     const script = `let text = 'null'
       const poll = () => fetch('{TRELLIS_RPC_URL}/status').then(answer => answer.text()).then(last => (text = last), () => 0)

@@ -1,4 +1,4 @@
-// What the faults of processes and disks, commands, twins and attackers do in pods without privileges. No test here waits for a verdict.
+// What commands, twins and attackers do in pods without privileges. No test here waits for a verdict.
 // @module-tag full
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -76,32 +76,6 @@ describe.skipIf(notInstallable)('in pods', () => {
     const faults = [{ name: 'twins', duration: '12s', twins: {} }]
     const { findings } = judge(await chaos.untilRecorded('twins', { ...withoutWaiting, faults }))
     expect(findings.find(({ id }) => id === 'effect')!.value).toMatch(/twin-0 signed [1-9]/)
-  })
-
-  test('nodes lose power, find their disk full, have a file damaged, and run another image for a while', async () => {
-    const restartsOf = async (name: string) =>
-      (await testnet.pod(name))!.status!.containerStatuses!.reduce((sum, { restartCount }) => sum + restartCount, 0)
-    // A busy machine may have restarted nodes before.
-    const before = await restartsOf('miner-0')
-    const { windows } = await chaos.untilRecorded('hosts', {
-      ...withoutWaiting,
-      faults: [
-        faultOn('miner-0', 'power', { powerLoss: {} }),
-        faultOn('miner-1', 'full', { duration: '8s', disk: { full: true } }),
-        faultOn('miner-2', 'damage', { at: '8s', disk: { damage: { file: 'LOG', how: 'flip' } } }),
-        faultOn('boot-0', 'replace', { duration: '10s', replace: { image: given.nextNodeImage } }),
-      ],
-    })
-    const { power, full, damage } = Object.fromEntries(windows.map(window => [window.fault, window]))
-    expect(power!.hits![0]!.lost).toBeDefined()
-    expect(full!.machines![0]!.failedCalls).toBeGreaterThan(0)
-    expect(damage!.hits![0]!.lost).toEqual({ bytes: 1, files: ['LOG'] })
-    // Only a fault that was not injected or not lifted stays in the status.
-    expect((await chaos.status('hosts')).faults).toBeUndefined()
-    await testnet.untilReady(180_000)
-    expect(await restartsOf('miner-0')).toBe(before)
-    expect(await restartsOf('boot-0')).toBeGreaterThan(0)
-    expect((await testnet.pod('boot-0'))?.spec?.containers[0]?.image).toBe(given.nodeImage)
   })
 
   test('experiments on a missing testnet end after their time, run after run', async () => {

@@ -1,0 +1,65 @@
+// The contract of a site: each ability that api/sites.ts claims for it works there. One run has the faults of all probes.
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import type { Ability } from '../../api/abilities.ts'
+import { type Site, siteTable } from '../../api/sites.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
+import { probes } from './probes.ts'
+import { recordOf, type SiteUnderTest, TESTNET_FILE, testnetText, up } from './site.ts'
+
+const RUN_WITHIN_MS = 900_000
+
+/** Returns the abilities that the table claims for the site, in the order of their probes. */
+export const claimedAt = (site: Site): Ability[] =>
+  (Object.keys(probes) as Ability[]).filter(ability => {
+    const cell = siteTable[ability][site]
+    return cell === 'yes' || 'needs' in cell
+  })
+
+/** Deals the faults out to the victims. Each waits until its node has got over the one before, and has a new final block. */
+function faultsOf(abilities: readonly Ability[], site: SiteUnderTest) {
+  const { victims } = site
+  const names = abilities.filter(ability => probes[ability].fault)
+  return names.map((ability, index) => {
+    const node = victims[index % victims.length] ?? victims[0]
+    const nodes = { names: [node] }
+    const fields = probes[ability].fault?.(site, node)
+    // The first fault hits all nodes.
+    const after = index === 0 ? undefined : names[Math.max(0, index - victims.length)]?.toLowerCase()
+    const when = { after, event: 'finalized', nodes, within: '2m', ...fields?.when }
+    return { name: ability.toLowerCase(), duration: '2s', select: nodes, ...fields, when }
+  })
+}
+
+/** Declares a test for each ability of the site. `open` prepares the site, and defers the removal of what it makes. */
+export function siteContract(name: Site, open: (cleanUp: AsyncDisposableStack) => Promise<SiteUnderTest>): void {
+  const abilities = claimedAt(name).filter(ability => !probes[ability].triedIn?.[name])
+  const cleanUp = new AsyncDisposableStack()
+  let site: SiteUnderTest
+  let record: RunRecord
+
+  beforeAll(async () => {
+    site = await open(cleanUp)
+    // Some probes call the library in this process.
+    for (const [variable, value] of Object.entries({ ...site.cli.env, TRELLIS_HOME: site.cli.home }))
+      vi.stubEnv(variable, value)
+    cleanUp.defer(() => void vi.unstubAllEnvs())
+    cleanUp.defer(() => site.cli.remove())
+    site.cli.file(TESTNET_FILE, testnetText(site.spec))
+    // A simulation lasts only as long as its run.
+    if (name !== 'simulator') await up(site)
+    record = await recordOf(
+      site,
+      { faults: faultsOf(abilities, site) },
+      '--on',
+      name === 'simulator' ? TESTNET_FILE : 'net',
+    )
+  }, RUN_WITHIN_MS)
+  afterAll(() => cleanUp.disposeAsync())
+
+  test.sequential.each(abilities)(`${name}: %s`, async ability => {
+    const fault = ability.toLowerCase()
+    const window = record.windows.find(each => each.fault === fault)
+    if (probes[ability].fault) expect(window?.failures, 'the fault was injected').toEqual([])
+    await probes[ability].check?.({ site, record, name: fault, node: window?.targets[0] ?? site.victims[0] })
+  })
+}

@@ -1,0 +1,290 @@
+// How each ability is tried. The type demands a probe for every ability, and no probe knows at which site it runs.
+
+import { join } from 'node:path'
+import { expect } from 'vitest'
+import type { Ability } from '../../api/abilities.ts'
+import type { SearchReport } from '../../api/search.ts'
+import type { Site } from '../../api/sites.ts'
+import { historyOf } from '../../chaos/faults/history-of.ts'
+import { timelineOf } from '../../chaos/history/timeline.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
+import { remoteExec } from '../../chaos/target/remote-exec.ts'
+import { effectsOf } from '../../chaos/verdict/effects.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
+import { ranPrograms } from '../../local/ran-programs.ts'
+import { readRecord } from '../../local/record.ts'
+import { localNodes } from '../../local/target-nodes.ts'
+import { attach } from '../../sdk/library/index.ts'
+import { withoutWaiting } from '../clients/experiment.ts'
+import { recordOf, type SiteUnderTest, TESTNET_FILE, testnetText, trellis, up } from './site.ts'
+
+/** The run with the faults of all probes. `name` and `node` are those of this probe's fault. */
+export interface ProbedRun {
+  readonly site: SiteUnderTest
+  readonly record: RunRecord
+  readonly name: string
+  readonly node: string
+}
+
+export interface Probe {
+  /** Returns the fields of its fault on this node. */
+  readonly fault?: (site: SiteUnderTest, node: string) => { readonly when?: object; readonly [field: string]: unknown }
+  /** Checks the record, or tries the ability on the testnet, which still runs. */
+  readonly check?: (run: ProbedRun) => unknown
+  /** The files in test/ that already try it at some sites, where a second try would cost another testnet. */
+  readonly triedIn?: Partial<Record<Site, string>>
+}
+
+/** At each start, CometBFT logs the ids of the peers that it must always accept. */
+const PEER_ID = 'ab'.repeat(20)
+
+function expectEffect({ record, name }: Pick<ProbedRun, 'record' | 'name'>): void {
+  const effect = effectsOf(historyOf(record)).find(({ window }) => window.record.fault === name)
+  expect(effect?.holds, effect?.text ?? judge(record).reason).toBe(true)
+}
+
+/** Returns the probe of a fault whose own counters show its effect. */
+const counted = (fields: object): Probe => ({ fault: () => ({ ...fields }), check: expectEffect })
+
+const cut = ({ cutLasts = '2s' }: SiteUnderTest) => ({ duration: cutLasts, partition: { shape: 'isolate' } })
+const outputOf = ({ record, name }: ProbedRun) => record.commands?.find(command => command.name === name)?.output
+const logOf = ({ site, node }: ProbedRun) => trellis(site, 'logs', 'net', node, '--since', '1h')
+const victimOf = ({ windows }: RunRecord, name: string) => windows.find(({ fault }) => fault === name)?.targets[0]
+
+const otherBuildAt = ({ site: { otherBuild }, node }: ProbedRun) =>
+  expect.objectContaining({ image: otherBuild?.image ?? otherBuild?.command, users: expect.arrayContaining([node]) })
+
+function expectOtherBuild(run: ProbedRun): void {
+  expect(run.record.images).toContainEqual(otherBuildAt({ ...run, node: victimOf(run.record, 'replace') ?? '' }))
+}
+
+/** Returns the `Exec` that a run on this machine has for the node. */
+function localExec({ site, node }: ProbedRun) {
+  const folder = join(site.cli.home, 'net')
+  const record = readRecord(folder) ?? expect.unreachable()
+  const nodes = localNodes({ folder, record, readLatest: () => record, stopsWithinMs: 0 })
+  const { endpoint, exec } = nodes.find(({ name }) => name === node) ?? expect.unreachable()
+  return exec ?? remoteExec(endpoint)
+}
+
+async function rowsOf(site: SiteUnderTest): Promise<{ name: string; height: number; restarts: number }[]> {
+  return JSON.parse(await trellis(site, 'nodes', 'net', '-o', 'json'))
+}
+
+/** Expects that the chain does not begin again in between. */
+async function expectSameChain(site: SiteUnderTest, between: () => Promise<unknown>): Promise<void> {
+  const height = async () => Math.max(...(await rowsOf(site)).map(row => row.height ?? 0))
+  const before = await height()
+  expect(before).toBeGreaterThan(10)
+  await between()
+  expect(await height()).toBeGreaterThanOrEqual(before)
+}
+
+const savedIn = {
+  process: 'clients/saved.test.ts',
+  image: 'containers/image-testnet.test.ts',
+  compose: 'containers/compose.test.ts',
+}
+
+/** The faults and the checks come in this order. */
+export const probes: Readonly<Record<Ability, Probe>> = {
+  split: { fault: site => ({ ...cut(site), select: {}, partition: { shape: 'halves' } }), check: expectEffect },
+  isolate: { fault: cut, check: expectEffect },
+  linkRules: counted({ latency: { delay: '50ms' } }),
+  packets: counted({ corruption: { percent: '50%' } }),
+  pause: counted({ pause: {} }),
+  kill: counted({ kill: {} }),
+  restart: counted({ restart: {} }),
+  oneProcess: { fault: (_, node) => ({ select: { names: [`${node}/main`] }, pause: {} }), check: expectEffect },
+  maintenance: {
+    fault: () => ({ restart: { run: [['cometbft', 'version']] } }),
+    check: run => expect(outputOf(run)).toMatch(/^\d+\.\d+\.\d+/m),
+  },
+  wipe: counted({ kill: { wipe: true } }),
+  damage: { fault: ({ spareFile: file }) => ({ disk: { damage: { file, how: 'flip' } } }), check: expectEffect },
+  powerLoss: counted({ powerLoss: {} }),
+  disk: counted({ duration: '3s', disk: { delay: '5ms' } }),
+  clock: counted({ duration: '3s', clock: { ahead: '20s' } }),
+  cpu: counted({ duration: '3s', cpu: { limit: '10m' } }),
+  failpoint: {
+    fault: () => ({ when: { event: 'disk', call: 'sync' }, kill: {} }),
+    check: ({ record, name }) =>
+      expect(record.starts?.find(({ fault }) => fault === name)?.cause?.heldAt).toContain('before sync of'),
+  },
+  commands: {
+    fault: ({ step }) => {
+      const script = "fetch(process.env.TRELLIS_RPC_URL + '/status').then(({ status }) => console.log(String(status)))"
+      return {
+        duration: undefined,
+        run: { image: step?.image, command: [step?.program ?? process.execPath, '-e', script] },
+      }
+    },
+    check: run => expect(outputOf(run)).toBe('200'),
+  },
+  replace: {
+    fault: ({ otherBuild }) => ({ replace: otherBuild }),
+    check: expectOtherBuild,
+  },
+  replaceProgram: { check: expectOtherBuild },
+  replaceImage: { check: expectOtherBuild },
+  replaceArgs: {
+    fault: ({ ownArguments = [], otherBuild }) => ({
+      duration: '6s',
+      // With another image, the arguments must outlast the container.
+      replace: { ...otherBuild, args: [...ownArguments, `--p2p.unconditional_peer_ids=${PEER_ID}`] },
+    }),
+    check: async run => {
+      const starts = async () => (await logOf(run)).match(/Adding unconditional peer ids.*/g) ?? []
+      expect(await starts()).toContainEqual(expect.stringContaining(PEER_ID))
+      // It has its own arguments again.
+      await expect.poll(async () => (await starts()).at(-1), { timeout: 30_000 }).not.toContain(PEER_ID)
+    },
+  },
+  keepBuild: {
+    fault: ({ otherBuild }) => ({ duration: undefined, replace: { ...otherBuild, keep: true } }),
+    check: run => {
+      const { nodes = [] } = readRecord(join(run.site.cli.home, 'net')) ?? {}
+      expect(ranPrograms(nodes, Date.now())).toContainEqual(otherBuildAt(run))
+    },
+  },
+
+  supervisor: {
+    check: ({ record }) => expect(record.windows.flatMap(({ machines = [] }) => machines)).not.toEqual([]),
+  },
+  exits: {
+    check: ({ record }) => {
+      const killed = { node: victimOf(record, 'kill'), askedBy: 'experiment', sent: ['SIGKILL'] }
+      expect(record.exits).toContainEqual(expect.objectContaining(killed))
+    },
+  },
+  starts: {
+    check: ({ record }) => {
+      const { processes } = timelineOf(historyOf(record), victimOf(record, 'kill') ?? '')
+      expect(processes[1]?.answers[0]?.status.startedWith?.head?.height).toBeGreaterThan(0)
+    },
+  },
+  usage: {
+    check: ({ record, node }) =>
+      expect(record.usage.find(usage => usage.node === node)?.memoryBytes).toBeGreaterThan(0),
+  },
+  members: {
+    check: ({ record }) => expect(record.testnet.nodes.map(({ weight }) => weight > 0)).toEqual([true, false, false]),
+  },
+  logs: {
+    check: async run => expect(await logOf(run)).toContain('height'),
+    triedIn: { simulator: 'process/explore-witness.test.ts' },
+  },
+
+  exec: {
+    check: async run => {
+      const exec = (await run.site.execIn?.(run.node)) ?? localExec(run)
+      const ended = await exec(run.site.versionCommand ?? ['{node}', '--version'])
+      expect(ended).toMatchObject({ exit: { code: 0 }, stdout: expect.stringMatching(/^v?\d+\.\d+/) })
+    },
+  },
+  // A step would keep the address of the pod, so this has a run of its own.
+  deletePod: {
+    check: async ({ site, node }) => {
+      const faults = [{ name: 'delete', duration: '2s', select: { names: [node] }, kill: { how: 'pod' } }]
+      const { interruptions } = await recordOf(site, { faults }, '--replace')
+      const replaced = { node, takes: 'pod', isRequested: true, to: expect.any(Number) }
+      expect(interruptions).toContainEqual(expect.objectContaining(replaced))
+    },
+  },
+  workloadFunction: {
+    check: async ({ node }) => {
+      await using net = await attach('net')
+      const spec = { ...withoutWaiting, faults: [{ name: 'idle', run: { command: ['true'] } }] }
+      // A workload that ends also ends its run, which saves the wait.
+      const { record } = await net.experiment(
+        { spec },
+        { workload: async ({ report }) => report({ kind: 'send', node, outcome: 'failed' }) },
+      )
+      expect(record.ownWorkload?.operations).toBe(1)
+    },
+    triedIn: { process: 'library/own-workload.test.ts' },
+  },
+  manualRestart: {
+    check: async ({ site, node }) => {
+      const restarts = async () => (await rowsOf(site)).find(({ name }) => name === node)?.restarts ?? 0
+      const before = await restarts()
+      await trellis(site, 'restart', 'net', node)
+      expect(await restarts()).toBe(before + 1)
+    },
+    triedIn: { pod: 'operator/command.api.test.ts' },
+  },
+  manualWipe: {
+    check: async run => {
+      // CometBFT logs the height of its store at each start.
+      const emptyStarts = async () => (await logOf(run)).match(/storeHeight=0 /g)?.length ?? 0
+      const before = await emptyStarts()
+      await trellis(run.site, 'restart', 'net', run.node, '--wipe')
+      await expect.poll(emptyStarts).toBe(before + 1)
+    },
+    triedIn: { builtIn: 'process/disks.test.ts', process: 'clients/any-program.test.ts' },
+  },
+  keepData: {
+    check: ({ site }) => expectSameChain(site, () => trellis(site, 'down', 'net', '--keep-data').then(() => up(site))),
+    triedIn: { ...savedIn, builtIn: 'process/disks.test.ts' },
+  },
+  save: {
+    check: ({ site }) =>
+      expectSameChain(site, async () => {
+        await trellis(site, 'save', 'net', 'saved.tgz')
+        await trellis(site, 'down', 'net')
+        await up(site, '--from', 'saved.tgz')
+      }),
+    triedIn: savedIn,
+  },
+
+  // These start testnets of their own.
+  userspace: {
+    check: async ({ site, node, record: first }) => {
+      if (first.injector !== 'kernel') return expectEffect({ record: first, name: 'isolate' })
+      const file = site.cli.file('relays.yaml', testnetText({ ...site.spec, chaos: { kernel: false } }, 'relays'))
+      const faults = [{ name: 'cut', select: { names: [node] }, ...cut(site) }]
+      const record = await recordOf(site, { testnet: 'relays', injector: 'userspace', faults }, '--on', file)
+      expectEffect({ record, name: 'cut' })
+    },
+    triedIn: { pod: 'cluster/cases/faults.test.ts' },
+  },
+  testnetLink: {
+    check: async ({ site }) => {
+      const script = "setInterval(() => fetch(process.env.TRELLIS_BASE_RPC_URL + '/status').catch(String), 200)"
+      const [validator] = site.spec.groups as { image?: string }[]
+      const base = { ...site.spec, groups: [validator] }
+      const reader = {
+        name: 'reader',
+        image: validator?.image,
+        uses: ['base/validator-0'],
+        command: ['{node}', '-e', script],
+      }
+      const file = site.cli.file(
+        'two.yaml',
+        `${testnetText({ ...base, services: [reader] }, 'top')}\n---\n${testnetText(base, 'base')}`,
+      )
+      const faults = [{ name: 'cut', duration: '2s', link: { to: 'base' } }]
+      expectEffect({ record: await recordOf(site, { testnet: 'top', faults }, '--on', file), name: 'cut' })
+    },
+    triedIn: {
+      process: 'clients/several-testnets.test.ts',
+      compose: 'containers/compose.test.ts',
+      pod: 'cluster/cases/several-testnets.test.ts',
+    },
+  },
+  testnetPackets: { triedIn: { compose: 'containers/compose.test.ts' } },
+  search: {
+    check: async ({ site }) => {
+      const options = ['--runs', '1', '--jobs', '1', '--as-written', '--faults', 'latency', '--seed', 'one']
+      const { stdout, stderr } = await site.cli.run('explore', TESTNET_FILE, ...options, '-o', 'json')
+      expect((JSON.parse(stdout || '{}') as SearchReport).runs, stderr).toBe(1)
+    },
+    triedIn: {
+      process: 'clients/explore.test.ts',
+      pod: 'cluster/cases/results.test.ts',
+      simulator: 'process/explore.test.ts',
+    },
+  },
+  determinism: { triedIn: { simulator: 'process/simulated-seeds.test.ts' } },
+  schedule: { triedIn: { pod: 'operator/chaos-command.api.test.ts', attachedPod: 'operator/attach.api.test.ts' } },
+}
