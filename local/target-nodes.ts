@@ -4,13 +4,14 @@ import type { ActionOptions } from '../api/node-action.ts'
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import { addressChangeAt, changeAt } from '../chaos/history/interruptions.ts'
 import type { Interruption } from '../chaos/journal/record.ts'
-import type { TargetNode } from '../chaos/target/node.ts'
+import { LOG_TAIL_LINES, type TargetNode } from '../chaos/target/node.ts'
 import type { NodeEndpoint } from '../chaos/target/node-client.ts'
 import type { Exec } from '../foundation/exec.ts'
 import { controlNode } from './control-client.ts'
+import { tailLog } from './log-file.ts'
 import { otherArguments } from './other-arguments.ts'
 import type { NodeRecord, TestnetRecord } from './record.ts'
-import { nodeConfigFile, readJson } from './state-folder.ts'
+import { nodeConfigFile, nodeLogFile, readJson } from './state-folder.ts'
 
 interface RunningTestnet {
   readonly folder: string
@@ -46,6 +47,7 @@ export function localNodes({ folder, record, readLatest, stopsWithinMs }: Runnin
       lacks: node.lacks,
       act: async (action, options = {}) => await controlNode(folder, name, action, forSupervisor(name, options)),
       exec: record.engine && node.origin !== undefined ? execInAttached(record, latest) : undefined,
+      log: async () => tailLog(nodeLogFile(folder, name), LOG_TAIL_LINES),
       exits: () => latest().exits ?? [],
       interruptions: followInterruptions(node, latest),
     }

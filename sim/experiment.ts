@@ -89,6 +89,7 @@ function targetOf(world: World, job: SimulationJob): ChaosTarget {
     (endpoint): TargetNode => ({
       name: endpoint.name,
       endpoint,
+      log: async () => world.logOf(endpoint.name),
       act: (kind, options) => world.command(endpoint.name, { kind, ...options }),
     }),
   )

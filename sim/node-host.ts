@@ -6,6 +6,7 @@ import type { NodeConfig } from '../api/node-config.ts'
 import { isTwin } from '../api/roles.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
 import { WITNESSED } from '../chaos/runner/simulation-job.ts'
+import { LOG_TAIL_LINES } from '../chaos/target/node.ts'
 import { Attacker } from '../node/attacker/attacker.ts'
 import { Node } from '../node/node.ts'
 import { stayDormant } from '../runtime/dormant.ts'
@@ -32,6 +33,8 @@ const START_MS = 500
 const STOP_WITHIN_MS = 4_000
 
 export class NodeHost {
+  /** The end of its log. */
+  readonly lastLines: string[] = []
   readonly #kernel: SimulatedProcess
   readonly #config: NodeConfig
   readonly #log: Log
@@ -49,7 +52,9 @@ export class NodeHost {
   constructor(host: number, config: NodeConfig, log: Log) {
     this.#kernel = kernelOf(host)
     this.#config = config
-    this.#log = log.child({ node: config.name }, config.logLevel)
+    this.#log = log.child({ node: config.name }, config.logLevel).copiedTo(line => {
+      if (this.lastLines.push(line.trimEnd()) > LOG_TAIL_LINES) this.lastLines.shift()
+    })
   }
 
   /** Call it in the host's kernel. Resolves to the value of the `result` packet. */

@@ -62,6 +62,11 @@ export class World {
     return new Promise(resolve => this.#calls.set(call, resolve))
   }
 
+  /** Returns the end of the node's log. */
+  logOf(node: string): string[] {
+    return this.#hosts[this.configs.findIndex(({ name }) => name === node)]?.lastLines.slice() ?? []
+  }
+
   receive({ from, to, packet }: Envelope): void {
     switch (packet.kind) {
       case 'segment':

@@ -90,7 +90,7 @@ export interface LiveTestnet {
 /** What the runner offers to a fault. */
 export interface FaultRun {
   readonly net: LiveTestnet
-  readonly target: Pick<ChaosTarget, 'testnet' | 'links' | 'linksToOthers' | 'machines' | 'exec'>
+  readonly target: Pick<ChaosTarget, 'testnet' | 'links' | 'linksToOthers' | 'machines' | 'exec' | 'log'>
   readonly processes: Processes
   /** The evidence so far. Only `report` changes it. */
   readonly window: Readonly<FaultWindow>

@@ -12,6 +12,7 @@ type FromNodes =
   | 'lacksOf'
   | 'act'
   | 'exec'
+  | 'log'
   | 'links'
   | 'machines'
   | 'maintenance'
@@ -71,6 +72,7 @@ export function buildTarget(
       const { endpoint, exec = remoteExec(endpoint) } = nodeOf(name)
       return await exec(words, request)
     },
+    log: async name => (await nodeOf(name).log?.()) ?? [],
     links: storesOf(name => nodeOf(name).links ?? adminLinks(clientOf(name))),
     machines: storesOf(name => adminMachine(clientOf(name))),
     maintenance: name => adminMaintenance(clientOf(name)),

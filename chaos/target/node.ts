@@ -16,6 +16,8 @@ import type { Exec } from '../../foundation/exec.ts'
 import type { Interruption } from '../journal/record.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
 
+export const LOG_TAIL_LINES = 200
+
 export interface TargetNode {
   readonly name: string
   /** The ports of the node or of its observer. The faults of its clock, CPU and disk go there too. */
@@ -27,6 +29,8 @@ export interface TargetNode {
   readonly links?: NodeStore<LinkRow> | undefined
   /** Runs a command in the running node, with its files, variables and network. Absent when its administration port does that. */
   readonly exec?: Exec | undefined
+  /** Returns the last `LOG_TAIL_LINES` lines of its log as it wrote them, also while it is down. They may contain secrets. */
+  log?(): Promise<readonly string[]>
   /** Lists the latest ends of its processes, also those that it has listed before. */
   exits?(): readonly ProcessExit[]
   /** Lists what the platform and people have done to it, also what it has listed before. */

@@ -30,6 +30,8 @@ export interface ChaosTarget {
   /** Returns the abilities that a node lacks although its site has them. */
   readonly lacksOf: (node: string) => Lacks
   readonly act: ActOnNodes
+  /** Returns the last lines of a node's log. It needs the ability `logs`. */
+  readonly log: (node: string) => Promise<readonly string[]>
   /** Runs a command in a running node. It needs the ability `exec`. */
   readonly exec: (node: string, ...call: Parameters<Exec>) => ReturnType<Exec>
   /** Absent when the target cannot run the user's steps and checks. */

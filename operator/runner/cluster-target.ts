@@ -2,6 +2,7 @@
 
 import type { Lack, Lacks } from '../../api/abilities.ts'
 import type { LinkRow } from '../../api/link.ts'
+import { asWritten } from '../../api/log-line.ts'
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { isNodeName } from '../../api/service.ts'
 import { commandsOf } from '../../chaos/experiment/resolve.ts'
@@ -20,7 +21,7 @@ import { rowId } from '../../chaos/model/link-rules.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { CompactReaders, compactLinks } from '../../chaos/runner/compact-nodes.ts'
 import { buildTarget } from '../../chaos/target/build.ts'
-import type { NodeStore, TargetNode } from '../../chaos/target/node.ts'
+import { LOG_TAIL_LINES, type NodeStore, type TargetNode } from '../../chaos/target/node.ts'
 import type { NodeEndpoint } from '../../chaos/target/node-client.ts'
 import { reasonOf } from '../../chaos/target/reason.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
@@ -37,6 +38,7 @@ import { ifFound } from '../runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../runtime/resource.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
 import { agentClients, installGates } from './agent-access.ts'
+import { readContainerLog } from './container-log.ts'
 import { otherCommands } from './other-commands.ts'
 import { inUrl, type NodePods, type PodAddress } from './pod-addresses.ts'
 import { podLinks } from './pod-links.ts'
@@ -222,6 +224,12 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       ...(noRules && { isolate: noRules, split: noRules, linkRules: noRules, packets: noRules }),
     }
   }
+  async function logOf(node: string): Promise<string[]> {
+    const pod = pods.of(node)
+    const tail = { container: selected?.containerOf(node) ?? NODE_CONTAINER, lines: LOG_TAIL_LINES }
+    const text = pod ? await readContainerLog(api, { namespace, name: pod.name }, tail) : ''
+    return asWritten(text.split('\n').filter(Boolean))
+  }
   const nodes = endpoints.map((endpoint): TargetNode => {
     const { name } = endpoint
     return {
@@ -230,6 +238,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       lacks: selected && lacksOfSelected(name, selected.podOf(name)),
       ...(selected ? selectedNode(name, { ...acts, pods: selected, clientOf }) : podNode(name, acts)),
       links: linksOf(name, byKernel || selected ? agentLinksOf(name) : compactLinks(endpoint)),
+      log: () => logOf(name),
       exits: () => history.exitsOf(name),
       interruptions: () => history.interruptionsOf(name),
     }

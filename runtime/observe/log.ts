@@ -39,6 +39,15 @@ export class Log {
     return new Log({ ...this.#parts, ...(level && { level }), fields: all })
   }
 
+  /** Returns a log that also passes each line to `copy`. */
+  copiedTo(copy: (line: string) => void): Log {
+    const write = (line: string): void => {
+      this.#parts.write(line)
+      copy(line)
+    }
+    return new Log({ ...this.#parts, write })
+  }
+
   enabled(level: LogLevel): boolean {
     return logLevels.indexOf(level) <= this.#level
   }

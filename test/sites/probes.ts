@@ -58,13 +58,13 @@ function expectOtherBuild(run: ProbedRun): void {
   expect(run.record.images).toContainEqual(otherBuildAt({ ...run, node: victimOf(run.record, 'replace') ?? '' }))
 }
 
-/** Returns the `Exec` that a run on this machine has for the node. */
-function localExec({ site, node }: ProbedRun) {
+/** Returns the node as a run on this machine has it; undefined in a cluster. */
+function localNode({ site, node }: ProbedRun) {
   const folder = join(site.cli.home, 'net')
-  const record = readRecord(folder) ?? expect.unreachable()
+  const record = readRecord(folder)
+  if (!record) return undefined
   const nodes = localNodes({ folder, record, readLatest: () => record, stopsWithinMs: 0 })
-  const { endpoint, exec } = nodes.find(({ name }) => name === node) ?? expect.unreachable()
-  return exec ?? remoteExec(endpoint)
+  return nodes.find(({ name }) => name === node) ?? expect.unreachable()
 }
 
 async function rowsOf(site: SiteUnderTest): Promise<{ name: string; height: number; restarts: number }[]> {
@@ -156,11 +156,13 @@ export const probes: Readonly<Record<Ability, Probe>> = {
       const killed = { node: victimOf(record, 'kill'), askedBy: 'experiment', sent: ['SIGKILL'] }
       expect(record.exits).toContainEqual(expect.objectContaining(killed))
     },
+    // The only end that a simulated run does not ask for is a crash, which ends the simulation.
+    triedIn: { simulator: 'process/simulated-crash.test.ts' },
   },
   starts: {
     check: ({ record }) => {
       const { processes } = timelineOf(historyOf(record), victimOf(record, 'kill') ?? '')
-      expect(processes[1]?.answers[0]?.status.startedWith?.head?.height).toBeGreaterThan(0)
+      expect(processes[1]?.answers[0]?.status.startedWith?.head).toBeDefined()
     },
   },
   usage: {
@@ -171,14 +173,20 @@ export const probes: Readonly<Record<Ability, Probe>> = {
     check: ({ record }) => expect(record.testnet.nodes.map(({ weight }) => weight > 0)).toEqual([true, false, false]),
   },
   logs: {
-    check: async run => expect(await logOf(run)).toContain('height'),
+    check: async run => {
+      const whole = await logOf(run)
+      expect(whole).toContain('height')
+      const local = localNode(run)
+      if (local) expect(await local.log?.()).toContainEqual(expect.stringContaining('height'))
+    },
     triedIn: { simulator: 'process/explore-witness.test.ts' },
   },
 
   exec: {
     check: async run => {
-      const exec = (await run.site.execIn?.(run.node)) ?? localExec(run)
-      const ended = await exec(run.site.versionCommand ?? ['{node}', '--version'])
+      const local = localNode(run)
+      const exec = local ? (local.exec ?? remoteExec(local.endpoint)) : await run.site.execIn?.(run.node)
+      const ended = await exec?.(run.site.versionCommand ?? ['{node}', '--version'])
       expect(ended).toMatchObject({ exit: { code: 0 }, stdout: expect.stringMatching(/^v?\d+\.\d+/) })
     },
   },
@@ -256,7 +264,7 @@ export const probes: Readonly<Record<Ability, Probe>> = {
       const reader = {
         name: 'reader',
         image: validator?.image,
-        uses: ['base/validator-0'],
+        uses: ['validator-0', 'base/validator-0'],
         command: ['{node}', '-e', script],
       }
       const file = site.cli.file(

@@ -11,8 +11,9 @@ import { followPods, isLivePod, isOptedIn, livePodsOf, nodeContainerName } from 
 import { aimObserver, confirmSilenceAt } from '../../attach/observer-calls.ts'
 import type { Api } from '../../runtime/api.ts'
 import { Informer } from '../../runtime/informer.ts'
-import { type Event, objectPath, type Pod, resources, type Service } from '../../runtime/resource.ts'
+import { type Event, type Pod, resources, type Service } from '../../runtime/resource.ts'
 import { conditionOf, isReady, isTerminating, nodeContainer } from '../../testnet/pods.ts'
+import { readContainerLog } from '../container-log.ts'
 import { inUrl, type NodePods, type OnPodLeaving, PodAddresses, podAddressOf } from '../pod-addresses.ts'
 import { type ContainerEnd, newEndsOf, PodHistory, reasonAt } from '../pod-history.ts'
 import { PodImages } from '../pod-images.ts'
@@ -23,7 +24,6 @@ import type { ServiceRoute } from './service-links.ts'
 
 /** The event in which a kubelet says that it ends a container may arrive this long after that end. */
 const EVENT_WITHIN_MS = 2_000
-const LOG_WITHIN_MS = 5_000
 const MAX_SERVICES = 2_000
 
 export interface SelectedPodsOptions {
@@ -86,7 +86,7 @@ export class SelectedPods implements NodePods {
         if (!node || kind === 'deleted' || !events.hasSynced) return
         const container = /{(.*)}/.exec(regarding?.fieldPath ?? '')?.[1]
         const reason = reasonAt(Date.now(), 'Killing', note)
-        if (container === this.#nameIn(node)) this.#killings.set(node, reason)
+        if (container === this.containerOf(node)) this.#killings.set(node, reason)
         else this.#others.killings.set(`${regarding?.uid} ${container}`, reason)
       },
     })
@@ -115,7 +115,7 @@ export class SelectedPods implements NodePods {
   /** Returns the node's live pod, as `asNodePod` does. */
   podOf(node: string): Pod | undefined {
     const pod = this.#pods.get(node)
-    return pod && asNodePod(pod, this.#nameIn(node))
+    return pod && asNodePod(pod, this.containerOf(node))
   }
 
   of(node: string) {
@@ -178,7 +178,8 @@ export class SelectedPods implements NodePods {
     if (host) aimObserver({ host, adminToken }, { by: 'runner', node, pod: this.of(node) }).catch(() => {})
   }
 
-  #nameIn(node: string, pod = this.#pods.get(node)): string | undefined {
+  /** Returns the name of the node's container. */
+  containerOf(node: string, pod = this.#pods.get(node)): string | undefined {
     return pod && nodeContainerName(this.groupOf(node).pods!, pod)
   }
 
@@ -199,7 +200,7 @@ export class SelectedPods implements NodePods {
       const address = this.of(node)
       live.delete(uid)
       if (before === pod) continue
-      const view = (of: Pod): Pod => asNodePod(of, this.#nameIn(node, of))
+      const view = (of: Pod): Pod => asNodePod(of, this.containerOf(node, of))
       const next = before && [pod, changed].find(each => each?.metadata.uid === before.metadata.uid)
       const isTaken = next && (isTerminating(next) || next.status?.reason || isDisrupted(next))
       for (const end of next && !isTaken ? newEndsOf(view(before), view(next)) : [])
@@ -207,9 +208,10 @@ export class SelectedPods implements NodePods {
       if (before && next !== pod && next) this.history.see(node, view(next), now)
       this.history.see(node, pod && view(pod), now)
       if (pod) this.images.note(node, view(pod))
-      for (const each of pod ? this.#others.see(node, this.#nameIn(node, pod), before, pod, now) : []) this.#note(each)
+      for (const each of pod ? this.#others.see(node, this.containerOf(node, pod), before, pod, now) : [])
+        this.#note(each)
       if (before && before.metadata.uid !== pod?.metadata.uid) {
-        this.#options.onLeaving?.(node, before, this.#nameIn(node))
+        this.#options.onLeaving?.(node, before, this.containerOf(node))
         this.#killings.delete(node)
       }
       if (pod) this.#pods.set(node, pod)
@@ -224,7 +226,7 @@ export class SelectedPods implements NodePods {
   }
 
   async #explain(node: string, pod: Pod, end: ContainerEnd, now: number): Promise<void> {
-    const container = this.#nameIn(node, pod)
+    const container = this.containerOf(node, pod)
     const view = asNodePod(pod, container)
     const asked = [this.asked.get(node)].find(each => each?.id === end.containerID)
     // The kubelet gives whole seconds.
@@ -232,11 +234,9 @@ export class SelectedPods implements NodePods {
     const at = Math.max(asked?.at ?? 0, Math.min(now - 1, from + 999))
     // A node may take part in the chain while it shuts down.
     if (asked) asked.interruption.from = Math.max(asked.at, from)
-    const previous = String(nodeContainer(view)?.state?.terminated?.containerID !== end.containerID)
-    const query = { container, previous, tailLines: String(LAST_WORDS_LINES) }
-    const path = objectPath(resources.pods, pod.metadata, 'log')
-    const signal = AbortSignal.timeout(LOG_WITHIN_MS)
-    const log = this.#options.api.text({ method: 'GET', path, query, signal }).catch(() => end.message ?? '')
+    const isPrevious = nodeContainer(view)?.state?.terminated?.containerID !== end.containerID
+    const tail = { container, isPrevious, lines: LAST_WORDS_LINES }
+    const log = readContainerLog(this.#options.api, pod.metadata, tail).catch(() => end.message ?? '')
     const [output] = await Promise.all([log, pause(EVENT_WITHIN_MS)])
     const killing = this.#killings.get(node)
     this.#killings.delete(node)
