@@ -1,8 +1,10 @@
 // The contract of a site: each ability that api/sites.ts claims for it works there. One run has the faults of all probes.
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import type { Ability } from '../../api/abilities.ts'
 import { type Site, siteTable } from '../../api/sites.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { probes } from './probes.ts'
 import { recordOf, type SiteUnderTest, TESTNET_FILE, testnetText, up } from './site.ts'
 
@@ -35,7 +37,6 @@ export function siteContract(name: Site, open: (cleanUp: AsyncDisposableStack) =
   const abilities = claimedAt(name).filter(ability => !probes[ability].triedIn?.[name])
   const cleanUp = new AsyncDisposableStack()
   let site: SiteUnderTest
-  let record: RunRecord
 
   beforeAll(async () => {
     site = await open(cleanUp)
@@ -45,21 +46,27 @@ export function siteContract(name: Site, open: (cleanUp: AsyncDisposableStack) =
     cleanUp.defer(() => void vi.unstubAllEnvs())
     cleanUp.defer(() => site.cli.remove())
     site.cli.file(TESTNET_FILE, testnetText(site.spec))
-    // A simulation lasts only as long as its run.
-    if (name !== 'simulator') await up(site)
-    record = await recordOf(
-      site,
-      { faults: faultsOf(abilities, site) },
-      '--on',
-      name === 'simulator' ? TESTNET_FILE : 'net',
-    )
-  }, RUN_WITHIN_MS)
+  })
   afterAll(() => cleanUp.disposeAsync())
 
-  test.sequential.each(abilities)(`${name}: %s`, async ability => {
-    const fault = ability.toLowerCase()
-    const window = record.windows.find(each => each.fault === fault)
-    if (probes[ability].fault) expect(window?.failures, 'the fault was injected').toEqual([])
-    await probes[ability].check?.({ site, record, name: fault, node: window?.targets[0] ?? site.victims[0] })
+  test.sequential.each(abilities.filter(ability => probes[ability].alone))(`${name}: %s`, async ability => {
+    await probes[ability].alone?.(site)
+  })
+
+  describe.sequential('on one testnet', () => {
+    let record: RunRecord
+    beforeAll(async () => {
+      // A simulation lasts only as long as its run.
+      const isSimulated = name === 'simulator'
+      if (!isSimulated) await up(site)
+      record = await recordOf(site, { faults: faultsOf(abilities, site) }, '--on', isSimulated ? TESTNET_FILE : 'net')
+    }, RUN_WITHIN_MS)
+
+    test.sequential.each(abilities.filter(ability => probes[ability].check))(`${name}: %s`, async ability => {
+      const fault = ability.toLowerCase()
+      const window = record.windows.find(each => each.fault === fault)
+      if (probes[ability].fault) expect(window?.failures, window ? fault : judge(record).reason).toEqual([])
+      await probes[ability].check?.({ site, record, name: fault, node: window?.targets[0] ?? site.victims[0] })
+    })
   })
 }

@@ -31,6 +31,8 @@ export interface Probe {
   readonly fault?: (site: SiteUnderTest, node: string) => { readonly when?: object; readonly [field: string]: unknown }
   /** Checks the record, or tries the ability on the testnet, which still runs. */
   readonly check?: (run: ProbedRun) => unknown
+  /** Tries the ability on a testnet of its own. */
+  readonly alone?: (site: SiteUnderTest) => Promise<void>
   /** The files in test/ that already try it at some sites, where a second try would cost another testnet. */
   readonly triedIn?: Partial<Record<Site, string>>
 }
@@ -245,19 +247,17 @@ export const probes: Readonly<Record<Ability, Probe>> = {
     triedIn: savedIn,
   },
 
-  // These start testnets of their own.
   userspace: {
-    check: async ({ site, node, record: first }) => {
-      if (first.injector !== 'kernel') return expectEffect({ record: first, name: 'isolate' })
+    alone: async site => {
       const file = site.cli.file('relays.yaml', testnetText({ ...site.spec, chaos: { kernel: false } }, 'relays'))
-      const faults = [{ name: 'cut', select: { names: [node] }, ...cut(site) }]
+      const faults = [{ name: 'cut', select: { names: [site.victims[0]] }, ...cut(site) }]
       const record = await recordOf(site, { testnet: 'relays', injector: 'userspace', faults }, '--on', file)
       expectEffect({ record, name: 'cut' })
     },
-    triedIn: { pod: 'cluster/cases/faults.test.ts' },
+    triedIn: { builtIn: 'process/chaos.test.ts', pod: 'cluster/cases/faults.test.ts' },
   },
   testnetLink: {
-    check: async ({ site }) => {
+    alone: async site => {
       const script = "setInterval(() => fetch(process.env.TRELLIS_BASE_RPC_URL + '/status').catch(String), 200)"
       const [validator] = site.spec.groups as { image?: string }[]
       const base = { ...site.spec, groups: [validator] }
@@ -282,7 +282,7 @@ export const probes: Readonly<Record<Ability, Probe>> = {
   },
   testnetPackets: { triedIn: { compose: 'containers/compose.test.ts' } },
   search: {
-    check: async ({ site }) => {
+    alone: async site => {
       const options = ['--runs', '1', '--jobs', '1', '--as-written', '--faults', 'latency', '--seed', 'one']
       const { stdout, stderr } = await site.cli.run('explore', TESTNET_FILE, ...options, '-o', 'json')
       expect((JSON.parse(stdout || '{}') as SearchReport).runs, stderr).toBe(1)

@@ -12,9 +12,9 @@ const suites = globSync(join(folder, '{sites,cluster/cases}/*.test.ts')).map(fil
 test.each(sites)('every ability of the site %s is tried', site => {
   expect(suites.filter(text => text.includes(`siteContract('${site}'`))).toHaveLength(1)
   const untried = claimedAt(site).filter(ability => {
-    const { check, triedIn } = probes[ability]
+    const { check, alone, triedIn } = probes[ability]
     const file = triedIn?.[site]
-    return file ? !existsSync(join(folder, file)) : !check
+    return file ? !existsSync(join(folder, file)) : !check && !alone
   })
   expect(untried).toEqual([])
 })
