@@ -3094,7 +3094,7 @@ export interface ExperimentDocument {
          */
         image?: string
         /**
-         * On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items.
+         * Arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items.
          *
          * @maxItems 63
          */
@@ -3129,7 +3129,7 @@ export interface ExperimentDocument {
          */
         image?: string
         /**
-         * On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items.
+         * Arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items.
          *
          * @maxItems 63
          */

@@ -903,7 +903,7 @@ spec:
                             maxLength: 512
                             pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                           args:
-                            description: "On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items."
+                            description: Arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items.
                             maxItems: 63
                             type: array
                             items:
@@ -945,7 +945,7 @@ spec:
                             maxLength: 512
                             pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                           args:
-                            description: "On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items."
+                            description: Arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items.
                             maxItems: 63
                             type: array
                             items:
