@@ -27,6 +27,7 @@ export const podMemberSchema = z.strictObject({
   pod: z.string().max(253).describe('Name of its latest pod.'),
   uid: z.string().max(64).describe('The uid of that pod.'),
   owner: z.string().max(320).optional().describe('The controller that would replace the pod under another name.'),
+  maxFreezeSeconds: z.int().min(0).optional().describe('The longest `pause` or `kill` that its liveness probe allows.'),
   goneSince: z.iso.datetime().max(64).optional().describe('Since when it has had no pod.'),
   identity: identitySchema.optional().describe('What the node has said of itself. Absent until it has answered.'),
 })

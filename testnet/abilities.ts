@@ -104,3 +104,14 @@ export function chosenWorld({ cluster, simulated }: Partial<Record<'cluster' | '
   if (simulated) return 'simulated'
   return cluster ? 'cluster' : 'local'
 }
+
+/** Returns what the liveness probe of an attached pod rules out. A kill of such a pod is a freeze until its end (ADR 120). */
+export function lacksOfProbe(node: string, seconds: number): Lacks {
+  const raise = "raise the probe's `failureThreshold`"
+  const lack = {
+    reason: `the fault freezes ${node}, and its liveness probe can end a freeze after ${seconds} s`,
+    fix: seconds > 0 ? `give the fault a \`duration\` of at most ${seconds}s, or ${raise}` : raise,
+    beyondMs: seconds * 1_000,
+  }
+  return { kill: lack, pause: lack }
+}

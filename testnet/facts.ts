@@ -9,7 +9,7 @@ import { MAX_LISTED_VALIDATORS, validatorPositions } from '../api/signers.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { describeApi } from '../clients/families/specs.ts'
-import { lacksOf, lacksOfCommands, type WorldName } from './abilities.ts'
+import { lacksOf, lacksOfCommands, lacksOfProbe, type WorldName } from './abilities.ts'
 import { expand } from './expand.ts'
 import { namedProcesses } from './node-processes.ts'
 import { seedNodesOf } from './seeds.ts'
@@ -128,6 +128,9 @@ export function testnetFacts(
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(peers && { peers }),
           ...(node.attached && !node.attached.source && { lacks: lacksOfCommands(group, node.attached.commands) }),
+          ...(node.attached?.maxFreezeSeconds !== undefined && {
+            lacks: lacksOfProbe(name, node.attached.maxFreezeSeconds),
+          }),
           ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),
           ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
           ...servicesUsing(name, served),

@@ -61,6 +61,8 @@ export interface NodeSpec {
     readonly commands: NodeCommands
     /** The name of its container, service or pod. Without one, only the commands can act on it. */
     readonly source?: string
+    /** The longest freeze that the liveness probe of its pod allows. */
+    readonly maxFreezeSeconds?: number
     /** Present when Trellis starts it after all, with a supervisor around its entrypoint. */
     readonly isSupervised?: true
   }

@@ -1,5 +1,4 @@
 // Finds how long the container of a selected pod can be frozen before its liveness probe has it restarted. Pure.
-import type { Lacks } from '../../api/abilities.ts'
 import type { Pod } from '../runtime/resource.ts'
 
 /** Freezing and thawing take some time too. */
@@ -17,16 +16,4 @@ export function longestFreezeSeconds({ spec }: Pod, container: string | undefine
   // The first attempt may begin together with the freeze, and none begins before the last has ended.
   const lastAttemptAt = (failureThreshold - 1) * Math.max(periodSeconds, timeoutSeconds)
   return lastAttemptAt + timeoutSeconds - MARGIN_SECONDS
-}
-
-/** Returns what that limit rules out. A kill of a selected pod is a freeze until its end (ADR 120). */
-export function probeLacks(pod: string, seconds: number | undefined): Lacks {
-  if (seconds === undefined) return {}
-  const raise = "raise the probe's `failureThreshold`"
-  const lack = {
-    reason: `the fault freezes pod ${pod}, and its liveness probe can end a freeze after ${seconds} s`,
-    fix: seconds > 0 ? `give the fault a \`duration\` of at most ${seconds}s, or ${raise}` : raise,
-    beyondMs: seconds * 1_000,
-  }
-  return { kill: lack, pause: lack }
 }

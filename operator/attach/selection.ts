@@ -9,6 +9,7 @@ import { compareNaturally, nodeNameFor } from '../../testnet/selected.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { resolveMembers } from '../testnet/stored-testnet.ts'
 import type { AttachProblem, ValidTestnet } from '../testnet/world.ts'
+import { longestFreezeSeconds } from './liveness.ts'
 import { followPods, isLivePod, isSelected, livePodsOf, nodeContainerName, renamingOwner } from './members.ts'
 
 /** A node without a pod stays a member for this long, because its controller may be about to replace the pod. */
@@ -49,10 +50,19 @@ export function nextMembers(
     const own = kept.filter(member => member.group === group.name)
     const added = livePodsOf(group, pods).filter(({ metadata }) => !own.some(({ pod }) => pod === metadata.name))
     // In the order of `plan`, whichever pod came first.
-    return [...own, ...added.map(pod => newMember(group.name, pod, names))].sort((a, b) =>
-      compareNaturally(a.name, b.name),
-    )
+    return [...own, ...added.map(pod => newMember(group.name, pod, names))]
+      .map(member => withFreezeLimit(member, group, pods))
+      .sort((a, b) => compareNaturally(a.name, b.name))
   })
+}
+
+/** Returns the member with the limit of its present pod, which may have another probe than the one before. */
+function withFreezeLimit(member: PodMember, group: Group, pods: readonly Pod[]): PodMember {
+  const pod = pods.find(({ metadata }) => metadata.uid === member.uid)
+  if (!pod || !group.pods) return member
+  const { maxFreezeSeconds: _, ...rest } = member
+  const maxFreezeSeconds = longestFreezeSeconds(pod, nodeContainerName(group.pods, pod))
+  return maxFreezeSeconds === undefined ? rest : { ...rest, maxFreezeSeconds }
 }
 
 /** Adds the name of the new node to `taken`. */

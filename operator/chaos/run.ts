@@ -132,8 +132,10 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, limits, bus
   const before = storedStatus(experiment)
   const standing = standingOfAll(experiment, world)
   if (standing.is === 'stalled') return nothing(ended(before, 'Inconclusive', 'TestnetStalled', standing.message, now))
+  // The pods of the awaited release may allow what the present ones do not.
+  const awaitsRollout = world.rollout && experiment.spec.testnetVersion !== undefined
   const never =
-    standing.is === 'absent'
+    standing.is === 'absent' || awaitsRollout
       ? undefined
       : whyNot(experiment, standing.testnet, standing.others, { hasAgents: runner.agentPort !== undefined })
   if (never) return nothing(ended(before, 'Inconclusive', never.reason, never.message, now))
@@ -141,7 +143,7 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, limits, bus
     if (busy.refuse) return nothing(ended(before, 'Inconclusive', 'Busy', busy.message, now))
     return nothing({ ...pending(before, 'Queued', busy.message), waitingSince: undefined })
   }
-  if (standing.is === 'ready' && world.rollout && experiment.spec.testnetVersion !== undefined) {
+  if (standing.is === 'ready' && awaitsRollout) {
     const starting = { ...standing, is: 'starting', message: world.rollout } as const
     return { ...waitForTestnet(experiment, before, starting, now), requeueAfterMs: REQUEUE_MS }
   }

@@ -28,10 +28,19 @@ type Resolved = ReturnType<typeof withSelected>
 /** The last result for each spec, because a blueprint is cached by the identity of its spec. */
 const resolutions = new WeakMap<object, { readonly key: string; readonly resolved: Resolved }>()
 
-/** Returns the document with these members as its nodes. It does not change when a pod is replaced. */
+/** Returns the document with these members as its nodes. It does not change when a pod is replaced by an equal one. */
 export function resolveMembers(testnet: ValidTestnet, members: readonly PodMember[]): Resolved {
   const found = [...Map.groupBy(members, ({ group }) => group)].map(
-    ([group, own]) => [group, own.map(({ name, identity }) => ({ ...identity, name, source: name }))] as const,
+    ([group, own]) =>
+      [
+        group,
+        own.map(({ name, identity, maxFreezeSeconds }) => ({
+          ...identity,
+          name,
+          source: name,
+          ...(maxFreezeSeconds !== undefined && { maxFreezeSeconds }),
+        })),
+      ] as const,
   )
   const key = digest(found)
   const known = resolutions.get(testnet.spec)

@@ -715,6 +715,10 @@ export interface TestnetDocument {
          * Set by Trellis: the selected container, service or pod. At most 253 characters.
          */
         source?: string
+        /**
+         * Set by Trellis: the longest freeze that a pod's liveness probe allows. At least 0.
+         */
+        maxFreezeSeconds?: number
       }[]
       /**
        * The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.

@@ -27,8 +27,17 @@ const WITHIN_MS = 60_000
 const labels = { app: 'chain' }
 const api = { head: { get: '/blocks/latest', finalized: 'height' }, block: { get: '/blocks/{height}' } }
 const group = { name: 'all', role: 'validator', pods: { labels, port: PORT }, client: { exec: { api } } }
-const chain = { protocol: 'exec', blockInterval: '500ms', promises: { finality: 'instant' } }
+const chain = {
+  protocol: 'exec',
+  blockInterval: '500ms',
+  promises: { finality: 'instant', acceptGaps: ['durability'] },
+}
 const specWith = (more: object = {}) => ({ chain, groups: [{ ...group, ...more }] })
+/** A liveness probe with the default times allows only the first. */
+const freezes = [
+  { name: 'brief', duration: '20s', select: { names: ['a'] }, pause: {} },
+  { name: 'down', duration: '40s', select: { names: ['b'] }, kill: {} },
+]
 
 let cluster: SimulatedCluster
 beforeAll(async () => {
@@ -66,9 +75,16 @@ async function serve() {
     const args = [SIDECAR, '--observe', join(folder, host), `${ports.http}`, `${ports.admin}`, host]
     spawn(process.execPath, args, { stdio: 'inherit', signal: ended.signal }).on('error', () => {})
   }
-  const spec = { containers: [{ name: 'client', image: 'client:1' }] }
+  const spec = { containers: [{ name: 'client', image: 'client:1', livenessProbe: { httpGet: { port: PORT } } }] }
   const file = { apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'net' }, spec: specWith() }
   writeFileSync(join(folder, 'net.yaml'), JSON.stringify(file))
+  const long = {
+    ...file,
+    kind: 'ChaosExperiment',
+    metadata: { name: 'long' },
+    spec: { testnet: 'net', faults: freezes },
+  }
+  writeFileSync(join(folder, 'long.yaml'), JSON.stringify(long))
   return {
     ...served,
     requests,
@@ -107,6 +123,14 @@ describe.skipIf(tier.missing !== undefined)('a Testnet that selects pods', { tim
     await gate.becomes('Pending', 'RunnerStarting')
     const plan = await trellis('plan', 'net.yaml', '-o', 'json')
     expect(JSON.parse(plan.stdout).nodes).toMatchObject([{ name: 'a' }, { name: 'b' }])
+    const long = new ExperimentHandle(cluster, namespace, 'long', operator.tail)
+    await long.apply({ faults: freezes })
+    const { message } = await long.becomes('Inconclusive', 'Unsupported')
+    const refused = await trellis('plan', 'long.yaml')
+    for (const text of [message, refused.stdout + refused.stderr]) {
+      expect(text?.replace(/\s+/g, ' ')).toContain('freezes b, and its liveness probe can end a freeze after 20 s')
+      expect(text).not.toContain('freezes a')
+    }
     expect((await trellis('restart', 'net', 'a')).stderr).toContain('did not start')
     const second = new TestnetHandle(cluster, namespace, 'second', operator.tail)
     await second.apply(specWith())

@@ -6,6 +6,7 @@ import { UNKNOWN_PID } from '../../../api/observation.ts'
 import { milliseconds } from '../../../api/units.ts'
 import type { AgentClient } from '../../../chaos/injector/agent-client.ts'
 import { LEASE_MS, RENEW_MS } from '../../../chaos/model/run-length.ts'
+import { reasonOf } from '../../../chaos/target/reason.ts'
 import { pause } from '../../../foundation/pause.ts'
 import type { ContainerOrder } from '../../../runtime/network/protocol.ts'
 import { NodeHold } from '../../../runtime/supervisor/hold.ts'
@@ -16,6 +17,9 @@ import type { AskedEnd, SelectedPods } from './pods.ts'
 
 const AGAIN_MS = 100
 const LAPSED = 'the net agent let it run on too early, because the agent was stopped or its lease was not renewed'
+
+const unreachedText = (node: string, error: unknown): string =>
+  `${node} may be frozen for up to ${LEASE_MS / 1_000} s more, until the kernel ends the lease, because its net agent failed (${reasonOf(error)}). If the agent has died, ${node} has run since then`
 
 interface SelectedNodeOptions extends Pick<PodNodeOptions, 'deletePod' | 'stop' | 'signal'> {
   readonly pods: SelectedPods
@@ -76,8 +80,13 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
   /** Also continues what a lost runner has frozen. */
   async function thaw(): Promise<void> {
     const held = forget()
-    if (pods.of(node) && !(await clientOf(node).thaw(options)) && held && held.id === runningId())
-      throw new Error(LAPSED)
+    if (!pods.of(node)) return
+    const wasFrozen = await clientOf(node)
+      .thaw(options)
+      .catch(cause => {
+        throw new Error(unreachedText(node, cause), { cause })
+      })
+    if (!wasFrozen && held && held.id === runningId()) throw new Error(LAPSED)
   }
 
   /** Ends the container, and waits for the next one. */

@@ -154,6 +154,7 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     const verdict = judge(record)
     expectResult(verdict, 'passed')
     expect(findingIn(verdict, 'transactions').figures.included).toBeGreaterThan(0)
+    expect(findingIn(verdict, 'durability').checked?.count).toBeGreaterThan(0)
     // Each link is delayed at both ends, also at the one that knows only a ClusterIP.
     expect(record.windows[0]!.counters.map(({ links }) => links.length)).toEqual([3, 3, 3, 3])
     expect(record.exits!.map(({ sent }) => sent!.join())).toEqual(

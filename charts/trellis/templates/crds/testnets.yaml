@@ -4049,6 +4049,11 @@ spec:
                         description: The controller that would replace the pod under another name.
                         type: string
                         maxLength: 320
+                      maxFreezeSeconds:
+                        description: The longest `pause` or `kill` that its liveness probe allows. At least 0.
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
                       goneSince:
                         description: Since when it has had no pod.
                         type: string
