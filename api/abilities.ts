@@ -77,7 +77,7 @@ export const lacksSchema: z.ZodType<Lacks, Lacks> = z.object(
 /** Returns whether the testnet has the ability. */
 export const can = ({ lacks }: { readonly lacks: Lacks }, ability: Ability): boolean => lacks[ability] === undefined
 
-export interface Refusal {
+export interface SiteRefusal {
   readonly message: string
   readonly fix: string
 }
@@ -86,8 +86,8 @@ export interface Refusal {
  * Returns why something with these needs is impossible, and an empty list if it is possible. Each reason is given once,
  * for the first need that it rules out. `durationMs` is how long the abilities are needed.
  */
-export function refusalsOf(needs: readonly Ability[], lacks: Lacks, durationMs = 0): Refusal[] {
-  const byReason = new Map<string, Refusal>()
+export function refusalsOf(needs: readonly Ability[], lacks: Lacks, durationMs = 0): SiteRefusal[] {
+  const byReason = new Map<string, SiteRefusal>()
   for (const ability of needs) {
     const lack = lacks[ability]
     if (!lack || byReason.has(lack.reason)) continue
@@ -100,4 +100,4 @@ export function refusalsOf(needs: readonly Ability[], lacks: Lacks, durationMs =
 }
 
 /** Returns the refusal as one sentence. */
-export const refusalText = ({ message, fix }: Refusal): string => `${message}; ${fix}`
+export const refusalText = ({ message, fix }: SiteRefusal): string => `${message}; ${fix}`

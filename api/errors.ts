@@ -45,7 +45,11 @@ export function formatPath(path: Path): string {
 }
 
 /** `file.yaml:12:7: spec.groups[1].count: must be at least 1; write a number of nodes` */
-export function formatProblem({ file, line, column, path, message, fix }: Problem): string {
-  const place = [file, line, column].filter(part => part !== undefined).join(':')
-  return `${place}: ${path === '' ? '' : `${path}: `}${message}${fix === '' ? '' : `; ${fix}`}`
+export function formatProblem(problem: Problem): string {
+  const { path, message, fix } = problem
+  return `${formatPlace(problem)}: ${path === '' ? '' : `${path}: `}${message}${fix === '' ? '' : `; ${fix}`}`
 }
+
+/** Returns where the problem is, as in `file.yaml:12:7`. */
+export const formatPlace = ({ file, line, column }: Problem): string =>
+  [file, line, column].filter(part => part !== undefined).join(':')

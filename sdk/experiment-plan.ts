@@ -1,5 +1,6 @@
 // The testnet of an experiment, and what each of its runs will do to it, computed before the first begins.
 
+import { formatPlace } from '../api/errors.ts'
 import { lacksOfHost } from '../api/host-faults.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { joinTestnets, testnetsIn } from '../api/several-testnets.ts'
@@ -96,7 +97,8 @@ export function planRuns(
     const beginsAt = now + (run.assignments.some(isOfTestnet) ? 0 : spentMs)
     const plan = joinPlans(parts.map(part => ({ ...part, plan: planPart(value, part, place, { now, beginsAt }) })))
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
-    planned.push({ ...run, testnet: varied.value, plan })
+    const warnings = plan.warnings.map(warning => withPlace(warning, document))
+    planned.push({ ...run, testnet: varied.value, plan: { ...plan, warnings } })
     return []
   })
   refuse(document, [...checkSeriesAbility(value, lacksOf(chosen, place.world)), ...violations])
@@ -116,6 +118,11 @@ function chooseFirst(document: ParsedDocument<ChaosExperiment>, testnet: Testnet
     refuse(document, [{ path: ['spec', 'testnet'], message: 'is none of the testnets of the run', fix }])
   }
   return joinTestnets(all, spec.testnet)
+}
+
+function withPlace(warning: Warning, document: ParsedDocument<ChaosExperiment>): Warning {
+  const { path, text } = warning
+  return path ? { ...warning, place: formatPlace(document.problem({ path, message: text, fix: '' })) } : warning
 }
 
 function refuseIfPortable({ metadata, spec }: ChaosExperiment, testnet: Testnet, reason: string | undefined): void {

@@ -17,8 +17,8 @@ export function assertAble(need: Ability, testnet: Pick<Testnet, 'metadata' | 's
 export function assertRunnable(runs: readonly PlannedRun[], prefix = ''): void {
   const lines = runWarnings(runs)
     .filter(({ fatal }) => fatal)
-    .map(({ runs, fault, text }) =>
-      [runs.length > 0 && `run ${runs.join(', ')}`, fault, text].filter(Boolean).join(': '),
+    .map(({ runs, place, fault, text }) =>
+      [place, runs.length > 0 && `run ${runs.join(', ')}`, fault, text].filter(Boolean).join(': '),
     )
   if (lines.length > 0)
     throw new UsageError(lines.map(line => prefix + line).join('\n'), 'see `trellis plan EXPERIMENT`')

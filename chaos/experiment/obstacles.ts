@@ -1,7 +1,7 @@
 // Finds all reasons for which an experiment cannot run on a testnet, or can only end inconclusive. `plan`, the search,
 // the operator and the runner all ask here (ADR 133). verdict/foresight.ts adds the gaps of the judge. Pure.
 
-import { type Ability, type Lacks, type Refusal, refusalsOf, refusalText } from '../../api/abilities.ts'
+import { type Ability, type Lacks, refusalsOf, refusalText, type SiteRefusal } from '../../api/abilities.ts'
 import type { Path, RuleViolation } from '../../api/errors.ts'
 import { hasSlots } from '../../api/promises.ts'
 import { plural, span } from '../../foundation/format.ts'
@@ -23,6 +23,8 @@ import type { ChaosExperiment } from './schema.ts'
 export interface RunObstacle {
   /** The name of the fault in the file; absent when the obstacle is about the whole run. */
   readonly fault?: string | undefined
+  /** The field of the experiment, where a single one is the cause. */
+  readonly path?: Path
   /** What is wrong, and what to change. */
   readonly text: string
 }
@@ -46,7 +48,10 @@ export const obstacleText = ({ fault, text }: RunObstacle): string => (fault ? `
 /** Returns all obstacles of the run. */
 export const findObstacles = (run: IntendedRun): RunObstacle[] => [
   ...findFaultObstacles(run),
-  ...refusalsOfFields(run).map(refusal => ({ text: `${refusal.subject}: ${refusalText(refusal)}` })),
+  ...refusalsOfFields(run).map(refusal => ({
+    path: refusal.path,
+    text: `${refusal.subject}: ${refusalText(refusal)}`,
+  })),
   ...impossibleDemands(run).map(text => ({ text })),
 ]
 
@@ -60,9 +65,9 @@ export function findFaultObstacles(run: IntendedRun): RunObstacle[] {
       faultTypeOf(compiled.fault.action).whyNotOnChain?.(compiled, testnet),
       whyNoPartition(compiled, testnet),
     ].filter(text => text !== undefined)
-  return [...repetitionsByName(run)].flatMap(([fault, repetitions]) => {
+  return [...repetitionsByName(run)].flatMap(([fault, repetitions], index) => {
     const texts = repetitions.map(textsOf).find(({ length }) => length > 0) ?? []
-    return texts.map(text => ({ fault, text }))
+    return texts.map(text => ({ fault, path: ['spec', 'faults', index], text }))
   })
 }
 
@@ -95,19 +100,19 @@ function repetitionsByName({ compiled }: IntendedRun): Map<string, CompiledFault
 }
 
 /** Returns the nodes or services that must have the ability for the fault. */
-export function nodesNeeding(need: Ability, { fault, targets }: CompiledFault, { nodes }: TestnetFacts): string[] {
+export function nodesInvolved(need: Ability, { fault, targets }: CompiledFault, { nodes }: TestnetFacts): string[] {
   if (need === 'failpoint') return watchedNodes(fault, nodes).map(({ name }) => name)
   if (need === 'testnetLink') return nodes.map(({ name }) => name)
   return fault.select.pick ? matchingNodes(nodes, fault.select).map(({ name }) => name) : [...targets]
 }
 
-function refusalsOfFault(compiled: CompiledFault, { testnet, lacksOf }: IntendedRun): Refusal[] {
+function refusalsOfFault(compiled: CompiledFault, { testnet, lacksOf }: IntendedRun): SiteRefusal[] {
   const needs = needsOf(compiled, testnet.nodes.length)
   const durationMs = compiled.traits.ends === 'by-itself' ? 0 : (compiled.fault.durationMs ?? Infinity)
   const written = new Map(testnet.nodes.map(({ name, lacks }) => [name, lacks]))
   const lacks: Lacks = {}
   for (const need of needs) {
-    const ofNodes = nodesNeeding(need, compiled, testnet).flatMap(node => [written.get(node), lacksOf?.(node)])
+    const ofNodes = nodesInvolved(need, compiled, testnet).flatMap(node => [written.get(node), lacksOf?.(node)])
     lacks[need] = [testnet.lacks, ...ofNodes].find(own => own && refusalsOf([need], own, durationMs).length > 0)?.[need]
   }
   // Only some fields of a fault need real packets, so the refusal names the field.
@@ -130,7 +135,7 @@ function needsOfFields({ injector, checks = [], workload, limits = [] }: Experim
   const needs: FieldNeed[] = []
   const add = (field: string, need: Ability, subject = `spec.${field}`) =>
     needs.push({ path: ['spec', field], subject, need })
-  if (injector !== 'auto') add('injector', injector === 'kernel' ? 'packets' : 'userspace', `\`injector: ${injector}\``)
+  if (injector !== 'auto') add('injector', injector === 'kernel' ? 'packets' : 'userspace')
   if (checks.length > 0) add('checks', 'commands')
   if (workload) add('workload', 'commands')
   for (const figure of new Set(limits.map(({ figure }) => figure)))
@@ -140,7 +145,11 @@ function needsOfFields({ injector, checks = [], workload, limits = [] }: Experim
 
 const refusalsOfFields = ({ experiment, testnet }: IntendedRun) =>
   needsOfFields(experiment).flatMap(({ need, ...place }) =>
-    refusalsOf([need], testnet.lacks).map(refusal => ({ ...place, ...refusal })),
+    refusalsOf([need], testnet.lacks).map(refusal => ({
+      ...place,
+      ...refusal,
+      ...(need === 'packets' && { fix: `write \`auto\`, or ${refusal.fix}` }),
+    })),
   )
 
 /** Says how nodes outside the sides of a partition still connect them. */

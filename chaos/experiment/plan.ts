@@ -34,7 +34,7 @@ import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timel
 import { actsOnProcesses, endsProcess, isMomentary, keepsNodesDown, stopsNodes } from '../model/traits.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from '../model/triggers.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
-import { findObstacles } from './obstacles.ts'
+import { findObstacles, type RunObstacle } from './obstacles.ts'
 
 export interface PlannedSide {
   readonly nodes: readonly string[]
@@ -70,12 +70,11 @@ export interface PlannedFault {
   readonly sides: readonly PlannedSide[]
 }
 
-export interface Warning {
+export interface Warning extends RunObstacle {
   /** The run would be inconclusive in any case. */
   readonly fatal: boolean
-  readonly fault?: string | undefined
-  /** What is wrong, and what to change. */
-  readonly text: string
+  /** The file, line and column of `path`. */
+  readonly place?: string
 }
 
 export interface ExperimentPlan {

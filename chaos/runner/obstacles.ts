@@ -6,7 +6,7 @@ import {
   findFaultObstacles,
   findObstacles,
   type IntendedRun,
-  nodesNeeding,
+  nodesInvolved,
   obstacleText,
 } from '../experiment/obstacles.ts'
 import { testnetLinkOf } from '../faults/link.ts'
@@ -36,7 +36,7 @@ async function withLiveLacks(session: Session, compiled: readonly CompiledFault[
   const { processClients, target, testnet, signal } = session
   const asked = compiled.flatMap(fault => {
     const needs = needsOf(fault, testnet.nodes.length)
-    return hostAbilities.filter(need => needs.includes(need)).flatMap(need => nodesNeeding(need, fault, testnet))
+    return hostAbilities.filter(need => needs.includes(need)).flatMap(need => nodesInvolved(need, fault, testnet))
   })
   const ofHosts = new Map<string, Lacks>()
   await Promise.all(

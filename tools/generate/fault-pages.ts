@@ -9,7 +9,7 @@ import { needsOfTraits } from '../../chaos/faults/needs.ts'
 import { allFaultTypes } from '../../chaos/faults/table.ts'
 import { toDocumentedSchema } from './documented.ts'
 import { fieldList, fieldsOf } from './field-lists.ts'
-import { sitePage, siteTitles, supportText, table } from './site-page.ts'
+import { markdownTable, sitePage, siteTitles, supportText } from './site-page.ts'
 
 type Fault = (typeof allFaultTypes)[number]
 
@@ -109,7 +109,7 @@ function faultPage(fault: Fault, fields: string): string {
     forms.map(([label, , tests]) => `- ${forms.length > 1 ? `${label}: ` : ''}${tests}`).join('\n'),
     '## Where it works',
     page.requires,
-    table(['[Site](../sites.md)', ...forms.map(([label]) => label)], rows),
+    markdownTable(['[Site](../sites.md)', ...forms.map(([label]) => label)], rows),
     otherTargets(fault),
   ]
     .filter(Boolean)
@@ -128,7 +128,7 @@ function indexPage(): string {
 
 Each entry of \`spec.faults\` in an experiment has one of these fields. [The guide](../../guides/experiments.md) shows how to write one.
 
-${table(
+${markdownTable(
   ['Fault', 'In other words'],
   allFaultTypes.map(fault => [link(fault), fault.page.title]),
 )}
@@ -138,7 +138,7 @@ ${table(
 \`trellis check\` says which faults this machine lacks, and why. Trellis refuses a fault that it cannot inject, and gives the reason.
 [What works where](../sites.md) explains the sites and what they need. Where a fault works with only some clients, its page says with which.
 
-${table(['Fault', ...siteTitles], support)}
+${markdownTable(['Fault', ...siteTitles], support)}
 
 A "yes" means that Trellis accepts the fault there. Its tests do not run every combination, and [the installation](../../start/install.md) says on which platforms it was run.
 Faults that need Linux run on x86-64 and arm64. On macOS they need containers or a simulated run.

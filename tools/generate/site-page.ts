@@ -5,7 +5,7 @@ import { prerequisiteTexts, type Site, sites, siteTable, siteTexts } from '../..
 export const siteTitles = sites.map(site => siteTexts[site].title)
 
 /** Returns a table in Markdown. */
-export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`
   return [line(head), `${'|---'.repeat(head.length)}|`, ...rows.map(line)].join('\n')
 }
@@ -32,7 +32,7 @@ ${sites.map(site => `- **${siteTexts[site].title}**: ${siteTexts[site].meaning}`
 \`trellis plan\` refuses what needs a missing ability, and gives the reason and a fix. What only a running node can know, the run refuses
 before its first fault. [The table of faults](faults/README.md#which-fault-works-where) follows from this one.
 
-${table(['Trellis can', ...siteTitles], rows)}
+${markdownTable(['Trellis can', ...siteTitles], rows)}
 
 ## Prerequisites
 
