@@ -30,6 +30,7 @@ test.skipIf(notInstallable)(
       })
       await testnet.until('the run is judged', 240_000, async () => (await chaos.status('late')).reason === 'Judging')
       await delay(60_000)
+      expect((await chaos.status('late')).message).toContain('waiting for the store of results')
     } finally {
       await scale(1)
     }
