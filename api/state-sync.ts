@@ -14,7 +14,7 @@ interface SyncSpec {
   readonly groups: readonly { readonly sync?: string | undefined; readonly client?: unknown }[]
 }
 
-export const stateSyncProtocols: readonly Protocol[] = protocols.filter(name => describeProtocol(name).snapshotInterval)
+const stateSyncProtocols: readonly Protocol[] = protocols.filter(name => describeProtocol(name).snapshotInterval)
 
 /** Whether the clients of the testnet are set to take snapshots, because some of them start from one. */
 export const hasStateSync = ({ chain: { protocol = 'trellis' } = {}, groups }: SyncSpec): boolean =>

@@ -144,7 +144,7 @@ const region = z.strictObject({
 const end = z.string().min(1).max(63).optional()
 const delay = duration({ max: '10s' }).optional()
 /** Permanent properties of a link, which nodes apply to their own streams. */
-export const linkEntrySchema = z.strictObject({
+const linkEntrySchema = z.strictObject({
   from: end.describe(
     'Region of the sender. The entry also applies in the opposite direction, unless another entry sets the same property there. An entry without `from` and `to` sets the defaults of all links.',
   ),

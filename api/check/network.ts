@@ -7,7 +7,7 @@ import { builtInSettings, mergeSettings } from '../settings.ts'
 import { type LinkEntry, MAX_STATIC_PEERS, type Testnet, topologyOf } from '../testnet.ts'
 
 /** Maximum number of bootstrap nodes in a node's configuration. */
-export const MAX_BOOTSTRAP_NODES = 64
+const MAX_BOOTSTRAP_NODES = 64
 
 export function checkNetwork(testnet: Testnet): RuleViolation[] {
   return [...checkRegions(testnet), ...checkLinks(testnet), ...checkTopology(testnet), ...checkBootstrap(testnet)]
