@@ -20,10 +20,10 @@ export async function tryLock(path, own) {
   })
   for (const holder of holders) {
     const pid = Number.parseInt(holder, 10)
-const takenAt = (await stat(join(path, holder)).catch(() => undefined))?.mtimeMs ?? 0
-// After a reboot, another process may have that pid. In a new container, it is often this one.
-const validSince = pid === process.pid ? performance.timeOrigin - FILE_TIME_STEP_MS : Date.now() - uptime() * 1_000
-if (pid > 0 && alive(pid) && takenAt >= validSince) return pid
+    const takenAt = (await stat(join(path, holder)).catch(() => undefined))?.mtimeMs ?? 0
+    // After a reboot, another process may have that pid. In a new container, it is often this one.
+    const validSince = pid === process.pid ? performance.timeOrigin - FILE_TIME_STEP_MS : Date.now() - uptime() * 1_000
+    if (pid > 0 && alive(pid) && takenAt >= validSince) return pid
     await rm(join(path, holder), { force: true })
   }
   const prepared = `${path}.${own}`

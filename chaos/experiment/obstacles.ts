@@ -9,6 +9,7 @@ import { needsOf } from '../faults/needs.ts'
 import { meetingOf } from '../faults/partition/effect.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { usageFields } from '../history/usage-figures.ts'
+import type { IntendedRun, RunObstacle } from '../model/intended-run.ts'
 import type { Figure } from '../model/limits.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { baselineBlocks } from '../model/run-length.ts'
@@ -19,28 +20,6 @@ import { whyOnlyKernel } from '../model/traits.ts'
 import { watchedNodes, whyNeverBegins } from '../model/triggers.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
 import type { ChaosExperiment } from './schema.ts'
-
-export interface RunObstacle {
-  /** The name of the fault in the file; absent when the obstacle is about the whole run. */
-  readonly fault?: string | undefined
-  /** The field of the experiment, where a single one is the cause. */
-  readonly path?: Path
-  /** What is wrong, and what to change. */
-  readonly text: string
-}
-
-/** An experiment on its testnet. */
-export interface IntendedRun {
-  readonly experiment: Experiment
-  readonly compiled: readonly CompiledFault[]
-  readonly testnet: TestnetFacts
-  /** Returns what a node or a service lacks besides what the files show. */
-  readonly lacksOf?: ((node: string) => Lacks | undefined) | undefined
-  /** True when a script may add further faults. */
-  readonly isScripted?: boolean
-  /** True when a test brings a workload function. */
-  readonly hasOwnWorkload?: boolean
-}
 
 /** Returns the obstacle as one sentence. */
 export const obstacleText = ({ fault, text }: RunObstacle): string => (fault ? `fault ${fault}: ${text}` : text)

@@ -13,6 +13,7 @@ import { faultTypeOf } from '../faults/table.ts'
 import { FAILS_BELOW } from '../history/constants.ts'
 import { inFlightMs } from '../history/spans.ts'
 import type { Reachability } from '../model/connectivity.ts'
+import type { RunObstacle } from '../model/intended-run.ts'
 import { findLimit } from '../model/limits.ts'
 import {
   actsOnLinks,
@@ -34,7 +35,7 @@ import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timel
 import { actsOnProcesses, endsProcess, isMomentary, keepsNodesDown, stopsNodes } from '../model/traits.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from '../model/triggers.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
-import { findObstacles, type RunObstacle } from './obstacles.ts'
+import { findObstacles } from './obstacles.ts'
 
 export interface PlannedSide {
   readonly nodes: readonly string[]

@@ -2,16 +2,11 @@
 
 import type { Lacks } from '../../api/abilities.ts'
 import { hostAbilities, lacksOfHost } from '../../api/host-faults.ts'
-import {
-  findFaultObstacles,
-  findObstacles,
-  type IntendedRun,
-  nodesInvolved,
-  obstacleText,
-} from '../experiment/obstacles.ts'
+import { findFaultObstacles, findObstacles, nodesInvolved, obstacleText } from '../experiment/obstacles.ts'
 import { testnetLinkOf } from '../faults/link.ts'
 import { needsOf } from '../faults/needs.ts'
 import type { RunHistory } from '../history/history.ts'
+import type { IntendedRun } from '../model/intended-run.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { CANNOT_PASS, findGapObstacles, lacksWithoutWatch } from '../verdict/foresight.ts'
 import type { Session } from './session.ts'

@@ -3,9 +3,9 @@
 
 import type { Lacks } from '../../api/abilities.ts'
 import { type Finding, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
-import type { IntendedRun, RunObstacle } from '../experiment/obstacles.ts'
 import type { RunHistory } from '../history/history.ts'
 import { highestFinalized } from '../history/rounds.ts'
+import type { IntendedRun, RunObstacle } from '../model/intended-run.ts'
 import { servicesOf } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { findMissingCrashPromise, foreseeDurabilityGaps } from './durability/coverage.ts'

@@ -178,6 +178,10 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
       stderr: expect.stringMatching(/spec.ttl: is owned by "tests".*\n.*--force-conflicts/),
     })
     expect(await inCluster('up', ttl, '-d', '--force-conflicts')).toMatchObject({ code: 0 })
+    expect(await inCluster('down', 'strict', '--keep-data')).toMatchObject({
+      code: 3,
+      stderr: expect.stringMatching(/suspend: true/),
+    })
     await inCluster('down', 'strict')
 
     expect(await run('up', small('x'), '-n', 'nowhere')).toMatchObject({
@@ -199,10 +203,6 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     expect(await inCluster('status', 'strickt')).toMatchObject({
       code: 3,
       stderr: expect.stringMatching(/no testnet strickt/),
-    })
-    expect(await inCluster('down', 'strict', '--keep-data')).toMatchObject({
-      code: 3,
-      stderr: expect.stringMatching(/suspend: true/),
     })
   })
 
