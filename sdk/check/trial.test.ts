@@ -6,7 +6,7 @@ import { judge } from '../../chaos/verdict/judge.ts'
 import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
 import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { lacksAt } from '../../test/fixtures/sites.ts'
-import { earlyMistake, reorgMistake, testnetRows } from './testnet-rows.ts'
+import { bridgeRows, earlyMistake, reorgMistake, testnetRows } from './testnet-rows.ts'
 import { smallestForm } from './trial.ts'
 
 const validators = (count: number, more: object = {}) => ({ name: 'v', role: 'validator', count, ...more })
@@ -111,4 +111,12 @@ test('the check of attached nodes foresees that a restart of one would hide a lo
   expect(
     rowOf({ ...run, testnet: { ...run.testnet, lacks: lacksAt('attachedContainer') } }, 'crash of one')?.fix,
   ).toContain('all nodes')
+})
+
+test('a bridge that no transfer crosses fails the check, with the reason', () => {
+  const why = 'no new transfer from hub has arrived on zone'
+  const run = healthyRun()
+  const phases = run.phases.filter(({ phase }) => ['preflight', 'steady-state', 'done'].includes(phase))
+  const verdict = judge({ ...run, phases, steady: false, windows: [], notes: [why] })
+  expect(bridgeRows(verdict)).toMatchObject([{ state: 'missing', found: expect.stringContaining(why) }])
 })
