@@ -1,7 +1,8 @@
 // The data of a testnet in containers, be they of images or of a Compose project (ADR 140). A stopped testnet keeps its
 // volumes in the engine, and all else in its folder engine/. A saved one has a copy of that folder with the volumes in it:
 //   added/NODE/       the files that a container has added outside its volumes
-//   volumes/KEY       a volume as the engine's tar archive, which keeps owners, modes and links; only in a copy
+//   volumes/KEY       a volume as the engine's tar archive, which keeps modes and links; only in a copy
+//   owners.tar        the owners of the files in the volumes; only in a copy
 //   *.json            what a site must know to go on
 
 import { createReadStream, createWriteStream } from 'node:fs'
@@ -18,6 +19,24 @@ import { NODE_OF_CONTAINER_LABEL, OWNER_LABEL, ownedLabels, removeContainer } fr
 import { connectEngineOf, engineFailure } from './testnet-engine.ts'
 import { fillVolume, readVolume, TestnetVolumes } from './volumes.ts'
 
+/** Podman's archives give all files to the user of the container, so a helper lists the true owners. */
+const LIST_OWNERS = `
+  const files = fs.readdirSync('.')
+  const owners = []
+  for (const file of files) {
+    const stats = fs.lstatSync(file)
+    if (stats.uid || stats.gid) owners.push([file, stats.uid, stats.gid])
+    if (stats.isDirectory()) for (const name of fs.readdirSync(file)) files.push(path.join(file, name))
+  }
+  fs.writeFileSync('/tmp/owners.json', JSON.stringify(owners))`
+
+/** An archive has no sockets, so some of those files are missing. */
+const RESTORE_OWNERS = `
+  for (const [file, uid, gid] of require('/tmp/owners.json')) {
+    const stats = fs.lstatSync(file, { throwIfNoEntry: false })
+    if (stats && (stats.uid !== uid || stats.gid !== gid)) fs.lchownSync(file, uid, gid)
+  }`
+
 /** The tracer knows files by their inodes, and the faults were those of another testnet. */
 const FORGET_HOST_FILES = `
   const portable = ${JSON.stringify(Object.values(PORTABLE_HOST_FILES))}
@@ -31,6 +50,7 @@ interface TestnetInEngine {
 }
 
 const addedIn = (kept: string): string => join(kept, 'added')
+const ownersIn = (kept: string): string => join(kept, 'owners.tar')
 const volumesIn = (kept: string): string => join(kept, 'volumes')
 
 /** Returns the containers of the nodes and services that the testnet has created. */
@@ -72,6 +92,9 @@ export async function exportEngineData(folder: string, record: TestnetRecord, to
     await keepAddedFiles({ engine, labels, folder }, to)
     await mkdir(volumesIn(to))
     const keys = await volumes.list()
+    // A testnet has none if another one has started their Compose project.
+    if (keys.length === 0) return
+    await volumes.run(keys, LIST_OWNERS, { output: ownersIn(to) })
     const helper = await volumes.open(keys)
     try {
       for (const key of keys)
@@ -94,7 +117,9 @@ export async function importVolumes({ engine, labels, folder }: TestnetInEngine)
     const helper = await volumes.open(keys)
     for (const key of keys) await fillVolume(helper, createReadStream(join(archives, key)))
     await removeContainer(helper)
-    await volumes.run(keys, FORGET_HOST_FILES)
+    const owners = ownersIn(engineFolder(folder))
+    await volumes.run(keys, RESTORE_OWNERS + FORGET_HOST_FILES, { input: owners })
+    await rm(owners)
   }
   await rm(archives, removalOptions)
 }

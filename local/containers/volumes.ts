@@ -1,11 +1,12 @@
 // The volumes of a testnet. Each has a key, which stays the same through a stop and in a saved copy.
 
+import { createReadStream, createWriteStream } from 'node:fs'
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type Dockerode from 'dockerode'
 import { TOOLS_FOLDER } from '../../api/pod-layout.ts'
 import type { Engine } from './engine.ts'
-import { OWNER_LABEL, TESTNET_OF_OWNER_LABEL } from './labels.ts'
+import { OWNER_LABEL, removeContainer, TESTNET_OF_OWNER_LABEL } from './labels.ts'
 import { toolkitImage } from './toolkit.ts'
 
 /** A helper container has each volume in the folder of its key below this one. */
@@ -49,13 +50,25 @@ export class TestnetVolumes {
     return helper
   }
 
-  /** Runs JavaScript as root in the folder with these volumes. @throws Error if it fails */
-  async run(keys: readonly string[], script: string): Promise<void> {
+  /**
+   * Runs JavaScript as root in the folder with these volumes. The archive `input` is unpacked at / before, and `output`
+   * then gets the archive of the helper's /tmp. @throws Error if the script fails
+   */
+  async run(
+    keys: readonly string[],
+    script: string,
+    { input, output }: { input?: string; output?: string },
+  ): Promise<void> {
     const helper = await this.#createHelper(keys, [], `process.chdir('${VOLUMES_FOLDER}')\n${script}`)
-    await helper.start()
-    const { StatusCode } = await helper.wait()
-    await helper.remove()
-    if (StatusCode !== 0) throw new Error(`a helper container ended with exit code ${StatusCode}`)
+    try {
+      if (input) await helper.putArchive(createReadStream(input), { path: '/' })
+      await helper.start()
+      const { StatusCode } = await helper.wait()
+      if (StatusCode !== 0) throw new Error(`a helper container ended with exit code ${StatusCode}`)
+      if (output) await pipeline(await helper.getArchive({ path: '/tmp' }), createWriteStream(output))
+    } finally {
+      await removeContainer(helper)
+    }
   }
 
   async #createHelper(keys: readonly string[], binds: readonly string[], script: string) {

@@ -181,9 +181,7 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     })
     const { stdout, stderr } = await cli.shell(init!).ended
     expect(stdout, stderr).toContain(run)
-    const shorter = experiment([{ name: 'cut', duration: '3s', partition: { shape: 'halves' } }], {
-      testnet: undefined,
-    })
+    const shorter = experiment([{ name: 'cut', duration: '3s', partition: { shape: 'halves' } }])
     const ran = await cli.shell(`${run?.replace('halves', shorter)} -o json`).ended
     expect(ran.stdout, ran.stderr).toContain('"result"')
     expectResult(JSON.parse(ran.stdout), 'passed')
