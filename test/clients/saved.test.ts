@@ -76,7 +76,7 @@ describe('a saved testnet of CometBFT', { skip: !(await hasClient('cometbft')) }
       () => [repacked('nodes/validator-1/data/priv_validator_state.json', () => '{}')],
       'validator-1 do not match their checksum',
     ],
-    ['for other validators', () => ['net.tgz', withCount('count: 3')], 'another genesis; it differs in the validators'],
+    ['for other validators', () => ['net.tgz', withCount('count: 3')], 'does not fit; it differs in the validators'],
     [
       'for another genesis file',
       () => [
