@@ -24,7 +24,7 @@ export async function nodeBuildRows(cluster: Cluster, signal: AbortSignal): Prom
 }
 
 /** Returns the row of a Testnet that has the condition. Pure. */
-export function testnetBuildRow({ metadata, status }: StoredTestnet): CheckRow | undefined {
+function testnetBuildRow({ metadata, status }: StoredTestnet): CheckRow | undefined {
   const condition = status?.conditions?.find(({ type }) => type === SAME_BUILD)
   if (!condition) return undefined
   const [what = '', fix = ''] = condition.message.split('; ')

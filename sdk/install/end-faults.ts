@@ -13,13 +13,17 @@ import { listAll } from '../cluster/testnet-objects.ts'
 import { UsageError } from '../errors.ts'
 import { listAgentPods } from './agent-start.ts'
 import { RELEASE } from './helm.ts'
-import type { InstallOutput } from './install-operator.ts'
 
 /** It is longer than the grace period of an agent. */
 const AGENTS_WITHIN_MS = 90_000
 const POLL_EVERY_MS = 500
 
-type Output = Pick<InstallOutput, 'print' | 'update'>
+interface Output {
+  /** Shows a line that stays. */
+  print(line: string): void
+  /** Shows text that changes. */
+  update(text: string): void
+}
 
 interface Removal {
   /** The namespace of the release. */

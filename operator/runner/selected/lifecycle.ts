@@ -84,7 +84,7 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
     const wasFrozen = await clientOf(node)
       .thaw(options)
       .catch(cause => {
-        throw new Error(unreachedText(node, cause), { cause })
+        throw new Error(unreachedText(node, cause))
       })
     if (!wasFrozen && held && held.id === runningId()) throw new Error(LAPSED)
   }

@@ -5,6 +5,7 @@ import { dirname } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { $ } from 'zx'
+import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { LEASE_MS } from '../../../chaos/model/run-length.ts'
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { clients } from '../../../clients/families/presets.ts'
@@ -115,12 +116,6 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
   }
   const expectNoTraces = () => expect.poll(readTraces, { timeout: 60_000, interval: 1_000 }).toBe('')
 
-  async function abortAndRead(name: string) {
-    await chaos.abort(name)
-    await chaos.untilOver(name)
-    return await testnet.until('the run is recorded', 60_000, () => chaos.record(name).catch(() => undefined))
-  }
-
   test('get no fault without an agent, and none that needs a supervisor', async () => {
     await chaos.apply('refused', {
       ...withoutWaiting,
@@ -197,43 +192,60 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     await expectNoTraces()
   })
 
-  test('are not blamed for a liveness probe or a lost emptyDir, and are cut in a new pod', async () => {
-    const before = await uidOf(3)
-    const faults = [{ ...cut, duration: '10m' }, faultOn('comet-3', 'deleted', { at: '1s', kill: { how: 'pod' } })]
-    await chaos.apply('kubelet', { ...withoutWaiting, faults })
-    async function newContainer() {
-      const pod = (await theirPods())[3]
-      return pod?.metadata.uid === before ? undefined : pod?.status?.containerStatuses?.[0]
-    }
-    await testnet.until('the new pod has started', 180_000, async () => (await newContainer())?.started)
-    // The kubelet restarts the container of a new pod without a back-off.
-    await inPod(3, "nft 'table ip probe { chain in { type filter hook input priority 0; tcp dport 26657 drop; }; }'")
-    await testnet.until('the probe has failed', 60_000, async () => (await newContainer())?.restartCount)
-    await inPod(3, 'nft delete table ip probe')
-    const record = await abortAndRead('kubelet')
-    expect(judge(record).result).toBe('inconclusive')
-    expect(JSON.stringify(record.interruptions)).toContain('failed liveness probe')
-    expect(record.interruptions).toContainEqual(
-      expect.objectContaining({ node: 'comet-3', takes: 'pod', data: 'lost' }),
-    )
-    expect(record.exits!.filter(({ askedBy }) => !askedBy)).toEqual([])
-    const { counters } = record.windows.find(({ fault }) => fault === 'cut')!
-    expect(counters.find(({ node }) => node === 'comet-3')!.links).not.toEqual([])
-  })
+  describe('in a cut, during which a pod is replaced, a probe fails and the namespace opts out', () => {
+    let record: RunRecord
+    let killedPid: number
 
-  test('can be released, but not killed, after their namespace has opted out', async () => {
-    await chaos.apply('withdrawn', {
-      ...withoutWaiting,
-      faults: [faultOn('comet-1', 'kill', { duration: '10m', kill: {} })],
+    beforeAll(async () => {
+      const before = await uidOf(3)
+      async function newContainer() {
+        const pod = (await theirPods())[3]
+        return pod?.metadata.uid === before ? undefined : pod?.status?.containerStatuses?.[0]
+      }
+      killedPid = await pidOf(1)
+      const faults = [
+        { ...cut, duration: '10m' },
+        faultOn('comet-1', 'kill', { duration: '10m', kill: {} }),
+        faultOn('comet-3', 'deleted', { at: '1s', kill: { how: 'pod' } }),
+      ]
+      await chaos.apply('disturbed', { ...withoutWaiting, faults })
+      await testnet.until('the new pod has started', 180_000, async () => (await newContainer())?.started)
+      // The kubelet restarts the container of a new pod without a back-off.
+      await inPod(3, "nft 'table ip probe { chain in { type filter hook input priority 0; tcp dport 26657 drop; }; }'")
+      await testnet.until('the probe has failed', 60_000, async () => (await newContainer())?.lastState?.terminated)
+      await inPod(3, 'nft delete table ip probe')
+      expect(await isFrozen(1)).toBe(true)
+      await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach-`)
+      await chaos.abort('disturbed')
+      await chaos.untilOver('disturbed')
+      record = await testnet.until('the run is recorded', 60_000, () =>
+        chaos.record('disturbed').catch(() => undefined),
+      )
     })
-    await chaos.untilInForce('withdrawn')
-    const pid = await pidOf(1)
-    await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach-`)
-    const { windows } = await abortAndRead('withdrawn')
-    expect.soft([await pidOf(1), await isFrozen(1)]).toEqual([pid, false])
-    expect.soft(windows[0]!.failures[0]?.message).toContain('does not have the label')
-    await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach=allowed`)
-    await testnet.untilReady(180_000)
+    afterAll(async () => {
+      await shell.type(`kubectl label namespace ${space.name} trellis.dev/attach=allowed`)
+      await testnet.untilReady(180_000)
+    })
+    const windowOf = (name: string) => record.windows.find(({ fault }) => fault === name)
+
+    test('are not blamed for the probe or the lost emptyDir', () => {
+      expect(judge(record).result).toBe('inconclusive')
+      expect(JSON.stringify(record.interruptions)).toContain('failed liveness probe')
+      expect(record.interruptions).toContainEqual(
+        expect.objectContaining({ node: 'comet-3', takes: 'pod', data: 'lost' }),
+      )
+      expect(record.exits?.filter(({ askedBy }) => !askedBy)).toEqual([])
+    })
+
+    test('are cut in the new pod', () => {
+      expect(windowOf('cut')?.counters.find(({ node }) => node === 'comet-3')?.links.length).toBeGreaterThan(0)
+    })
+
+    test('are released, but no longer killed', async () => {
+      expect(await pidOf(1)).toBe(killedPid)
+      expect(await isFrozen(1)).toBe(false)
+      expect(windowOf('kill')?.failures[0]?.message).toContain('does not have the label')
+    })
   })
 
   test('fail when a node cannot start after a kill', async () => {
