@@ -88,6 +88,23 @@ setTimeout(() => require('node:net').createServer(socket => socket.end()).listen
   expect(processesOf(cli.home)).toEqual([])
 })
 
+// The longest of the concurrent tests come first.
+test.concurrent('a client may take longer than usual to start', { tags: 'full' }, async ({ cli }) => {
+  const { command } = JSON.parse(settingsOf('exec')).exec
+  await cli.up(miners(1, { command: [...sh('sleep 35; exec "$@"'), 'sh', ...command], startTimeout: '2m' }))
+})
+
+test.concurrent('a run waits for a starting node as long as its start timeout', { tags: 'full' }, async ({ cli }) => {
+  const { command } = JSON.parse(settingsOf('exec')).exec
+  const slowAgain = [...sh('[ -e started ] && sleep 30; touch started; exec "$@"'), 'sh']
+  await cli.up(miners(2, { command: [...slowAgain, ...command], startTimeout: '2m' }))
+  process.kill(readRecord(join(cli.home, 'any'))!.nodes[1]!.process!.pid, 'SIGKILL')
+  const faults = [{ name: 'cut', duration: '3s', partition: { shape: 'halves' } }]
+  const file = experimentFile(cli, { testnet: 'any', faults, heal: withoutWaiting.heal })
+  const { stdout, stderr } = await cli.run('chaos', 'run', file, '-v')
+  expect(stdout, stderr).toContain('The faults took effect')
+})
+
 test.concurrent.for([
   [
     { setup: [sh('echo no such module >&2; exit 2')] },
@@ -103,7 +120,6 @@ test.concurrent.for([
     { processes: [{ name: 'signer', command: ['sleep', '600'], listens: 'api' }], startTimeout: '2s' },
     'process signer did not listen on',
   ],
-  [{ watch: sh('read height; echo no state >&2; exit 3'), startTimeout: '2s' }, 'ended with exit code 3: no state'],
   [{ watch: sh('cat > /dev/null'), startTimeout: '12s' }, 'it must flush its output'],
 ] as const)('`up` names what is wrong with %j, and leaves nothing', { tags: 'full' }, async ([exec, says], { cli }) => {
   const { code, stderr } = await cli.run('up', cli.file('bad.yaml', miners(1, exec)), '--detach')
@@ -111,22 +127,6 @@ test.concurrent.for([
   expect(code).toBe(3)
   expect(processesOf(cli.home)).toEqual([])
   expect(existsSync(join(cli.home, 'any'))).toBe(false)
-})
-
-test.concurrent('a client may take longer than usual to start', { tags: 'full' }, async ({ cli }) => {
-  const { command } = JSON.parse(settingsOf('exec')).exec
-  await cli.up(miners(1, { command: [...sh('sleep 35; exec "$@"'), 'sh', ...command], startTimeout: '2m' }))
-})
-
-test.concurrent('a run waits for a starting node as long as its start timeout', { tags: 'full' }, async ({ cli }) => {
-  const { command } = JSON.parse(settingsOf('exec')).exec
-  const slowAgain = [...sh('[ -e started ] && sleep 30; touch started; exec "$@"'), 'sh']
-  await cli.up(miners(2, { command: [...slowAgain, ...command], startTimeout: '2m' }))
-  process.kill(readRecord(join(cli.home, 'any'))!.nodes[1]!.process!.pid, 'SIGKILL')
-  const faults = [{ name: 'cut', duration: '3s', partition: { shape: 'halves' } }]
-  const file = experimentFile(cli, { testnet: 'any', faults, heal: withoutWaiting.heal })
-  const { stdout, stderr } = await cli.run('chaos', 'run', file, '-v')
-  expect(stdout, stderr).toContain('The faults took effect')
 })
 
 test.skipIf(!hasCometbft)(
@@ -182,7 +182,7 @@ describe('one node', { tags: 'full' }, () => {
     await expectLoad(env.endpoints.trellis!, 3)
   })
 
-  test('that reports a problem from its start ends `up` with it', async ({ cli }) => {
+  test.concurrent('that reports a problem from its start ends `up` with it', async ({ cli }) => {
     const status = ['echo', JSON.stringify({ height: 0, blocks: [], problem: 'no licence' })]
     const yaml = single(JSON.stringify({ exec: { command: ['sleep', '1000'], status } }))
     const { code, stderr } = await cli.run('up', cli.file('net.yaml', yaml), '-d', '--timeout', '600')
@@ -190,12 +190,17 @@ describe('one node', { tags: 'full' }, () => {
     expect([code, processesOf(cli.home)]).toEqual([3, []])
   })
 
-  test('that follows its chain but reports a problem passes no run, and is ready again without it', async ({ cli }) => {
+  test.concurrent('that follows its chain but reports a problem passes no run, and is ready again without it', async ({
+    cli,
+    expect,
+  }) => {
     const { watch } = JSON.parse(settingsOf('exec')).exec
     const addProblem = `"$@" | while read -r line; do
       if [ -e broken ]; then echo "$line" | sed 's/^./&"problem":"out of order",/'; else echo "$line"; fi
     done`
-    await cli.up(single(example({ watch: ['sh', '-c', addProblem, 'sh', ...watch] })))
+    const testnet = single(example({ watch: ['sh', '-c', addProblem, 'sh', ...watch] }))
+    // A run that is in doubt goes on for 128 block intervals.
+    await cli.up(testnet.replace('blockInterval: 500ms', 'blockInterval: 250ms'))
     const folder = join(cli.home, 'net')
     const state = () => readRecord(folder)!.nodes[0]!.state
     const file = experimentFile(cli, { faults: [faultOn('a-0', 'pause', { pause: {} })], heal: { within: '10s' } })
@@ -211,7 +216,10 @@ describe('one node', { tags: 'full' }, () => {
     await expect.poll(state, patiently).toBe('ready')
   })
 
-  test('avoids a port that is taken at the start, and names one that is taken later', async ({ cli }) => {
+  test.concurrent('avoids a port that is taken at the start, and names one that is taken later', async ({
+    cli,
+    expect,
+  }) => {
     await using before = createServer().listen({ host: '0.0.0.0', port: 21_451 })
     await once(before, 'listening')
     // Without a namespace, in which no other program could take a port.

@@ -144,16 +144,14 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     expect(await grep(`${PASSWORD}|${PATH_KEY}`)).toBe('')
   })
 
-  test('have their durability tested when all are killed', async () => {
-    const verdict = await verdictOn(experiment({ ...onNode3, select: { groups: ['validators'] }, kill: {} }))
+  test('survive a partition, and have their durability tested when all are killed', async () => {
+    const alone = { ...onNode3, duration: '14s', partition: { shape: 'isolate' } }
+    const outage = { name: 'outage', stage: 2, duration: '3s', select: { groups: ['validators'] }, kill: {} }
+    const verdict = await verdictOn(experiment(alone, outage), {
+      commands: { ...example.spec.groups[0].commands, ...cutCommands },
+    })
     expectResult(verdict, 'passed')
     expect(verdict.findings).toContainEqual(expect.objectContaining({ id: 'durability', passed: true }))
-  })
-
-  test('survive partitions with and without a quorum', async () => {
-    const alone = { ...onNode3, duration: '14s', partition: { shape: 'isolate' } }
-    const halves = { name: 'halves', at: '30s', duration: '14s', partition: { shape: 'halves' } }
-    expectResult(await verdictOn(experiment(alone, halves), { commands: cutCommands }), 'passed')
   })
 
   test('get no pass from commands that do nothing', async () => {

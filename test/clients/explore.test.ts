@@ -13,10 +13,14 @@ import { testnetOf } from '../mutants/trial.ts'
 const cli = commandLine(realNodes)
 afterAll(() => cli.remove())
 
+/** Returns the testnet of a bug that needs only two validators. */
+const pairOf = (trial: Parameters<typeof testnetOf>[0]): string =>
+  JSON.stringify(testnetOf(trial), (key, value) => (key === 'count' ? 2 : value))
+
 test('reports proof at once', { timeout: 600_000 }, async () => {
   const chain = join(import.meta.dirname, '../mutants/chain')
   symlinkSync(chain, join(cli.folder, 'chain'))
-  const testnet = JSON.stringify(testnetOf({ style: 'slots', bug: 'panics-at-shutdown' })).replaceAll(chain, './chain')
+  const testnet = pairOf({ style: 'slots', bug: 'panics-at-shutdown' }).replaceAll(chain, './chain')
   const options = ['--faults', 'restart', '--seed', 'one', '--jobs', '1', '-o', 'json']
   const { child, ended } = cli.start(['explore', cli.file('net.yaml', testnet), ...options])
   // The find is not shrunk.
@@ -24,7 +28,7 @@ test('reports proof at once', { timeout: 600_000 }, async () => {
   const { finds, furtherRuns } = JSON.parse((await ended).stdout) as SearchReport
   expect(finds[0]).toMatchObject({ finding: 'crash', of: 1 })
   expect(furtherRuns).toBe(0)
-  expect(globSync('found/1-crash/logs/*.log', { cwd: cli.folder })).toHaveLength(4)
+  expect(globSync('found/1-crash/logs/*.log', { cwd: cli.folder })).toHaveLength(2)
   expect(cli.read('found/1-crash/testnet.yaml')).toContain('../../chain/main.ts')
   expect(JSON.parse((await cli.run('status', '-o', 'json')).stdout)).toEqual([])
 })
@@ -38,7 +42,8 @@ test('a fork ends the wait for the heal before the next stage', { timeout: 600_0
   const experiment = { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata: { name: 'stages' }, spec }
   const file = cli.file('stages.json', JSON.stringify(experiment))
   const testnet = cli.file('net.json', JSON.stringify(testnetOf({ style: 'turns', bug: 'commits-with-half' })))
-  const { stdout } = await cli.run('chaos', 'run', file, '--on', testnet, '--record', 'run.json', '-o', 'json')
+  const { stdout, stderr } = await cli.run('chaos', 'run', file, '--on', testnet, '--record', 'run.json', '-o', 'json')
+  expect(stdout, stderr).not.toBe('')
   expect(JSON.parse(stdout)).toMatchObject({ result: 'failed', cause: { finding: 'fork' } })
   const record = JSON.parse(cli.read('run.json')) as RunRecord
   expect(record.windows).toHaveLength(1)

@@ -3,16 +3,18 @@
 // @module-tag judging
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, type TestContext, test } from 'vitest'
 import { API_VERSION } from '../../api/metadata.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectVerdict, faultOn } from './experiment.ts'
 import { hasClient, hasNamespaces, settingsOf } from './testnet.ts'
 
+const hasEtcd = (await hasClient('etcd')) && (await hasNamespaces())
 const guides = { etcd: exampleOf('docs/guides/presets/etcd.md'), monero: exampleOf('docs/guides/presets/monero.md') }
 
 async function cutInHalves(
+  { onTestFinished }: TestContext,
   name: keyof typeof guides,
   result: 'passed' | 'failed' = 'passed',
   exec = {},
@@ -25,64 +27,70 @@ async function cutInHalves(
   return await expectVerdict(cli, result, experiment)
 }
 
-test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
-  'two of three members of etcd go on in a partition, and neither Trellis nor the example program loses a write or reads a stale one',
-  async () => {
-    const writes = join(import.meta.dirname, '../../examples/commands/writes.yaml')
-    const { passed } = await cutInHalves('etcd', 'passed', {}, writes)
-    expect(passed).toMatchObject({
-      fork: true,
-      transactions: true,
-      history: true,
-      lookups: true,
-      reads: true,
-      workload: true,
-    })
-  },
-)
+test
+  .skipIf(!hasEtcd)
+  .concurrent(
+    'two of three members of etcd go on in a partition, and neither Trellis nor the example program loses a write or reads a stale one',
+    async context => {
+      const writes = join(import.meta.dirname, '../../examples/commands/writes.yaml')
+      const { passed } = await cutInHalves(context, 'etcd', 'passed', {}, writes)
+      expect(passed).toMatchObject({
+        fork: true,
+        transactions: true,
+        history: true,
+        lookups: true,
+        reads: true,
+        workload: true,
+      })
+    },
+  )
 
-test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
-  'serializable reads of etcd are not fresh',
-  async () => {
-    const { finding } = await cutInHalves('etcd', 'failed', exampleOf('docs/guides/workload.md').yaml().client.exec)
-    expect(finding('reads').value).toContain('stale read')
-  },
-)
+test.skipIf(!hasEtcd).concurrent('serializable reads of etcd are not fresh', async context => {
+  const { finding } = await cutInHalves(
+    context,
+    'etcd',
+    'failed',
+    exampleOf('docs/guides/workload.md').yaml().client.exec,
+  )
+  expect(finding('reads').value).toContain('stale read')
+})
 
-test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
-  'the power loss of one member of etcd is judged by its data, before the leader can refill it',
-  async () => {
-    const cli = commandLine()
-    onTestFinished(() => cli.remove())
-    const group = (name: string, count: number, args: string[]) => ({
-      name,
-      role: 'validator',
-      count,
-      client: { ...JSON.parse(settingsOf('etcd')), args },
-    })
-    const groups = [group('sound', 2, []), group('unsafe', 1, ['--unsafe-no-fsync'])]
-    await cli.up(
-      JSON.stringify({
-        apiVersion: API_VERSION,
-        kind: 'Testnet',
-        metadata: { name: 'net' },
-        spec: { groups, chaos: { watchWrites: true } },
-      }),
-    )
-    const outage = (node: string) => ({ faults: [faultOn(node, 'outage', { duration: '1s', powerLoss: {} })] })
-    const sound = await expectVerdict(cli, 'passed', outage('sound-0'))
-    expect(sound.finding('durability').checked).toEqual({ count: 1, unit: 'restart' })
-    await expectVerdict(cli, 'failed', outage('unsafe-0'))
-  },
-)
+test
+  .skipIf(!hasEtcd)
+  .concurrent(
+    'the power loss of one member of etcd is judged by its data, before the leader can refill it',
+    async ({ onTestFinished }) => {
+      const cli = commandLine()
+      onTestFinished(() => cli.remove())
+      const group = (name: string, count: number, args: string[]) => ({
+        name,
+        role: 'validator',
+        count,
+        client: { ...JSON.parse(settingsOf('etcd')), args },
+      })
+      const groups = [group('sound', 2, []), group('unsafe', 1, ['--unsafe-no-fsync'])]
+      await cli.up(
+        JSON.stringify({
+          apiVersion: API_VERSION,
+          kind: 'Testnet',
+          metadata: { name: 'net' },
+          spec: { groups, chaos: { watchWrites: true } },
+        }),
+      )
+      const outage = (node: string) => ({ faults: [faultOn(node, 'outage', { duration: '1s', powerLoss: {} })] })
+      const sound = await expectVerdict(cli, 'passed', outage('sound-0'))
+      expect(sound.finding('durability').checked).toEqual({ count: 1, unit: 'restart' })
+      await expectVerdict(cli, 'failed', outage('unsafe-0'))
+    },
+  )
 
 // Its heal may take 100 s, and a doubtful pace is then observed for 128 blocks of 2 s.
 test.skipIf(!(await hasClient('monero')))(
   'two miners of Monero agree again after a partition',
   { timeout: 600_000 },
-  async () => {
+  async context => {
     expect(exampleOf('docs/guides/json-apis.md').quotedFile()).toBe('clients/presets/monero.yaml')
-    const { passed } = await cutInHalves('monero')
+    const { passed } = await cutInHalves(context, 'monero')
     expect([passed.fork, passed.transactions, passed.history]).toEqual([undefined, undefined, true])
   },
 )

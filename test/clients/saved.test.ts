@@ -19,8 +19,8 @@ const read = async <T>({ nodes }: RunningTestnet, path: string): Promise<T[]> =>
   Promise.all(nodes.map(async ({ endpoints }) => (await (await fetch(endpoints.trellis + path)).json()) as T))
 const secondBlocks = async (net: RunningTestnet) =>
   (await read<{ hash: string }>(net, '/v1/blocks/2')).map(({ hash }) => hash)
-const twoOf = (client: Parameters<typeof clientYaml>[0]): string =>
-  clientYaml(client, 'net', '    - { name: validator, role: miner, count: 2 }', {})
+const validatorsOf = (client: Parameters<typeof clientYaml>[0], count: number): string =>
+  clientYaml(client, 'net', `    - { name: validator, role: miner, count: ${count} }`, {})
 
 describe('a saved testnet of CometBFT', { skip: !(await hasClient('cometbft')) }, () => {
   const [up, save, restore] = exampleOf('docs/guides/saved-testnets.md').commands({
@@ -31,7 +31,7 @@ describe('a saved testnet of CometBFT', { skip: !(await hasClient('cometbft')) }
   })
   let original: RunningTestnet
   beforeAll(async () => {
-    cli.file('testnet.yaml', twoOf('cometbft'))
+    cli.file('testnet.yaml', validatorsOf('cometbft', 2))
     expect(await cli.shell(up!).ended).toMatchObject({ code: 0 })
     original = await attach('net')
     await original.until({ height: 4 })
@@ -66,7 +66,8 @@ describe('a saved testnet of CometBFT', { skip: !(await hasClient('cometbft')) }
     return 'changed.tgz'
   }
   const withBytes = (change: (bytes: Buffer) => Uint8Array) => cli.file('bad.tgz', change(readFileSync(at('net.tgz'))))
-  const withCount = (text: string): string => cli.file('other.yaml', twoOf('cometbft').replace('count: 2', text))
+  const withCount = (text: string): string =>
+    cli.file('other.yaml', validatorsOf('cometbft', 2).replace('count: 2', text))
 
   test.each<[string, () => string[], string]>([
     ['without its last byte', () => [withBytes(bytes => bytes.subarray(0, -1))], 'is damaged'],
@@ -132,9 +133,13 @@ test('a copy of our own nodes does not dial the original, which has the same key
   expect(peers.filter(({ address, direction }) => direction === 'outbound' && !address.includes(subnet))).toEqual([])
 })
 
-for (const client of ['btcd', 'cosmos', 'geth'] as const)
+for (const [client, count] of [
+  ['btcd', 2],
+  ['cosmos', 1],
+  ['geth', 1],
+] as const)
   test(`${client} continues from a saved chain`, { skip: !(await hasClient(client)) }, async () => {
-    const file = at(cli.file(`${client}.yaml`, twoOf(client)))
+    const file = at(cli.file(`${client}.yaml`, validatorsOf(client, count)))
     await using original = await start(file)
     await original.until({ height: (await original.status())[0]!.height! + 8 })
     const { height } = await original.save(at(`${client}.tgz`))

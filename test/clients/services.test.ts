@@ -30,7 +30,7 @@ test('a service that keeps dead blocks fails a reorg, and a sound one passes onl
   onTestFinished(() => cli.remove())
   const spec = {
     chain: { blockInterval: '600ms', promises: { acceptGaps: ['service-elsewhere'] } },
-    network: { topology: { shape: 'full' } },
+    network: { stack: 'websocket', topology: { shape: 'full' } },
     groups: [{ name: 'miner', role: 'miner', count: 2 }],
     services: [follower('sound'), follower('careless', 'careless'), { ...follower('elsewhere'), uses: 'miner-1' }],
   }

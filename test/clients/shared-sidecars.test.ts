@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { crashesOf } from '../../api/node-exit.ts'
 import { readNodeStatus } from '../../api/read-node.ts'
 import { threadStates } from '../../foundation/freeze.ts'
@@ -121,10 +121,14 @@ describe.skipIf(!canRun)('three nodes of an ordinary user', () => {
   })
 })
 
-describe.skipIf(!canRun)('a new testnet for each test', () => {
+// These wait for most of their time.
+describe.skipIf(!canRun).concurrent('a new testnet for each test', () => {
   const silent = `status: [echo, '{"height":0,"blocks":[]}']`
 
-  test('an error in the sidecar of one node ends only that node, and is marked as ours', async () => {
+  test('an error in the sidecar of one node ends only that node, and is marked as ours', async ({
+    expect,
+    onTestFinished,
+  }) => {
     const cli = commandLine()
     onTestFinished(() => cli.remove())
     await cli.up(testnetOf(`{ exec: { command: [sleep, '600'], ${silent} } }, resources: { limits: { cpu: 500m } }`, 2))
@@ -141,7 +145,7 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
     expect(stderr).toContain('ended with exit code 7: error: data a=b c [] []')
   })
 
-  test('six nodes on one core have a lower priority than their sidecars', async () => {
+  test('six nodes on one core have a lower priority than their sidecars', async ({ expect }) => {
     const cli = ordinaryUser()
     try {
       const file = cli.file('net.yaml', testnetOf(`{ exec: { command: [sleep, '600'], ${silent} } }`, 6))
@@ -159,11 +163,11 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
   })
 
   const noTracer = { TRELLIS_NATIVE_PROGRAM: 'no-such-program' }
-  test.each([
+  test.for([
     ['in namespaces without the tracer', noTracer, true],
     ['with relays', {}, false],
     ['with relays and without the tracer', noTracer, false],
-  ])('%s, a client is paused and killed, and its sidecar lives on', async (_, env, hasKernel) => {
+  ] as const)('%s, a client is paused and killed, and its sidecar lives on', async ([, env, hasKernel], { expect }) => {
     const cli = commandLine(env)
     try {
       const yaml = testnetOf(`{ exec: { command: [sleep, '600'], ${silent} } }`, 2)

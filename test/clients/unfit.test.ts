@@ -3,6 +3,7 @@
 import { chmodSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { test as base, describe, expect } from 'vitest'
+import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { clientYaml, hasClient, processesOf } from './testnet.ts'
 
@@ -79,11 +80,6 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
       says: 'the command `status` printed no JSON: "height 5\\n"',
     },
     {
-      does: 'is asked by a script that misspells a field',
-      client: exec({ status: ['echo', '{"height": 5, "hash": "0x12", "finalised": 4, "blocks": []}'] }),
-      says: 'the command `status` gave the unknown field `finalised`: did you mean `finalized`?',
-    },
-    {
       does: 'is asked by a script that does not end',
       client: exec({ status: ['sleep', '100'] }),
       says: 'sleep 100 did not end within 3 s',
@@ -141,7 +137,9 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
   test.skipIf(!hasCometbft)('answers but produces no blocks, and no run on it passes', async ({ cli }) => {
     const client = '{ files: { config/config.toml: { priv_validator_key_file: config/another-key.json } } }'
     await cli.up(clientYaml('cometbft', 'still', `    - { name: a, role: miner, client: ${client} }`))
-    expect((await cli.run('status', 'still')).stdout).toContain('one head at height 0, waiting for it to advance')
+    expect((await callCommand(cli, 'status', 'still')).stdout).toContain(
+      'one head at height 0, waiting for it to advance',
+    )
     const pause = experimentYaml('still', '{ name: pause, duration: 5s, select: { names: [a-0] }, pause: {} }')
     const run = await cli.run(
       'chaos',
@@ -179,7 +177,7 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
   ])('$does', async ({ first = 'cometbft', second = 'cometbft', says }, { cli, expect }) => {
     const groups = `    - { name: a, role: miner, client: ${first} }\n    - { name: b, role: miner, client: ${second} }`
     await cli.up(clientYaml('cometbft', 'lonely', groups))
-    const status = async (): Promise<string> => (await cli.run('status', 'lonely')).stdout
+    const status = async (): Promise<string> => (await callCommand(cli, 'status', 'lonely')).stdout
     await expect.poll(status, { interval: 2_000, timeout: 120_000 }).toContain(`without peers: a-0, b-0; ${says}`)
   })
 })

@@ -31,11 +31,11 @@ test('`fetch` says what to do when the build fails, and leaves no program', asyn
 })
 
 test.skipIf(!hasCometbft || !newest)('two lines of CometBFT commit blocks that need the votes of both', async () => {
-  const groups = `    - { name: old, role: miner, count: 2 }\n    - { name: new, role: miner, client: { version: ${NEWEST_COMETBFT} } }`
+  const groups = `    - { name: old, role: miner }\n    - { name: new, role: miner, client: { version: ${NEWEST_COMETBFT} } }`
   await cli.up(clientYaml('cometbft', 'mixed', groups))
   const { nodes } = readRecord(join(cli.home, 'mixed'))!
   // v0.40.1 calls itself 0.39.0.
-  for (const [index, line] of ['0.38.', '0.38.', '0.39.'].entries()) {
+  for (const [index, line] of ['0.38.', '0.39.'].entries()) {
     const { host, http } = nodes[index]!.address
     const status = async () => (await (await fetch(`http://${host}:${http}/status`)).json()) as Partial<NodeStatus>
     await expect.poll(status, { interval: 500, timeout: 120_000 }).toMatchObject({
