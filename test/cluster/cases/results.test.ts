@@ -109,8 +109,9 @@ describe.skipIf(notInstallable)('the store of results', () => {
 
         const log = await printed('kubectl logs job/search')
         const report = JSON.parse(await printed('cat search/report.json')) as SearchReport
-        // The faults are counted in the record, which only the store has.
-        expect(report.tried.faults.partition, log).toBeGreaterThan(0)
+        expect(report.seed, log).toBe('job')
+        // The search learns what it has injected from the record, which only the store has.
+        expect(JSON.parse(await printed('cat search/found/search.json')).state.injected, log).toEqual(['partition'])
         const left = (await list(testnetKind, space.name)).map(testnet => testnet.metadata.name)
         expect(left.filter(name => name.startsWith('small'))).toEqual([])
       },
