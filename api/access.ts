@@ -38,7 +38,7 @@ export const toVariables = (prefix: string, values: object, suffix = ''): Record
     Object.entries(values).map(([name, value]) => [toVariableName(prefix + name + suffix), String(value)]),
   )
 
-export const toVariableName = (words: string): string =>
+const toVariableName = (words: string): string =>
   `TRELLIS_${words.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]/g, '_').toUpperCase()}`
 
 /** `outputs` are those of a service. */

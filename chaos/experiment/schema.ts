@@ -370,10 +370,6 @@ export function durationOf(fault: FaultSpec): string | undefined {
   return type?.timeLimit?.of(fault[type.kind], fault.duration) ?? fault.duration
 }
 
-/** True when the experiment runs commands of the user, beside the nodes or in them. */
-export const hasCommands = (experiment: Pick<ChaosExperiment, 'spec'>): boolean =>
-  usesEndpoints(experiment) || experiment.spec.faults.some(fault => writtenTraits(fault).commands === 'in-nodes')
-
 /** True when the experiment has a step, a check or a workload of the user. */
 export const usesEndpoints = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
   spec.faults.some(fault => writtenTraits(fault).commands === 'beside-nodes') ||

@@ -3,8 +3,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
-import { hasCommands } from '../../chaos/experiment/schema.ts'
 import { writtenTraits } from '../../chaos/faults/table.ts'
 import { readExperiment } from '../../sdk/documents.ts'
 import type { ExperimentControl } from '../../sdk/driver.ts'
@@ -23,7 +23,7 @@ export async function startUploaded(
       `${name} has a fault with another build, and the page does not start other programs`,
       'use `trellis chaos run`',
     )
-  if (hasCommands({ spec }))
+  if (privilegedPlaces(spec, []).length > 0)
     throw new UsageError(`${name} has commands or checks, which the page does not start`, 'use `trellis chaos run`')
   if (spec.variations !== undefined)
     throw new UsageError(`${name} has \`variations\`, and the page cannot compare runs`, 'use `trellis chaos run`')
