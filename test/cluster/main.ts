@@ -3,10 +3,12 @@
 // starts one and takes it down again.
 import { spawn } from 'node:child_process'
 
+import { installPrograms } from '../../tools/debian-programs.ts'
 import { down, up } from './cluster.ts'
 import { loadImages } from './cluster-components.ts'
 import { defaultState } from './cluster-plan.ts'
 import { runningNodes } from './cluster-process.ts'
+import { clusterPrograms } from './cluster-programs.ts'
 import { asEnvironment, type Given, notInstallableWith, notOurMachinesWith } from './given.ts'
 import { prepared, programs, testImages } from './preparation.ts'
 
@@ -45,7 +47,12 @@ else if (command === 'test') {
     // Ctrl-C reaches the tests too; they end, and the cluster is taken down after them.
     process.on('SIGINT', () => {})
     try {
-      process.exitCode = await vitest(await prepared(await up({ nodes: NODES, log }), log))
+      // The build may need apt too, which does not download for two callers at once.
+      await installPrograms(clusterPrograms, log)
+      const starting = up({ nodes: NODES, log })
+      // If the build fails, the cluster must have finished starting before it is taken down.
+      const [cluster] = await Promise.all([starting, testImages(log)]).finally(() => starting)
+      process.exitCode = await vitest(await prepared(cluster, log))
     } finally {
       await down()
     }

@@ -3,14 +3,18 @@ import { commonOptions } from '../../tools/ci/common-options.ts'
 import { testTags } from '../../tools/ci/test-files.ts'
 import { inOrder } from '../in-order.ts'
 
-// Cases share the cluster, and run in phases. The quickstart installs the operator, and the one verdict has the machine to itself.
-// The others mostly wait for pods and judge nothing, so they run side by side. Then one stops the store that all use, and the last one
-// looks back at the whole run.
-const first = ['quickstart', 'chaos-partition', 'attach', 'sites']
-const last = ['store-outage', 'afterwards']
+// Cases share the cluster, and run in phases. Within a phase they start in the order of its list, so the long ones come first.
+/** These install or change the operator, and their verdicts need the machine to themselves. */
+const alone = ['quickstart', 'chaos-partition', 'attach', 'sites']
+/** These mostly wait for pods. Every case that no list names runs beside them. */
+const together = ['clients', 'inside-nodes', 'results', 'faults', 'one-verdict']
+/** One case stops the store of results for a minute. The others run no experiment, so they do not miss it. */
+const withoutStore = ['life', 'images', 'store-outage', 'platform', 'causes', 'registry']
+/** It looks back at the whole run. */
+const last = ['afterwards']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)
-const order = [...first, ...last]
+const order = [...alone, ...together, ...withoutStore, ...last]
 
 interface Phase {
   readonly name: string
@@ -20,8 +24,14 @@ interface Phase {
 }
 
 const phases: readonly Phase[] = [
-  { name: 'first', include: files(first), maxWorkers: 1 },
-  { name: 'together', include: ['cases/*.test.ts'], exclude: files(order), maxWorkers: 3 },
+  { name: 'first', include: files(alone), maxWorkers: 1 },
+  {
+    name: 'together',
+    include: ['cases/*.test.ts'],
+    exclude: files([...alone, ...withoutStore, ...last]),
+    maxWorkers: 3,
+  },
+  { name: 'without-store', include: files(withoutStore), maxWorkers: 4 },
   { name: 'last', include: files(last), maxWorkers: 1 },
 ]
 

@@ -23,7 +23,7 @@ async function addShell(root: string): Promise<void> {
 }
 
 test.skipIf(notOurMachines)(
-  'a chain starts after the one that it uses, and one run cuts their link and checks their bridge',
+  'a chain starts after the one that it uses, and the run of a matrix cuts their link and checks their bridge',
   async () => {
     await Promise.all([installed(), loadFiles(IMAGE, '/usr/bin/sh', addShell)])
     const space = await TestNamespace.create('several')
@@ -32,8 +32,16 @@ test.skipIf(notOurMachines)(
     const { stdout: input } = await cli.run('plan', twoChainsFile(cli, IMAGE), '--resolved')
     await $({ input, quiet: true })`${given.kubectl} --kubeconfig ${given.kubeconfig} -n ${space.name} apply -f -`
     const chaos = new Experiments(space.running('net'))
-    await chaos.apply('cut', { faults: [{ name: 'cut', duration: '2s', link: { to: 'base' } }] })
-    const { phase, message } = await chaos.untilOver('cut', 400_000)
+    await chaos.apply('cut', {
+      steadyState: { samples: 2 },
+      faults: [{ name: 'cut', duration: '1s', link: { to: 'base' } }],
+      variations: { 'faults.cut.duration': ['2s'] },
+      heal: { observe: '1s' },
+    })
+    const matrix = await chaos.untilOver('cut', 400_000)
+    expect(matrix.runs?.made, matrix.message).toBe(1)
+    const { phase, message } = await chaos.untilOver('cut-1')
     expect(`${phase}: ${message}`).toMatch(/^Passed: .* transfers .* arrived once/)
+    expect((await chaos.record('cut-1')).experiment.faults).toMatchObject([{ durationMs: 2_000 }])
   },
 )
