@@ -38,8 +38,14 @@ describe.skipIf(tier.missing !== undefined || 'missing' in helm)('the objects of
 
   const create = (path: string, body: object, query: Record<string, string> = {}) =>
     api.send({ method: 'POST', path, body, query: { fieldValidation: 'Strict', ...query }, signal })
+  const parsed = new Map<string, ChartObject[]>()
   const rendered = async (set: string) =>
-    objectsOf(await render('program' in helm ? helm.program : '', ['--values', valuesFile(set)]))
+    parsed.getOrInsertComputed(
+      await render('program' in helm ? helm.program : '', ['--values', valuesFile(set)]),
+      objectsOf,
+    )
+  /** Most objects, among them the large definitions, are the same with all values. */
+  const accepted = new Set<string>()
 
   /** As if it were installed in the namespace of the test. */
   async function tried({ metadata, ...object }: ChartObject): Promise<void> {
@@ -63,7 +69,11 @@ describe.skipIf(tier.missing !== undefined || 'missing' in helm)('the objects of
   test.each(valueSets)('are accepted, unknown fields and all, with the values %s', async set => {
     const objects = (await rendered(set)).filter(({ kind }) => !FOREIGN.includes(kind))
     expect(objects.length).toBeGreaterThan(5)
-    for (const object of objects) await tried(object)
+    for (const object of objects) {
+      const text = JSON.stringify(object)
+      if (!accepted.has(text)) await tried(object)
+      accepted.add(text)
+    }
   })
 
   test('have pods that a restricted namespace takes', async () => {
@@ -104,7 +114,7 @@ describe.skipIf(tier.missing !== undefined || 'missing' in helm)('the objects of
 
     test.each(valueSets)('are as their schemas say, with the values %s', async set => {
       const yaml = await render('program' in helm ? helm.program : '', ['--values', valuesFile(set)])
-      const foreign = objectsOf(yaml).filter(({ kind }) => FOREIGN.includes(kind)).length
+      const foreign = (await rendered(set)).filter(({ kind }) => FOREIGN.includes(kind)).length
       const summary = new RegExp(`Valid: \\d+, Invalid: 0, Errors: 0, Skipped: ${foreign}$`)
       expect(await judged(yaml)).toEqual([0, expect.stringMatching(summary)])
     })

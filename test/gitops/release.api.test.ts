@@ -1,5 +1,5 @@
 // Releases of the chart testnet with real Helm, and what kstatus and Argo CD's health check say of their objects. The API server
-// and the operator are real, the kubelets simulated, and the tests play the runners (cluster/cases/gate has real ones).
+// and the operator are real, the kubelets simulated, and the tests play the runners.
 // @module-tag full
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
@@ -71,7 +71,7 @@ async function end(run: ExperimentHandle, result: ExperimentStatus): Promise<voi
 }
 
 describe.skipIf(isMissing)('a release with Helm 4', { timeout: 300_000 }, () => {
-  test('succeeds only if its own experiment passes', async () => {
+  test('succeeds only if its own experiment passes, which runs after the rollout', async () => {
     const { release, experiment, net, namespace } = await serve()
     const first = experiment('net-gate-1')
     const installed = release()
@@ -87,24 +87,15 @@ describe.skipIf(isMissing)('a release with Helm 4', { timeout: 300_000 }, () => 
     expect(await health(first)).toMatchObject({ status: 'Current' })
 
     const second = experiment('net-gate-2')
-    const upgraded = release()
+    const upgraded = release({ image: 'node:2' })
+    await second.becomes('Pending', 'RunnerStarting', 120_000)
+    expect(await net.images()).toEqual(['node:2', 'node:2', 'node:2'])
     await end(second, failed)
     expect(await upgraded).toEqual({
       exitCode: 1,
       output: expect.stringContaining(`status: Failed, message: Failed (ExpectationsNotMet): ${failed.message}`),
     })
     expect(await health(second)).toMatchObject({ status: 'Failed' })
-  })
-
-  test('runs its experiment on the new image, after the rollout', { tags: 'full' }, async () => {
-    const { release, experiment, net } = await serve()
-    expect(await release({}, { gate: false })).toMatchObject({ exitCode: 0 })
-    const gate = experiment('net-gate-2')
-    const upgraded = release({ image: 'node:2' })
-    await gate.becomes('Pending', 'RunnerStarting', 120_000)
-    expect(await net.images()).toEqual(['node:2', 'node:2', 'node:2'])
-    await end(gate, passed)
-    expect(await upgraded).toMatchObject({ exitCode: 0 })
   })
 
   test('fails on a missing image before its timeout, and the next one can fix that', { tags: 'full' }, async () => {

@@ -1,15 +1,19 @@
 // The conditions of a testnet say within 30 s why it cannot start, and it recovers when the cause is fixed.
+// test/cluster/cases/causes.test.ts has the causes that a kubelet or the scheduler reports.
 // @module-tag full
-import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
 import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
 import { until } from '../cluster/until.ts'
 import { never } from '../support/api-server.ts'
+import { definitions, httpRouteDefinition } from '../support/gateway-api.ts'
 import { serveNamespace } from '../support/served-namespace.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
 import { smallSpec } from '../support/testnet-handle.ts'
 
 const tier = inject('apiTier')
 const WITHIN_MS = 30_000
+/** An informer retries a missing kind every 30 s. */
+const RETRIED_MS = 90_000
 const quotas = resource<KubeObject & { spec: unknown; status?: { hard?: object } }>(
   'v1',
   'ResourceQuota',
@@ -47,15 +51,79 @@ async function quota(namespace: string, hard: Record<string, string>): Promise<(
   return () => cluster.writer.delete(quotas, metadata, {}, never)
 }
 
-describe.skipIf(tier.missing !== undefined)('the condition names', () => {
-  test('a crash loop, with the last log line', async () => {
-    const { net } = await serveNamespace(cluster)
-    await net.apply({ ...smallSpec, image: 'crash:1' })
-    await net.says('Provisioned', /^CrashLoop: .*boiler burst/, WITHIN_MS)
-    await net.patch({ image: 'node:1' })
-    await net.ready()
-  })
+const withMiners = (more: object) => ({
+  groups: [
+    { name: 'boot', role: 'bootstrap' },
+    { name: 'miners', role: 'miner', count: 2, ...more },
+  ],
+})
 
+describe.skipIf(tier.missing !== undefined)('with `expose` and `pod`', () => {
+  test(
+    'a route waits for the Gateway API while all else runs, and every object goes with its field',
+    async () => {
+      const { net, namespace } = await serveNamespace(cluster)
+      const hosts = { rpc: 'rpc.example.com' }
+      const expose = {
+        type: 'LoadBalancer',
+        from: [{ ipBlock: { cidr: '10.20.0.0/16' } }, { namespaceSelector: {} }],
+        ingress: { hosts, className: 'nginx', tlsSecretName: 'tls' },
+        httpRoute: { hosts: { rpc: 'chain.example.com' }, parentRefs: [{ name: 'public' }] },
+      }
+      await net.apply(withMiners({ expose }))
+      await net.says('Provisioned', /^GatewayApiMissing: .*spec\.groups\[1\]\.expose\.httpRoute/, RETRIED_MS)
+      const group = async () => (await net.status()).groups?.[1]
+      await net.until('the Secret exists', async () => (await group())?.secret, RETRIED_MS)
+      const service = () => cluster.get(resources.services, namespace, 'net-miners')
+      expect((await service())?.spec?.loadBalancerSourceRanges).toEqual(['10.20.0.0/16'])
+
+      await cluster.writer.create(definitions, await httpRouteDefinition(), never)
+      await net.ready(RETRIED_MS)
+      expect((await group())?.externalAddresses).toEqual(['chain.example.com', 'rpc.example.com'])
+
+      await net.patch(withMiners({ expose: {} }))
+      const routes = async () => [
+        ...(await cluster.list(resources.httpRoutes, namespace)),
+        ...(await cluster.list(resources.ingresses, namespace)),
+      ]
+      await net.until('the routes are gone', async () => (await routes()).length === 0, RETRIED_MS)
+      expect((await service())?.spec?.type).toBe('ClusterIP')
+      await net.patch(withMiners({}))
+      await net.until('the Service is gone', async () => !(await service()), RETRIED_MS)
+      const notices = await cluster.list(resources.events, namespace)
+      expect(notices.filter(({ reason }) => reason === 'Altered')).toEqual([])
+    },
+    6 * RETRIED_MS,
+  )
+
+  test(
+    'a refused change of a running testnet is reported with its place',
+    async () => {
+      const { net } = await serveNamespace(cluster)
+      await net.apply(withMiners({}))
+      await net.ready(RETRIED_MS)
+      for (const [group, place] of [
+        [{ pod: { affinity: { nodeAfinity: {} } } }, 'pod.affinity'],
+        [{ pod: { tolerations: [{ operator: 'Exists', value: 'a' }] } }, 'pod.tolerations'],
+        [{ pod: { labels: { 'a b': 'c' } } }, 'pod.labels'],
+        [{ expose: { from: [{ ipBlock: { cidr: '10.0.0.0/99' } }] } }, 'expose.from'],
+        [{ pod: { priorityClassName: 'none' } }, 'pod.priorityClassName'],
+      ] as const) {
+        await net.patch(withMiners(group))
+        await net.says(
+          'Provisioned',
+          new RegExp(`AdmissionRefused: .*Change spec\\.groups\\[1\\]\\.${place},`),
+          RETRIED_MS,
+        )
+      }
+      await net.patch(withMiners({}))
+      await net.ready(RETRIED_MS)
+    },
+    7 * RETRIED_MS,
+  )
+})
+
+describe.skipIf(tier.missing !== undefined)('the condition names', () => {
   test('a quota that leaves no room for pods', async () => {
     const { net } = await serveNamespace(cluster)
     const lift = await quota(net.namespace, { pods: '1' })
@@ -137,34 +205,6 @@ describe.skipIf(tier.missing !== undefined)('the condition names', () => {
     await cluster.writer.delete(bindings, policy.metadata, {}, never)
     await cluster.writer.delete(policies, policy.metadata, {}, never)
     await net.ready(60_000)
-  })
-
-  test('a pod that no machine takes, and a volume that is not there', async () => {
-    const { net } = await serveNamespace(cluster)
-    const { kubelet } = cluster
-    kubelet.hold = ({ metadata }) => metadata.namespace === net.namespace
-    onTestFinished(() => {
-      kubelet.hold = () => false
-    })
-    await net.apply({ ...smallSpec, defaults: { storage: { size: '1Gi', className: 'nowhere' } } })
-    await net.until('there are pods', async () => (await net.pods()).length === 3)
-    const scheduled = (message: string) => [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }]
-    const say = async (message: string) => {
-      for (const { metadata } of await net.pods())
-        await cluster.api.send({
-          method: 'PATCH',
-          path: `/api/v1/namespaces/${net.namespace}/pods/${metadata.name}/status`,
-          contentType: 'application/merge-patch+json',
-          body: { status: { conditions: scheduled(message) } },
-          signal: never,
-        })
-    }
-    await say('0/3 nodes are available: 3 Insufficient cpu.')
-    await net.says('Provisioned', /^Unschedulable: .*Insufficient cpu/, WITHIN_MS)
-    await say('0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims.')
-    await net.says('Provisioned', /^VolumeNotBound: .*data-net-.*nowhere/, WITHIN_MS)
-    kubelet.hold = () => false
-    await net.ready()
   })
 
   test('a machine that is lost, before the cluster says so', async () => {

@@ -1,6 +1,6 @@
 // Objects that this operator does not understand, definitions that come and go, and deletion in every order.
 // @module-tag full
-import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
 import { installDefinitions } from '../cluster/definitions.ts'
 import { until } from '../cluster/until.ts'
@@ -25,10 +25,6 @@ let cluster: SimulatedCluster
 beforeAll(async () => {
   if (tier.missing === undefined) cluster = await simulatedCluster()
 })
-// Each test finds the definitions as they should be, whatever the one before did to them.
-afterEach(async () => {
-  if (cluster) await installDefinitions(cluster.tier)
-})
 afterAll(() => cluster?.down())
 
 const startIn = (namespace: string): Promise<TestOperator> =>
@@ -43,6 +39,7 @@ const probe = async ({ ports }: TestOperator, path: string) => {
 
 describe.skipIf(tier.missing !== undefined)('an operator', () => {
   test('reports an object it does not understand, leaves its pods alone, and serves the others', async () => {
+    onTestFinished(() => installDefinitions(cluster.tier))
     const namespace = await cluster.namespace()
     const first = await startIn(namespace)
     await handle(namespace, first, 'odd').apply()
@@ -79,6 +76,7 @@ describe.skipIf(tier.missing !== undefined)('an operator', () => {
   })
 
   test('waits for a missing or removed definition without a restart', async () => {
+    onTestFinished(() => installDefinitions(cluster.tier))
     const namespace = await cluster.namespace()
     await cluster.writer.delete(definitions, { name: TESTNETS }, {}, never)
     await until(

@@ -9,15 +9,11 @@ import { pidFolder } from '../cluster/cluster-process.ts'
 import { programs } from '../cluster/preparation.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
-import { helmLines, testTool } from '../support/test-tools.ts'
+import { testTool } from '../support/test-tools.ts'
 
-// In the gate, the quickstart in a cluster installs with Helm 4.
-for (const line of helmLines) {
-  const helm = inject('apiTier').missing === undefined ? await testTool(line) : { missing: 'no API server' }
-  describe.skipIf('missing' in helm)(`trellis install with ${line}`, { tags: line === 'Helm 3' ? [] : ['full'] }, () =>
-    testInstall(helm),
-  )
-}
+// The cases in a cluster install, upgrade and uninstall with Helm 4.
+const helm3 = inject('apiTier').missing === undefined ? await testTool('Helm 3') : { missing: 'no API server' }
+describe.skipIf('missing' in helm3)('trellis install with Helm 3', () => testInstall(helm3))
 
 describe.skipIf(inject('apiTier').missing !== undefined)('the cluster of the tests', { tags: 'full' }, () => {
   test("loads images with its README's command, whichever Node is in PATH", async () => {
@@ -63,8 +59,9 @@ function testInstall(helm: FoundTool): void {
   test('waits until the operator is ready', async () => {
     const install = cli.start(['install', '--no-images'])
     const ready = { observedGeneration: 1, replicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1 }
+    const wait = { withinMs: 30_000, everyMs: 500, describe: () => install.output().stderr }
     for (const name of ['trellis-operator', 'trellis-results'])
-      await until('the Deployment exists', { withinMs: 30_000, describe: () => install.output().stderr }, () =>
+      await until('the Deployment exists', wait, () =>
         status(['deployment', name], ready).then(
           () => true,
           () => false,
