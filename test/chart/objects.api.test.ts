@@ -112,9 +112,12 @@ describe.skipIf(tier.missing !== undefined || 'missing' in helm)('the objects of
       return [exitCode, stdout.trim()]
     }
 
-    test.each(valueSets)('are as their schemas say, with the values %s', async set => {
-      const yaml = await render('program' in helm ? helm.program : '', ['--values', valuesFile(set)])
-      const foreign = (await rendered(set)).filter(({ kind }) => FOREIGN.includes(kind)).length
+    test('are as their schemas say, with all sets of values', async () => {
+      const helmProgram = 'program' in helm ? helm.program : ''
+      const texts = await Promise.all(valueSets.map(set => render(helmProgram, ['--values', valuesFile(set)])))
+      const distinct = new Set(texts.flatMap(text => text.split(/^---\n/m)))
+      const yaml = [...distinct].join('---\n')
+      const foreign = objectsOf(yaml).filter(({ kind }) => FOREIGN.includes(kind)).length
       const summary = new RegExp(`Valid: \\d+, Invalid: 0, Errors: 0, Skipped: ${foreign}$`)
       expect(await judged(yaml)).toEqual([0, expect.stringMatching(summary)])
     })
