@@ -3,7 +3,6 @@
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import type { Ability } from '../../api/abilities.ts'
-import type { SearchReport } from '../../api/search.ts'
 import type { Site } from '../../api/sites.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { timelineOf } from '../../chaos/history/timeline.ts'
@@ -19,7 +18,7 @@ import { withoutWaiting } from '../clients/experiment.ts'
 import { recordOf, type SiteUnderTest, TESTNET_FILE, testnetText, trellis, up } from './site.ts'
 
 /** The run with the faults of all probes. `name` and `node` are those of this probe's fault. */
-export interface ProbedRun {
+interface ProbedRun {
   readonly site: SiteUnderTest
   readonly record: RunRecord
   readonly name: string
@@ -284,8 +283,11 @@ export const probes: Readonly<Record<Ability, Probe>> = {
   search: {
     alone: async site => {
       const options = ['--runs', '1', '--jobs', '1', '--as-written', '--faults', 'latency', '--seed', 'one']
-      const { stdout, stderr } = await site.cli.run('explore', TESTNET_FILE, ...options, '-o', 'json')
-      expect((JSON.parse(stdout || '{}') as SearchReport).runs, stderr).toBe(1)
+      const { child, ended, output } = site.cli.start(['explore', TESTNET_FILE, ...options])
+      // A whole trial takes minutes, and its first fault shows that it has got its chain.
+      const progress = / [1-9]\d* faults?,/
+      child.stderr?.on('data', () => !child.killed && progress.test(output().stderr) && child.kill('SIGINT'))
+      expect((await ended).stderr).toMatch(progress)
     },
     triedIn: {
       process: 'clients/explore.test.ts',
