@@ -36,9 +36,6 @@ export interface Probe {
   readonly triedIn?: Partial<Record<Site, string>>
 }
 
-/** At each start, CometBFT logs the ids of the peers that it must always accept. */
-const PEER_ID = 'ab'.repeat(20)
-
 function expectEffect({ record, name }: Pick<ProbedRun, 'record' | 'name'>): void {
   const effect = effectsOf(historyOf(record)).find(({ window }) => window.record.fault === name)
   expect(effect?.holds, effect?.text ?? judge(record).reason).toBe(true)
@@ -54,6 +51,24 @@ const victimOf = ({ windows }: RunRecord, name: string) => windows.find(({ fault
 
 const otherBuildAt = ({ site: { otherBuild }, node }: ProbedRun) =>
   expect.objectContaining({ image: otherBuild?.image ?? otherBuild?.command, users: expect.arrayContaining([node]) })
+
+/** Returns the probe of other arguments, which name a peer whose id repeats this byte. CometBFT logs such ids at each start. */
+function withArguments(byte: string, buildOf?: (site: SiteUnderTest) => SiteUnderTest['otherBuild']): Probe {
+  const peerId = byte.repeat(20)
+  return {
+    fault: site => {
+      const args = [...(site.ownArguments ?? []), `--p2p.unconditional_peer_ids=${peerId}`]
+      return { duration: '6s', replace: { ...buildOf?.(site), args } }
+    },
+    check: async run => {
+      const starts = async () => (await logOf(run)).match(/Adding unconditional peer ids.*/g) ?? []
+      expect(await starts()).toContainEqual(expect.stringContaining(peerId))
+      if (buildOf) expect(run.record.images).toContainEqual(otherBuildAt(run))
+      // It has its own arguments again.
+      await expect.poll(async () => (await starts()).at(-1), { timeout: 30_000 }).not.toContain(peerId)
+    },
+  }
+}
 
 function expectOtherBuild(run: ProbedRun): void {
   expect(run.record.images).toContainEqual(otherBuildAt({ ...run, node: victimOf(run.record, 'replace') ?? '' }))
@@ -127,20 +142,9 @@ export const probes: Readonly<Record<Ability, Probe>> = {
     check: expectOtherBuild,
   },
   replaceProgram: { check: expectOtherBuild },
-  replaceImage: { check: expectOtherBuild },
-  replaceArgs: {
-    fault: ({ ownArguments = [], otherBuild }) => ({
-      duration: '6s',
-      // With another image, the arguments must outlast the container.
-      replace: { ...otherBuild, args: [...ownArguments, `--p2p.unconditional_peer_ids=${PEER_ID}`] },
-    }),
-    check: async run => {
-      const starts = async () => (await logOf(run)).match(/Adding unconditional peer ids.*/g) ?? []
-      expect(await starts()).toContainEqual(expect.stringContaining(PEER_ID))
-      // It has its own arguments again.
-      await expect.poll(async () => (await starts()).at(-1), { timeout: 30_000 }).not.toContain(PEER_ID)
-    },
-  },
+  // The arguments must outlast the container.
+  replaceImage: withArguments('cd', ({ otherBuild }) => otherBuild),
+  replaceArgs: withArguments('ab'),
   keepBuild: {
     fault: ({ otherBuild }) => ({ duration: undefined, replace: { ...otherBuild, keep: true } }),
     check: run => {
