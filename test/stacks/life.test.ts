@@ -1,5 +1,4 @@
-// What every network stack must do over real sockets. Partitions and late joins run on every stack in virtual time.
-// @module-tag full
+// What every network stack must do over real sockets. Late joins run on every stack in virtual time.
 
 import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -44,7 +43,7 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
   })
   afterAll(() => network?.stop())
 
-  it('brings every block to every node', async () => {
+  it('brings every block to every node', { tags: 'full' }, async () => {
     const events = new NodeEvents()
     try {
       await events.follow(network, 'block')
@@ -66,12 +65,20 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
     }
   })
 
-  if (stack === 'kademlia')
-    it('merges the blocks that miners propose in parallel', async () => {
-      const urlOf = (name: string) => network.node(name).client.endpoint.statusUrl
+  // everyday/story.test.ts heals the default stack.
+  if (stack !== 'gossipsub')
+    it('heals after a partition', async () => {
       const heal = await network.cut('apart', ['miner-0'], ['boot-0', 'miner-1', 'load-0'])
-      await until('two chains', 60_000, async () => !agree(await network.statuses()))
+      await until('two chains', 30_000, async () => !agree(await network.statuses()))
+      const height = await highest()
       await heal()
+      await untilAgreed(network, height + 4, 40_000)
+      expect(await network.statuses()).toHaveLength(network.nodes.length)
+    })
+
+  if (stack === 'kademlia')
+    it('merges the blocks that miners proposed during that partition', { tags: 'full' }, async () => {
+      const urlOf = (name: string) => network.node(name).client.endpoint.statusUrl
       for (const { name } of network.nodes)
         await until(
           `${name} to merge`,
@@ -85,13 +92,13 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
       expect(await (await fetch(`${urlOf('miner-0')}/v1/blocks/${merged}`)).json()).toMatchObject({ canonical: false })
     })
 
-  it('takes back a miner that was killed', async () => {
+  it('takes back a miner that was killed', { tags: 'full' }, async () => {
     await network.kill('miner-1')
     await network.start('miner-1')
     await healthy()
   })
 
-  it('drops a peer that spreads forged blocks, and no other', async () => {
+  it('drops a peer that spreads forged blocks, and no other', { tags: 'full' }, async () => {
     const stranger = await Stranger.start(network, 'miner-0', { number: 1 })
     try {
       await stranger.meet()
