@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { identityOf } from '../../local/process-identity.ts'
 import { memory } from '../bench/process-usage.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
@@ -20,8 +20,10 @@ const screens: TmuxScreen[] = []
 beforeAll(async () => {
   if (!missing) nodes = await ManyNodes.start(root, 'quick', 12)
 })
+afterEach(async () => {
+  for (const screen of screens.splice(0)) await screen.close()
+})
 afterAll(async () => {
-  for (const screen of screens) await screen.close()
   await nodes?.stop()
   remove()
 })

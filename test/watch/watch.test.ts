@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { ManyNodes } from './many-nodes.ts'
 import { type Size, TmuxScreen, tmuxMissing } from './tmux.ts'
@@ -20,8 +20,10 @@ const screens: TmuxScreen[] = []
 beforeAll(async () => {
   if (!missing) nodes = await ManyNodes.start(root, 'quick', 12)
 })
+afterEach(async () => {
+  for (const screen of screens.splice(0)) await screen.close()
+})
 afterAll(async () => {
-  for (const screen of screens) await screen.close()
   await nodes?.stop()
   remove()
   files.remove()
