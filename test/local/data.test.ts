@@ -26,8 +26,8 @@ const alive = (of: TestnetRecord | undefined): boolean => of?.nodes.some(node =>
 const runs = ({ output }: Started): boolean => output().stderr.includes('one runs')
 
 /** Runs a testnet, stops it with its data, and returns its file. */
-async function kept(groups: Readonly<Record<string, number>> = { good: 1 }): Promise<string> {
-  const file = cli.file('a.yaml', testnetYaml('one', groups))
+async function kept(): Promise<string> {
+  const file = cli.file('a.yaml', testnetYaml('one', { good: 1 }))
   await cli.run('up', file, '--detach')
   writeFileSync(precious, 'blocks')
   await cli.run('down', 'one', '--keep-data')
@@ -82,8 +82,10 @@ test('a supervisor that gets SIGTERM keeps the data of a first run too', async (
 })
 
 test('after the death of a supervisor `up` ends its nodes and continues the testnet', async () => {
-  const file = await kept({ good: 2, stubborn: 1 })
+  const file = cli.file('a.yaml', testnetYaml('one', { good: 2, stubborn: 1 }))
   await cli.run('up', file, '--detach')
+  writeFileSync(precious, 'blocks')
+  await eventually(() => record()?.phase === 'running', record)
   const before = record()!
   process.kill(before.supervisor!.pid, 'SIGKILL')
   await eventually(() => !isAlive(before.supervisor), record)

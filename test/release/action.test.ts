@@ -12,7 +12,15 @@ import { readWorkflowSteps, runWorkflowStep } from '../support/workflow-steps.ts
 
 const step = readWorkflowSteps('action.yml').find(({ id }) => id === 'run')!
 const action = parse(readFileSync(join(repository, 'action.yml'), 'utf8'))
-const testnet = join(repository, 'examples/explore.yaml')
+const testnet = 'testnet.yaml'
+const cheapTestnet = `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: explore }
+spec:
+  chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
+  network: { stack: websocket, topology: { shape: full } }
+  groups: [{ name: miner, role: miner, count: 2 }]
+`
 
 const experimentWith = (limits: string): string => `apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -30,7 +38,7 @@ async function runAction(inputs: Readonly<Record<string, string>>) {
   onTestFinished(cli.remove)
   cli.file(SOUND, experimentWith('[]'))
   cli.file('strict.yaml', experimentWith('[{ figure: reorgDepth, during: recovery, atMost: 0 }]'))
-  cli.file('testnet.yaml', readFileSync(testnet))
+  cli.file(testnet, cheapTestnet)
   cli.file('experiment.yaml', experimentWith('[{ figure: reorgDepth, during: recovery, atLeast: 100 }]'))
   const { exitCode, stdout, stderr } = await runWorkflowStep(step, {
     cwd: cli.folder,
