@@ -27,6 +27,8 @@ export interface HoldMoves {
   thaw(was: HoldState): unknown
   /** Rejects if the node must be left alone. It comes before `end` and `freeze`. */
   admit?(was: HoldState): Promise<void>
+  /** Makes the next start run the node's own build, and returns whether it had another. */
+  dropOtherBuild?(): boolean
   /** True if something that outlives this process ends each hold, so that no timer runs here. */
   readonly endsElsewhere?: boolean
 }
@@ -58,9 +60,21 @@ export class NodeHold {
     return this.#inTurn(() => this.#leases.end(HOLD))
   }
 
-  /** Drops the hold without a move, because the site itself has started the node or has ended it for good. */
+  /** Drops the hold without a move, because the site itself has started the node or has found nothing to hold. */
   forget(): void {
     this.#leases.forget(HOLD)
+  }
+
+  /** Lets no hold end by itself any more, because the site ends the node for good. */
+  stop(): void {
+    this.#leases.stop()
+  }
+
+  /** Resolves when no action runs or waits. */
+  async untilIdle(): Promise<void> {
+    const turn = this.#turn
+    await turn
+    if (turn !== this.#turn) await this.untilIdle()
   }
 
   async #act(action: NodeAction, terms: MoveTerms): Promise<ProcessAct> {
@@ -89,8 +103,8 @@ export class NodeHold {
         if (was === 'free') await this.#moves.thaw(was)
         return noProcess
       case 'restore':
-        // A site that has other builds turns this into a restart.
-        return noProcess
+        if (!this.#moves.dropOtherBuild?.() || was === 'down') return noProcess
+        return await this.#act('restart', { was })
       default:
         throw new Error(`there is no action ${JSON.stringify(action satisfies never)}`)
     }

@@ -94,9 +94,13 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     start: was => (was === 'down' ? this.#startAgain() : this.#reviveCrashed()),
     freeze: ({ until }) => this.#freeze(until),
     thaw: () => this.#thaw(),
+    dropOtherBuild: () => this.#dropOtherBuild(),
   })
-  /** Ends another build. */
-  readonly #leases = new LeaseKeeper({ undo: () => this.#restore() })
+  /** Ends another build, unless an action that is under way replaces it. */
+  readonly #leases = new LeaseKeeper({
+    undo: () => this.act('restore'),
+    inTurn: expire => this.#hold.untilIdle().then(expire),
+  })
   #cancelWake: (() => void) | undefined
   #crashes: number[] = []
   #restarts = 0
@@ -154,7 +158,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
   async stop(force = false): Promise<void> {
     this.#isOver = true
     this.#leases.forget('build')
-    this.#hold.forget()
+    this.#hold.stop()
     this.#release()
     await this.#end('user', force ? 0 : STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
     if (this.#state !== 'failed') this.#set('stopped')
@@ -166,7 +170,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
    */
   async act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
     if (this.#isOver) return noProcess
-    return action === 'restore' ? await this.#restore() : await this.#hold.act(action, options)
+    return await this.#hold.act(action, options)
   }
 
   /** Makes the next start run this build, or the node's own. */
@@ -203,10 +207,10 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     this.start()
   }
 
-  async #restore(): Promise<ProcessAct> {
+  #dropOtherBuild(): boolean {
     const hasOther = this.#otherBuild !== undefined
     this.setBuild(undefined)
-    return hasOther && this.#state !== 'killed' ? await this.#hold.act('restart') : noProcess
+    return hasOther
   }
 
   /** Stops all threads. It does so again for a paused program, which the end of its node's pause has continued. */
@@ -215,6 +219,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     const pid = this.#state === 'paused' ? null : this.pid
     if (pid !== null) this.#set('paused')
     this.#cancelWake?.()
+    if (this.#state !== 'paused') this.#hold.forget()
     if (this.pid === null) return { pid }
     if (until !== undefined) this.#cancelWake = this.#site.wakeAt?.(this.pid, until)
     const isPaused = (): boolean => this.#running === life && this.#state === 'paused' && this.#isWanted
