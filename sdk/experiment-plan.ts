@@ -150,8 +150,8 @@ function planPart(
   const doubt = plan.warnings.find(({ fault }) => fault !== undefined)?.text
   if (written.spec.portable)
     refuseIfPortable(written, testnet, withoutAdvice(obstacle) ?? whyUnfit(experiment, testnet) ?? withoutAdvice(doubt))
+  // A folder passes without its unfit experiments, so a gap that nobody has accepted must not make one unfit.
   const gaps = findGapObstacles(run).map(gap => ({ fatal: true, ...gap }))
-  refuseIfPortable(written, testnet, gaps.map(({ text }) => text).join('; '))
   const warnings = [
     ...plan.warnings,
     ...gaps,

@@ -138,3 +138,8 @@ test.each([
   const faults = [{ name: 'hit', duration: '10s', ...action }]
   expect(() => planErrors({ ...testnetAt('builtIn'), running: {} }, { faults })).toThrow(role)
 })
+
+test('a gap refuses a portable experiment, and does not let a folder pass without it', () => {
+  const errors = planErrors(testnetAt('attachedPod'), { ...only({ kill: {}, select: one }), portable: true })
+  expect(errors).toEqual([expect.stringContaining('acceptGaps: [durability]')])
+})
