@@ -90,6 +90,12 @@ const urlsWithKeys = [
   ['https://rpc.example/rpc?network=main&project=KEY', 'Zk4Tq9Lm2Xw7Rb5N'],
   ['https://KEY@rpc.example/', hex],
   ['https://KEY.rpc.example/', hex],
+  ['https://rpc.example/v2/KEY', `live.${hex}`],
+  ['https://rpc.example/KEY/eth', `eyJhbGciOiJub25lIn0.${'eyJzdWIiOiIxIn0'.repeat(40)}.Zk4Tq9Lm2Xw7Rb5N`],
+  ['https://rpc.example/team7:KEY/eth', hex],
+  ['https://rpc.example/eth-validator/KEY', hex],
+  ['https://rpc.example/v3/KEY', `0x${hex}`],
+  ['https://proxy.example/?to=KEY', encodeURIComponent(`https://rpc.example/v3/${hex}`)],
   ['rpc.example/v3/KEY', hex],
   ['$UPSTREAM/v2/KEY', hex],
 ] as const
@@ -124,6 +130,10 @@ test.each([
   `http://a/delegations/cosmos1${'qpzry9x8gf'.repeat(4)}`,
   'http://a/api/getTransactionByBlockNumber/arbitrum-sepolia-2',
   'http://quickstart-validators-12:8545/ http://quickstart-validators-12.team.svc/',
+  'http://a/?method=engine_forkchoiceUpdatedV3',
+  'http://a/abci_query?path=%22%2Fcosmos.bank.v1beta1.Query%2FAllBalances%22',
+  'http://a/query?query=process_resident_memory_bytes%7Bjob%7D',
+  `https://registry.example/v2/node/manifests/sha256:${key}`,
   'https://example.org/builds/client-linux-amd64-f3c696fa.tar.gz',
   `enode://${key}@a:30303 tcp://${hex}@b:26656`,
 ])('keeps %s, which has no key', url => {

@@ -9,25 +9,37 @@ const URLS = [
 ]
 const URL_PATTERN = new RegExp(URLS.join('|'), 'gi')
 
-/** A whole part of a URL that is long enough. The name of a file or of a parameter is none. */
-const LONG_PART = /(?<=[/=?&])[\w%+~-]{16,512}(?![\w%+~-]|\.\w|=[^=&])/g
+/** A whole part of a URL that is long enough. It may have dots, as a JWT does. The name of a parameter is none. */
+const LONG_PART = /(?<=[/=?&:])[\w%+~.-]{16,4096}(?<!\.)(?![\w%+~-]|\.\w|=[^=&])/g
+const MIN_KEY_CHARS = 16
+const FILE_EXTENSION = /\.[a-z][a-z\d]{1,6}$/
+/** Most providers make keys of 128 bits, which is too short for a hash or an address. */
+const USUAL_KEY = /^(0x)?[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i
+const ESCAPE = /%[\da-f]{2}/gi
 /** The names that clouds give to machines have dashes. */
 const HOST_KEY = /(?<=:\/\/)[a-z\d]{26,63}(?=\.)/gi
 /** What follows such a word is the name of public data. */
 const AFTER_PUBLIC_WORD =
-  /[/?&_-](hash|tx|txid|transaction|block|header|root|addr|address|account|balance|validator|pubkey|data|ipfs|p2p|commit|blob)(e?s)?\\?[/=]$/i
+  /[/?&_-](hash|tx|txid|transaction|block|header|root|addr|address|account|balance|validator|pubkey|data|ipfs|p2p|commit|blob|sha256)(e?s)?\\?[/=:]$/i
 const PUBLIC_WORD_CHARS = 20
 /** Hashes and addresses, in the hex of Ethereum and in bech32. */
 const CHAIN_VALUE = /^(0x[\da-fA-F]+|(?![\da-f]+$)[a-z]+1[ac-hj-np-z02-9]{38,})$/
 /** A word in lower, upper or camel case, a version, or a short number. */
-const WORD = /^(([a-z]{0,21}|[A-Z]{1,12}|[a-z]*([A-Z][a-z]{2,}|By|Of|At|Id|Tx)+)\d{0,4}|v\d[a-z]+\d)$/
+const WORD = /^(([a-z]{0,21}|[A-Z]{1,12}|[a-z]*([A-Z][a-z]{2,}|By|Of|At|Id|Tx)+V?)\d{0,4}|v\d[a-z]+\d)$/
 /** Words with a digit are a name only up to this length, because people also make keys in that way. */
 const MAX_NAME_CHARS = 23
 
 function isKey(part: string): boolean {
-  if (CHAIN_VALUE.test(part) || /^\d+$/.test(part)) return false
-  if (part.length > MAX_NAME_CHARS && /\d/.test(part)) return true
-  return !part.split(/[-_+]|%20/).every(word => WORD.test(word))
+  if (part.length < MIN_KEY_CHARS || CHAIN_VALUE.test(part) || /^\d+$/.test(part)) return false
+  const words = part.replace(ESCAPE, '+')
+  if (words.length > MAX_NAME_CHARS && /\d/.test(words.replace(/V\d$/, ''))) return true
+  return !words.split(/[-_+]/).every(word => WORD.test(word))
+}
+
+/** Returns whether a part of a URL has a key. `before` is the text that precedes it. */
+function hasKey(part: string, before: string): boolean {
+  if (USUAL_KEY.test(part)) return true
+  return !AFTER_PUBLIC_WORD.test(before) && !FILE_EXTENSION.test(part) && part.split('.').some(isKey)
 }
 
 /** Replaces the keys in one URL, or in its path and query. */
@@ -36,7 +48,7 @@ export const replaceKeysOfUrl = (url: string, replace: Replace): string =>
     .replace(LONG_PART, (part, at: number) => {
       const before = url.slice(Math.max(0, at - PUBLIC_WORD_CHARS), at)
       const isHost = /:\\?\/\\?\/$/.test(before) && !/^(:[^/@]*)?@/.test(url.slice(at + part.length))
-      return !isHost && !AFTER_PUBLIC_WORD.test(before) && isKey(part) ? replace(part) : part
+      return !isHost && hasKey(part, before) ? replace(part) : part
     })
     .replace(HOST_KEY, part => (isKey(part) ? replace(part) : part))
 
