@@ -127,6 +127,7 @@ test.each([
   ['$round(b, -1)', '$quotient'],
   ['$sqrt(b)', '$quotient'],
   ['$average([9007199254740991, 2, 0])', '$quotient($sum'],
+  ['$sum([9007199254740991, 2, -9007199254740991, 0.5])', '$multiply'],
   ['$sum([b, 0.5])', '$multiply'],
   ['$multiply(b, 1.5)', '$quotient'],
   ['$formatBase(b, 16)', '$hex'],

@@ -59,9 +59,14 @@ const operations = {
   compare,
 }
 
+function mayPassSafeRange(list: readonly unknown[]): boolean {
+  const sizes = list.filter(item => typeof item === 'number').map(Math.abs)
+  return list.some(isLargeInteger) || sizes.reduce((a, b) => a + b, 0) > Number.MAX_SAFE_INTEGER
+}
+
 /** Also a sum of safe integers needs bigints, because it may pass 2^53 on its way. */
 function sum(list: readonly unknown[]): unknown {
-  if (!list.some(isLargeInteger) && !list.every(isWhole)) return builtIn('$sum($a)', list)
+  if (!list.every(isWhole) && !mayPassSafeRange(list)) return builtIn('$sum($a)', list)
   return exactInteger(list.map(toWhole).reduce((a, b) => a + b, 0n))
 }
 
