@@ -76,8 +76,9 @@ export const gapProblems = (session: Session, steady?: RunHistory): string[] =>
   findGapObstacles(runOf(session), steady).map(obstacleText)
 
 /** Returns the repeated checks whose first try has not succeeded. The judge cannot count those. */
-export const brokenChecks = ({ record }: Session): string[] =>
-  (record.checks ?? []).flatMap(({ name, passes, misses: [miss] }) => {
+export const brokenChecks = ({ record, signal }: Session): string[] =>
+  (record.checks ?? []).flatMap(({ name, problem, passes, misses: [miss] }) => {
+    if (problem && !signal.aborted) return `${CANNOT_PASS}, because the check ${name} ${problem}; correct or remove it`
     if (!miss || passes.length > 0) return []
     const end = miss.problem ?? (miss.exitCode === undefined ? 'timed out' : 'failed')
     const output = miss.output ? `: ${miss.output.trim()}` : ''

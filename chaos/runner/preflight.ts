@@ -25,11 +25,6 @@ export class PreflightFailed extends Error {
   }
 }
 
-/** Throws PreflightFailed with the problems, if there are any. */
-export function refuseRun(problems: readonly string[]): void {
-  if (problems.length > 0) throw new PreflightFailed(problems)
-}
-
 /** Nodes that the experiment before this one stopped or replaced may still be starting. */
 const STARTING_MS = 20_000
 const RETRY_MS = 250

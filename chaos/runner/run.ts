@@ -6,13 +6,14 @@ import type { Experiment } from '../model/values.ts'
 import type { JournalProgress } from '../progress/progress.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
+import { hasFailedBeforeHeal } from '../verdict/judge.ts'
 import { holdStandingLoad, publishTraffic, sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
 import { recordDiskCalls } from './failpoint.ts'
 import { injectFaults } from './injection.ts'
 import { brokenChecks, gapProblems } from './obstacles.ts'
 import { OwnWorkload } from './own-workload.ts'
-import { preflight, prepareCommands, refuseRun } from './preflight.ts'
+import { PreflightFailed, preflight, prepareCommands } from './preflight.ts'
 import { abortForJudge, recover } from './recovery.ts'
 import { ServiceWatch } from './service-watch.ts'
 import { Session } from './session.ts'
@@ -25,6 +26,8 @@ import { runFinalChecks, startRepeatedChecks } from './user-checks.ts'
 const MAX_NODES_WITH_HISTORY = 100
 /** Rounds without any answer after which the runner checks whether the testnet still exists. */
 const SILENT_ROUNDS = 4
+/** The longest wait for a round of samples before a refusal. */
+const LAST_LOOK_MS = 5_000
 
 export interface ChainOptions {
   readonly experiment: Experiment
@@ -74,7 +77,7 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
       // The steady state is the baseline of all comparisons, so it must have the same load as the rest of the run.
       await own?.start()
       const isReady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
-      if (isReady && !options.showsGaps) refuseRun(gapProblems(session, session.history()))
+      if (isReady && !options.showsGaps) await refuseUnlessFailed(session, gapProblems(session, session.history()))
       const steady = await shared.steady(isReady)
       session.recorder.set({ steady })
       await session.flush()
@@ -82,7 +85,7 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
       await watched
       if (session.signal.aborted) return
       endRepeatedChecks = await startRepeatedChecks(session)
-      refuseRun(brokenChecks(session))
+      await refuseUnlessFailed(session, brokenChecks(session))
       if (shared.playScript) await shared.playScript(fault => syncs.prepare(fault))
       else await injectFaults(session, options.endsBy)
     } finally {
@@ -99,6 +102,16 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
   await shared.beforeEnd()
   session.recorder.append({ kind: 'end', ...(options.signal?.aborted && { isRequested: true }) })
   return session.record
+}
+
+/** Refuses the run if there are problems. A run that has already failed goes on, because a refusal leaves no verdict and no logs. */
+async function refuseUnlessFailed(session: Session, problems: readonly string[]): Promise<void> {
+  if (problems.length === 0) return
+  const { sampler, signal, now } = session
+  const since = now()
+  await sampler.until(rounds => rounds.find(({ at }) => at > since), since + LAST_LOOK_MS, signal)
+  await session.pollExits()
+  if (!hasFailedBeforeHeal(session.history())) throw new PreflightFailed(problems)
 }
 
 /** Samples every node and follows its events while `work` runs. */

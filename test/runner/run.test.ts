@@ -11,7 +11,7 @@ import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
-import type { ActOnNodes } from '../../chaos/target/target.ts'
+import type { ActOnNodes, CommandEnd } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { findingIn, passedById } from '../support/findings.ts'
 import { type OneChainOptions, runAndJudge } from './judged-run.ts'
@@ -305,6 +305,30 @@ test('a node that crashes during the fault fails the run, which ends without an 
   expect(verdict.reason, verdictText(verdict, { color: false })).toMatch(/^b crashed/)
   expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'crash', kind: 'proof' } })
   expect(record.phases.at(-1)!.at - record.windows[0]!.endedAt!).toBeLessThan(1_000)
+})
+
+/** Runs an experiment with a repeated check, of which `send` makes each try. */
+function runWithCheck(toy: ToyNetwork, send: () => Promise<CommandEnd>) {
+  const commands = { secrets: [], urlsOf: () => [], prepare: async () => {}, run: send, sender: () => send }
+  const checks = [{ name: 'own', request: { get: '/' }, everyMs: 500, timeoutMs: 5_000 }]
+  return runAndJudge({ experiment: experiment({ checks }), target: { ...toy.target(), commands } })
+}
+
+test.each([
+  ['failed before any fault', async () => ({ exitCode: 1, output: '' })],
+  ['could not be started', () => Promise.reject(new Error('no way'))],
+])('a repeated check that %s refuses the run', async (reason, send) => {
+  const result = runWithCheck(startToyNetwork(), send).then(({ verdict }) => verdict.result)
+  await expect(result).rejects.toThrow(`the check own ${reason}`)
+})
+
+test('a crash during the first try of a check fails the run, and no refusal hides it', async () => {
+  const toy = startToyNetwork()
+  const { verdict } = await runWithCheck(toy, async () => {
+    toy.node('b').restart()
+    return { exitCode: 1, output: '' }
+  })
+  expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'crash' } })
 })
 
 test('a crash in a later stage keeps the next one from beginning', async () => {
