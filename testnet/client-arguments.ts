@@ -7,6 +7,7 @@ import { presetAlone } from '../api/protocols.ts'
 import { serviceCommand } from '../api/service.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import { resolveAction, writtenTraits } from '../chaos/faults/table.ts'
 
 /** Returns the testnet as it would be if its file gave these arguments to every client and service. */
 export function withClientArguments(testnet: Testnet, args: readonly string[]): Testnet {
@@ -23,14 +24,14 @@ export function checkClientArguments(
   { spec: { faults } }: ChaosExperiment,
   { metadata, spec }: Testnet,
 ): RuleViolation[] {
-  return faults.flatMap(({ select, replace, upgrade }, index) => {
-    const args = (replace ?? upgrade)?.args
-    if (!args || (select?.testnet ?? metadata.name) !== metadata.name) return []
+  return faults.flatMap((fault, index) => {
+    const args = writtenTraits(fault).clientArguments
+    if (!args || (fault.select?.testnet ?? metadata.name) !== metadata.name) return []
     const known = new Set(spec.groups.flatMap(({ client = presetAlone }) => placeholdersOf(client, spec)))
     const unknown = placeholdersIn(args).find(name => !known.has(name))
     if (!unknown) return []
     return {
-      path: ['spec', 'faults', index, replace ? 'replace' : 'upgrade', 'args'],
+      path: ['spec', 'faults', index, resolveAction(fault).kind, 'args'],
       message: `has the unknown placeholder {${unknown}}`,
       fix: `use ${[...known].map(name => `{${name}}`).join(', ')}`,
     }

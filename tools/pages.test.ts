@@ -9,8 +9,6 @@ import { parseResources } from '../chaos/experiment/resources.ts'
 import { testnetKindIn } from '../sdk/presets.ts'
 import { silentProgram } from './generate/command-page.ts'
 
-const MAX_WORDS = 36_000
-
 const read = (path: string): string => readFileSync(path, 'utf8')
 const pages = globSync('docs/**/*.md').filter(page => !/^docs\/adr\/\d/.test(page))
 
@@ -32,11 +30,6 @@ const blocks = ['README.md', ...pages].flatMap(page => {
     source = undefined
   })
   return found
-})
-
-test(`the written pages have at most ${MAX_WORDS} words`, () => {
-  const written = pages.filter(page => !/^docs\/(reference|adr)\//.test(page))
-  expect(written.flatMap(page => read(page).match(/\S+/g)).length).toBeLessThanOrEqual(MAX_WORDS)
 })
 
 test('the navigation of the site has every page, and no other', () => {

@@ -7,7 +7,7 @@ import { isFailpoint } from '../model/values.ts'
 
 /** Returns what a fault with these traits needs. The most specific need comes first, because a refusal names that. */
 export function needsOfTraits(traits: FaultTraits): Ability[] {
-  const { process, oneProcess, loses, commands, link, splitsNetwork, cutsCleanly, ends } = traits
+  const { process, oneProcess, loses, commands, link, splitsNetwork, ends } = traits
   const needs = new Set<Ability>(traits.needs)
   if (oneProcess) needs.add('oneProcess')
   if (commands) needs.add(commands === 'in-nodes' ? 'maintenance' : 'commands')
@@ -17,7 +17,7 @@ export function needsOfTraits(traits: FaultTraits): Ability[] {
   if (loses === 'failed-writes') needs.add('disk')
   if (process && !needs.has('deletePod')) needs.add(process)
   if (whyOnlyKernel(traits)) needs.add('packets')
-  if (link || splitsNetwork) needs.add(cutsCleanly ? 'split' : 'linkRules')
+  if ((link || splitsNetwork) && !needs.has('split')) needs.add('linkRules')
   // A fault that steers the chain gives orders to the nodes, and so does one that acts in no other way.
   if (traits.leasesHostFault || ends === 'when-done' || needs.size === 0) needs.add('supervisor')
   return [...needs]

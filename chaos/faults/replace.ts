@@ -45,6 +45,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
     tests: restartPromises,
     process: 'replace',
     needs: keep ? [...needsOfBuild(build), 'keepBuild'] : needsOfBuild(build),
+    clientArguments: build.args,
     staggerMs,
     ...(keep && { ends: 'never' }),
     ...(when?.height !== undefined && { halt: { height: when.height } }),

@@ -42,8 +42,6 @@ export interface FaultTraits {
   readonly link?: Link
   /** It cuts the links between sets of nodes. */
   readonly splitsNetwork?: boolean
-  /** It makes one cut that no block can pass in either direction, so its effect shows without counters of links. */
-  readonly cutsCleanly?: boolean
   /** It is aimed at all its sides but the last, which is the rest of the network. */
   readonly isolates?: boolean
   /** Each of its sides may build a branch of its own. */
@@ -65,6 +63,8 @@ export interface FaultTraits {
    * by themselves, and have that long for it.
    */
   readonly halt?: { readonly height?: number; readonly backWithinMs?: number }
+  /** Its targets get these in place of the arguments that the testnet's file gives their client. */
+  readonly clientArguments?: readonly string[] | undefined
   /**
    * Where it runs commands of the user, which the record has as a step. `in-nodes`: in each target while that is
    * stopped. `beside-nodes`: it does nothing to nodes by itself, and ends with its command.

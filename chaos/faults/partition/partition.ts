@@ -81,7 +81,8 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
     tests: consensusPromises,
     link: { drop: true },
     splitsNetwork: true,
-    cutsCleanly: direction === 'both' && !UNDIRECTED.includes(shape),
+    // If no block can pass the cut in either direction, its effect shows without counters of links.
+    needs: direction === 'both' && !UNDIRECTED.includes(shape) ? ['split'] : ['linkRules'],
     isolates: shape === 'isolate',
     mayFork: direction === 'both',
   }),

@@ -78,6 +78,7 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
     halt: { height: action.height, backWithinMs: action.backWithinMs },
     ends: 'never',
     needs: ['replace', ...needsOfBuild(action)],
+    clientArguments: action.args,
     extraMs: (pace, faultsMs) => haltWithinMs(action, pace, faultsMs) + (action.backWithinMs ?? 0),
     ...(!action.backWithinMs && { process: 'replace' }),
   }),

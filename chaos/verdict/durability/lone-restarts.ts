@@ -1,11 +1,9 @@
 // Predicts which faults start a node again while a peer still has its blocks in memory.
 
+import { RESTART_MS } from '../../history/constants.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../../model/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { endsProcess, keepsNodesDown, losesData } from '../../model/traits.ts'
-
-/** A node may need this long to stop and to start, so outages that are planned so close together may overlap. */
-const RESTART_MS = 5_000
 
 interface PlannedEnd {
   readonly compiled: CompiledFault

@@ -73,7 +73,7 @@ export async function prepareProject(
     throw new LocalError(
       'other-spec',
       `the earlier data do not fit the mounts of the Compose project, which differ in ${listed(moved)}`,
-      'undo that change, or start a new chain: without --from, and after `trellis down`',
+      'undo that change, or delete the kept data with `trellis down` and start a new chain without --from',
     )
   const wanted = kept ? plan.volumes.map(({ key }) => ({ key })) : plan.volumes
   const { volumes, writer } = await createData(engine, new TestnetVolumes(engine, labels), wanted)
