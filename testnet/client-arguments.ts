@@ -7,7 +7,7 @@ import { presetAlone } from '../api/protocols.ts'
 import { serviceCommand } from '../api/service.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
-import { resolveAction, writtenTraits } from '../chaos/faults/table.ts'
+import { typesIn, writtenTraits } from '../chaos/faults/table.ts'
 
 /** Returns the testnet as it would be if its file gave these arguments to every client and service. */
 export function withClientArguments(testnet: Testnet, args: readonly string[]): Testnet {
@@ -31,7 +31,7 @@ export function checkClientArguments(
     const unknown = placeholdersIn(args).find(name => !known.has(name))
     if (!unknown) return []
     return {
-      path: ['spec', 'faults', index, resolveAction(fault).kind, 'args'],
+      path: ['spec', 'faults', index, ...typesIn(fault).map(({ kind }) => kind), 'args'],
       message: `has the unknown placeholder {${unknown}}`,
       fix: `use ${[...known].map(name => `{${name}}`).join(', ')}`,
     }
