@@ -7,7 +7,7 @@ import type { Cluster } from '../cluster/connect.ts'
 import { listAll } from '../cluster/testnet-objects.ts'
 import { UsageError } from '../errors.ts'
 
-const daemonSets = resource<Json<V1DaemonSet>>('apps/v1', 'DaemonSet', 'daemonsets')
+export const daemonSets = resource<Json<V1DaemonSet>>('apps/v1', 'DaemonSet', 'daemonsets')
 const POLL_EVERY_MS = 500
 
 export interface ClusterAgents {
@@ -49,8 +49,7 @@ export async function waitForAgents(
   }
 }
 
-/** Returns the pods of the net agents, of one release or of all. @throws ApiError, ConnectionError */
-export function listAgentPods(cluster: Cluster, signal: AbortSignal, release?: string): Promise<Pod[]> {
-  const labelSelector = release ? `${AGENT_SELECTOR},app.kubernetes.io/instance=${release}` : AGENT_SELECTOR
-  return listAll(cluster, resources.pods, { labelSelector }, signal)
+/** Returns the pods with the labels of net agents, in one namespace or in all. @throws ApiError, ConnectionError */
+export function listAgentPods(cluster: Cluster, signal: AbortSignal, namespace?: string): Promise<Pod[]> {
+  return listAll(cluster, resources.pods, { namespace, labelSelector: AGENT_SELECTOR }, signal)
 }

@@ -3,20 +3,25 @@ import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import { isRunning } from '../../operator/chaos/run.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
+import { AGENT_SELECTOR } from '../../operator/other-builds.ts'
 import { ifFound, isRefusal } from '../../operator/runtime/api-error.ts'
-import { objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
+import { type KubeObject, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
 import { isReady } from '../../operator/testnet/pods.ts'
 import { listExperiments } from '../cluster/chaos-experiments.ts'
 import { awaitAborted } from '../cluster/chaos-follow.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { listAll } from '../cluster/testnet-objects.ts'
 import { UsageError } from '../errors.ts'
-import { listAgentPods } from './agent-start.ts'
+import { daemonSets, listAgentPods } from './agent-start.ts'
 import { RELEASE } from './helm.ts'
 
 /** It is longer than the grace period of an agent. */
 const AGENTS_WITHIN_MS = 90_000
 const POLL_EVERY_MS = 500
+
+const EXPERIMENTS_MAY_STAY =
+  'experiments may still run: have an administrator delete those that `kubectl get chaosexperiments -A` shows as running'
+const RULES_MAY_STAY = 'a net agent that has crashed may leave expired rules in pods: replace those pods to remove them'
 
 interface Output {
   /** Shows a line that stays. */
@@ -36,7 +41,7 @@ interface Removal {
 
 /**
  * Aborts and names the running experiments, calls `remove`, and waits until the net agents have cleaned up. If a part of Trellis
- * is broken, it prints what may stay, and goes on. @throws ApiError, ConnectionError, and what `remove` throws
+ * is broken or the cluster refuses a request, it prints what may stay, and goes on. @throws ApiError, ConnectionError, and what `remove` throws
  */
 export async function removeAfterFaults(
   cluster: Cluster,
@@ -44,14 +49,41 @@ export async function removeAfterFaults(
   output: Output,
   signal: AbortSignal,
 ): Promise<void> {
-  const release = await readRelease(cluster, namespace, signal)
+  const unlessRefused = <T>(step: Promise<T>, consequence: string): Promise<T | undefined> =>
+    step.catch(error => {
+      if (!isRefusal(error)) throw error
+      output.print(`the cluster has refused a request (${error.message}), so ${consequence}`)
+      return undefined
+    })
+  const release = await unlessRefused(readRelease(cluster, namespace, signal), EXPERIMENTS_MAY_STAY)
   if (!release || (isOnlyAgents && !release.hasAgents)) return void (await remove())
-  const running = await runningExperiments(cluster, release.namespaces, signal)
+  const places = release.namespaces.length > 0 ? release.namespaces : [undefined]
+  const lists = places.map(place => unlessRefused(runningExperiments(cluster, place, signal), EXPERIMENTS_MAY_STAY))
+  const running = (await Promise.all(lists)).flatMap(list => list ?? [])
   const affected = running.filter(({ status }) => !isOnlyAgents || status?.fidelity !== 'userspace')
   await Promise.all(affected.map(experiment => abort(cluster, experiment, output, signal)))
-  if (release.hasAgents) await reviveAgents(cluster, output, signal)
+  const agents = release.hasAgents && (await unlessRefused(findAgents(cluster, namespace, signal), RULES_MAY_STAY))
+  if (!agents) return void (await remove())
+  await unlessRefused(reviveAgents(cluster, agents, output, signal), RULES_MAY_STAY)
   await remove()
-  if (release.hasAgents) await awaitMachines(cluster, 'end', pods => pods.map(machineOf), output, signal)
+  const remaining = async () => (await listPodsOf(cluster, agents, signal)).map(machineOf)
+  await unlessRefused(awaitMachines('end', remaining, output, signal), RULES_MAY_STAY)
+}
+
+/** Returns the DaemonSet that Helm has made for the release in this namespace. One in another namespace has the same labels. */
+async function findAgents(cluster: Cluster, namespace: string, signal: AbortSignal): Promise<KubeObject | undefined> {
+  const all = await listAll(cluster, daemonSets, { labelSelector: AGENT_SELECTOR }, signal)
+  return all.find(
+    ({ metadata: { annotations = {} } }) =>
+      annotations['meta.helm.sh/release-name'] === RELEASE &&
+      annotations['meta.helm.sh/release-namespace'] === namespace,
+  )
+}
+
+/** Returns the pods that the DaemonSet owns, also after it was deleted. */
+async function listPodsOf(cluster: Cluster, { metadata }: KubeObject, signal: AbortSignal): Promise<Pod[]> {
+  const pods = await listAgentPods(cluster, signal, metadata.namespace)
+  return pods.filter(pod => pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid))
 }
 
 /** Returns what the operator's configuration says, or undefined if this namespace has no release. */
@@ -65,11 +97,9 @@ async function readRelease(cluster: Cluster, namespace: string, signal: AbortSig
   return { namespaces: config.namespaces ?? [], hasAgents: config.runner?.agentPort !== undefined }
 }
 
-async function runningExperiments(cluster: Cluster, namespaces: readonly string[], signal: AbortSignal) {
-  const places = namespaces.length > 0 ? namespaces : [undefined]
+async function runningExperiments(cluster: Cluster, namespace: string | undefined, signal: AbortSignal) {
   try {
-    const all = await Promise.all(places.map(namespace => listExperiments(cluster, namespace, signal)))
-    return all.flat().filter(isRunning)
+    return (await listExperiments(cluster, namespace, signal)).filter(isRunning)
   } catch (error) {
     // The definitions are already deleted.
     if (error instanceof UsageError) return []
@@ -96,26 +126,27 @@ const hasCrashed = (pod: Pod): boolean =>
   (pod.status?.containerStatuses ?? []).some(({ state, lastState }) => state?.terminated ?? lastState?.terminated)
 
 /** Replaces the agents that have crashed. Only an agent removes their rules, and the kubelet may wait minutes to start one. */
-async function reviveAgents(cluster: Cluster, output: Output, signal: AbortSignal): Promise<void> {
-  const crashed = (await listAgentPods(cluster, signal, RELEASE)).filter(hasCrashed)
+async function reviveAgents(cluster: Cluster, agents: KubeObject, output: Output, signal: AbortSignal): Promise<void> {
+  const crashed = (await listPodsOf(cluster, agents, signal)).filter(hasCrashed)
   for (const { metadata } of crashed)
     await ifFound(cluster.api.send({ method: 'DELETE', path: objectPath(resources.pods, metadata), signal }))
-  const lacking = (pods: readonly Pod[]): string[] =>
-    crashed.map(machineOf).filter(machine => !pods.some(pod => machineOf(pod) === machine && isReady(pod)))
-  await awaitMachines(cluster, 'start', lacking, output, signal)
+  const lacking = async (): Promise<string[]> => {
+    const served = (await listPodsOf(cluster, agents, signal)).filter(isReady).map(machineOf)
+    return crashed.map(machineOf).filter(machine => !served.includes(machine))
+  }
+  await awaitMachines('start', lacking, output, signal)
 }
 
 /** Waits until `awaited` returns no machine, and otherwise prints what may stay on those that it returns. */
 async function awaitMachines(
-  cluster: Cluster,
   verb: 'start' | 'end',
-  awaited: (agents: readonly Pod[]) => string[],
+  awaited: () => Promise<string[]>,
   output: Output,
   signal: AbortSignal,
 ): Promise<void> {
   const deadline = performance.now() + AGENTS_WITHIN_MS
   for (;;) {
-    const machines = awaited(await listAgentPods(cluster, signal, RELEASE))
+    const machines = await awaited()
     if (machines.length === 0) return
     const agents = `the net agent on ${listed(machines)}`
     if (performance.now() > deadline)

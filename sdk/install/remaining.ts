@@ -1,5 +1,6 @@
 // What stays in a cluster without an operator, and how to remove it.
 
+import { isRefusal } from '../../operator/runtime/api-error.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { listClusterTestnets } from '../cluster/testnet-objects.ts'
 import { UsageError } from '../errors.ts'
@@ -14,6 +15,7 @@ export async function remainingTestnets(cluster: Cluster, signal: AbortSignal): 
   } catch (error) {
     // The cluster does not know Testnets.
     if (error instanceof UsageError) return 'its custom resource definitions are deleted'
+    if (isRefusal(error)) return 'its custom resource definitions stay, and any testnets keep running'
     throw error
   }
 }
