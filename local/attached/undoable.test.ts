@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { runUndoable } from './undoable.ts'
 
-function run(first: string[], second: string[]) {
+function run(first: string[], second: string[], cwd = '.') {
   const folder = mkdtempSync(join(tmpdir(), 'trellis-undo-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const log = join(folder, 'log')
-  const held = runUndoable({ name: 'kill', words: first }, { name: 'start', words: second }, folder, log)
+  const held = runUndoable({ name: 'kill', words: first }, { name: 'start', words: second }, join(folder, cwd), log)
   return { ...held, output: () => readFileSync(log, 'utf8') }
 }
 
@@ -25,6 +25,12 @@ test('reports a command that fails, and still undoes it', async () => {
   const { done, undo } = run(['sh', '-c', 'echo no such node; exit 3'], ['sh', '-c', 'exit 4'])
   await expect(done).rejects.toThrow(/`kill`.*3.*no such node/)
   await expect(undo()).rejects.toThrow(/`start`.*4/)
+})
+
+test('does not try the first command if the shell of the second cannot be started', async () => {
+  const { done, undo } = run(['true'], ['true'], 'missing')
+  await expect(done).rejects.toThrow('the command `start` could not be started')
+  await expect(undo()).resolves.toBeUndefined()
 })
 
 test('a command that finds processes by their arguments does not find the shell that undoes it', async () => {

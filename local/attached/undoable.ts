@@ -46,11 +46,13 @@ export function runUndoable(first: NamedCommand, second: NamedCommand, cwd: stri
       stdio,
     })
   const guard = start(UNDO, second, ['pipe', output, output])
-  const child = start(DO, first, ['ignore', output, output, guard.pid === undefined ? 'ignore' : guard.stdin])
+  const child = guard.pid === undefined ? undefined : start(DO, first, ['ignore', output, output, guard.stdin])
   closeSync(output)
   const timeoutMs = COMMAND_WITHIN_MS
   // What a command leaves may be the node itself, and so may a second command that stays in the foreground.
   const undoing = new RunningCommand(guard, { timeoutMs, kill: () => guard.unref() })
+  // Nothing could undo the first command, so it does not run, and the fault fails with the reason.
+  if (!child) return { done: succeed(undoing, second), undo: async () => {} }
   const doing = new RunningCommand(child, { timeoutMs, keepsDaemons: true })
 
   async function succeed(running: RunningCommand, { name }: NamedCommand): Promise<void> {
