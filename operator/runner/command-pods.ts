@@ -45,7 +45,9 @@ export class CommandPods {
   readonly #options: CommandPodsOptions
   readonly #byImage = new Map<string, Promise<StartedPod>>()
   readonly #byCommand = new Map<string, Promise<StartedPod>>()
-  readonly #created: ObjectName[] = []
+  /** The request that creates each pod, which may still be under way. */
+  readonly #creations = new Map<ObjectName, Promise<unknown>>()
+  #isClosed = false
 
   constructor(options: CommandPodsOptions) {
     this.#options = options
@@ -69,8 +71,13 @@ export class CommandPods {
   /** Deletes the pods. Never rejects, because they also end by their deadline, and are deleted with that of the runner. */
   async close(): Promise<void> {
     const { writer, signal } = this.#options
+    this.#isClosed = true
     await Promise.allSettled(
-      this.#created.map(name => this.#retried(() => writer.delete(resources.pods, name, {}, signal))),
+      this.#creations.entries().map(async ([name, creation]) => {
+        // A request that has failed may still have created the pod.
+        await creation.catch(() => {})
+        await this.#retried(() => writer.delete(resources.pods, name, {}, signal))
+      }),
     )
   }
 
@@ -85,8 +92,10 @@ export class CommandPods {
       testnet,
       runner: await this.#retried(() => api.get(resources.pods, runner, signal)),
     })
-    this.#created.push(wanted.metadata)
-    await this.#retried(() => writer.create(resources.pods, wanted, signal)).catch(error => {
+    if (this.#isClosed) throw new Error('the run has ended')
+    const creation = this.#retried(() => writer.create(resources.pods, wanted, signal))
+    this.#creations.set(wanted.metadata, creation)
+    await creation.catch(error => {
       // The answer to an earlier attempt may have been lost.
       if (!isConflict(error)) throw error
     })
