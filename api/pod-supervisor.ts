@@ -5,6 +5,7 @@
 //   GET /v1/calls       with the administration token, upgrades to the calls of foundation/rpc/ (`PodCalls`)
 import { z } from 'zod'
 import { lostDataSchema } from './host-faults.ts'
+import type { ActionOptions } from './node-action.ts'
 import { exitSchema } from './node-exit.ts'
 
 /** It is among the ports that no client may use. */
@@ -45,6 +46,11 @@ export const otherCommandSchema = z.object({
   build: z.object({ command: z.string(), args: z.array(z.string()) }),
   until: z.number(),
 })
+
+export interface PodActionOptions extends ActionOptions {
+  /** Another build that only the pod's next container runs. It has its own end, so it can outlast a halt. */
+  readonly inNextContainer?: Pick<ActionOptions, 'build' | 'until'> | undefined
+}
 
 export const TROUBLE_PATH = '/v1/trouble'
 /** A node that is `unable` runs, but cannot work. One that is `waiting` may still become ready by itself. */

@@ -97,9 +97,8 @@ export function podNode(
     const old = await supervisors.read(node, signal)
     // The supervisor shuts the node down, so that its end is recorded as in any restart.
     const halts = terms !== undefined || (old !== undefined && old.state !== 'killed')
-    const { pid } = halts
-      ? await supervisors.act(node, 'halt', signal, terms ?? { until: Date.now() + CONTAINER_STARTS_WITHIN_MS })
-      : noProcess
+    const until = Date.now() + CONTAINER_STARTS_WITHIN_MS
+    const { pid } = halts ? await supervisors.act(node, 'halt', signal, { until, inNextContainer: terms }) : noProcess
     if (halts) await supervisors.read(node, signal)
     // The own image must not start with the arguments of the other.
     if (old && image === null) await supervisors.act(node, 'restore', signal)

@@ -1,10 +1,11 @@
 // Requests to the supervisors in the pods of a testnet (api/pod-supervisor.ts).
 
 import type { Duplex } from 'node:stream'
-import type { ActionOptions, NodeAction, ProcessAct } from '../../api/node-action.ts'
+import type { NodeAction, ProcessAct } from '../../api/node-action.ts'
 import { USUAL_STOP_TIMEOUT_MS } from '../../api/node-exit.ts'
 import {
   POD_CALLS,
+  type PodActionOptions,
   type SupervisorReport,
   supervisorActSchema,
   supervisorReportSchema,
@@ -42,7 +43,7 @@ export class Supervisors {
   }
 
   /** @throws NodeRefused, and an Error when no supervisor answers */
-  async act(node: string, action: NodeAction, signal: AbortSignal, terms?: ActionOptions): Promise<ProcessAct> {
+  async act(node: string, action: NodeAction, signal: AbortSignal, terms?: PodActionOptions): Promise<ProcessAct> {
     const shutsDown = action === 'halt' || action === 'restart' || action === 'restore'
     const withinMs = ACT_WITHIN_MS + (shutsDown ? Math.max(USUAL_STOP_TIMEOUT_MS, this.#options.stopsWithinMs) : 0)
     return supervisorActSchema.parse(await this.#call(node, calls => calls.act(action, terms), withinMs, signal))

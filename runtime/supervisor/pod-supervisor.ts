@@ -5,13 +5,14 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { z } from 'zod'
 import { fileLossSchema } from '../../api/host-faults.ts'
-import type { ActionOptions, NodeAction, ProcessAct } from '../../api/node-action.ts'
+import type { NodeAction, ProcessAct } from '../../api/node-action.ts'
 import { hasFinishedTask, type ProcessExit } from '../../api/node-exit.ts'
 import {
   entrypointSchema,
   MAX_POD_EXITS,
   otherCommandSchema,
   POD_CALLS,
+  type PodActionOptions,
   type PodTrouble,
   SUPERVISOR_STOPPING,
   type SupervisorReport,
@@ -70,7 +71,7 @@ const termsSchema = z.object({ until: z.number(), wipe: z.boolean().optional(), 
 
 export interface PodCalls {
   /** Resolves when the action is done. A kill and other arguments also last in the next container, but a halt does not. */
-  act(action: NodeAction, options?: ActionOptions): Promise<ProcessAct>
+  act(action: NodeAction, options?: PodActionOptions): Promise<ProcessAct>
   /** Returns the state, with the ends of processes after this time. */
   read(since: number): SupervisorReport
 }
@@ -173,6 +174,7 @@ async function supervise(
       if (missed) throw new Error(missed)
       const other = options?.build && otherCommandSchema.parse(options)
       if (other) otherCommand.write(other)
+      if (options?.inNextContainer) otherCommand.write(otherCommandSchema.parse(options.inNextContainer))
       if (action === 'restore') otherCommand.remove()
       if (!['kill', 'halt', 'pause'].includes(action))
         return await node.act(action, { wipe: options?.wipe, byHand: options?.byHand, ...other })
