@@ -14,10 +14,8 @@ const POLL_EVERY_MS = 5
  * Stops the process and its descendants, apart from the tracer and the caller. Resolves with the number of their threads that did not
  * stop, which is 0 without Linux's /proc. It gives up as soon as `isWanted` returns false.
  */
-export async function freeze(leader: number, isWanted = (): boolean => true): Promise<number> {
-  const deadline = performance.now() + STOPPED_WITHIN_MS
-  // Until they stop, a process may start another, and the one that limits the CPU time may continue others. So two rounds must agree.
-  for (let wasStill = false; isWanted(); ) {
+export function freeze(leader: number, isWanted = (): boolean => true): Promise<number> {
+  function stopAll(): number[] {
     const { tracers = [], others = [] } = Object.groupBy(
       processTree([leader]).filter(pid => pid !== process.pid),
       pid => (readProcFile(pid, 'comm') === `${TRACER_NAME}\n` ? 'tracers' : 'others'),
@@ -27,8 +25,25 @@ export async function freeze(leader: number, isWanted = (): boolean => true): Pr
     for (const pid of others) sendSignal(pid, 'SIGSTOP')
     // An earlier round may have stopped it before it had its name.
     for (const pid of tracers) sendSignal(pid, 'SIGCONT')
+    return others
+  }
+  return stopUntilStill(stopAll, isWanted)
+}
+
+/**
+ * Repeats `stopAll`, which returns the processes that it has signalled, until none of their threads runs. Resolves with the number
+ * of threads that did not stop in time, or with 0 as soon as `isWanted` returns false.
+ */
+export async function stopUntilStill(
+  stopAll: () => readonly number[] | Promise<readonly number[]>,
+  isWanted = (): boolean => true,
+): Promise<number> {
+  const deadline = performance.now() + STOPPED_WITHIN_MS
+  // Until they stop, a process may start another, and the one that limits the CPU time may continue others. So two rounds must agree.
+  for (let wasStill = false; isWanted(); ) {
+    const pids = await stopAll()
     await pause(POLL_EVERY_MS)
-    const running = others.flatMap(threadStates).filter(state => state === 'R' || state === 'S').length
+    const running = pids.flatMap(threadStates).filter(state => state === 'R' || state === 'S').length
     if (running === 0 ? wasStill : performance.now() > deadline) return running
     wasStill = running === 0
   }

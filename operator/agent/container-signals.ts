@@ -1,8 +1,7 @@
 // Freezes and signals the container of a pod that others have made (ADR 120).
 import { readdirSync } from 'node:fs'
 import { constants } from 'node:os'
-import { threadStates } from '../../foundation/freeze.ts'
-import { pause } from '../../foundation/pause.ts'
+import { stopUntilStill } from '../../foundation/freeze.ts'
 import { readProcFile } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
@@ -10,9 +9,6 @@ import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
 import type { ContainerOrder, ContainerReport } from '../../runtime/network/protocol.ts'
 import { Freezer } from './freezer.ts'
 import { containerProcesses, readIfPossible } from './pod-network.ts'
-
-const STOPPED_WITHIN_MS = 3_000
-const POLL_MS = 10
 
 interface FrozenContainer {
   readonly id: string
@@ -64,7 +60,7 @@ export class ContainerSignals {
     return held?.run === run && (await held.freezer.thaw())
   }
 
-  /** Returns how many threads did not stop. A process may start another until it stops, so two rounds must agree. */
+  /** Returns how many threads did not stop. */
   async #freeze(uid: string, run: string, { id, leaseMs }: ContainerOrder): Promise<number> {
     const { freezer } = this.#frozen.getOrInsertComputed(uid, () => {
       const started = new Freezer(this.#nativeProgram, DEFAULT_MAX_LEASE_MS)
@@ -72,18 +68,12 @@ export class ContainerSignals {
       return { id, run, freezer: started }
     })
     await this.renew(uid, run, leaseMs)
-    const deadline = performance.now() + STOPPED_WITHIN_MS
-    for (let wasStill = false; ; ) {
+    return await stopUntilStill(async () => {
       const pids = containerProcesses(uid, id)
-      if (!(await freezer.stop(pids))) {
-        const reason = (await freezer.ended) ?? 'it was thawed meanwhile'
-        throw new HttpError('unavailable', `the net agent could not freeze the container: ${reason}`)
-      }
-      await pause(POLL_MS)
-      const running = pids.flatMap(threadStates).filter(state => state === 'R' || state === 'S').length
-      if (running === 0 ? wasStill : performance.now() > deadline) return running
-      wasStill = running === 0
-    }
+      if (await freezer.stop(pids)) return pids
+      const reason = (await freezer.ended) ?? 'it was thawed meanwhile'
+      throw new HttpError('unavailable', `the net agent could not freeze the container: ${reason}`)
+    })
   }
 }
 
