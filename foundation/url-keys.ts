@@ -16,8 +16,14 @@ const FILE_EXTENSION = /\.[a-z][a-z\d]{1,6}$/
 /** Most providers make keys of 128 bits, which is too short for a hash or an address. */
 const USUAL_KEY = /^(0x)?[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i
 const ESCAPE = /%[\da-f]{2}/gi
+/** This matches all that precedes the host, and the host without its last label. */
+const HOST = /(:\\?\/\\?\/(?:[^/@?,]*@)?)([\w.-]+)(?=\.)/g
 /** The names that clouds give to machines have dashes. */
-const HOST_KEY = /(?<=:\/\/)[a-z\d]{26,63}(?=\.)/gi
+const LONG_LABEL = /^[a-z\d]{26,63}$/i
+/** The value of a parameter for a key, if it is too short for `LONG_PART` and has no placeholder. */
+const SHORT_VALUE = /(?<=[?&](?:api[-_]?)?key=)[\w%+~.-]{1,15}(?<!\.)(?![\w%+~{$-]|\.\w)/gi
+/** A provider has TLS and a domain. */
+const PROVIDER = /^(?:http|ws|grpc)s:\\?\/\\?\/[^/?]*\.[a-z]{2,}(?:[:/?\\]|$)/i
 /** What follows such a word is the name of public data. */
 const AFTER_PUBLIC_WORD =
   /[/?&_-](hash|tx|txid|transaction|block|header|root|addr|address|account|balance|validator|pubkey|data|ipfs|p2p|commit|blob|sha256)(e?s)?\\?[/=:]$/i
@@ -29,11 +35,17 @@ const WORD = /^(([a-z]{0,21}|[A-Z]{1,12}|[a-z]*([A-Z][a-z]{2,}|By|Of|At|Id|Tx)+V
 /** Words with a digit are a name only up to this length, because people also make keys in that way. */
 const MAX_NAME_CHARS = 23
 
+const isWords = (part: string): boolean =>
+  part
+    .replace(ESCAPE, '+')
+    .split(/[-_+.]/)
+    .every(word => WORD.test(word))
+
 function isKey(part: string): boolean {
   if (part.length < MIN_KEY_CHARS || CHAIN_VALUE.test(part) || /^\d+$/.test(part)) return false
   const words = part.replace(ESCAPE, '+')
   if (words.length > MAX_NAME_CHARS && /\d/.test(words.replace(/V\d$/, ''))) return true
-  return !words.split(/[-_+]/).every(word => WORD.test(word))
+  return !isWords(part)
 }
 
 /** Returns whether a part of a URL has a key. `before` is the text that precedes it. */
@@ -42,15 +54,24 @@ function hasKey(part: string, before: string): boolean {
   return !AFTER_PUBLIC_WORD.test(before) && !FILE_EXTENSION.test(part) && part.split('.').some(isKey)
 }
 
+const isKeyLabel = (label: string): boolean => USUAL_KEY.test(label) || (LONG_LABEL.test(label) && isKey(label))
+
+/** At a node, `key` may also name an entry of its store. */
+const isEntryName = (value: string): boolean => isWords(value) || CHAIN_VALUE.test(value) || /^\d+$/.test(value)
+
 /** Replaces the keys in one URL, or in its path and query. */
 export const replaceKeysOfUrl = (url: string, replace: Replace): string =>
   url
+    .replace(SHORT_VALUE, value => (PROVIDER.test(url) || !isEntryName(value) ? replace(value) : value))
     .replace(LONG_PART, (part, at: number) => {
       const before = url.slice(Math.max(0, at - PUBLIC_WORD_CHARS), at)
       const isHost = /:\\?\/\\?\/$/.test(before) && !/^(:[^/@]*)?@/.test(url.slice(at + part.length))
       return !isHost && hasKey(part, before) ? replace(part) : part
     })
-    .replace(HOST_KEY, part => (isKey(part) ? replace(part) : part))
+    .replace(HOST, (_, before: string, host: string) => {
+      const labels = host.split('.').map(label => (isKeyLabel(label) ? replace(label) : label))
+      return before + labels.join('.')
+    })
 
 /** Replaces the keys in each URL of a text. */
 export const replaceUrlKeys = (text: string, replace: Replace): string =>
