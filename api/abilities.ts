@@ -45,7 +45,7 @@ export const abilityTexts = {
   manualWipe: 'delete the chain of a node outside an experiment',
   determinism: 'repeat a run exactly from its seed',
 
-  exits: 'see how a process ended',
+  exits: 'see that a node has crashed, and why',
   starts: 'see each start of a node before its peers reach it',
   logs: 'read the logs of a node',
   usage: 'measure the resources and metrics of a node',

@@ -201,6 +201,7 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
   },
   determinism: { ...everywhere(no('real processes race with each other', 'add --simulated')), simulator: yes },
 
+  // A simulated record lists no exits. A crash there ends the simulation, which reports the error.
   exits: { ...everywhere(yes), url: onlyUrls },
   starts: fromInside,
   logs: { ...everywhere(yes), url: onlyUrls },
