@@ -192,6 +192,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
 /** Returns the lines for a run without faults on all testnets. It is steady only once a transfer has crossed each bridge. */
 export function bridgeRows({ result, reason, cause, findings }: Verdict): CheckRow[] {
   if (result === 'failed' || cause?.kind === 'no-steady-state') return [missing('bridges', reason, fixes.bridge)]
+  if (cause?.kind === 'untested') return [unmeasured('bridges', reason, 'close or accept that gap first')]
   if (result === 'inconclusive') return [unmeasured('bridges', reason, 'run it again')]
   return findings.filter(({ id }) => id.startsWith('bridge-')).map(({ id, value }) => ok(id, value))
 }

@@ -66,7 +66,7 @@ export async function tryBridges(
   return await onNewTestnet(driver, request, progress, signal, async started => {
     await started.ready()
     const experiment = experimentWith(request.testnet, [])
-    const { verdict } = await run(driver, { ...request, experiment }, progress, signal)
+    const { verdict } = await run(driver, { ...request, experiment, showsGaps: true }, progress, signal)
     const rows = bridgeRows(verdict)
     return { rows, result: isFit(rows) ? verdict.result : 'failed', isComplete: true }
   })

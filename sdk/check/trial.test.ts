@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { parseDocuments } from '../../api/parse.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
@@ -119,4 +120,9 @@ test('a bridge that no transfer crosses fails the check, with the reason', () =>
   const phases = run.phases.filter(({ phase }) => ['preflight', 'steady-state', 'done'].includes(phase))
   const verdict = judge({ ...run, phases, steady: false, windows: [], notes: [why] })
   expect(bridgeRows(verdict)).toMatchObject([{ state: 'missing', found: expect.stringContaining(why) }])
+})
+
+test('a gap of a chain is no mistake of its bridges, and another run would not close it', () => {
+  const verdict = { ...judge(healthyRun()), result: 'inconclusive', cause: { kind: 'untested' } } as Verdict
+  expect(bridgeRows(verdict)).toMatchObject([{ state: 'without', fix: expect.stringContaining('gap') }])
 })
