@@ -74,9 +74,21 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
 const withBackstop = (testnet: WrittenTestnet): WrittenTestnet =>
   joinTestnets(testnetsIn(testnet).map(each => ({ ...each, spec: { ttl: BACKSTOP_TTL, ...each.spec } })))
 
+/**
+ * Returns whether all other trials would be refused with this error too. Once a trial has come further, the cause lies in the values
+ * of this one or in chance, and must not cost the rest of the search.
+ */
+export function endsSearch(
+  { code, message }: Pick<TrellisError, 'code' | 'message'>,
+  { hasStarted, hasBeenSteady }: { readonly hasStarted: boolean; readonly hasBeenSteady: boolean },
+): boolean {
+  if (message.includes(CANNOT_PASS)) return !hasBeenSteady
+  return !hasStarted && ['invalid-input', 'refused'].includes(code)
+}
+
 /** Each run has its own host process, which removes the testnet even when this process is killed. */
 export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
-  let hasStarted = false
+  const reached = { hasStarted: false, hasBeenSteady: false }
   return {
     async run({ candidate }, signal, { endsBy, onState }) {
       // The paths stay relative, because in a container an absolute one names a file of the image.
@@ -91,17 +103,16 @@ export function realTrials({ cluster, from }: CommonSettings, origins: Origins):
           ? { testnet: withBackstop(testnet), options: { cluster } }
           : { testnet, options: { from } }
         await host.call('start', request, signal)
-        hasStarted = true
+        reached.hasStarted = true
         asking =
           onState && setInterval(() => host.call('trialState', null, signal).then(onState, () => {}), STATE_EVERY_MS)
         const { record, journal, verdict, logs } = await host.call('trial', { experiment, endsBy }, signal)
+        if (record?.steady) reached.hasBeenSteady = true
         return { candidate, verdict, journal, ...(record && { record }), readLogs: async () => logs }
       } catch (error) {
         signal.throwIfAborted()
         if (!(error instanceof TrellisError)) throw error
-        // What the first blocks of one trial show, those of the next will show too.
-        if ((!hasStarted && ['invalid-input', 'refused'].includes(error.code)) || error.message.includes(CANNOT_PASS))
-          throw new UsageError(error.message, 'then start the search again', error.code)
+        if (endsSearch(error, reached)) throw new UsageError(error.message, 'then start the search again', error.code)
         return lostRun(candidate, error, 'userspace')
       } finally {
         clearInterval(asking)
