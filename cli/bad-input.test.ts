@@ -205,6 +205,24 @@ const cases: Case[] = [
     says,
   })),
   {
+    name: 'a folder with several experiments that are refused',
+    files: {
+      'a.yaml': good,
+      'b.yaml': experimentYaml('net', '{ name: a, duration: 2s, corruption: { percent: 1% } }'),
+      'c.yaml': experimentYaml('net', '{ name: a, duration: 2s, pause: {}, select: { groups: [god] } }'),
+      'd.yaml': halves,
+      'e.yaml': `${halves}  abort: true\n`,
+    },
+    args: [...run('.'), '--on', 'a.yaml'],
+    says: /b\.yaml.*corruption.*c\.yaml.*god.*abort: true/s,
+  },
+  {
+    name: 'a folder with several files that are invalid',
+    files: { 'a.yaml': good, 'b.yaml': `${halves}  sead: a\n`, 'c.yaml': `${halves}  heel: {}\n` },
+    args: [...run('.'), '--on', 'a.yaml'],
+    says: /b\.yaml.*sead.*c\.yaml.*heel/s,
+  },
+  {
     name: 'an experiment that is aborted already',
     files: { 'a.yaml': good, 'c.yaml': `${halves}  abort: true\n` },
     args: [...run('c.yaml'), '--on', 'a.yaml'],

@@ -30,3 +30,8 @@ export class InterruptedError extends UsageError {
   override readonly name = 'InterruptedError'
   override readonly code = 'interrupted'
 }
+
+/** Several inputs of one command were refused. */
+export class SeveralRefusals extends AggregateError {
+  override readonly name = 'SeveralRefusals'
+}

@@ -48,8 +48,7 @@ function unused(experiment: ChaosExperiment, { testnet, world }: TestnetUnderTes
 }
 
 /** A warning ends with advice on how to change the experiment, which is of no use to somebody who only runs it. */
-const withoutAdvice = (warning: string | undefined): string | undefined =>
-  warning?.replace(/[:;] (?:[^:;`]|`[^`]*`)*$/, '')
+const withoutAdvice = ({ text }: Warning): string => text.replace(/[:;] (?:[^:;`]|`[^`]*`)*$/, '')
 
 export interface TestnetUnderTest {
   readonly testnet: Testnet
@@ -84,23 +83,30 @@ export function planRuns(
   const planned: PlannedRun[] = []
   // How long the faults of earlier runs on the same testnet last: its ttl is at least that much shorter.
   let spentMs = 0
+  const misfits: Misfit[] = []
   const violations = violationsInRuns(experiment, run => {
     const varied = testnetOfRun(chosen, run)
     if ('violations' in varied) return varied.violations
     const parts = experimentParts(run.experiment, varied.value)
     const violations = parts.flatMap(part => {
       const own = checkPart(part, place.world)
-      refuseIfPortable(value, part.testnet, own[0]?.message)
+      if (value.spec.portable) misfits.push(...own.map(({ message }) => ({ part, reason: message })))
       return own
     })
     if (violations.length > 0) return violations
     const beginsAt = now + (run.assignments.some(isOfTestnet) ? 0 : spentMs)
-    const plan = joinPlans(parts.map(part => ({ ...part, plan: planPart(value, part, place, { now, beginsAt }) })))
+    const plans = parts.map(part => {
+      const { plan, unfitReasons } = planPart(value, part, place, { now, beginsAt })
+      misfits.push(...unfitReasons.map(reason => ({ part, reason })))
+      return { ...part, plan }
+    })
+    const plan = joinPlans(plans)
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
     const warnings = plan.warnings.map(warning => withPlace(warning, document))
     planned.push({ ...run, testnet: varied.value, plan: { ...plan, warnings } })
     return []
   })
+  if (misfits.length > 0) throw unfitError(value, misfits)
   refuse(document, [...checkSeriesAbility(value, lacksOf(chosen, place.world)), ...violations])
   return planned
 }
@@ -125,17 +131,33 @@ function withPlace(warning: Warning, document: ParsedDocument<ChaosExperiment>):
   return path ? { ...warning, place: formatPlace(document.problem({ path, message: text, fix: '' })) } : warning
 }
 
-function refuseIfPortable({ metadata, spec }: ChaosExperiment, testnet: Testnet, reason: string | undefined): void {
-  if (spec.portable && reason) throw new UnfitError(metadata.name, testnet.metadata.name, reason)
+/** One reason why a portable experiment does not fit one of its testnets. */
+interface Misfit {
+  readonly part: ExperimentPart
+  readonly reason: string
 }
 
-/** Returns what a run of the `written` experiment does to one of its testnets. @throws UnfitError */
+function unfitError({ metadata }: ChaosExperiment, misfits: readonly Misfit[]): UnfitError {
+  const nameOf = ({ part }: Misfit): string => part.testnet.metadata.name
+  const names = [...new Set(misfits.map(nameOf))]
+  const reasons = misfits.map(each => (names.length > 1 ? `on ${nameOf(each)}, ${each.reason}` : each.reason))
+  return new UnfitError(metadata.name, listed(names), [...new Set(reasons)].join('; '))
+}
+
+/** Returns all reasons why a portable experiment with this plan does not fit. A fault with a warning would prove nothing. */
+function findUnfitReasons({ warnings }: ExperimentPlan, experiment: Experiment, testnet: Testnet): string[] {
+  const obstacles = warnings.filter(({ fatal }) => fatal).map(withoutAdvice)
+  const doubts = warnings.filter(({ fatal, fault }) => !fatal && fault !== undefined).map(withoutAdvice)
+  return obstacles.concat(whyUnfit(experiment, testnet) ?? [], doubts)
+}
+
+/** Returns what a run of the `written` experiment does to one of its testnets, and why a portable one does not fit it. */
 function planPart(
   written: ChaosExperiment,
   part: ExperimentPart,
   place: TestnetUnderTest,
   { now, beginsAt }: { readonly now: number; readonly beginsAt: number },
-): ExperimentPlan {
+): { plan: ExperimentPlan; unfitReasons: string[] } {
   const { testnet } = part
   const run = intendedRun(part, place.world, now)
   const { experiment, testnet: facts } = run
@@ -145,11 +167,7 @@ function planPart(
   const isWatched = place.world === 'simulated' || (testnet.spec.chaos?.watchWrites ?? !place.running)
   const lacksOfNode = (node: string) => ({ ...(!isWatched && lacksWithoutWatch(facts, node)), ...ofMachine?.(node) })
   const plan = planExperiment(experiment, facts, { ...around, lacksOf: lacksOfNode })
-  const obstacle = plan.warnings.find(({ fatal }) => fatal)?.text
-  // A fault with a warning would prove nothing on this chain.
-  const doubt = plan.warnings.find(({ fault }) => fault !== undefined)?.text
-  if (written.spec.portable)
-    refuseIfPortable(written, testnet, withoutAdvice(obstacle) ?? whyUnfit(experiment, testnet) ?? withoutAdvice(doubt))
+  const unfitReasons = written.spec.portable ? findUnfitReasons(plan, experiment, testnet) : []
   // A folder passes without its unfit experiments, so a gap that nobody has accepted must not make one unfit.
   const gaps = findGapObstacles(run).map(gap => ({ fatal: true, ...gap }))
   const warnings = [
@@ -158,7 +176,7 @@ function planPart(
     ...leftOut(part.experiment, experiment),
     ...unused(part.experiment, place),
   ]
-  return { ...plan, warnings }
+  return { plan: { ...plan, warnings }, unfitReasons }
 }
 
 /** Returns the plan of the whole run, in which each fault is described by the testnet that it hits. */

@@ -3,7 +3,7 @@ import { formatProblem, InputError } from '../api/errors.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import { LocalError, type LocalErrorCode } from '../local/errors.ts'
 import { explainApiError } from './cluster/api-errors.ts'
-import { UsageError } from './errors.ts'
+import { SeveralRefusals, UsageError } from './errors.ts'
 import type { ErrorCode } from './library/error.ts'
 
 export interface Failure {
@@ -23,6 +23,8 @@ const localCodes: Partial<Record<LocalErrorCode, ErrorCode>> = {
 
 /** Explains an error. An unexpected one keeps its stack, for a bug report. */
 export function describeFailure(error: unknown): Failure {
+  if (error instanceof SeveralRefusals)
+    return failure('refused', [...new Set(error.errors.flatMap(each => describeFailure(each).problems))])
   if (error instanceof InputError) return failure('invalid-input', error.problems.map(formatProblem))
   if (error instanceof PreflightFailed) return failure('refused', error.problems)
   if (error instanceof LocalError)

@@ -143,3 +143,10 @@ test('a gap refuses a portable experiment, and does not let a folder pass withou
   const errors = planErrors(testnetAt('attachedPod'), { ...only({ kill: {}, select: one }), portable: true })
   expect(errors).toEqual([expect.stringContaining('acceptGaps: [durability]')])
 })
+
+test('a portable experiment names all reasons why it does not fit', () => {
+  const plan = (faults: object[]) => () => planErrors(testnetAt('url'), { faults, portable: true })
+  const slow = fault({ cpu: { limit: '50m' } }, 'slow')
+  expect(plan([slow, fault({ clock: { ahead: '1h' } })])).toThrow(/does not fit.*limit the CPU.*; .*change the clock/)
+  expect(plan([fault({ pause: {}, select: { names: ['al-0'] } }), slow])).toThrow(/does not fit.*al-0.*limit the CPU/)
+})

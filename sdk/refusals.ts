@@ -1,9 +1,10 @@
 // Turns what a site refuses, and the obstacles in a plan, into the errors of commands.
 
 import { type Ability, refusalsOf } from '../api/abilities.ts'
+import { InputError } from '../api/errors.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { lacksOf, type WorldName } from '../testnet/abilities.ts'
-import { UsageError } from './errors.ts'
+import { InterruptedError, SeveralRefusals, UsageError } from './errors.ts'
 import type { PlannedRun } from './experiment-plan.ts'
 import { runWarnings } from './model/run-warnings.ts'
 
@@ -22,4 +23,22 @@ export function assertRunnable(runs: readonly PlannedRun[], prefix = ''): void {
     )
   if (lines.length > 0)
     throw new UsageError(lines.map(line => prefix + line).join('\n'), 'see `trellis plan EXPERIMENT`')
+}
+
+/** Returns the result for each input, in turn. It goes on after one that is refused, and then throws all refusals together. */
+export async function mapOrRefuseAll<T, R>(inputs: readonly T[], use: (input: T) => R | Promise<R>): Promise<R[]> {
+  const results: R[] = []
+  const refusals: Error[] = []
+  for (const input of inputs) {
+    try {
+      results.push(await use(input))
+    } catch (error) {
+      if (error instanceof InterruptedError) throw error
+      if (!(error instanceof InputError || error instanceof UsageError)) throw error
+      refusals.push(error)
+    }
+  }
+  if (refusals.length > 1) throw new SeveralRefusals(refusals, refusals.map(({ message }) => message).join('\n'))
+  if (refusals[0]) throw refusals[0]
+  return results
 }

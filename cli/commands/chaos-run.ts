@@ -24,7 +24,7 @@ import { openSavedIfNamed } from '../../sdk/local/saved.ts'
 import { readResolved } from '../../sdk/local/selections.ts'
 import { runWarnings } from '../../sdk/model/run-warnings.ts'
 import { numbered } from '../../sdk/recorded-run.ts'
-import { assertAble, assertRunnable } from '../../sdk/refusals.ts'
+import { assertAble, assertRunnable, mapOrRefuseAll } from '../../sdk/refusals.ts'
 import type { RunResult } from '../../sdk/run.ts'
 import { runAll } from '../../sdk/run-all.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
@@ -72,7 +72,7 @@ export async function chaosRun(
   checkWorld(options, chosen !== undefined)
   const file = experimentPath(given)
   const inFolder = filesInFolder(file)
-  const sources = inFolder ? readFolder(file, inFolder) : [{ file, ...readExperimentFile(file) }]
+  const sources = inFolder ? await readFolder(file, inFolder) : [{ file, ...readExperimentFile(file) }]
   const document = sources[0]!
   const { value: experiment } = document.parsed
   const cluster = chosen?.withNamespaceOf(document.written)
@@ -81,7 +81,7 @@ export async function chaosRun(
   // The operator runs one experiment on a Testnet that exists. For anything more, this command starts each run.
   const isForOperator = cluster !== undefined && !inFolder && typeof on !== 'object'
   if (isForOperator) assertFollowable(document, options)
-  else if (cluster) for (const source of sources) assertSingle(source, options)
+  else if (cluster) await mapOrRefuseAll(sources, source => assertSingle(source, options))
   if (options.from && typeof on === 'object') assertAble('save', on, chosenWorld({ cluster, simulated }))
   const start = await startOf(options, typeof on === 'object')
   const driver: RunDriver = simulated
@@ -158,20 +158,21 @@ export async function chaosRun(
 }
 
 /** Returns the experiments among the files of a folder. Testnets may lie beside them. */
-function readFolder(folder: string, files: readonly string[]): Source[] {
-  const sources = files.flatMap(file => {
+async function readFolder(folder: string, files: readonly string[]): Promise<Source[]> {
+  const found = await mapOrRefuseAll(files, file => {
     const documents = readDocuments(file)
     return documents.some(({ kind }) => kind === 'ChaosExperiment')
       ? { file, ...readExperimentFile(file, documents) }
-      : []
+      : undefined
   })
+  const sources = found.filter(source => source !== undefined)
   if (sources.length === 0) throw new UsageError(`${folder} has no file with a ChaosExperiment`, 'name another folder')
   return sources
 }
 
 /**
  * Plans the runs of all experiments. `folder` is given for those of a folder: it receives their warnings, and a line for each
- * portable one that does not fit, which is then left out.
+ * portable one that does not fit, which is then left out. It throws the refusals of all others together.
  */
 async function planAll(
   driver: RunDriver,
@@ -182,7 +183,7 @@ async function planAll(
 ): Promise<{ planned: SourcedRun[]; unfit: NonNullable<Comparison['unfit']> }> {
   const planned: SourcedRun[] = []
   const unfit: { experiment: string; reason: string }[] = []
-  for (const { file, parsed, written } of sources) {
+  await mapOrRefuseAll(sources, async ({ file, parsed, written }) => {
     const { name } = parsed.value.metadata
     try {
       // `runAll` starts a testnet for each object, so with a copy no experiment meets what another has left.
@@ -198,7 +199,7 @@ async function planAll(
       folder.line(error.message)
       unfit.push({ experiment: name, reason: error.reason })
     }
-  }
+  })
   if (planned.length === 0) throw new UsageError('no experiment of the folder fits', 'choose another testnet with --on')
   return { planned, unfit }
 }
