@@ -1,8 +1,9 @@
 // Attaches to a plain StatefulSet of CometBFT, as docs/guides/kubernetes/attach.md does.
 // @module-tag full
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import { $ } from 'zx'
 import type { RunRecord } from '../../../chaos/journal/record.ts'
@@ -18,7 +19,7 @@ import { findingIn } from '../../support/findings.ts'
 import { expectResult } from '../../support/overload.ts'
 import { agentPods, installed, operatorPod, release, setAgents } from '../chart.ts'
 import { loadClient } from '../client-image.ts'
-import { type Changes, change, create, list, remove } from '../cluster-api.ts'
+import { type Changes, change, create, list } from '../cluster-api.ts'
 import { Experiments } from '../experiments.ts'
 import { untilNothingIsLeft } from '../leftovers.ts'
 import { insidePod } from '../pod-network.ts'
@@ -71,8 +72,9 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     const { spec } = readExample('examples/attach/cometbft.yaml')
     expect(file).toEqual(readExample(`${EXAMPLE}/testnet.yaml`))
     file.spec.load = spec.load
-    // Some tests kill a single pod.
-    file.spec.chain.promises = spec.chain.promises
+    // Some tests kill a single pod. The index is not judged, because CometBFT may lose that of its last block when it
+    // stops (findings/cometbft-loses-an-index-at-a-clean-stop.sh).
+    file.spec.chain.promises = { ...spec.chain.promises, indexDepth: 0 }
     file.spec.groups[0].client = spec.groups[0].client
     await shell.type(`cat > testnet.yaml <<'EOF'\n${JSON.stringify(file)}\nEOF`)
     await trellis('up testnet.yaml')
@@ -250,16 +252,17 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
 
   test('fail when a node cannot start after a kill', async () => {
     // With this setting, a validator refuses to start if it has signed one of the last blocks.
-    const file = `/proc/${await pidOf(3)}/root/data/config/config.toml`
-    writeFileSync(
-      file,
-      readFileSync(file, 'utf8').replace('double_sign_check_height = 0', 'double_sign_check_height = 999'),
-    )
+    const file = await open(`/proc/${await pidOf(3)}/root/data/config/config.toml`, 'r+')
+    const config = await file.readFile('utf8')
+    await file.write(config.replace('double_sign_check_height = 0', 'double_sign_check_height=999'), 0)
+    onTestFinished(async () => {
+      await file.write(config, 0)
+      await file.close()
+    })
     const faults = [faultOn('comet-3', 'kill', { kill: {} })]
     const verdict = judge(await chaos.untilRecorded('planted', { faults, heal: { within: '10s' } }))
     expectResult(verdict, 'failed')
     expect(JSON.stringify(verdict.findings.find(({ id }) => id === 'crash'))).toMatch(/comet-3 .*exit code/)
-    await remove(resources.pods, { namespace: space.name, name: 'comet-3' })
   })
 
   test('keep no fault and no rule when the agents are removed, and `uninstall` names the experiment', async () => {
