@@ -12,9 +12,12 @@ import {
   all,
   anotherFault,
   endsAt,
+  finding,
   heal,
   killedForGood,
   type RecordChange,
+  reporting,
+  silent,
   slightDelay,
   testnet,
   withoutEvents,
@@ -216,4 +219,20 @@ describe('after the faults', () => {
   ])
   test('the runner waits for a chain that may just have stopped', () =>
     expect([1, 4].map(seconds => staysOpen('halt', stopsFor(seconds)))).toEqual([false, true]))
+})
+
+describe('the blocks that count as checked', () => {
+  const allDown = all(stands(20, 40, names, 55_000), lottery, paused(names), silent(times.gone, 41_000, names))
+  const beginAgain = (nodes: string[]) =>
+    reporting(times.gone, Infinity, nodes, status => {
+      const height = status.head.height - 20
+      const recent = Array.from({ length: height + 1 }, (_, depth) => `new${height - depth}`)
+      return { head: { hash: `new${height}`, height }, recent }
+    })
+  const checked = (...changes: RecordChange[]) => finding('halt', allDown, ...changes)?.checked?.count
+
+  test('include those of a chain that begins again and stays below its old height', () =>
+    expect(checked(beginAgain(names))).toBe(14))
+  test('do not depend on one node that is back first without its blocks', () =>
+    expect(checked(beginAgain(['a']), silent(times.gone, 43_000, ['b', 'c', 'd']))).toBe(checked()))
 })

@@ -44,7 +44,7 @@ export function checkHalt(history: RunHistory): CheckResult {
     ...neverResumed(history),
   ]
   const during = pauses.filter(({ nextAt }) => nextAt < history.faults!.to)
-  const resumed = history.blocksBetween(heightAt(history.rounds, history.faults.to), heightAt(history.rounds, Infinity))
+  const resumed = history.blocksBetween(heightAfterFaults(history, history.faults), heightAt(history.rounds, Infinity))
   // The chain may just have stopped.
   const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
   const isWaiting = pauses.some(({ from, to, nextAt }) => nextAt === Infinity && to - from > usualMs)
@@ -56,6 +56,12 @@ export function checkHalt(history: RunHistory): CheckResult {
     passTitle: history.windows.some(({ from, to }) => !isWithin(cores, (from + to) / 2)) && 'No halt while healthy',
     figures: { longestMs },
   }
+}
+
+/** Returns the height from which the chain went on. That is lower than before if all nodes have lost blocks. */
+function heightAfterFaults({ rounds, after, expected }: RunHistory, faults: TimeSpan): number {
+  const allBack = after.find(({ views, digests }) => views.length > 0 && expected.every(name => digests.has(name)))
+  return Math.min(heightAt(rounds, faults.to), allBack ? highestHead(allBack) : Infinity)
 }
 
 /** Returns `promises.blockWithin` for these nodes. Each missing validator may cost a timeout, and blocks by chance come less often. */
