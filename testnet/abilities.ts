@@ -1,7 +1,7 @@
 // Finds the site of a testnet, and what its file shows that it lacks there. Pure.
 
 import { type Ability, abilities, type Lack, type Lacks } from '../api/abilities.ts'
-import { cutsOneLink, hasListedNodes, type NodeCommands } from '../api/attached.ts'
+import { cutsOneLink, type FaultCommand, hasListedNodes, type NodeCommands, undoCommands } from '../api/attached.ts'
 import { noClient, type Prerequisite, type Site, type SiteCell, siteTable } from '../api/sites.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
 import { namesImages } from './images.ts'
@@ -82,9 +82,9 @@ export const canAt = (testnet: Pick<Testnet, 'spec'>, ability: Ability, world: W
 
 /** Returns what a node that is listed by its URL lacks, because its group has no command for it. */
 export function lacksOfCommands(group: string, commands: NodeCommands): Lacks {
-  const missing = (command: keyof NodeCommands): Lack => ({
+  const missing = (command: FaultCommand, how = ''): Lack => ({
     reason: `the group ${group} has no command for that`,
-    fix: `write \`commands.${command}\` in it (docs/guides/attach.md)`,
+    fix: `write \`commands.${command}\` and \`commands.${undoCommands[command]}\` in it${how} (docs/guides/attach.md)`,
   })
   const onlyIsolates = {
     reason: `\`commands.cut\` of the group ${group} can only isolate single nodes`,
@@ -95,7 +95,10 @@ export function lacksOfCommands(group: string, commands: NodeCommands): Lacks {
     ...(!commands.pause && { pause: missing('pause') }),
     ...(!commands.stop && { restart: missing('stop') }),
     ...(!cutsOneLink(commands) && { split: onlyIsolates }),
-    ...(!commands.cut && { isolate: missing('cut'), split: missing('cut') }),
+    ...(!commands.cut && {
+      isolate: missing('cut'),
+      split: missing('cut', ', with `{other.name}` for the other end of a link'),
+    }),
   }
 }
 

@@ -4,6 +4,7 @@ import { maySend } from '../api/attached.ts'
 import { checkAttached } from '../api/check/attached.ts'
 import { testnetSchema } from '../api/testnet.ts'
 import { planErrors } from '../test/fixtures/sites.ts'
+import { lacksOfCommands } from './abilities.ts'
 import { chainAccess } from './endpoints.ts'
 import { expand } from './expand.ts'
 
@@ -35,8 +36,8 @@ test.each([
 test.each([
   [{ kill: {} }, /^$/],
   [{ partition: { shape: 'isolate' } }, /^$/],
-  [{ pause: {} }, /the group all has no command for that; write `commands.pause`/],
-  [{ restart: {} }, /write `commands.stop`/],
+  [{ pause: {} }, /the group all has no command for that; write `commands.pause` and `commands.resume`/],
+  [{ restart: {} }, /write `commands.stop` and `commands.start`/],
   [{ partition: { shape: 'halves' } }, /can only isolate single nodes/],
   [{ partition: { shape: 'groups', groups: [['a'], ['b']] } }, /can only isolate single nodes/],
   [{ partition: { shape: 'isolate', direction: 'in' } }, /only through your `commands`/],
@@ -47,6 +48,9 @@ test.each([
   const faults = [{ name: 'hit', duration: '10s', ...action }]
   expect(planErrors({ testnet, world: 'local' }, { faults }).join()).toMatch(reason)
 })
+
+test('a group without commands is told all that a split needs', () =>
+  expect(lacksOfCommands('all', {}).split?.fix).toMatch(/`commands.cut` and `commands.heal`.*`{other.name}`/))
 
 test.each(['bitcoin', 'cometbft', 'ethereum'])('no id or account is made up for an attached %s chain', async api => {
   const variables = async (reported = {}) => accessVariables(await chainAccess(attached({ api }), reported), {})
