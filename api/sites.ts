@@ -25,7 +25,7 @@ export const prerequisiteTexts = {
   tracer:
     'The machine runs Linux on x86-64 or arm64 and allows ptrace, and all processes of a node have one image. The built-in node changes its clock without that.',
   watch:
-    'The nodes have had `chaos.watchWrites: true` from their first start on, which Trellis sets when it starts a testnet for a power loss. A Testnet that accepts the gap `durability` does not need it.',
+    'The nodes have had `chaos.watchWrites: true` from their first start on, which Trellis sets when it starts a testnet for a power loss. A Testnet that accepts the gap `durability`, or promises nothing after a crash, does not need it.',
   kernel:
     'The kernel applies the link rules. That takes network namespaces on one machine and net agents in a cluster, and a Testnet without `chaos.kernel: false`.',
   relays:

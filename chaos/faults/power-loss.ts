@@ -51,7 +51,7 @@ export const powerLossFault: FaultType<typeof schema, Stagger & PowerLoss> = {
       'It takes the writes without a sync of their file, and may undo the creations, renames and deletions without a sync of their folder. [What a power loss takes](../../how-it-works/power-loss.md) states the models.',
       'Entrypoints do not sync their keys and settings. So until a Compose service first answers, what a process has written counts as synced when it ends with code 0 or starts another program.',
       'A node may lose blocks that were not final. Without finality, a power loss may take only the five newest blocks from all nodes.',
-      'The run cannot pass if the client uses io_uring or Linux AIO, is a 32-bit program, or writes to files outside its data: its folder, and in a container its volumes and `client.dataPaths`. A testnet that is started before its experiment needs `spec.chaos.watchWrites: true`; without it the fault is refused.',
+      'The run cannot pass if the client uses io_uring or Linux AIO, is a 32-bit program, or writes to files outside its data: its folder, and in a container its volumes and `client.dataPaths`. A testnet that is started before its experiment needs `spec.chaos.watchWrites: true`; without it the fault is refused, unless the Testnet accepts the gap `durability` or promises nothing after a crash.',
       'Trellis watches the writes with ptrace, which needs no root. That does not reach a client under `docker run` or `sudo`, and no debugger can attach meanwhile.',
     ],
   },
