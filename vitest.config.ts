@@ -23,7 +23,7 @@ const phases: readonly Phase[] = [
   // These wait for most of their time.
   { maxWorkers: 4, projects: { api: apiTier, process: {} } },
   { maxWorkers: 3, projects: { kernel: { globalSetup: ['test/agent/tools.setup.ts'] } } },
-  { maxWorkers: 4, projects: { judging: {} } },
+  { maxWorkers: 3, projects: { judging: {} } },
   { maxWorkers: 1, projects: { alone: {} } },
   { maxWorkers: 2, projects: { untimed: limits(900_000) } },
   // A tier gives these only idle time, so their deadline allows for all that runs beside them.
