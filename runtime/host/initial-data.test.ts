@@ -39,6 +39,13 @@ test('a wipe restores the first files, and spares what is kept or belongs to oth
   ])
 })
 
+test('a wipe restores nothing at a path that the node no longer has', () => {
+  const { place, sh } = prepareNode()
+  sh('rm -r data')
+  restoreInitialData({ ...place, dataPaths: place.dataPaths.slice(1) }, [])
+  expect(sh('ls')).toBe('all\nhome\n')
+})
+
 test('damage matches below each data path, and spares the files of other nodes', () => {
   const { root, place, sh } = prepareNode()
   sh(RUN)

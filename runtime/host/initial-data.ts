@@ -66,12 +66,15 @@ export function restoreInitialData(place: Place, keep: readonly string[]): void 
   for (const [path, stats] of changedAmong(ownDataFiles(place), place).reverse()) {
     const copy = join(copyOf(place), path)
     if (isKept(path) || (stats.isDirectory() && (fileStatsOf(copy) || readdirSync(path).length > 0))) continue
-    // A file that is mounted cannot be deleted.
+    // What is mounted cannot be deleted.
+    if (stats.isDirectory() && stats.dev !== fileStatsOf(dirname(path))?.dev) continue
     if (roots.includes(path) && fileStatsOf(copy)) writeFileSync(path, readFileSync(copy))
     else rmSync(path, { recursive: true })
   }
-  for (const [path] of filesAt(copyOf(place)))
-    if (!fileStatsOf(`/${path}`)) copyEntry(join(copyOf(place), path), `/${path}`)
+  // Saved data may continue under an image that lacks some of the copied volumes.
+  for (const root of roots.toReversed())
+    for (const [path] of filesAt(copyOf(place), root.slice(1)))
+      if (!fileStatsOf(`/${path}`)) copyEntry(join(copyOf(place), path), `/${path}`)
 }
 
 /** Returns why a wipe would leave the node its chain, with the fix. `pids`: its processes, if it runs. */

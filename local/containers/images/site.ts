@@ -169,18 +169,21 @@ export class ImageSite implements NodeSite {
     // Podman removes no container while others use its namespaces.
     for (const { name } of processImages(place.group))
       await unlessMissing(this.#session.engine.docker.getContainer(`${place.name}.${name}`).remove({ force: true }))
-    const Image = build?.image ?? groupImage(place.spec, place.group)!
+    const ownName = groupImage(place.spec, place.group)!
+    const ownImage = (await ensureImage(this.#session.engine, ownName)).Config
+    const Image = build?.image ?? ownName
     const image = (await ensureImage(this.#session.engine, Image)).Config
     const configs = build?.args ? this.#configsOf(withClientArguments(this.#testnet, build.args)) : this.#configs
     const config = configs.get(node.name)!
     // Only this user reaches the client's API, so no method is closed.
     const own = config.client && {
       client: { ...config.client, filter: undefined },
-      ...(!('clientDir' in config) && { dataPaths: dataPathsOf(place, image) }),
+      ...(!('clientDir' in config) && { dataPaths: dataPathsOf(place, ownImage) }),
     }
     const content = JSON.stringify({ ...config, ...own })
     writeFileWhole(nodeConfigFile(this.#options.folder, node.name), content)
-    const plan = planContainer(place, image)
+    // The node's data stay where they are, also under an image that does not declare their volumes.
+    const plan = planContainer(place, { ...image, Volumes: { ...ownImage.Volumes, ...image.Volumes } })
     plan.files.push({ path: CONTAINER_CONFIG, content }, ...this.#setupFiles())
     return await this.#create(plan, {
       Image,
