@@ -50,6 +50,17 @@ test('refuses only the faults that outlast what a node allows', () => {
   expect([20_000, 20_001].map(ms => refusalsOf(['pause'], lacks, ms).length)).toEqual([0, 1])
 })
 
+test.each([
+  [{ kill: {} }, 'write `commands.kill`'],
+  [{ kill: { wipe: true } }, 'let Trellis start them'],
+  [{ powerLoss: {} }, 'let Trellis start them'],
+  [{ restart: { run: [['true']] } }, 'let Trellis start them'],
+])('the only advice for %j on nodes without commands is: %s', (action, fix) => {
+  const nodes = ['all-0', 'all-1'].map(name => ({ name, url: `http://${name}` }))
+  const groups = [{ name: 'all', role: 'validator', client: { exec: { api: 'cometbft' } }, nodes }]
+  expect(planErrors(testnetAt('url', { groups }), only(action))).toEqual([expect.stringContaining(fix)])
+})
+
 test('refuses a command by the same table', () => {
   expect(() => assertAble('search', testnetAt('url').testnet, 'local')).toThrow('it did not start these nodes')
 })

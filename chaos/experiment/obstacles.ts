@@ -89,11 +89,13 @@ function refusalsOfFault(compiled: CompiledFault, { testnet, lacksOf }: Intended
   const needs = needsOf(compiled, testnet.nodes.length)
   const durationMs = compiled.traits.ends === 'by-itself' ? 0 : (compiled.fault.durationMs ?? Infinity)
   const written = new Map(testnet.nodes.map(({ name, lacks }) => [name, lacks]))
-  const lacks: Lacks = {}
+  const lacksOfNodes: Lacks = {}
   for (const need of needs) {
     const ofNodes = nodesInvolved(need, compiled, testnet).flatMap(node => [written.get(node), lacksOf?.(node)])
-    lacks[need] = [testnet.lacks, ...ofNodes].find(own => own && refusalsOf([need], own, durationMs).length > 0)?.[need]
+    lacksOfNodes[need] = ofNodes.find(own => own && refusalsOf([need], own, durationMs).length > 0)?.[need]
   }
+  // No change to a node makes a fault possible that the whole testnet rules out.
+  const lacks = refusalsOf(needs, testnet.lacks, durationMs).length > 0 ? testnet.lacks : lacksOfNodes
   // Only some fields of a fault need real packets, so the refusal names the field.
   const cause = lacks.packets && whyOnlyKernel(compiled.traits)
   return refusalsOf(needs, lacks, durationMs).map(({ message, fix }) => ({
