@@ -291,7 +291,8 @@ export const probes: Readonly<Record<Ability, Probe>> = {
       // A whole trial takes minutes, and its first fault shows that it has got its chain.
       const progress = / [1-9]\d* faults?,/
       child.stderr?.on('data', () => !child.killed && progress.test(output().stderr) && child.kill('SIGINT'))
-      expect((await ended).stderr).toMatch(progress)
+      const { stdout, stderr } = await ended
+      expect(stderr, stdout).toMatch(progress)
     },
     triedIn: {
       process: 'clients/explore.test.ts',
