@@ -58,7 +58,8 @@ function withArguments(byte: string, buildOf?: (site: SiteUnderTest) => SiteUnde
   return {
     fault: site => {
       const args = [...(site.ownArguments ?? []), `--p2p.unconditional_peer_ids=${peerId}`]
-      return { duration: '6s', replace: { ...buildOf?.(site), args } }
+      // The fault must outlast the start of the client, which takes up to 12 s in a container on a busy machine.
+      return { duration: '15s', replace: { ...buildOf?.(site), args } }
     },
     check: async run => {
       const starts = async () => (await logOf(run)).match(/Adding unconditional peer ids.*/g) ?? []
