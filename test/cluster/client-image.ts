@@ -34,5 +34,7 @@ export async function loadClient(found: FoundTool, name: string, reference: stri
     // The published images are based on Alpine, which native packages recognize by this file.
     await mkdir(join(root, 'etc'))
     await writeFile(join(root, 'etc/alpine-release'), '')
+    // A pod's status may report any name of an image, so images with different names must differ.
+    await writeFile(join(root, 'etc/image-name'), reference)
   })
 }
