@@ -1,4 +1,5 @@
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
+import { inOrder } from './test/in-order.ts'
 import { commonOptions } from './tools/ci/common-options.ts'
 import { findTestFiles, type TestProjectName, testTags } from './tools/ci/test-files.ts'
 
@@ -31,8 +32,20 @@ const phases: readonly Phase[] = [
 ]
 const files = findTestFiles()
 
+/** Vitest starts large files first. These are small but slow, and a phase would end with one of them on an idle machine. */
+const slowFiles = [
+  'clients/guide-programs',
+  'clients/preset-files',
+  'sites/processes',
+  'sites/image',
+  'sites/compose',
+  'process/simulated-examples',
+  'adversary/more-seeds',
+].map(name => `test/${name}.test.ts`)
+
 export default defineConfig({
   test: {
+    sequence: { sequencer: inOrder(slowFiles) },
     tags: testTags,
     projects: phases.flatMap(({ maxWorkers, projects }, groupOrder) =>
       Object.entries(projects).map(([name, own]) => ({
