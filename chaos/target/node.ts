@@ -1,4 +1,4 @@
-// The one interface of a node, whoever has started it (ADR 134). A site implements this and nothing else of a run.
+// The one interface of a node, at every site (ADR 134). A site implements this and nothing else of a run.
 //
 // - A call resolves when the change is done, and rejects with the reason when it is not. A node never retries a fault: a kill
 //   whose answer came late would happen twice.

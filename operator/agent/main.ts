@@ -38,7 +38,7 @@ function options() {
 
 async function main(): Promise<void> {
   const { machine, state, port } = options()
-  // An agent that is told to stop while it starts still cleans up after the one before it.
+  // An agent that gets SIGTERM while it starts still cleans up after the one before it.
   const stopped = new Promise(resolve => process.on('SIGTERM', resolve).on('SIGINT', resolve))
   const admission = new AgentAdmission(new Api(credentials(), { userAgent: 'trellis-agent' }), machine)
   // All pods share the kernel, so the trials run in the agent's own network.
