@@ -20,3 +20,8 @@ test.each([0, 1, 5_000])('a fault on %i nodes is read as it was written', target
   const entry = { name: 'cut-2', action: 'powerLoss', targets, at: '0s', until: '20.5s' }
   expect(readTimetable({ seed: '', endsBy: '', timetable: [formatTimetableEntry(entry), 'other'] })).toEqual([entry])
 })
+
+test('a fault between testnets names no number of nodes', () => {
+  const entry = { name: 'slow', action: 'link', targets: 0, at: '0s', until: '2s' }
+  expect(formatTimetableEntry(entry)).toBe('slow: link, from 0s until 2s')
+})

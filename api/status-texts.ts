@@ -12,16 +12,19 @@ export interface TimetableEntry {
   readonly until: string
 }
 
-const TIMETABLE_LINE = /^(\S+): (\S+) on ([\d,]+) nodes?, from (\d+(?:\.\d+)?s) until (\d+(?:\.\d+)?s)$/
+const TIMETABLE_LINE = /^(\S+): (\S+)(?: on ([\d,]+) nodes?)?, from (\d+(?:\.\d+)?s) until (\d+(?:\.\d+)?s)$/
+
+/** Returns the words that follow a fault, such as " on 2 nodes". A fault between testnets has no targets, and gets none. */
+export const formatTargetCount = (targets: number): string => (targets > 0 ? ` on ${plural(targets, 'node')}` : '')
 
 /** Returns a line of `plan.timetable`. */
 export const formatTimetableEntry = ({ name, action, targets, at, until }: TimetableEntry): string =>
-  `${name}: ${action} on ${plural(targets, 'node')}, from ${at} until ${until}`
+  `${name}: ${action}${formatTargetCount(targets)}, from ${at} until ${until}`
 
 /** Returns the faults of a plan, without the lines that have another form. */
 export const readTimetable = (plan: ExperimentStatus['plan']): TimetableEntry[] =>
   (plan?.timetable ?? []).flatMap(line => {
-    const [, name, action = '', targets = '', at = '', until = ''] = TIMETABLE_LINE.exec(line) ?? []
+    const [, name, action = '', targets = '0', at = '', until = ''] = TIMETABLE_LINE.exec(line) ?? []
     return name ? { name, action, targets: Number(targets.replaceAll(',', '')), at, until } : []
   })
 

@@ -2,8 +2,7 @@
 
 import { type Condition, conditionMessage } from '../../api/conditions.ts'
 import { type ExperimentStatus, experimentConditions } from '../../api/status.ts'
-import { readTimetable } from '../../api/status-texts.ts'
-import { plural } from '../../foundation/format.ts'
+import { formatTargetCount, readTimetable } from '../../api/status-texts.ts'
 import { type ConditionContent, withConditions } from '../runtime/conditions.ts'
 import { digest } from '../runtime/drift.ts'
 import { type ObjectProgress, progressCondition, progressConditions } from '../runtime/progress.ts'
@@ -88,7 +87,7 @@ export function noticesOf({ status: before = {} }: StoredExperiment, after: Expe
   if (after.plan && !before.plan) {
     const { endsBy, seed } = after.plan
     const targets = readTimetable(after.plan)
-      .map(({ name, targets }) => `fault ${name} on ${plural(targets, 'node')}`)
+      .map(({ name, targets }) => `fault ${name}${formatTargetCount(targets)}`)
       .join(', ')
     return [
       { type: 'Normal', reason: 'Planned', note: `${targets || 'no faults'}; seed ${seed}; the run ends by ${endsBy}` },
