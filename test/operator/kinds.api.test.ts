@@ -109,15 +109,17 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     ['client.exec.submit.psot', withClient({ exec: { submit: { psot: '/' } } })],
     ['client.exec.produce.wen', withClient({ exec: { produce: { wen: 'a' } } })],
     ['client.exec.alarms.own.mach', withClient({ exec: { alarms: { race: false, own: { mach: 'a' } } } })],
-    ['processes[0].listen', withClient({ exec: { processes: [{ name: 'b', command: ['b'], listen: 'api' }] } })],
+    ['processes[b].listen', withClient({ exec: { processes: [{ name: 'b', command: ['b'], listen: 'api' }] } })],
     [
       'services[indexer].alarms.own.mach',
       withClient({}, { services: [{ ...service, alarms: { own: { mach: 'a' } } }] }),
     ],
     ['variations.own.shar', withClient({}, { variations: { size: true, own: { oneOf: {}, shar: '5%' } } })],
-  ])('kubectl apply refuses the unknown field %s', async (path, text) => {
-    const { stderr } = await kubectl(['apply', '--dry-run=server', '-f', '-'], text)
-    expect(stderr).toMatch(new RegExp(`unknown field "spec[^"]*${RegExp.escape(path)}"`))
+  ])('kubectl apply refuses the unknown field %s, also on the server side', async (path, text) => {
+    for (const side of ['--server-side=false', '--server-side']) {
+      const { stderr } = await kubectl(['apply', side, '--dry-run=server', '-f', '-'], text)
+      expect(stderr, side).toMatch(new RegExp(`unknown field "spec[^"]*${RegExp.escape(path)}"`))
+    }
   })
 
   test('kubectl explain describes the fields of a client', async () => {

@@ -1,11 +1,11 @@
 // Generates the admission policy that completes a definition. A field that is either a name or an object has no type in the
-// schema, so the API server keeps unknown fields directly below it, and the definition's rules cannot read it. A policy can.
+// schema, so the API server keeps unknown fields below it, and the definition's rules cannot read it. A policy can.
 import type { PolicyValidation } from '../../../api/check/rules.ts'
 import { KEEPS_UNKNOWN, type Schema } from './structural.ts'
 
-/** Returns a validation for each union below `spec` that refuses its unknown fields. */
+/** Returns a validation for each object in a union below `spec`, which refuses its unknown fields. */
 export const unknownFieldValidations = (spec: Schema): PolicyValidation[] =>
-  findUnions(spec, []).map(({ path, fields }) => {
+  findOpenObjects(spec, []).map(({ path, fields }) => {
     const known = fields.map(field => `'${field}'`).join(', ')
     const unknown = findUnknownInCel('dyn(object.spec)', "'spec'", path, `[${known}]`)
     return {
@@ -18,10 +18,10 @@ export const unknownFieldValidations = (spec: Schema): PolicyValidation[] =>
 const ITEM = '[]'
 const VALUE = '{}'
 
-function findUnions(node: Schema, path: readonly string[]): { path: readonly string[]; fields: string[] }[] {
+function findOpenObjects(node: Schema, path: readonly string[]): { path: readonly string[]; fields: string[] }[] {
   const fields = (node.properties ?? {}) as Record<string, Schema>
   const children = Object.entries({ ...fields, [ITEM]: node.items, [VALUE]: node.additionalProperties })
-  const below = children.flatMap(([step, child]) => (child ? findUnions(child as Schema, [...path, step]) : []))
+  const below = children.flatMap(([step, child]) => (child ? findOpenObjects(child as Schema, [...path, step]) : []))
   return node[KEEPS_UNKNOWN] && node.properties ? [{ path, fields: Object.keys(fields) }, ...below] : below
 }
 

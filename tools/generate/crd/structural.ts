@@ -96,6 +96,8 @@ export function structural(
       if (isFree) return { type: 'object', description, [KEEPS_UNKNOWN]: true }
       converted.additionalProperties = values
     }
+    // Server-side apply checks no names in a union. It would drop a misspelt field before the policy could refuse it.
+    if (isInUnion && node.properties) converted[KEEPS_UNKNOWN] = true
     if (isInUnion) return { ...converted, default: undefined }
     if (omitsDefaults && within(at, 'spec') && !rules.some(rule => needsValue(rule, at))) delete converted.default
     if ('default' in converted) converted.default = filled(node.default, converted)
@@ -151,7 +153,7 @@ function formsOf({ [SHORT_FORMS]: names, ...node }: Schema): readonly Schema[] |
 
 /**
  * Returns a schema without a type that has the keywords of all forms, since each applies only to values of its own type.
- * The API server then checks everything below the field, except for the names of its own fields: see field-policy.ts.
+ * The API server then checks everything below the field, except for the names of fields: see field-policy.ts.
  */
 function joinForms(forms: readonly Schema[], at: string): Schema {
   if (new Set(forms.map(({ type }) => type)).size < forms.length)

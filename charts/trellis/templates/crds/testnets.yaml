@@ -1495,6 +1495,7 @@ spec:
                                   required:
                                     - name
                                     - command
+                                  x-kubernetes-preserve-unknown-fields: true
                               ports:
                                 description: "Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because on one machine Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`."
                                 type: object
@@ -1538,6 +1539,7 @@ spec:
                                   required:
                                     - address
                                     - privateKey
+                                  x-kubernetes-preserve-unknown-fields: true
                               setup:
                                 description: Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. `{nodes}` is a JSON file with a list of all nodes. Each has `name`, `group`, `index`, `weight`, a field for each placeholder of a key, an id or the validator (`key`, `id.enode`, `validator.index` and so on), on a twin `twinOf`, and with direct connections or in pods `host`, `port` and `port.NAME`. All values but `weight` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md). At most 16 items.
                                 maxItems: 16
@@ -1689,6 +1691,7 @@ spec:
                                       verify:
                                         description: "Whether Trellis verifies the server's certificate. Default: only with `ca`, and for attached nodes."
                                         type: boolean
+                                    x-kubernetes-preserve-unknown-fields: true
                                   cookieFile:
                                     description: The file in which the client writes `user:password`. Trellis reads it for each request. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file.
                                     type: string
@@ -1783,6 +1786,7 @@ spec:
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
+                                    x-kubernetes-preserve-unknown-fields: true
                                   block:
                                     description: The request for the block of the main chain at `$height`, and expressions for its fields.
                                     type: object
@@ -1858,6 +1862,7 @@ spec:
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
+                                    x-kubernetes-preserve-unknown-fields: true
                                   blocks:
                                     description: The request for the blocks from `$from` to `$to`, at most `$limit`, and expressions for their fields.
                                     type: object
@@ -1938,6 +1943,7 @@ spec:
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
+                                    x-kubernetes-preserve-unknown-fields: true
                                 description: "How Trellis reads the client over HTTP, instead of `status` or `watch`: the name of a standard API, or a mapping of requests and fields (docs/guides/json-apis.md). A name is short for `{ standard: NAME }`."
                               submit:
                                 x-kubernetes-preserve-unknown-fields: true
@@ -2035,6 +2041,7 @@ spec:
                                     type: string
                                     minLength: 1
                                     maxLength: 4096
+                                x-kubernetes-preserve-unknown-fields: true
                               read:
                                 description: The request that reads the newest value of `$key`, which `submit` writes (docs/guides/workload.md).
                                 type: object
@@ -2070,6 +2077,7 @@ spec:
                                     type: string
                                     minLength: 1
                                     maxLength: 4096
+                                x-kubernetes-preserve-unknown-fields: true
                               produce:
                                 x-kubernetes-preserve-unknown-fields: true
                                 minItems: 1
@@ -2135,6 +2143,7 @@ spec:
                                   type: string
                                   maxLength: 512
                                   pattern: ^\.?[A-Za-z0-9_-][A-Za-z0-9._-]*(\/\.?[A-Za-z0-9_-][A-Za-z0-9._-]*)*$
+                            x-kubernetes-preserve-unknown-fields: true
                           command:
                             description: "Another build of the program of the preset or of `exec.command`: a name in PATH, or a path relative to this file. Default: that program."
                             type: string
