@@ -12,12 +12,14 @@ import {
   historyWith,
   idleFault,
   judgeWith,
+  lastWindow,
   lateTimers,
   type RecordChange,
   reorgOf,
   reorgsUpTo,
   reporting,
   restarted,
+  stoppedBy,
   testnet,
   withEvent,
 } from '../../test/fixtures/chaos/record-changes.ts'
@@ -147,6 +149,13 @@ test.each<[string, FindingId[], ...RecordChange[]]>([
     run => void run.history[0]!.blocks.splice(2, 1),
   ],
   ['a fault had no effect', [], idleFault],
+  [
+    'a kill of all nodes could not be lifted',
+    [],
+    testnet({ lacks: lacksAt('attachedPod') }),
+    stoppedBy({ kind: 'kill' }, [...names], 30_000, 5_000, { until: null }),
+    lastWindow({ failures: [{ node: 'a', message: 'could not be lifted: its agent has died' }] }),
+  ],
 ])('when %s, the open findings are %j', (_, open, ...changes) =>
   expect(openFindings(historyWith(...changes))).toEqual(open),
 )

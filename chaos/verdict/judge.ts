@@ -169,6 +169,8 @@ export function judgeStage(history: RunHistory, ids: readonly FindingId[] = judg
 export function openFindings(history: RunHistory): Finding['id'][] {
   const isHealing = resultOf(history, 'healed').answers.some(({ isOpen }) => isOpen)
   const isEarly = isHealing && history.lastRoundAt < history.deadline
+  // A fault that could not be lifted may leave no node to judge, and then no evidence is to come.
+  if (history.expected.length === 0 && history.lastRoundAt >= history.deadline) return []
   const ids = isEarly ? judgedBeforeHeal : findingIds
   const all = [...ids.map(id => ({ id, ...resultOf(history, id) })), ...(isEarly ? [] : checkServices(history))]
   if (all.some(({ answers }) => answers.some(isFinalFailure))) return []

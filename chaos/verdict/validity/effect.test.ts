@@ -265,6 +265,10 @@ describe('faults on processes', () => {
   const threeOfB = (everyMs: number) =>
     all(...[0, 1, 2].map(index => block('a', 25_000 + index * everyMs, 80 + index, 'b')))
   const ofA = block('a', 25_000, 80, 'a')
+  const lapsed = lastWindow({ failures: [{ node: 'b', message: 'could not be lifted: its agent has died' }] })
+  testFinding('effect', [
+    ['a pause that ended with its agent gets no other cause', 'not-lifted', /^(?!.*had no effect)/, paused, lapsed],
+  ])
   const never = 'the other build never answered'
   testEffects([
     ['killed and replaced', true, 'kill of b', kill, down(), starts(times.lifted)],

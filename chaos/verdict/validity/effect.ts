@@ -33,6 +33,10 @@ export function checkEffect(history: RunHistory): CheckResult {
     ...lapsed.map(({ record }) => `${record.fault} ended before the run, which took longer than planned`),
   ]
   const step = failedStep(record)
+  // These already have a doubt that names its cause, so a guess at another one would mislead.
+  const isExplained = ({ window }: WindowEffect): boolean =>
+    window.record.failures.some(({ message }) => message.startsWith(NOT_LIFTED)) ||
+    (step !== undefined && window.compiled.traits.commands === 'beside-nodes')
   // Faults without effect come first, because the evidence is cut short.
   const effects = ownEffects(history).toSorted((a, b) => Number(a.holds === true) - Number(b.holds === true))
   return {
@@ -40,9 +44,7 @@ export function checkEffect(history: RunHistory): CheckResult {
       ...(step ? [doubts('failed-command', `the step ${step.name} ${commandEndText(step)}`)] : []),
       ...failures,
       ...problems.map(text => doubts('no-effect', text)),
-      ...[...byFault(history)].flatMap(([name, own]) =>
-        step && own[0]!.window.compiled.traits.commands === 'beside-nodes' ? [] : judgeFault(history, name, own),
-      ),
+      ...[...byFault(history)].flatMap(([name, own]) => (own.some(isExplained) ? [] : judgeFault(history, name, own))),
     ],
     limit,
     checked: { count: effects.filter(({ holds }) => holds).length, unit: 'fault' },

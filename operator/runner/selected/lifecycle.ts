@@ -16,7 +16,7 @@ import { dataAfter } from './pod-facts.ts'
 import type { AskedEnd, SelectedPods } from './pods.ts'
 
 const AGAIN_MS = 100
-const LAPSED = 'the net agent let it run on too early, because the agent was stopped or its lease was not renewed'
+const LAPSED = 'the kernel had already ended the freeze, because the net agent had stopped or its lease had run out'
 
 const unreachedText = (node: string, error: unknown): string =>
   `${node} may be frozen for up to ${LEASE_MS / 1_000} s more, until the kernel ends the lease, because its net agent failed (${reasonOf(error)}). If the agent has died, ${node} has run since then`
