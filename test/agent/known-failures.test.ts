@@ -28,7 +28,7 @@ test.each<[failure: string, where: string, file: string, seenBy: string]>([
   [
     'a recreated pod counts as recovered, and is whole in the middle of the fault',
     'chaos-mesh',
-    'test/runner/covering-links.test.ts',
+    'test/runner/pod-links.test.ts',
     'updates the rows of other nodes when a pod gets a new address, and sends the pod its own row',
   ],
   [

@@ -45,8 +45,9 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.down())
 
-async function serve() {
-  const served = await serveNamespace(cluster, { runner: testRunner })
+/** With an `agentPort`, the operator takes the cluster to have net agents, without which it refuses a partition. */
+async function serve(agents: { agentPort?: number } = {}) {
+  const served = await serveNamespace(cluster, { runner: { ...testRunner, ...agents } })
   const { namespace } = served
   const folder = mkdtempSync(join(tmpdir(), 'trellis-pods-'))
   const ended = new AbortController()
@@ -162,7 +163,7 @@ describe.skipIf(tier.missing !== undefined)('a Testnet that selects pods', { tim
   })
 
   test('holds a gate until their controller has updated the pods, and gets the runs of a schedule', async () => {
-    const { net, namespace, operator, optIn } = await serve()
+    const { net, namespace, operator, optIn } = await serve({ agentPort: 7_075 })
     const handle = (name: string) => new ExperimentHandle(cluster, namespace, name, operator.tail)
     const gate = handle('gate')
     const schedule = handle('leap')
