@@ -49,7 +49,7 @@ test.each([
   expect(planErrors({ testnet, world: 'local' }, { faults }).join()).toMatch(reason)
 })
 
-test('a group without commands is told all that a split needs', () =>
+test('the error for a group without commands names all that a split needs', () =>
   expect(lacksOfCommands('all', {}).split?.fix).toMatch(/`commands.cut` and `commands.heal`.*`{other.name}`/))
 
 test.each(['bitcoin', 'cometbft', 'ethereum'])('no id or account is made up for an attached %s chain', async api => {

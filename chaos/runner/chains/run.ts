@@ -75,7 +75,7 @@ class Run {
     this.#options = options
   }
 
-  /** Whether the chain has no other one to wait for, or to be told apart from. */
+  /** Whether the chain has no other one to wait for, so that its messages need not name it. */
   get #isAlone(): boolean {
     return this.#options.chains.length === 1
   }

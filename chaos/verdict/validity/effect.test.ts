@@ -314,5 +314,5 @@ describe('faults on processes', () => {
 
 describe('a fault that could not be lifted', () => {
   const stuck = lastWindow({ failures: [{ node: 'a', message: 'could not be lifted: a may still be frozen' }] })
-  testFinding('effect', [['is told from one without an effect', 'not-lifted', /a may still be frozen/, stuck]])
+  testFinding('effect', [['differs from one without an effect', 'not-lifted', /a may still be frozen/, stuck]])
 })
