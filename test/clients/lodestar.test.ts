@@ -8,6 +8,7 @@ import { clients } from '../../clients/families/presets.ts'
 import { callRpc } from '../../clients/observer/json-rpc.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
 import { exampleOf } from '../guide-examples.ts'
+import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { expectVerdict } from './experiment.ts'
 import { lodestarProgram } from './lodestar.ts'
@@ -52,7 +53,7 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
 
   test('a node whose geth has lost its chain is optimistic, and status says so', async () => {
     const says = async (...command: string[]): Promise<string> => {
-      const { stdout, stderr } = await cli.run(...command)
+      const { stdout, stderr } = await callCommand(cli, ...command)
       return stdout + stderr
     }
     await expect.poll(() => says('status', 'lodestar'), patiently).toMatch(/one head, height \d\d/)

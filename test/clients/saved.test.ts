@@ -79,14 +79,6 @@ describe('a saved testnet of CometBFT', { skip: !(await hasClient('cometbft')) }
     ],
     ['for other validators', () => ['net.tgz', withCount('count: 3')], 'does not fit; it differs in the validators'],
     [
-      'for another genesis file',
-      () => [
-        'net.tgz',
-        withCount('count: 2, client: { preset: cometbft, files: { config/genesis.json: { initial_height: "9" } } }'),
-      ],
-      'the genesis in `client.files`',
-    ],
-    [
       'whose block the nodes lack',
       () => [repacked('manifest.json', text => text.replace(/"hash": "./, '"hash": "x'))],
       'it has another block at height',

@@ -1,8 +1,16 @@
 // Clients that do not work: the command names the cause.
 // @module-tag full
+import { once } from 'node:events'
 import { chmodSync, existsSync } from 'node:fs'
+import { createServer, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test as base, describe, expect } from 'vitest'
+import { limits } from '../../clients/cometbft/rpc.ts'
+import { commandRunner } from '../../clients/generic/exec-commands.ts'
+import { callRpc } from '../../clients/observer/json-rpc.ts'
+import { thisProcess } from '../../runtime/node-process.ts'
 import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { clientYaml, hasClient, processesOf } from './testnet.ts'
@@ -10,13 +18,6 @@ import { clientYaml, hasClient, processesOf } from './testnet.ts'
 /** A client that runs and does nothing, and is asked by a script. */
 const exec = (settings: object): string =>
   JSON.stringify({ exec: { command: ['sleep', '1000'], status: ['true'], ...settings } })
-
-/** A script that listens where CometBFT would. `answer`: the code that handles `response`. */
-const server = (answer: string): string => `#!${process.execPath}
-const config = require('node:fs').readFileSync(process.argv[process.argv.indexOf('--home') + 1] + '/config/config.toml', 'utf8')
-const [, host, port] = /\\[rpc\\][^[]*laddr = "tcp:..(.*):(\\d+)"/.exec(config)
-require('node:http').createServer((_, response) => ${answer}).listen(+port, host)
-`
 
 const hasCometbft = await hasClient('cometbft')
 
@@ -26,6 +27,29 @@ const test = base.extend<{ cli: CommandLine }>({
     await use(cli)
     await cli.remove()
   },
+})
+
+// `up` quotes these errors as it does that of the client below that never answers.
+describe.concurrent('the error of a request says what is wrong with a client that', () => {
+  test.for<[string, (response: ServerResponse) => unknown, string]>([
+    [
+      'answers something else',
+      response => response.end('<html>hello</html>'),
+      'it answered HTTP 200 without JSON: "<html>hello</html>"',
+    ],
+    ['begins an answer and never ends it', response => response.write('{'), 'no answer within 3 s'],
+  ])('%s', async ([, answer, says], { expect, onTestFinished }) => {
+    const server = createServer((_, response) => answer(response))
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => server.close().closeAllConnections())
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+    await expect(callRpc({ url }, { method: 'status', params: {} }, limits)).rejects.toThrow(says)
+  })
+
+  test('is asked by a script that does not end', async ({ expect }) => {
+    const run = commandRunner({ node: thisProcess, config: { client: { env: {} }, dataDir: tmpdir() } })
+    await expect(run(['sleep', '10'])).rejects.toThrow('sleep 10 did not end within 3 s')
+  })
 })
 
 // Most of them wait until the command gives up.
@@ -63,26 +87,9 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
       says: 'cometbft does not answer on port 26657: connect ECONNREFUSED',
     },
     {
-      does: 'answers something else',
-      client: '{ command: ./client }',
-      script: server(`response.end('<html>hello</html>')`),
-      says: 'cometbft does not answer on port 26657: it answered HTTP 200 without JSON: "<html>hello</html>"',
-    },
-    {
-      does: 'begins an answer and never ends it',
-      client: '{ command: ./client }',
-      script: server(`response.write('{')`),
-      says: 'cometbft does not answer on port 26657: no answer within 3 s',
-    },
-    {
       does: 'is asked by a script that prints something else',
       client: exec({ status: ['echo', 'height 5'] }),
       says: 'the command `status` printed no JSON: "height 5\\n"',
-    },
-    {
-      does: 'is asked by a script that does not end',
-      client: exec({ status: ['sleep', '100'] }),
-      says: 'sleep 100 did not end within 3 s',
     },
     {
       does: 'does not accept its genesis',
