@@ -119,7 +119,8 @@ const windowSchema = z.object({
   targets: z.array(node).max(MAX_RUN_NODES),
   /** The groups of nodes that a partition leaves connected. They are only displayed; the verdict derives the links itself. */
   sides: z.array(z.array(node).max(MAX_RUN_NODES)).max(MAX_RUN_NODES),
-  failures: z.array(z.object({ node, message })).max(MAX_RUN_NODES),
+  /** What went wrong at single targets. `isAtEnd` marks a failure to end the fault; any other is one to inject it. */
+  failures: z.array(z.object({ node, message, isAtEnd: z.literal(true).optional() })).max(MAX_RUN_NODES),
   /**
    * For faults on processes: when each target was hit and released (null while it is not). `pid` is the process that the fault
    * ended or stopped according to the supervisor; null when there was none. `lost` is what a power loss or damage did to its files.
@@ -429,6 +430,3 @@ export type Interruption = z.infer<typeof interruptionSchema>
 export type RunRecord = z.infer<typeof runRecordSchema>
 export type NodeExit = NonNullable<RunRecord['exits']>[number]
 export type RecordedEvent = RunRecord['events'][number]
-
-/** Begins the message of a window's failure that happened at the end of the fault. */
-export const NOT_LIFTED = 'could not be lifted: '

@@ -5,7 +5,6 @@ import { pause } from '../../foundation/pause.ts'
 import type { FaultActuator, HoldOptions } from '../faults/fault-run.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { nodesNeeding } from '../history/services.ts'
-import { NOT_LIFTED } from '../journal/record.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../model/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../model/run-length.ts'
 import { reasonOf } from '../target/reason.ts'
@@ -198,7 +197,7 @@ async function lift(
         const hit = window.hits?.find(other => other.node === node)
         if (hit) report({ hits: [{ ...hit, until: now() }] })
       } catch (error) {
-        report({ failures: [{ node, message: NOT_LIFTED + reasonOf(error) }] })
+        report({ failures: [{ node, message: `could not be lifted: ${reasonOf(error)}`, isAtEnd: true }] })
       }
     }),
   )

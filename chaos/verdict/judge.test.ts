@@ -154,7 +154,7 @@ test.each<[string, FindingId[], ...RecordChange[]]>([
     [],
     testnet({ lacks: lacksAt('attachedPod') }),
     stoppedBy({ kind: 'kill' }, [...names], 30_000, 5_000, { until: null }),
-    lastWindow({ failures: [{ node: 'a', message: 'could not be lifted: its agent has died' }] }),
+    lastWindow({ failures: [{ node: 'a', message: 'could not be lifted: its agent has died', isAtEnd: true }] }),
   ],
 ])('when %s, the open findings are %j', (_, open, ...changes) =>
   expect(openFindings(historyWith(...changes))).toEqual(open),

@@ -50,7 +50,8 @@ describe('the end of a run', () => {
   test.each([
     {
       name: 'a fault that stayed on a node',
-      change: ({ windows }: Record) => windows[0]!.failures.push({ node: 'a', message: 'could not be lifted: no' }),
+      change: ({ windows }: Record) =>
+        windows[0]!.failures.push({ node: 'a', message: 'could not be lifted: no', isAtEnd: true }),
       says: { phase: 'Inconclusive', reason: 'NotProven', faults: [{ targets: 4, injected: 4, recovered: 3 }] },
     },
     {

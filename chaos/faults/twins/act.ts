@@ -29,19 +29,19 @@ export async function withTwins(
   const ended = Promise.withResolvers<void>()
   lastEnds.set(net, ended.promise)
   await before
-  const onEach = (what: string, act: (node: string) => Promise<void>) =>
+  const onEach = (act: (node: string) => Promise<void>, what: string, isAtEnd?: true) =>
     Promise.all(
       [...twinNodes!.keys()].map(node =>
-        act(node).catch(error => report({ failures: [{ node, message: `${what}: ${reasonOf(error)}` }] })),
+        act(node).catch(error => report({ failures: [{ node, message: `${what}: ${reasonOf(error)}`, isAtEnd }] })),
       ),
     )
   const until = net.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + ALLOWANCE_MS
-  await onEach('did not start', node => startTwin(net, node, terms, until, signal))
+  await onEach(node => startTwin(net, node, terms, until, signal), 'did not start')
   if (window.failures.length === 0 && !signal.aborted) await partition()
   // A script lifts the partition by its signal, and the copies are then still to meet.
   if (window.failures.length === 0 && window.liftedAt !== null)
     await pause(window.liftedAt + terms.togetherMs - net.now(), net.signal)
-  await onEach('could not be ended', node => stopTwin(net, node))
+  await onEach(node => stopTwin(net, node), 'could not be ended', true)
   ended.resolve()
 }
 

@@ -265,7 +265,9 @@ describe('faults on processes', () => {
   const threeOfB = (everyMs: number) =>
     all(...[0, 1, 2].map(index => block('a', 25_000 + index * everyMs, 80 + index, 'b')))
   const ofA = block('a', 25_000, 80, 'a')
-  const lapsed = lastWindow({ failures: [{ node: 'b', message: 'could not be lifted: its agent has died' }] })
+  const lapsed = lastWindow({
+    failures: [{ node: 'b', message: 'could not be lifted: its agent has died', isAtEnd: true }],
+  })
   testFinding('effect', [
     ['a pause that ended with its agent gets no other cause', 'not-lifted', /^(?!.*had no effect)/, paused, lapsed],
   ])
@@ -313,6 +315,8 @@ describe('faults on processes', () => {
 })
 
 describe('a fault that could not be lifted', () => {
-  const stuck = lastWindow({ failures: [{ node: 'a', message: 'could not be lifted: a may still be frozen' }] })
+  const stuck = lastWindow({
+    failures: [{ node: 'a', message: 'could not be lifted: a may still be frozen', isAtEnd: true }],
+  })
   testFinding('effect', [['differs from one without an effect', 'not-lifted', /a may still be frozen/, stuck]])
 })

@@ -5,7 +5,6 @@ import { causeText, missingText, turnOf, turnsSummary } from '../../faults/start
 import { commandEndText, failedStep } from '../../history/command-runs.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { lateMs, latenessText } from '../../history/lateness.ts'
-import { NOT_LIFTED } from '../../journal/record.ts'
 import { actsOnLinks, isLasting, stopsForGood } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS } from '../../model/run-length.ts'
 import { writtenName } from '../../model/values.ts'
@@ -19,8 +18,8 @@ export function checkEffect(history: RunHistory): CheckResult {
   const own = [...history.compiled.values()].flatMap(({ fault }) => (fault.elsewhere ? [] : fault))
   if (own.length === 0) return { answers: [] }
   const failures = record.windows.flatMap(({ fault, failures }) =>
-    failures.map(({ node, message }) =>
-      message.startsWith(NOT_LIFTED)
+    failures.map(({ node, message, isAtEnd }) =>
+      isAtEnd
         ? doubts('not-lifted', `the fault ${fault} on ${node} ${message}`)
         : doubts('no-effect', `the fault ${fault} could not be injected on ${node}: ${message}`),
     ),
@@ -35,7 +34,7 @@ export function checkEffect(history: RunHistory): CheckResult {
   const step = failedStep(record)
   // These already have a doubt that names its cause, so a guess at another one would mislead.
   const isExplained = ({ window }: WindowEffect): boolean =>
-    window.record.failures.some(({ message }) => message.startsWith(NOT_LIFTED)) ||
+    window.record.failures.some(({ isAtEnd }) => isAtEnd) ||
     (step !== undefined && window.compiled.traits.commands === 'beside-nodes')
   // Faults without effect come first, because the evidence is cut short.
   const effects = ownEffects(history).toSorted((a, b) => Number(a.holds === true) - Number(b.holds === true))
