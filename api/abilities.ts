@@ -63,6 +63,8 @@ const lackSchema = z.object({
   fix: z.string().max(MAX_TEXT_CHARS),
   /** Present when only a fault that lasts longer than this is impossible. */
   beyondMs: z.number().min(0).optional(),
+  /** With `beyondMs`: faults that stop a node again within this time count as one. */
+  gapMs: z.number().min(0).optional(),
 })
 export type Lack = z.infer<typeof lackSchema>
 
@@ -84,14 +86,13 @@ export interface SiteRefusal {
 
 /**
  * Returns why something with these needs is impossible, and an empty list if it is possible. Each reason is given once,
- * for the first need that it rules out. `durationMs` is how long the abilities are needed.
+ * for the first need that it rules out. The caller leaves out a lack with `beyondMs` if its fault is short enough.
  */
-export function refusalsOf(needs: readonly Ability[], lacks: Lacks, durationMs = 0): SiteRefusal[] {
+export function refusalsOf(needs: readonly Ability[], lacks: Lacks): SiteRefusal[] {
   const byReason = new Map<string, SiteRefusal>()
   for (const ability of needs) {
     const lack = lacks[ability]
     if (!lack || byReason.has(lack.reason)) continue
-    if (lack.beyondMs !== undefined && durationMs <= lack.beyondMs) continue
     const howLong = lack.beyondMs === undefined ? '' : ' for so long'
     const message = `Trellis cannot ${abilityTexts[ability]}${howLong}, because ${lack.reason}`
     byReason.set(lack.reason, { message, fix: lack.fix })

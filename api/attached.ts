@@ -7,6 +7,7 @@ import { apiSettingsOf } from './client-api.ts'
 import { clientText, type ExecSettings } from './exec.ts'
 import { objectName } from './metadata.ts'
 import { placeholdersIn } from './placeholders.ts'
+import { freezeLimitSchema } from './pod-members.ts'
 
 /** One process observes them all. */
 export const MAX_ATTACHED_NODES = 256
@@ -27,11 +28,7 @@ const listedNode = z.strictObject({
     .describe("The weight of its validator, where the API reports none. Default: the group's."),
   peerId: identity.describe('The id by which its peers list it. Default: what its API says, or else its name.'),
   source: z.string().min(1).max(253).optional().describe('Set by Trellis: the selected container, service or pod.'),
-  maxFreezeSeconds: z
-    .int()
-    .min(0)
-    .optional()
-    .describe("Set by Trellis: the longest freeze that a pod's liveness probe allows."),
+  freezeLimit: freezeLimitSchema.optional().describe("Set by Trellis: the freezes that a pod's liveness probe allows."),
 })
 export type ListedNode = z.infer<typeof listedNode>
 

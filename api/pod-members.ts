@@ -21,13 +21,19 @@ const identitySchema = z.strictObject({
   weight: z.int().min(1).optional().describe('The weight of that validator.'),
 })
 
+export const freezeLimitSchema = z.strictObject({
+  maxSeconds: z.int().min(0).describe('The length of the longest freeze.'),
+  gapSeconds: z.int().min(0).describe('Freezes that are less than this apart count as one.'),
+})
+export type FreezeLimit = z.infer<typeof freezeLimitSchema>
+
 export const podMemberSchema = z.strictObject({
   name: z.string().max(63).describe('Name of the node in faults and verdicts, which is that of its first pod.'),
   group: z.string().max(63).describe('The group that selects it.'),
   pod: z.string().max(253).describe('Name of its latest pod.'),
   uid: z.string().max(64).describe('The uid of that pod.'),
   owner: z.string().max(320).optional().describe('The controller that would replace the pod under another name.'),
-  maxFreezeSeconds: z.int().min(0).optional().describe('The longest `pause` or `kill` that its liveness probe allows.'),
+  freezeLimit: freezeLimitSchema.optional().describe('The pauses and kills that its liveness probe allows.'),
   goneSince: z.iso.datetime().max(64).optional().describe('Since when it has had no pod.'),
   identity: identitySchema.optional().describe('What the node has said of itself. Absent until it has answered.'),
 })

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { refusalsOf } from '../api/abilities.ts'
 import { type Site, sites } from '../api/sites.ts'
 import { planErrors, testnetAt } from '../test/fixtures/sites.ts'
 import { siteOf } from '../testnet/abilities.ts'
@@ -45,9 +44,23 @@ test('refuses by a prerequisite that the file rules out', () => {
   ])
 })
 
-test('refuses only the faults that outlast what a node allows', () => {
-  const lacks = { pause: { reason: 'a probe ends it', fix: 'shorten it', beyondMs: 20_000 } }
-  expect([20_000, 20_001].map(ms => refusalsOf(['pause'], lacks, ms).length)).toEqual([0, 1])
+describe('with a liveness probe that allows freezes of 20 s, 10 s apart', () => {
+  const place = testnetAt('attachedPod', {}, { freezeLimit: { maxSeconds: 20, gapSeconds: 10 } })
+  const freeze = (name: string, fields: object) => fault({ pause: {}, select: one, ...fields }, name)
+  const first = freeze('first', { duration: '15s' })
+  test.each<[string, object[], number]>([
+    ['the longest freeze', [freeze('first', { duration: '20s' })], 0],
+    ['a longer one', [freeze('first', { duration: '21s' })], 1],
+    ['a second one immediately after the first', [first, freeze('second', { when: { after: 'first' } })], 1],
+    ['a second one 9 s later', [first, freeze('second', { at: '24s' })], 1],
+    ['a second one 10 s later', [first, freeze('second', { at: '25s' })], 0],
+    ['a second one on another node', [first, freeze('second', { at: '15s', select: { names: ['all-1'] } })], 0],
+    ['three repetitions', [freeze('often', { duration: '4s', repeat: { times: 3, every: '8s' } })], 0],
+    ['four repetitions', [freeze('often', { duration: '4s', repeat: { times: 4, every: '8s' } })], 1],
+  ])('the plan of %s', (_, faults, refusals) => {
+    const errors = planErrors(place, { faults })
+    expect(errors).toEqual(Array(refusals).fill(expect.stringMatching(/freezes all-0.*leave 10 s between/)))
+  })
 })
 
 test.each([

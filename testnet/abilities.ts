@@ -2,6 +2,7 @@
 
 import { type Ability, abilities, type Lack, type Lacks } from '../api/abilities.ts'
 import { cutsOneLink, type FaultCommand, hasListedNodes, type NodeCommands, undoCommands } from '../api/attached.ts'
+import type { FreezeLimit } from '../api/pod-members.ts'
 import { noClient, type Prerequisite, type Site, type SiteCell, siteTable } from '../api/sites.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
 import { namesImages } from './images.ts'
@@ -109,12 +110,15 @@ export function chosenWorld({ cluster, simulated }: Partial<Record<'cluster' | '
 }
 
 /** Returns what the liveness probe of an attached pod rules out. A kill of such a pod is a freeze until its end (ADR 120). */
-export function lacksOfProbe(node: string, seconds: number): Lacks {
+export function lacksOfProbe(node: string, { maxSeconds, gapSeconds }: FreezeLimit): Lacks {
   const raise = "raise the probe's `failureThreshold`"
+  const shorten = `give the fault a \`duration\` of at most ${maxSeconds}s`
+  const separate = gapSeconds > 0 ? ` and leave ${gapSeconds} s between two freezes of a node` : ''
   const lack = {
-    reason: `the fault freezes ${node}, and its liveness probe can end a freeze after ${seconds} s`,
-    fix: seconds > 0 ? `give the fault a \`duration\` of at most ${seconds}s, or ${raise}` : raise,
-    beyondMs: seconds * 1_000,
+    reason: `the fault freezes ${node}, and its liveness probe can end a freeze after ${maxSeconds} s`,
+    fix: maxSeconds > 0 ? `${shorten}${separate}, or ${raise}` : raise,
+    beyondMs: maxSeconds * 1_000,
+    gapMs: gapSeconds * 1_000,
   }
   return { kill: lack, pause: lack }
 }

@@ -6,7 +6,7 @@ import type { NodeSpec } from './spec.ts'
 
 /** Returns the fields that replace those which Trellis derives from its seed for the nodes that it starts. */
 export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeight: number) {
-  const { name, url, source, maxFreezeSeconds, peerId = name, validator = name, weight = groupWeight } = node
+  const { name, url, source, freezeLimit, peerId = name, validator = name, weight = groupWeight } = node
   return {
     peerId,
     ...(isProducer(group) && { validator: validator.replace(/^0x/, ''), weight }),
@@ -14,7 +14,7 @@ export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeigh
       url,
       commands: group.commands ?? {},
       ...(source && { source }),
-      ...(maxFreezeSeconds !== undefined && { maxFreezeSeconds }),
+      ...(freezeLimit && { freezeLimit }),
       ...(group.containers?.services && { isSupervised: true as const }),
     },
   } satisfies Partial<NodeSpec>

@@ -128,9 +128,7 @@ export function testnetFacts(
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(peers && { peers }),
           ...(node.attached && !node.attached.source && { lacks: lacksOfCommands(group, node.attached.commands) }),
-          ...(node.attached?.maxFreezeSeconds !== undefined && {
-            lacks: lacksOfProbe(name, node.attached.maxFreezeSeconds),
-          }),
+          ...(node.attached?.freezeLimit && { lacks: lacksOfProbe(name, node.attached.freezeLimit) }),
           ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),
           ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
           ...servicesUsing(name, served),

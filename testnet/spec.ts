@@ -4,6 +4,7 @@ import type { NodeCommands } from '../api/attached.ts'
 import type { Defences } from '../api/attack.ts'
 import type { Link } from '../api/link.ts'
 import type { Genesis, NodeConfig } from '../api/node-config.ts'
+import type { FreezeLimit } from '../api/pod-members.ts'
 import type { ChainPromises } from '../api/promises.ts'
 import type { ClientSettings, Protocol } from '../api/protocols.ts'
 import type { Role, SERVICE_ROLE } from '../api/roles.ts'
@@ -61,8 +62,8 @@ export interface NodeSpec {
     readonly commands: NodeCommands
     /** The name of its container, service or pod. Without one, only the commands can act on it. */
     readonly source?: string
-    /** The longest freeze that the liveness probe of its pod allows. */
-    readonly maxFreezeSeconds?: number
+    /** The freezes that the liveness probe of its pod allows. */
+    readonly freezeLimit?: FreezeLimit
     /** Present when Trellis starts it after all, with a supervisor around its entrypoint. */
     readonly isSupervised?: true
   }

@@ -1,7 +1,7 @@
 // Finds all reasons for which an experiment cannot run on a testnet, or can only end inconclusive. `plan`, the search,
 // the operator and the runner all ask here (ADR 133). verdict/foresight.ts adds the gaps of the judge. Pure.
 
-import { type Ability, type Lacks, refusalsOf, refusalText, type SiteRefusal } from '../../api/abilities.ts'
+import { type Ability, can, type Lacks, refusalsOf, refusalText, type SiteRefusal } from '../../api/abilities.ts'
 import type { Path, RuleViolation } from '../../api/errors.ts'
 import { hasSlots } from '../../api/promises.ts'
 import { plural, span } from '../../foundation/format.ts'
@@ -9,14 +9,15 @@ import { needsOf } from '../faults/needs.ts'
 import { meetingOf } from '../faults/partition/effect.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { usageFields } from '../history/usage-figures.ts'
+import type { Outage } from '../model/connectivity.ts'
 import type { IntendedRun, RunObstacle } from '../model/intended-run.ts'
 import type { Figure } from '../model/limits.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { baselineBlocks } from '../model/run-length.ts'
 import { matchingNodes } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
-import { plannedConnectivity } from '../model/timeline.ts'
-import { whyOnlyKernel } from '../model/traits.ts'
+import { plannedConnectivity, plannedOutages } from '../model/timeline.ts'
+import { keepsNodesDown, whyOnlyKernel } from '../model/traits.ts'
 import { watchedNodes, whyNeverBegins } from '../model/triggers.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
 import type { ChaosExperiment } from './schema.ts'
@@ -85,23 +86,47 @@ export function nodesInvolved(need: Ability, { fault, targets }: CompiledFault, 
   return fault.select.pick ? matchingNodes(nodes, fault.select).map(({ name }) => name) : [...targets]
 }
 
-function refusalsOfFault(compiled: CompiledFault, { testnet, lacksOf }: IntendedRun): SiteRefusal[] {
+function refusalsOfFault(compiled: CompiledFault, run: IntendedRun): SiteRefusal[] {
+  const { testnet } = run
   const needs = needsOf(compiled, testnet.nodes.length)
-  const durationMs = compiled.traits.ends === 'by-itself' ? 0 : (compiled.fault.durationMs ?? Infinity)
-  const written = new Map(testnet.nodes.map(({ name, lacks }) => [name, lacks]))
-  const lacksOfNodes: Lacks = {}
-  for (const need of needs) {
-    const ofNodes = nodesInvolved(need, compiled, testnet).flatMap(node => [written.get(node), lacksOf?.(node)])
-    lacksOfNodes[need] = ofNodes.find(own => own && refusalsOf([need], own, durationMs).length > 0)?.[need]
-  }
   // No change to a node makes a fault possible that the whole testnet rules out.
-  const lacks = refusalsOf(needs, testnet.lacks, durationMs).length > 0 ? testnet.lacks : lacksOfNodes
+  const lacks = needs.some(need => !can(testnet, need)) ? testnet.lacks : lacksOfTargets(needs, compiled, run)
   // Only some fields of a fault need real packets, so the refusal names the field.
   const cause = lacks.packets && whyOnlyKernel(compiled.traits)
-  return refusalsOf(needs, lacks, durationMs).map(({ message, fix }) => ({
+  return refusalsOf(needs, lacks).map(({ message, fix }) => ({
     message: cause ? `${message} (${cause})` : message,
     fix,
   }))
+}
+
+/** Returns for each need the first lack of a node that rules out the fault. */
+function lacksOfTargets(needs: readonly Ability[], compiled: CompiledFault, run: IntendedRun): Lacks {
+  const written = new Map(run.testnet.nodes.map(({ name, lacks }) => [name, lacks]))
+  const found: Lacks = {}
+  for (const need of needs)
+    for (const node of nodesInvolved(need, compiled, run.testnet))
+      found[need] ??= [written.get(node)?.[need], run.lacksOf?.(node)?.[need]].find(
+        lack => lack && (lack.beyondMs === undefined || heldMs(compiled, node, run, lack.gapMs) > lack.beyondMs),
+      )
+  return found
+}
+
+/** Returns how long the fault holds the node, together with the earlier faults of its stage that leave no gap of `gapMs`. */
+function heldMs(compiled: CompiledFault, node: string, run: IntendedRun, gapMs = 0): number {
+  const { traits, fault } = compiled
+  if (traits.ends === 'by-itself') return 0
+  const isOfNode = (outage: Outage): boolean => outage.node === node
+  const own = plannedOutages([compiled]).find(isOfNode)
+  if (!own) return fault.durationMs ?? Infinity
+  const holding = run.compiled.filter(
+    other => keepsNodesDown(other.traits) && other.fault.stage?.number === fault.stage?.number,
+  )
+  const latestFirst = plannedOutages(holding)
+    .filter(isOfNode)
+    .sort((a, b) => b.to - a.to)
+  let since = own.from
+  for (const { from, to } of latestFirst) if (from < since && to + gapMs > since) since = from
+  return own.to - since
 }
 
 interface FieldNeed {

@@ -9,7 +9,7 @@ import { compareNaturally, nodeNameFor } from '../../testnet/selected.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { resolveMembers } from '../testnet/stored-testnet.ts'
 import type { AttachProblem, ValidTestnet } from '../testnet/world.ts'
-import { longestFreezeSeconds } from './liveness.ts'
+import { findFreezeLimit } from './liveness.ts'
 import { followPods, isLivePod, isSelected, livePodsOf, nodeContainerName, renamingOwner } from './members.ts'
 
 /** A node without a pod stays a member for this long, because its controller may be about to replace the pod. */
@@ -60,9 +60,9 @@ export function nextMembers(
 function withFreezeLimit(member: PodMember, group: Group, pods: readonly Pod[]): PodMember {
   const pod = pods.find(({ metadata }) => metadata.uid === member.uid)
   if (!pod || !group.pods) return member
-  const { maxFreezeSeconds: _, ...rest } = member
-  const maxFreezeSeconds = longestFreezeSeconds(pod, nodeContainerName(group.pods, pod))
-  return maxFreezeSeconds === undefined ? rest : { ...rest, maxFreezeSeconds }
+  const { freezeLimit: _, ...rest } = member
+  const freezeLimit = findFreezeLimit(pod, nodeContainerName(group.pods, pod))
+  return freezeLimit ? { ...rest, freezeLimit } : rest
 }
 
 /** Adds the name of the new node to `taken`. */

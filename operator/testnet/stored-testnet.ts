@@ -34,11 +34,11 @@ export function resolveMembers(testnet: ValidTestnet, members: readonly PodMembe
     ([group, own]) =>
       [
         group,
-        own.map(({ name, identity, maxFreezeSeconds }) => ({
+        own.map(({ name, identity, freezeLimit }) => ({
           ...identity,
           name,
           source: name,
-          ...(maxFreezeSeconds !== undefined && { maxFreezeSeconds }),
+          ...(freezeLimit && { freezeLimit }),
         })),
       ] as const,
   )

@@ -716,9 +716,18 @@ export interface TestnetDocument {
          */
         source?: string
         /**
-         * Set by Trellis: the longest freeze that a pod's liveness probe allows. At least 0.
+         * Set by Trellis: the freezes that a pod's liveness probe allows.
          */
-        maxFreezeSeconds?: number
+        freezeLimit?: {
+          /**
+           * The length of the longest freeze. At least 0.
+           */
+          maxSeconds: number
+          /**
+           * Freezes that are less than this apart count as one. At least 0.
+           */
+          gapSeconds: number
+        }
       }[]
       /**
        * The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.

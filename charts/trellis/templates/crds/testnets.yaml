@@ -4058,11 +4058,23 @@ spec:
                         description: The controller that would replace the pod under another name.
                         type: string
                         maxLength: 320
-                      maxFreezeSeconds:
-                        description: The longest `pause` or `kill` that its liveness probe allows. At least 0.
-                        type: integer
-                        minimum: 0
-                        maximum: 9007199254740991
+                      freezeLimit:
+                        description: The pauses and kills that its liveness probe allows.
+                        type: object
+                        properties:
+                          maxSeconds:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                            description: The length of the longest freeze. At least 0.
+                          gapSeconds:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                            description: Freezes that are less than this apart count as one. At least 0.
+                        required:
+                          - maxSeconds
+                          - gapSeconds
                       goneSince:
                         description: Since when it has had no pod.
                         type: string
