@@ -3,8 +3,8 @@
 
 import { expect, test, vi } from 'vitest'
 import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
-import { runAndJudge } from '../runner/judged-run.ts'
-import { startToyNetwork } from '../runner/toy-network.ts'
+import { runAndJudge } from './judged-run.ts'
+import { startToyNetwork } from './toy-network.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
 
