@@ -1,8 +1,8 @@
 // The conditions of a testnet say within 30 s why it cannot start, and it recovers when the cause is fixed.
 // test/cluster/cases/causes.test.ts has the causes that a kubelet or the scheduler reports.
 // @module-tag full
-import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
-import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
+import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
+import { type KubeObject, objectPath, resource, resources } from '../../operator/runtime/resource.ts'
 import { until } from '../cluster/until.ts'
 import { never } from '../support/api-server.ts'
 import { definitions, httpRouteDefinition } from '../support/gateway-api.ts'
@@ -204,6 +204,30 @@ describe.skipIf(tier.missing !== undefined)('the condition names', () => {
     await net.says('Provisioned', /^AdmissionRefused: .*no sets on Fridays/, WITHIN_MS)
     await cluster.writer.delete(bindings, policy.metadata, {}, never)
     await cluster.writer.delete(policies, policy.metadata, {}, never)
+    await net.ready(60_000)
+  })
+
+  test('a volume that is not bound, until its pods get a machine', async () => {
+    const { net } = await serveNamespace(cluster)
+    const { kubelet } = cluster
+    kubelet.hold = ({ metadata }) => metadata.namespace === net.namespace
+    onTestFinished(() => {
+      kubelet.hold = () => false
+    })
+    await net.apply({ ...smallSpec, defaults: { storage: { size: '1Gi', className: 'nowhere' } } })
+    await net.until('there are pods', async () => (await net.pods()).length === 3)
+    const message = '0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims.'
+    const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }]
+    for (const { metadata } of await net.pods())
+      await cluster.api.send({
+        method: 'PATCH',
+        path: objectPath(resources.pods, metadata, 'status'),
+        contentType: 'application/merge-patch+json',
+        body: { status: { conditions } },
+        signal: never,
+      })
+    await net.says('Provisioned', /^VolumeNotBound: .*data-net-.*nowhere/, WITHIN_MS)
+    kubelet.hold = () => false
     await net.ready(60_000)
   })
 

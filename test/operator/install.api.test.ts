@@ -11,9 +11,9 @@ import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { testTool } from '../support/test-tools.ts'
 
-// The cases in a cluster install, upgrade and uninstall with Helm 4.
+// The cases in a cluster install, upgrade and uninstall with Helm 4, so only its errors are tested here.
 const helm3 = inject('apiTier').missing === undefined ? await testTool('Helm 3') : { missing: 'no API server' }
-describe.skipIf('missing' in helm3)('trellis install with Helm 3', () => testInstall(helm3))
+describe.skipIf('missing' in helm3)('trellis install', () => testInstall(helm3))
 
 describe.skipIf(inject('apiTier').missing !== undefined)('the cluster of the tests', { tags: 'full' }, () => {
   test("loads images with its README's command, whichever Node is in PATH", async () => {
@@ -37,6 +37,18 @@ describe.skipIf(inject('apiTier').missing !== undefined)('the cluster of the tes
   })
 })
 
+const NOT_PULLED =
+  /✗ the operator does not start: pod new: container operator: image trellis-operator:0.1.0 cannot be pulled: not found; .*--registry/
+/** It is far beyond the limit of a test. */
+const LONG_TIMEOUT = ['--timeout', '3600']
+
+async function expectNoRelease(cli: CommandLine): Promise<void> {
+  expect(await cli.run('uninstall', '-n', 'default')).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^there is no release trellis in namespace default/),
+  })
+}
+
 function testInstall(helm: FoundTool): void {
   let tier: ApiTier
   let cli: CommandLine
@@ -44,12 +56,13 @@ function testInstall(helm: FoundTool): void {
     $({ quiet: true, input: JSON.stringify(input) })`${tier.binaries}/kubectl --kubeconfig ${tier.kubeconfig} ${args}`
   const status = (of: string[], value: object) =>
     kubectl({}, '-n', 'trellis-system', 'patch', ...of, '--subresource=status', '-p', JSON.stringify({ status: value }))
+  const commandLineWith = (program: string) =>
+    commandLine({ KUBECONFIG: tier.kubeconfig, PATH: [dirname(program), process.env.PATH].join(delimiter) })
 
   beforeAll(async () => {
     if ('missing' in helm) return
     tier = await apiTier.up()
-    const path = [dirname(helm.program), process.env.PATH].join(delimiter)
-    cli = commandLine({ KUBECONFIG: tier.kubeconfig, PATH: path })
+    cli = commandLineWith(helm.program)
   })
   afterAll(async () => {
     await cli?.remove()
@@ -98,15 +111,15 @@ function testInstall(helm: FoundTool): void {
     const container = { name: 'operator', image: '', imageID: '', ready: false, restartCount: 0, state: { waiting } }
     await status(['pod', 'new'], { phase: 'Pending', containerStatuses: [container] })
 
-    // Far beyond the limit of this test.
-    const timeout = ['--timeout', '3600']
-    const { code, stderr } = await cli.run('install', '--images', '.', '--load-with', 'cat >> loaded <', ...timeout)
-    expect({ code, stderr }).toEqual({
-      code: 3,
-      stderr: expect.stringMatching(
-        /✗ the operator does not start: pod new: container operator: image trellis-operator:0.1.0 cannot be pulled: not found; .*--registry/,
-      ),
-    })
+    const { code, stderr } = await cli.run(
+      'install',
+      '--images',
+      '.',
+      '--load-with',
+      'cat >> loaded <',
+      ...LONG_TIMEOUT,
+    )
+    expect({ code, stderr }).toEqual({ code: 3, stderr: expect.stringMatching(NOT_PULLED) })
     expect(cli.read('loaded')).toBe('nodeoperatoragent')
     const lines = stderr.trimEnd().split('\n')
     expect(lines).toEqual([...new Set(lines)])
@@ -117,17 +130,27 @@ function testInstall(helm: FoundTool): void {
     expect(stdout).toMatch(/^helm upgrade .*nodes.image.repository=ghcr.io\/me\/trellis-node,/)
   })
 
-  test('uninstall in another namespace does not claim to have removed the operator', async () => {
-    expect(await cli.run('uninstall', '-n', 'default')).toMatchObject({
-      code: 0,
-      stdout: expect.stringMatching(/^there is no release trellis in namespace default/),
-    })
-  })
+  test('uninstall in another namespace does not claim to have removed the operator', () => expectNoRelease(cli))
 
   test('uninstall says what stays', async () => {
     expect(await cli.run('uninstall')).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/^the operator is removed; its custom resource definitions stay: `kubectl /),
     })
+  })
+
+  test('with Helm 4, says why the operator does not start, and that a namespace has no release', {
+    tags: 'full',
+  }, async () => {
+    const helm4 = await testTool('Helm 4')
+    if ('missing' in helm4) throw new Error(helm4.missing)
+    const withHelm4 = commandLineWith(helm4.program)
+    onTestFinished(() => withHelm4.remove())
+    // The pod that cannot pull its image has outlived the release of Helm 3.
+    const { code, stderr } = await withHelm4.run('install', '--no-images', ...LONG_TIMEOUT)
+    expect({ code, stderr }).toEqual({ code: 3, stderr: expect.stringMatching(NOT_PULLED) })
+    const lines = stderr.trimEnd().split('\n')
+    expect(lines).toEqual([...new Set(lines)])
+    await expectNoRelease(withHelm4)
   })
 }
