@@ -1,3 +1,6 @@
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest'
 import { $ } from 'zx'
 import { formatTraffic } from '../../api/status-texts.ts'
@@ -18,6 +21,8 @@ import { type TestOperator, testConfig, testRunner } from '../support/test-opera
 import { smallSpec } from '../support/testnet-handle.ts'
 
 const tier = inject('apiTier')
+/** Only a bundle has the id of a build. */
+const RUNNER = join(import.meta.dirname, '../../dist/runner.js')
 let cluster: SimulatedCluster
 beforeAll(async () => {
   if (tier.missing === undefined) cluster = await sharedCluster()
@@ -174,6 +179,24 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
     const { message } = await wrong.becomes('Inconclusive', 'Invalid')
     expect(message).toContain('did you mean `miners`')
     expect(await wrong.job()).toBeUndefined()
+  })
+
+  test('is refused by a real runner if the nodes are of another build', { tags: 'full' }, async ({ signal }) => {
+    const { experiment, namespace } = await serve()
+    const cut = experiment('cut')
+    await cut.apply()
+    await cut.becomes('Pending', 'RunnerStarting')
+    await using secret = await mkdtempDisposable(join(tmpdir(), 'trellis-runner-'))
+    await writeFile(join(secret.path, 'adminToken'), 'the-token-of-the-testnet')
+    const env = { ...process.env, KUBECONFIG: cluster.tier.kubeconfig }
+    const args = ['--namespace', namespace, '--experiment', 'cut', '--secret', secret.path]
+    await $({ env, signal, quiet: true })`exec ${process.execPath} ${RUNNER} ${args}`
+    const { message } = await cut.becomes('Inconclusive', 'Unsupported')
+    // Simulated nodes report no build.
+    expect(message).toMatch(
+      /another build of Trellis \(an older one without an id\) than the operator's \(\w+\) runs in .*miners-0/,
+    )
+    expect(message).toContain(`kubectl -n ${namespace} delete pods -l trellis.dev/testnet=net,`)
   })
 
   test('is refused or queued while another uses the testnet, depending on whenBusy', async () => {
