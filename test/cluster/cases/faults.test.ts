@@ -1,4 +1,5 @@
-// What commands, twins and attackers do in pods without privileges. No test here waits for a verdict.
+// What commands, twins, attackers and the disk faults of built-in nodes do in pods without privileges.
+// No test here waits for a verdict.
 // @module-tag full
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -76,6 +77,20 @@ describe.skipIf(notInstallable)('in pods', () => {
     const faults = [{ name: 'twins', duration: '12s', twins: {} }]
     const { findings } = judge(await chaos.untilRecorded('twins', { ...withoutWaiting, faults }))
     expect(findings.find(({ id }) => id === 'effect')!.value).toMatch(/twin-0 signed [1-9]/)
+  })
+
+  test('nodes lose power or find their disk full, and come back', async () => {
+    const { windows } = await chaos.untilRecorded('disks', {
+      ...withoutWaiting,
+      faults: [
+        faultOn('miner-0', 'power', { powerLoss: {} }),
+        faultOn('miner-1', 'full', { duration: '8s', disk: { full: true } }),
+      ],
+    })
+    const { power, full } = Object.fromEntries(windows.map(window => [window.fault, window]))
+    expect(power?.hits?.[0]?.lost).toBeDefined()
+    expect(full?.machines?.[0]?.failedCalls).toBeGreaterThan(0)
+    await testnet.untilReady(180_000)
   })
 
   test('experiments on a missing testnet end after their time, run after run', async () => {

@@ -83,6 +83,9 @@ describe.skipIf(notInstallable).concurrent('in pods', () => {
     expect.soft((await testnet.pod('miner-0'))!.status!.containerStatuses![0]!.restartCount).toBe(0)
     const taken = record.interruptions?.filter(({ node, takes }) => node !== 'boot-0' || takes)
     expect.soft(new Set(taken?.map(({ node }) => node))).toEqual(new Set(['miner-1']))
+    await testnet.until('miner-1 has its own image again', 120_000, async () => {
+      return (await testnet.pod('miner-1'))?.spec?.containers[0]?.image === given.nodeImage
+    })
   })
 
   test('the genesis outlives its pod, and an eviction is not charged to the chain', async ({ expect }) => {

@@ -14,7 +14,8 @@ import { installed } from '../chart.ts'
 import { loadFiles } from '../client-image.ts'
 import { create } from '../cluster-api.ts'
 import { Experiments } from '../experiments.ts'
-import { TestNamespace } from '../testnets.ts'
+import { processesIn } from '../pod-processes.ts'
+import { type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notOurMachines } from '../under-test.ts'
 
 const EMPTY = 'trellis.test/empty:built'
@@ -51,6 +52,12 @@ const pod = {
   egress: [{ to: [{ ipBlock: { cidr: '192.0.2.0/24' } }] }],
 }
 
+async function findSidecarPids(testnet: RunningTestnet, node: string): Promise<number[]> {
+  const uid = (await testnet.pod(node))?.metadata.uid ?? expect.unreachable(`${node} has no pod`)
+  const processes = await processesIn(given.machines!, uid)
+  return processes.filter(({ command }) => command.includes('/sidecar.js')).map(({ pid }) => pid)
+}
+
 test.skipIf(notOurMachines)('scripts run in any image, and a process in an image of its own', async () => {
   await Promise.all([installed(), loadFiles(EMPTY, '/none', async root => void (await mkdir(root)))])
   const space = await TestNamespace.create('own-image')
@@ -76,6 +83,8 @@ test.skipIf(notOurMachines)('scripts run in any image, and a process in an image
   await run`${join(repository, 'bin/trellis')} ${up!.split(' ').slice(1)} -n ${space.name} --detach`
   const testnet = space.running('net')
   await testnet.untilCondition('Converged', 'True', 180_000)
+  const sidecarPids = await findSidecarPids(testnet, 'miner-1')
+  expect.soft(sidecarPids).not.toEqual([])
   const record = await new Experiments(testnet).untilRecorded('processes', {
     ...withoutWaiting,
     faults: [
@@ -101,6 +110,8 @@ test.skipIf(notOurMachines)('scripts run in any image, and a process in an image
 
   // The killed node can start again only if its signer has ended with it, and so has freed its port.
   await testnet.untilCondition('Provisioned', 'True', 60_000)
+  // A kill ends only the client, so its next start waits neither for the kubelet's back-off nor for a new sidecar.
+  expect.soft(await findSidecarPids(testnet, 'miner-1')).toEqual(expect.arrayContaining(sidecarPids))
   const { stdout: log } = await trellis('logs', 'net', 'miner-0', '--since', '10m')
   expect.soft(log).toContain(`[signer] listening as 1234 ${SECRET.length} strict`)
   expect.soft(log).toContain('[signer] was stopped')
