@@ -7,7 +7,8 @@ import { join } from 'node:path'
 const INSTALLED_PACKAGES = 'node_modules/.package-lock.json'
 const notInputs = ['**/node_modules', 'dist', 'release', 'docs', 'test', '**/*.test.ts', '**/*.md', '*.log']
 
-function fingerprint(root: string, paths: readonly string[]): string {
+/** Returns a hash of the names, sizes and times of the files among `paths`. */
+export function fingerprint(root: string, paths: readonly string[]): string {
   const lines = paths.toSorted().flatMap(path => {
     const stats = statSync(join(root, path), { throwIfNoEntry: false })
     return stats?.isFile() ? `${path} ${stats.size} ${stats.mtimeMs}` : []

@@ -16,7 +16,7 @@ import { installPrograms } from './debian-programs.ts'
 import { type Descriptor, imageArchitecture, writeArchive } from './image-archive.ts'
 import { baseKey, imageBase } from './image-base.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
-import { writePackage } from './package.ts'
+import { writeCachedPackage } from './package.ts'
 import { stageFiles } from './staging.ts'
 
 const root = join(import.meta.dirname, '..')
@@ -81,7 +81,7 @@ export async function buildCommandImage(options: ImageOptions = {}): Promise<Bui
   using work = mkdtempDisposableSync(join(tmpdir(), 'trellis-image-'))
   const archive = join(work.path, 'trellis.tgz')
   const unpacked = join(work.path, 'package')
-  await writePackage(archive)
+  await writeCachedPackage(archive)
   await $({ quiet: true, cwd: work.path })`umask 022 && tar -xzf ${archive}`
   stageFiles(unpacked, [nativeBuild(options.arch), 'native/third-party.json'])
   return await buildTarget('cli', [archive, 'tools/notices/command-image.ts'], options, [

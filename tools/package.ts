@@ -1,15 +1,29 @@
 // Makes the npm package of Trellis.
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { hash } from 'node:crypto'
+import {
+  copyFileSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { $ } from 'zx'
 import { CLONE_FILE } from '../foundation/package-folder.ts'
+import { fingerprint, fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
 import { nativePackageNames, programOfFile, WEBRTC_PACKAGE } from './bundles.ts'
 import { findWithDependencies } from './notices/bundled.ts'
 import { BOM_FILE, formatBom, formatNotices, listComponents, NOTICES_FILE, readInventory } from './notices/text.ts'
 import { packFolder, stageFiles } from './staging.ts'
 
 const root = join(import.meta.dirname, '..')
+const PACKAGE_CACHE = join(root, 'node_modules/.cache/package')
 const run = $({ quiet: true, cwd: root, stdio: ['ignore', 'pipe', 'pipe'] })
 
 interface Manifest {
@@ -54,6 +68,27 @@ export async function writePackage(file: string, { namesClone = false } = {}): P
   } finally {
     rmSync(staging, { recursive: true, force: true })
   }
+}
+
+/** Writes the same bytes as `writePackage`, but reuses the last archive if neither the sources nor the packed files have changed. */
+export async function writeCachedPackage(file: string): Promise<void> {
+  await run`${process.execPath} tools/build.mjs`
+  const patterns = packageFiles.flatMap(pattern => [pattern, `${pattern}/**/*`])
+  const packed = globSync(patterns, { cwd: root, exclude: ['**/node_modules'] })
+  const key = hash('sha256', [fingerprintInputs(root), fingerprintOutputs(root), fingerprint(root, packed)].join())
+  const cached = join(PACKAGE_CACHE, `${key}.tgz`)
+  try {
+    return copyFileSync(cached, file)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
+  }
+  // There is no lock, because a process with a low priority could hold it for minutes.
+  await writePackage(file)
+  mkdirSync(PACKAGE_CACHE, { recursive: true })
+  for (const older of globSync('*.tgz', { cwd: PACKAGE_CACHE })) rmSync(join(PACKAGE_CACHE, older), { force: true })
+  const draft = `${cached}.${process.pid}`
+  copyFileSync(file, draft)
+  renameSync(draft, cached)
 }
 
 async function stagePackage(folder: string, manifest: Manifest): Promise<void> {

@@ -9,9 +9,10 @@ import { $ } from 'zx'
 import { nativeBuild } from '../../foundation/native-program.ts'
 import { canInstall } from '../../tools/debian-packages.ts'
 import { crossCompiler } from '../../tools/native-compiler.ts'
-import { writePackage } from '../../tools/package.ts'
+import { writeCachedPackage } from '../../tools/package.ts'
 import { writePlatformPackage } from '../../tools/platform-package.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
+import { constantsWithoutSchemas } from './constants-without-schemas.ts'
 import { runOnArm } from './machine.ts'
 
 const PLATFORM = '/node_modules/trellis-linux-arm64'
@@ -32,6 +33,7 @@ async function addTracerTests(): Promise<void> {
     platform: 'node',
     format: 'esm',
     minify: true,
+    plugins: [constantsWithoutSchemas],
     banner: { js: "const require = process.getBuiltinModule('module').createRequire('/node_modules/trellis/');" },
   })
   for (const path of fixtures) symlinkSync(`/${path}.mjs`, join(root, `${path}.ts`))
@@ -47,7 +49,7 @@ describe.skipIf(!canInstall())('on arm64', () => {
       '/node_modules/trellis': join(folder, 'trellis.tgz'),
       [PLATFORM]: await writePlatformPackage('linux-arm64', folder),
     }
-    await writePackage(archives['/node_modules/trellis'])
+    await writeCachedPackage(archives['/node_modules/trellis'])
     for (const [place, archive] of Object.entries(archives)) {
       mkdirSync(join(root, place), { recursive: true })
       await $`tar -xzf ${archive} -C ${join(root, place)} --strip-components=1`

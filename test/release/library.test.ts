@@ -1,7 +1,7 @@
 // The released package in an empty project on Node 20: the examples of the docs and the docstrings compile and pass.
 // @module-tag judging
 // @module-tag full
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -10,8 +10,8 @@ import { $, type Shell } from 'zx'
 import * as library from '../../sdk/library/index.ts'
 import * as vitestEntry from '../../sdk/library/vitest.ts'
 import { OVERLOADED_RUN } from '../../tools/ci/repeats.ts'
-import { ownPlatforms, platformArchive } from '../../tools/platform-package.ts'
-import { writeRelease } from '../../tools/release.ts'
+import { writeCachedPackage } from '../../tools/package.ts'
+import { ownPlatforms, platformArchive, writePlatformPackage } from '../../tools/platform-package.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { experimentYaml, testnetYaml } from '../local/command-line.ts'
 
@@ -46,7 +46,10 @@ beforeAll(async () => {
   const own = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_(?!EXTRA))/.test(name))
   const env = { ...Object.fromEntries(own), PATH, NO_COLOR: '1', TRELLIS_HOME: join(project, 'state') }
   run = $({ cwd: project, env, quiet: true, stdio: ['ignore', 'pipe', 'pipe'] })
-  await writeRelease(join(project, 'release'), { images: false, platforms: ownPlatforms })
+  const release = join(project, 'release')
+  mkdirSync(release)
+  await writeCachedPackage(join(release, `trellis-${version}.tgz`))
+  for (const platform of ownPlatforms) await writePlatformPackage(platform, release)
   write('package.json', '{ "type": "module" }')
   const tools = ['vitest', 'typescript'].map(name => `${name}@${devDependencies[name]}`)
   const archives = [`trellis-${version}.tgz`, ...ownPlatforms.map(platformArchive)].map(name => `./release/${name}`)
