@@ -1,6 +1,5 @@
 // Writes the addresses of a release into its package and its charts. The sources name none, so that every fork can publish them.
-import { hash } from 'node:crypto'
-import { globSync, mkdtempDisposableSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { extract } from 'tar'
@@ -11,15 +10,8 @@ import { releaseFiles, writeChecksums } from '../release.ts'
 import { packFolder } from '../staging.ts'
 import type { ReleaseDestination } from './destination.ts'
 
-/**
- * Rewrites the archives in the folder of a release, and its checksums. A second call changes nothing. `checkPackage` gets the file
- * name of each npm package as soon as that is ready, so that a refusal does not wait until the others are packed.
- */
-export async function addressRelease(
-  folder: string,
-  destination: ReleaseDestination,
-  checkPackage: (archive: string) => Promise<unknown>,
-): Promise<void> {
+/** Rewrites the archives in the folder of a release, and its checksums. A second call changes nothing. */
+export function addressRelease(folder: string, destination: ReleaseDestination): void {
   const { packageName, repository, version } = destination
   function addressPackage(files: string, fields: object): void {
     const file = join(files, 'package/package.json')
@@ -28,18 +20,16 @@ export async function addressRelease(
     manifest.repository = { type: 'git', url: `git+${repository}.git` }
     writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`)
   }
-  for (const platform of platforms) {
-    const archive = platformArchive(platform)
-    repack(join(folder, archive), files => addressPackage(files, { name: `${packageName}-${platform}` }))
-    await checkPackage(archive)
-  }
+  for (const platform of platforms)
+    repack(join(folder, platformArchive(platform)), files =>
+      addressPackage(files, { name: `${packageName}-${platform}` }),
+    )
   repack(join(folder, releaseFiles.package), files => {
     const optionalDependencies = Object.fromEntries(platforms.map(each => [`${packageName}-${each}`, version]))
     addressPackage(files, { name: packageName, optionalDependencies })
     for (const chart of Object.keys(releaseFiles.charts))
       addressChart(join(files, 'package/charts'), chart, destination)
   })
-  await checkPackage(releaseFiles.package)
   for (const [chart, archive] of Object.entries(releaseFiles.charts))
     repack(join(folder, archive), files => addressChart(files, chart, destination))
   writeChecksums(folder)
@@ -61,19 +51,9 @@ function setFields(file: string, fields: Readonly<Record<string, unknown>>): voi
   writeFileSync(file, document.toString({ lineWidth: 0 }))
 }
 
-function hashFiles(folder: string): string {
-  const files = globSync('**/*', { cwd: folder }).filter(path => statSync(join(folder, path)).isFile())
-  return files
-    .sort()
-    .map(path => `${path} ${hash('sha256', readFileSync(join(folder, path)))}`)
-    .join('\n')
-}
-
-/** Leaves the archive as it is if `edit` changes nothing, because compressing Node takes ten seconds. */
 function repack(archive: string, edit: (files: string) => void): void {
   using files = mkdtempDisposableSync(join(tmpdir(), 'trellis-release-'))
   extract({ file: archive, cwd: files.path, sync: true, strict: true })
-  const before = hashFiles(files.path)
   edit(files.path)
-  if (hashFiles(files.path) !== before) packFolder(files.path, archive)
+  packFolder(files.path, archive)
 }

@@ -65,9 +65,8 @@ async function prepare(destination: ReleaseDestination): Promise<void> {
   const missing = files.filter(file => !existsSync(join(folder, file)))
   if (missing.length > 0)
     throw new Error(`${folder} lacks ${missing.join(', ')}; run \`npm run release\` on each architecture`)
-  await addressRelease(folder, destination, async archive => {
-    for (const { name, file } of packagesOf(destination)) if (file === archive) await isPublished(name, file)
-  })
+  addressRelease(folder, destination)
+  for (const { name, file } of packagesOf(destination)) await isPublished(name, file)
 }
 
 async function login({ registry }: ReleaseDestination): Promise<void> {
