@@ -55,11 +55,21 @@ describe('with a liveness probe that allows freezes of 20 s, 10 s apart', () => 
     ['a second one 9 s later', [first, freeze('second', { at: '24s' })], 1],
     ['a second one 10 s later', [first, freeze('second', { at: '25s' })], 0],
     ['a second one on another node', [first, freeze('second', { at: '15s', select: { names: ['all-1'] } })], 0],
+    ['a second one in the next stage', [first, freeze('second', { stage: 2 })], 1],
+    ['a second one 10 s into the next stage', [first, freeze('second', { stage: 2, at: '10s' })], 0],
+    [
+      'a second one that may pick the same node',
+      [
+        freeze('first', { duration: '15s', select: { names: ['all-1'] } }),
+        freeze('second', { at: '16s', select: { pick: 'next-proposer' } }),
+      ],
+      1,
+    ],
     ['three repetitions', [freeze('often', { duration: '4s', repeat: { times: 3, every: '8s' } })], 0],
     ['four repetitions', [freeze('often', { duration: '4s', repeat: { times: 4, every: '8s' } })], 1],
   ])('the plan of %s', (_, faults, refusals) => {
     const errors = planErrors(place, { faults })
-    expect(errors).toEqual(Array(refusals).fill(expect.stringMatching(/freezes all-0.*leave 10 s between/)))
+    expect(errors).toEqual(Array(refusals).fill(expect.stringMatching(/freezes all-\d.*leave 10 s between/)))
   })
 })
 

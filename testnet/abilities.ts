@@ -113,10 +113,10 @@ export function chosenWorld({ cluster, simulated }: Partial<Record<'cluster' | '
 export function lacksOfProbe(node: string, { maxSeconds, gapSeconds }: FreezeLimit): Lacks {
   const raise = "raise the probe's `failureThreshold`"
   const shorten = `give the fault a \`duration\` of at most ${maxSeconds}s`
-  const separate = gapSeconds > 0 ? ` and leave ${gapSeconds} s between two freezes of a node` : ''
+  const separate = `leave ${gapSeconds} s between two freezes of a node`
   const lack = {
     reason: `the fault freezes ${node}, and its liveness probe can end a freeze after ${maxSeconds} s`,
-    fix: maxSeconds > 0 ? `${shorten}${separate}, or ${raise}` : raise,
+    fix: maxSeconds > 0 ? `${shorten} and ${separate}, or ${raise}` : raise,
     beyondMs: maxSeconds * 1_000,
     gapMs: gapSeconds * 1_000,
   }

@@ -80,11 +80,15 @@ function repetitionsByName({ compiled }: IntendedRun): Map<string, CompiledFault
 }
 
 /** Returns the nodes or services that must have the ability for the fault. */
-export function nodesInvolved(need: Ability, { fault, targets }: CompiledFault, { nodes }: TestnetFacts): string[] {
-  if (need === 'failpoint') return watchedNodes(fault, nodes).map(({ name }) => name)
-  if (need === 'testnetLink') return nodes.map(({ name }) => name)
-  return fault.select.pick ? matchingNodes(nodes, fault.select).map(({ name }) => name) : [...targets]
+export function nodesInvolved(need: Ability, compiled: CompiledFault, testnet: TestnetFacts): string[] {
+  if (need === 'failpoint') return watchedNodes(compiled.fault, testnet.nodes).map(({ name }) => name)
+  if (need === 'testnetLink') return testnet.nodes.map(({ name }) => name)
+  return possibleTargets(compiled, testnet)
 }
+
+/** A fault with `pick` chooses among the nodes that it selects only when it begins. */
+const possibleTargets = ({ fault, targets }: CompiledFault, { nodes }: TestnetFacts): string[] =>
+  fault.select.pick ? matchingNodes(nodes, fault.select).map(({ name }) => name) : [...targets]
 
 function refusalsOfFault(compiled: CompiledFault, run: IntendedRun): SiteRefusal[] {
   const { testnet } = run
@@ -111,19 +115,16 @@ function lacksOfTargets(needs: readonly Ability[], compiled: CompiledFault, run:
   return found
 }
 
-/** Returns how long the fault holds the node, together with the earlier faults of its stage that leave no gap of `gapMs`. */
+/** Returns how long the fault may hold the node, together with the earlier faults that leave no gap of `gapMs`. */
 function heldMs(compiled: CompiledFault, node: string, run: IntendedRun, gapMs = 0): number {
-  const { traits, fault } = compiled
-  if (traits.ends === 'by-itself') return 0
-  const isOfNode = (outage: Outage): boolean => outage.node === node
-  const own = plannedOutages([compiled]).find(isOfNode)
-  if (!own) return fault.durationMs ?? Infinity
-  const holding = run.compiled.filter(
-    other => keepsNodesDown(other.traits) && other.fault.stage?.number === fault.stage?.number,
-  )
-  const latestFirst = plannedOutages(holding)
-    .filter(isOfNode)
-    .sort((a, b) => b.to - a.to)
+  const outagesUnder = (faults: readonly CompiledFault[]): Outage[] => {
+    const holding = faults.filter(({ traits }) => keepsNodesDown(traits))
+    const aimed = holding.map(each => ({ ...each, targets: possibleTargets(each, run.testnet) }))
+    return plannedOutages(aimed).filter(outage => outage.node === node)
+  }
+  const [own] = outagesUnder([compiled])
+  if (!own) return 0
+  const latestFirst = outagesUnder(run.compiled).sort((a, b) => b.to - a.to)
   let since = own.from
   for (const { from, to } of latestFirst) if (from < since && to + gapMs > since) since = from
   return own.to - since

@@ -8,6 +8,7 @@ import { needsOf } from '../faults/needs.ts'
 import type { RunHistory } from '../history/history.ts'
 import type { IntendedRun } from '../model/intended-run.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
+import { writtenName } from '../model/values.ts'
 import { CANNOT_PASS, findGapObstacles, lacksWithoutWatch } from '../verdict/foresight.ts'
 import type { Session } from './session.ts'
 
@@ -51,7 +52,7 @@ async function withLiveLacks(session: Session, compiled: readonly CompiledFault[
     ...ofHosts.get(node),
     ...target.lacksOf(node),
   })
-  return { ...runOf(session), compiled, lacksOf }
+  return { ...runOf(session), lacksOf }
 }
 
 const withoutTargets = (compiled: readonly CompiledFault[]): string[] =>
@@ -65,10 +66,11 @@ export async function runProblems(session: Session): Promise<string[]> {
   return [...withoutTargets(session.compiled), ...findObstacles(run).map(obstacleText)]
 }
 
-/** Returns the same for faults that a script adds. */
-export async function faultProblems(session: Session, compiled: readonly CompiledFault[]): Promise<string[]> {
-  const run = await withLiveLacks(session, compiled)
-  return [...withoutTargets(compiled), ...findFaultObstacles(run).map(obstacleText)]
+/** Returns the same for a fault that a script has added. What the earlier faults have done counts too. */
+export async function faultProblems(session: Session, added: CompiledFault): Promise<string[]> {
+  const run = await withLiveLacks(session, [added])
+  const own = findFaultObstacles(run).filter(({ fault }) => fault === writtenName(added.fault))
+  return [...withoutTargets([added]), ...own.map(obstacleText)]
 }
 
 /** Returns the gaps that will keep the run from passing. The history of the steady state shows more of them. */

@@ -89,8 +89,7 @@ export async function injectScript(
     const chain = chains.find(({ session }) => ownFault(session, name))
     if (!chain) return abort(`fault ${name} selects a testnet that is not part of the run`)
     const { session, prepare } = chain
-    const own = [compiledOf(name)]
-    const [problem] = await faultProblems(session, own)
+    const [problem] = await faultProblems(session, compiledOf(name))
     if (problem !== undefined) return abort(problem)
     if (await prepare(compiledOf(name))) {
       step.spec = spec = { ...spec, at: asDuration(now() - startedAt) }

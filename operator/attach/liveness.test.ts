@@ -5,21 +5,21 @@ const httpGet = { path: '/health', port: 26_657 }
 const exec = (...command: string[]) => ({ exec: { command } })
 
 test.each([
-  [{ httpGet }, { maxSeconds: 20, gapSeconds: 10 }],
+  [{ httpGet }, { maxSeconds: 20, gapSeconds: 11 }],
   [
     { grpc: { port: 9_090 }, periodSeconds: 5, failureThreshold: 2, timeoutSeconds: 3 },
-    { maxSeconds: 7, gapSeconds: 5 },
+    { maxSeconds: 7, gapSeconds: 6 },
   ],
   [
     { httpGet, periodSeconds: 1, timeoutSeconds: 5 },
-    { maxSeconds: 14, gapSeconds: 1 },
+    { maxSeconds: 14, gapSeconds: 2 },
   ],
   [
     { httpGet, failureThreshold: 1 },
-    { maxSeconds: 0, gapSeconds: 0 },
+    { maxSeconds: 0, gapSeconds: 1 },
   ],
-  [exec('cometbft', 'status'), { maxSeconds: 20, gapSeconds: 10 }],
-  [exec('sh', '-c', 'test -f /ready && curl localhost'), { maxSeconds: 20, gapSeconds: 10 }],
+  [exec('cometbft', 'status'), { maxSeconds: 20, gapSeconds: 11 }],
+  [exec('sh', '-c', 'test -f /ready && curl localhost'), { maxSeconds: 20, gapSeconds: 11 }],
   [exec('/bin/sh', '-c', 'pgrep cometbft'), undefined],
   [{ tcpSocket: { port: 26_657 } }, undefined],
 ])('the probe %j allows the freezes %j', (livenessProbe, limit) => {

@@ -17,6 +17,6 @@ export function findFreezeLimit({ spec }: Pod, container: string | undefined): F
   // The first attempt may begin together with the freeze, and none begins before the last has ended.
   const lastAttemptAt = (failureThreshold - 1) * Math.max(periodSeconds, timeoutSeconds)
   // Only an attempt that succeeds resets the count of failures, and a shorter gap may have no attempt.
-  const gapSeconds = failureThreshold > 1 ? periodSeconds : 0
+  const gapSeconds = (failureThreshold > 1 ? periodSeconds : 0) + MARGIN_SECONDS
   return { maxSeconds: lastAttemptAt + timeoutSeconds - MARGIN_SECONDS, gapSeconds }
 }
