@@ -93,6 +93,8 @@ const urlsWithKeys = [
   ['https://eth.KEY.rpc.example/', hex],
   ['wss://me@eth.main.KEY.example:8546', '0b9d6c1e-52f7-4a38-9e41-7c2a8f3d5b60'],
   ['https://rpc.example/eth?key=KEY&batch=1', 'abc123'],
+  ['https://203.0.113.7/?key=KEY&batch=1', 'abc123'],
+  ['https://rpc.example/eth?key=KEY&batch=1', 'Ab3d/E9f'],
   ['http://127.0.0.1:8545/?chain=1&key=KEY&batch=1', 'Zk4Tq9Lm'],
   ['https://rpc.example/v2/KEY', `live.${hex}`],
   ['https://rpc.example/KEY/eth', `eyJhbGciOiJub25lIn0.${'eyJzdWIiOiIxIn0'.repeat(40)}.Zk4Tq9Lm2Xw7Rb5N`],
@@ -103,6 +105,10 @@ const urlsWithKeys = [
   ['rpc.example/v3/KEY', hex],
   ['$UPSTREAM/v2/KEY', hex],
 ] as const
+
+test('finds a short key in a path that continues the URL of a provider', () => {
+  expect(secretsIn({ request: { url: 'https://rpc.example', get: '/eth?key=abc123' } })).toContain('abc123')
+})
 
 test.each(urlsWithKeys)('finds the key in %s, wherever that URL is written', (form, secret) => {
   const placesOf = (url: string) => [
@@ -134,7 +140,7 @@ test.each([
   `http://a/delegations/cosmos1${'qpzry9x8gf'.repeat(4)}`,
   'http://a/api/getTransactionByBlockNumber/arbitrum-sepolia-2',
   'http://quickstart-validators-12:8545/ http://quickstart-validators-12.team.svc/',
-  'http://a/get?key=color&key=0x1f&key=123456',
+  'http://a/get?key=color&key=0x1f&key=123456&key=users/bob',
   'https://rpc.example/get?key=entry{index}',
   'http://a/?method=engine_forkchoiceUpdatedV3',
   'http://a/abci_query?path=%22%2Fcosmos.bank.v1beta1.Query%2FAllBalances%22',

@@ -98,7 +98,8 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
     const isNamed = parent === 'env' || parent === 'headers' || isSecretField(label)
     const text = String(inner)
     // The path of a request continues its URL.
-    if ((field === 'get' || field === 'post') && 'url' in value) return replaceKeysOfUrl(inText(text, replace), replace)
+    if ((field === 'get' || field === 'post') && 'url' in value)
+      return replaceKeysOfUrl(inText(text, replace), replace, String(value.url))
     const rest = isNamed ? inNamed(label, text, replace) : text
     const replaced = parent === 'files' ? inFile(rest, replace) : inText(rest, replace)
     return replaced === text ? inner : replaced

@@ -21,9 +21,9 @@ const HOST = /(:\\?\/\\?\/(?:[^/@?,]*@)?)([\w.-]+)(?=\.)/g
 /** The names that clouds give to machines have dashes. */
 const LONG_LABEL = /^[a-z\d]{26,63}$/i
 /** The value of a parameter for a key, if it is too short for `LONG_PART` and has no placeholder. */
-const SHORT_VALUE = /(?<=[?&](?:api[-_]?)?key=)[\w%+~.-]{1,15}(?<!\.)(?![\w%+~{$-]|\.\w)/gi
-/** A provider has TLS and a domain. */
-const PROVIDER = /^(?:http|ws|grpc)s:\\?\/\\?\/[^/?]*\.[a-z]{2,}(?:[:/?\\]|$)/i
+const SHORT_VALUE = /(?<=[?&](?:api[-_]?)?key=)[\w%+~./-]{1,15}(?<![./])(?![\w%+~{$-]|\.\w)/gi
+/** A provider has TLS, and a domain or an address other than that of loopback. */
+const PROVIDER = /^(?:http|ws|grpc)s:\\?\/\\?\/(?!127\.)[^/?]*\.\w+(?:[:/?\\]|$)/i
 /** What follows such a word is the name of public data. */
 const AFTER_PUBLIC_WORD =
   /[/?&_-](hash|tx|txid|transaction|block|header|root|addr|address|account|balance|validator|pubkey|data|ipfs|p2p|commit|blob|sha256)(e?s)?\\?[/=:]$/i
@@ -38,7 +38,7 @@ const MAX_NAME_CHARS = 23
 const isWords = (part: string): boolean =>
   part
     .replace(ESCAPE, '+')
-    .split(/[-_+.]/)
+    .split(/[-_+./]/)
     .every(word => WORD.test(word))
 
 function isKey(part: string): boolean {
@@ -59,10 +59,10 @@ const isKeyLabel = (label: string): boolean => USUAL_KEY.test(label) || (LONG_LA
 /** At a node, `key` may also name an entry of its store. */
 const isEntryName = (value: string): boolean => isWords(value) || CHAIN_VALUE.test(value) || /^\d+$/.test(value)
 
-/** Replaces the keys in one URL, or in its path and query. */
-export const replaceKeysOfUrl = (url: string, replace: Replace): string =>
+/** Replaces the keys in one URL, or in a path and query that continue the URL `base`. */
+export const replaceKeysOfUrl = (url: string, replace: Replace, base = url): string =>
   url
-    .replace(SHORT_VALUE, value => (PROVIDER.test(url) || !isEntryName(value) ? replace(value) : value))
+    .replace(SHORT_VALUE, value => (PROVIDER.test(base) || !isEntryName(value) ? replace(value) : value))
     .replace(LONG_PART, (part, at: number) => {
       const before = url.slice(Math.max(0, at - PUBLIC_WORD_CHARS), at)
       const isHost = /:\\?\/\\?\/$/.test(before) && !/^(:[^/@]*)?@/.test(url.slice(at + part.length))
