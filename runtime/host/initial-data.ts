@@ -7,6 +7,7 @@ import {
   readdirSync,
   readFileSync,
   readlinkSync,
+  rmdirSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -66,15 +67,23 @@ export function restoreInitialData(place: Place, keep: readonly string[]): void 
   for (const [path, stats] of changedAmong(ownDataFiles(place), place).reverse()) {
     const copy = join(copyOf(place), path)
     if (isKept(path) || (stats.isDirectory() && (fileStatsOf(copy) || readdirSync(path).length > 0))) continue
-    // What is mounted cannot be deleted.
-    if (stats.isDirectory() && stats.dev !== fileStatsOf(dirname(path))?.dev) continue
     if (roots.includes(path) && fileStatsOf(copy)) writeFileSync(path, readFileSync(copy))
-    else rmSync(path, { recursive: true })
+    else if (stats.isDirectory()) removeUnlessMounted(path)
+    else rmSync(path)
   }
   // Saved data may continue under an image that lacks some of the copied volumes.
   for (const root of roots.toReversed())
     for (const [path] of filesAt(copyOf(place), root.slice(1)))
       if (!fileStatsOf(`/${path}`)) copyEntry(join(copyOf(place), path), `/${path}`)
+}
+
+/** A volume inside another one may lie on the same device, so only the kernel's refusal shows that it is mounted. */
+function removeUnlessMounted(emptyFolder: string): void {
+  try {
+    rmdirSync(emptyFolder)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EBUSY') throw error
+  }
 }
 
 /** Returns why a wipe would leave the node its chain, with the fix. `pids`: its processes, if it runs. */
