@@ -53,7 +53,8 @@ async function expectSurvival(from: number, count: number): Promise<void> {
 
 test('validators that lose power keep their final blocks, and never sign twice', () => expectSurvival(1, 3))
 
-test('the same holds for more seeds', { tags: 'full' }, () => expectSurvival(4, isFull ? 1_000 : 9))
+// The first six seeds have each number of validators with and without the cut, and one DAG.
+test('the same holds for more seeds', { tags: 'full' }, () => expectSurvival(4, isFull ? 1_000 : 3))
 
 test('the calls that a slow disk delayed just before a kill are counted', { tags: 'full' }, async () => {
   // The lease is renewed after 2.25 s, and not again before the kill.

@@ -23,15 +23,23 @@ const experiments = examplesOf('ChaosExperiment')
   .map(file => ({ file, experiment: read(file) }))
   .filter(({ experiment }) => !experiment.spec.variations)
 
-/** With the cheapest stack and hardly any load, a run costs a fifth. The full campaign runs the testnet as it is. */
-function testnetOf({ spec }: { spec: { testnet: string } }): object {
-  const { testnet } = testnets.find(({ testnet }) => testnet.metadata.name === spec.testnet)!
+/** These have settings of their own stack, or are its only run with lossy links or with a snapshot. */
+const keepingTheirStack = ['weights', 'random-mesh', 'ordinary-lines', 'snapshot-join']
+
+/** The cost of a run grows with the number of connections, and most experiments run on the quickstart. */
+const smallQuickstartGroups = [
+  { name: 'boot', role: 'bootstrap', region: 'east' },
+  { name: 'miner', role: 'miner', count: 4 },
+]
+
+/** Returns the testnet with the cheapest stack and hardly any load. The full campaign runs it as it is. */
+function cheapTestnet(name: string): object {
+  const { testnet } = testnets.find(({ testnet }) => testnet.metadata.name === name)!
   const { network, load, groups } = testnet.spec
-  // An override may name a setting that only the testnet's own stack has.
-  const keepsStack = groups.some((group: object) => 'overrides' in group)
   const cheap = {
-    network: keepsStack ? network : { ...network, stack: 'websocket' },
+    network: keepingTheirStack.includes(name) ? network : { ...network, stack: 'websocket' },
     load: load && { ...load, rate: 1 },
+    groups: name === 'quickstart' ? smallQuickstartGroups : groups,
   }
   return isFull ? testnet : { ...testnet, spec: { ...testnet.spec, ...cheap } }
 }
@@ -73,7 +81,7 @@ test('the experiments that guides quote are among these', () => {
 })
 
 test.for(experiments.filter(({ file }) => !isTyped(file)))('$file passes', async ({ experiment }) => {
-  await passingRun(experiment, testnetOf(experiment))
+  await passingRun(experiment, cheapTestnet(experiment.spec.testnet))
 })
 
 const hasExperiment = (name: string): boolean => experiments.some(({ experiment }) => experiment.spec.testnet === name)
@@ -82,7 +90,7 @@ test.for(testnets.filter(({ testnet }) => !hasExperiment(testnet.metadata.name))
   '$file heals after a miner was cut off',
   async ({ testnet }) => {
     const fault = '{ name: cut, duration: 5s, select: { roles: [miner], count: 1 }, partition: { shape: isolate } }'
-    await passingRun(experimentYaml('any', fault), testnet)
+    await passingRun(experimentYaml('any', fault), cheapTestnet(testnet.metadata.name))
   },
 )
 

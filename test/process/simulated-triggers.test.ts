@@ -15,9 +15,9 @@ const testnet = `apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata: { name: small }
 spec:
-  network: { stack: websocket }
+  network: { stack: websocket, topology: { shape: full } }
   chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
-  groups: [{ name: boot, role: bootstrap }, { name: miner, role: miner, count: 4 }, { name: whale, role: miner, weight: 150 }]
+  groups: [{ name: miner, role: miner, count: 4 }]
 `
 
 const yamlOf = (...faults: string[]): string => experimentYaml('small', faults.join('\n    - '))
@@ -77,7 +77,7 @@ test('a stage begins after the heal from the one before, and its times count fro
 
 test('a vote is a signature too', async () => {
   const { record } = await run(
-    '{ name: nap, when: { event: signed, nodes: { names: [miner-0] } }, duration: 2s, repeat: { times: 6 }, select: { names: [boot-0] }, latency: { delay: 50ms } }',
+    '{ name: nap, when: { event: signed, nodes: { names: [miner-0] } }, duration: 2s, repeat: { times: 6 }, select: { names: [miner-1] }, latency: { delay: 50ms } }',
   )
   const votes = record.events.filter(({ node, event }) => node === 'miner-0' && event.kind === 'voted')
   expect(record.starts!.some(({ cause }) => votes.some(({ event }) => event.at === cause!.at))).toBe(true)
@@ -130,12 +130,13 @@ test('a node is isolated a moment after its reorg', async () => {
 })
 
 test('the validator with the most weight stays down after another fault has ended, and is not picked again', async () => {
-  const { record } = await run(
+  const withWhale = testnet.replace('count: 4 }', 'count: 4 }, { name: whale, role: miner, weight: 150 }')
+  const experiment = yamlOf(
     '{ name: slow, duration: 4s, latency: { delay: 50ms } }',
     '{ name: gone, when: { after: slow, delay: 1s }, select: { pick: most-weight }, kill: {} }',
     '{ name: next, at: 8s, duration: 2s, select: { pick: most-weight }, pause: {} }',
   )
-  const [slow, gone, next] = record.windows
+  const [slow, gone, next] = (await passingRun(experiment, withWhale)).record.windows
   expect(gone!.targets).toEqual(['whale-0'])
   expect(next!.targets).toEqual(['miner-0'])
   expect(gone!.injectedAt! - slow!.endedAt!).toBeGreaterThanOrEqual(1_000)
@@ -182,15 +183,6 @@ test('the limits of a fault hold over all its repetitions', async () => {
 })
 
 describe('faults that begin late, wait for a height or last until the end', () => {
-  const testnet = `apiVersion: trellis.dev/v1alpha1
-kind: Testnet
-metadata: { name: small }
-spec:
-  network: { stack: websocket }
-  chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
-  groups: [{ name: boot, role: bootstrap }, { name: miner, role: miner, count: 4 }]
-`
-
   test.each([
     ['begins late', '{ name: down, at: 40s, select: { names: [miner-1] }, kill: {} }'],
     ['waits for a height', '{ name: down, when: { height: 100 }, select: { names: [miner-1] }, kill: {} }'],
