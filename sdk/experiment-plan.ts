@@ -1,5 +1,6 @@
 // The testnet of an experiment, and what each of its runs will do to it, computed before the first begins.
 
+import type { RuleViolation } from '../api/errors.ts'
 import { formatPlace } from '../api/errors.ts'
 import { lacksOfHost } from '../api/host-faults.ts'
 import type { ParsedDocument } from '../api/parse.ts'
@@ -107,8 +108,16 @@ export function planRuns(
     return []
   })
   if (misfits.length > 0) throw unfitError(value, misfits)
-  refuse(document, [...checkSeriesAbility(value, lacksOf(chosen, place.world)), ...violations])
+  const mistakes = [...checkSeriesAbility(value, lacksOf(chosen, place.world)), ...violations]
+  if (mistakes.length > 0) refuse(document, [...mistakes, ...obstaclesAsViolations(planned)])
   return planned
+}
+
+/** A refusal takes the place of the plan, so it must also name what the plan would have shown as errors. */
+function obstaclesAsViolations(planned: readonly PlannedRun[]): RuleViolation[] {
+  const fatal = planned.flatMap(({ plan }) => plan.warnings).filter(({ fatal }) => fatal)
+  const byText = new Map(fatal.map(warning => [warning.text, warning]))
+  return [...byText.values()].map(({ path = ['spec'], text }) => ({ path, message: text, fix: '' }))
 }
 
 /**

@@ -95,6 +95,26 @@ test('reports the refusals of a site together with the mistakes in a file', () =
   )
 })
 
+test('reports a field that the site refuses together with the obstacles of the run', () => {
+  const faults = [fault({ kill: {}, select: one }), fault({ cpu: { limit: '50m' } }, 'slow')]
+  expect(() => planErrors(testnetAt('attachedContainer'), { faults, repeat: 2 })).toThrow(
+    /(?=.*cannot limit the CPU)(?=.*`durability` is not tested)(?=.*has no operator)/s,
+  )
+})
+
+test.each<[object, number]>([
+  [{ at: '3s', pause: {} }, 1],
+  [{ at: '3s', kill: {} }, 1],
+  [{ at: '3s', restart: {} }, 1],
+  [{ at: '10s', pause: {} }, 0],
+  [{ when: { height: 20 }, pause: {} }, 0],
+  [{ at: '3s', duration: '2s', repeat: { times: 4, every: '10s' }, pause: {} }, 0],
+])('a fault %j on a node that is killed for the first 10 s has %i errors', (fields, count) => {
+  const faults = [fault({ kill: {}, select: one }), fault({ select: one, ...fields }, 'second')]
+  const refusal = 'fault hit already keeps all-0 down: choose another node or time'
+  expect(planErrors(testnetAt('builtIn'), { faults })).toEqual(Array(count).fill(refusal))
+})
+
 test('names all reasons for which a run cannot pass at once', () => {
   const faults = [fault({ kill: {}, select: one }), fault({ clock: { ahead: '1h' } }, 'skew')]
   const limits = [
@@ -118,6 +138,7 @@ describe.each(attached)('restarts at the site %s', site => {
     [[fault({ kill: { stagger: '20s' } })]],
     [[fault({ kill: {}, select: { pick: 'most-weight' } })]],
     [[killOne, fault({ at: '1m', kill: {} }, 'all')]],
+    [[killOne, fault({ when: { after: 'hit', delay: '1m' }, kill: {} }, 'all')]],
     [[killOne, fault({ pause: {}, select: rest }, 'rest')]],
   ])('cannot test durability in %j, and the advised setting accepts that', faults => {
     expect(planErrors(testnetAt(site), { faults })).toEqual([expect.stringContaining('acceptGaps: [durability]')])
@@ -128,6 +149,7 @@ describe.each(attached)('restarts at the site %s', site => {
     [[fault({ kill: { stagger: '1s' } })]],
     [[{ ...killOne, duration: undefined }]],
     [[killOne, fault({ at: '5s', kill: {}, select: rest }, 'rest')]],
+    [[killOne, fault({ when: { after: 'hit' }, kill: {}, select: rest }, 'rest')]],
     [[killOne, fault({ when: { height: 20 }, kill: {}, select: rest }, 'rest')]],
   ])('may pass in %j', faults => expect(planErrors(testnetAt(site), { faults })).toEqual([]))
 })

@@ -20,6 +20,7 @@ import { plannedConnectivity, plannedOutages } from '../model/timeline.ts'
 import { keepsNodesDown, whyOnlyKernel } from '../model/traits.ts'
 import { watchedNodes, whyNeverBegins } from '../model/triggers.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
+import { whyCertainlyDown } from './already-down.ts'
 import type { ChaosExperiment } from './schema.ts'
 
 /** Returns the obstacle as one sentence. */
@@ -44,6 +45,8 @@ export function findFaultObstacles(run: IntendedRun): RunObstacle[] {
       whyNeverBegins(compiled.fault, testnet),
       faultTypeOf(compiled.fault.action).whyNotOnChain?.(compiled, testnet),
       whyNoPartition(compiled, testnet),
+      // A script may lift its earlier faults at any time.
+      run.isScripted ? undefined : whyCertainlyDown(compiled, run.compiled),
     ].filter(text => text !== undefined)
   return [...repetitionsByName(run)].flatMap(([fault, repetitions], index) => {
     const texts = repetitions.map(textsOf).find(({ length }) => length > 0) ?? []
@@ -123,7 +126,8 @@ function heldMs(compiled: CompiledFault, node: string, run: IntendedRun, gapMs =
     return plannedOutages(aimed).filter(outage => outage.node === node)
   }
   const [own] = outagesUnder([compiled])
-  if (!own) return 0
+  // A fault that freezes and thaws a node by itself may leave no gap either.
+  if (!own) return compiled.traits.ends === 'by-itself' ? 0 : (compiled.fault.durationMs ?? Infinity)
   const latestFirst = outagesUnder(run.compiled).sort((a, b) => b.to - a.to)
   let since = own.from
   for (const { from, to } of latestFirst) if (from < since && to + gapMs > since) since = from

@@ -32,9 +32,10 @@ import { matchingNodes } from '../model/select.ts'
 import { timeInStage } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timeline.ts'
-import { actsOnProcesses, endsProcess, isMomentary, keepsNodesDown, stopsNodes } from '../model/traits.ts'
+import { endsProcess, isMomentary, keepsNodesDown, stopsNodes } from '../model/traits.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from '../model/triggers.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
+import { findDownTargets } from './already-down.ts'
 import { findObstacles } from './obstacles.ts'
 
 export interface PlannedSide {
@@ -332,33 +333,11 @@ function unlinkedWarnings(fault: CompiledFault, all: readonly CompiledFault[], {
   return hasLink ? [] : [{ fatal: false, fault: fault.fault.name, text }]
 }
 
-/** Kills and pauses of nodes that another fault keeps down at the time. */
-function downWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warning[] {
-  const { name } = fault.fault
-  if (!actsOnProcesses(fault.traits)) return []
-  const others = all.filter(
-    other =>
-      other !== fault &&
-      other.fault.name !== fault.fault.when?.after?.fault &&
-      (other.traits.process === 'kill' || fault.traits.process === 'pause'),
-  )
-  return plannedOutages([{ ...fault, traits: { ...fault.traits, process: 'kill' } }]).flatMap(({ node, from }) => {
-    // Of two faults at the same time, the first in the list acts first. A fault ends a moment later than planned.
-    const other = others.find(each =>
-      plannedOutages([each]).some(
-        hit => hit.node === node && (hit.from - from || all.indexOf(each) - all.indexOf(fault)) < 0 && from <= hit.to,
-      ),
-    )
-    if (!other) return []
-    return [
-      {
-        fatal: false,
-        fault: name,
-        text: `fault ${other.fault.name} already keeps ${node} down: choose another node or time`,
-      },
-    ]
-  })
-}
+/** Kills and pauses of nodes that another fault may keep down at the time. Where that is certain, it is an obstacle. */
+const downWarnings = (fault: CompiledFault, all: readonly CompiledFault[]): Warning[] =>
+  findDownTargets(fault, all)
+    .filter(({ isCertain }) => !isCertain)
+    .map(({ text }) => ({ fatal: false, fault: fault.fault.name, text }))
 
 /** The lag of a fault is that of its targets, which have to answer for it. */
 function lagWarnings(compiled: CompiledFault, experiment: Experiment): Warning[] {

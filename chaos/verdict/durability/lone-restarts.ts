@@ -4,6 +4,7 @@ import { RESTART_MS } from '../../history/constants.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../../model/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { endsProcess, keepsNodesDown, losesData } from '../../model/traits.ts'
+import type { ExperimentFault } from '../../model/values.ts'
 
 interface PlannedEnd {
   readonly compiled: CompiledFault
@@ -11,6 +12,8 @@ interface PlannedEnd {
   readonly from: number
   readonly to: number
 }
+
+type FaultsByName = ReadonlyMap<string, ExperimentFault>
 
 function plannedEnds(compiled: CompiledFault): PlannedEnd[] {
   const { fault, traits, targets } = compiled
@@ -21,12 +24,19 @@ function plannedEnds(compiled: CompiledFault): PlannedEnd[] {
   })
 }
 
-function mayOverlap(own: PlannedEnd, other: PlannedEnd): boolean {
+/** Returns whether the fault begins only after the other one has ended, so that they are at least as far apart as planned. */
+function waitsFor(fault: ExperimentFault, other: ExperimentFault, byName: FaultsByName): boolean {
+  const before = fault.when?.after && byName.get(fault.when.after.fault)
+  return before !== undefined && (before === other || waitsFor(before, other, byName))
+}
+
+function mayOverlap(own: PlannedEnd, other: PlannedEnd, byName: FaultsByName): boolean {
   const { fault } = own.compiled
   const { fault: otherFault } = other.compiled
   if (fault.stage?.number !== otherFault.stage?.number) return other.to === Infinity
   // Only the run shows when a trigger comes.
-  if (fault !== otherFault && (fault.when || otherFault.when)) return true
+  const isOrdered = fault === otherFault || waitsFor(fault, otherFault, byName) || waitsFor(otherFault, fault, byName)
+  if ((fault.when || otherFault.when) && !isOrdered) return true
   return other.from <= own.to && own.from <= other.to
 }
 
@@ -34,9 +44,12 @@ function mayOverlap(own: PlannedEnd, other: PlannedEnd): boolean {
 export function findLoneRestarts(faults: readonly CompiledFault[], { nodes }: TestnetFacts): CompiledFault[] {
   const ending = faults.filter(({ traits }) => endsProcess(traits))
   const all = ending.flatMap(plannedEnds)
+  const byName = new Map(faults.map(({ fault }) => [fault.name, fault]))
   const isAlone = (own: PlannedEnd): boolean => {
     // Each target that is picked during the run may be one more node.
-    const down = all.filter(other => mayOverlap(own, other)).map(end => (end.compiled.isTentative ? end : end.node))
+    const down = all
+      .filter(other => mayOverlap(own, other, byName))
+      .map(end => (end.compiled.isTentative ? end : end.node))
     return new Set(down).size < nodes.length
   }
   return ending.filter(

@@ -1,0 +1,54 @@
+// Finds the targets of a fault on processes that another fault keeps down when their turn comes. Pure.
+
+import { type CompiledFault, staggerOf } from '../model/link-rules.ts'
+import { plannedOutages } from '../model/timeline.ts'
+import { actsOnProcesses, keepsNodesDown } from '../model/traits.ts'
+
+/** Faults begin and end a little later than planned, so the order of two that are this close is open. */
+const MARGIN_MS = 1_000
+
+interface DownTarget {
+  /** Names the node and the other fault, and says what to change. */
+  readonly text: string
+  /** True if the fault is sure to have no effect there, so that the run cannot pass. */
+  readonly isCertain: boolean
+}
+
+/** Returns whether the file alone says when the fault hits which nodes. A single repetition may miss its target. */
+const isFixed = (compiled: CompiledFault): boolean =>
+  !compiled.fault.when &&
+  !compiled.fault.repetition &&
+  !compiled.isTentative &&
+  !compiled.traits.oneProcess &&
+  staggerOf(compiled) === 0
+
+/** Returns an entry for each such target. `all` has the faults of the run in the order of the file. */
+export function findDownTargets(fault: CompiledFault, all: readonly CompiledFault[]): DownTarget[] {
+  if (!actsOnProcesses(fault.traits)) return []
+  const others = all.filter(
+    other =>
+      other !== fault &&
+      other.fault.name !== fault.fault.when?.after?.fault &&
+      (other.traits.process === 'kill' || fault.traits.process === 'pause'),
+  )
+  const outages = others.flatMap(other => plannedOutages([other]).map(outage => ({ ...outage, other })))
+  return plannedOutages([{ ...fault, traits: { ...fault.traits, process: 'kill' } }]).flatMap(({ node, from }) => {
+    // Of two faults at the same time, the first in the list acts first. A fault ends a moment later than planned.
+    const outage = outages.find(
+      each =>
+        each.node === node && (each.from - from || all.indexOf(each.other) - all.indexOf(fault)) < 0 && from <= each.to,
+    )
+    if (!outage) return []
+    const { other } = outage
+    const isInside = outage.from + MARGIN_MS <= from && from + MARGIN_MS <= outage.to
+    const isSameStage = other.fault.stage?.number === fault.fault.stage?.number
+    return {
+      text: `fault ${other.fault.name} already keeps ${node} down: choose another node or time`,
+      isCertain: isInside && isSameStage && isFixed(fault) && isFixed(other) && keepsNodesDown(other.traits),
+    }
+  })
+}
+
+/** Returns the text for a target that is sure to be down; undefined if the fault has none. */
+export const whyCertainlyDown = (fault: CompiledFault, all: readonly CompiledFault[]): string | undefined =>
+  isFixed(fault) ? findDownTargets(fault, all.filter(isFixed)).find(({ isCertain }) => isCertain)?.text : undefined
