@@ -28,8 +28,10 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
   const value = valueAt(document, path)
   const { title, examples, unit } = describedAt(schema, path)
   const accepts = (text: string): boolean => schemaAt(schema, path)?.safeParse(text).success === true
+  // The examples of a unit are the same for all its fields, whatever their ranges.
+  const fitting = unit ? examples.filter(accepts) : examples
   const write =
-    (unit && unitFix(unit, value, accepts)) ?? (examples.length > 0 ? `write for example ${list(examples)}` : '')
+    (unit && unitFix(unit, value, accepts)) ?? (fitting.length > 0 ? `write for example ${list(fitting)}` : '')
   const violation = (message: string, fix: string): RuleViolation[] => [{ path, message, fix }]
   if (value === undefined) return violation('is missing', write || addition(path, schema))
   switch (issue.code) {

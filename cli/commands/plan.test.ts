@@ -86,3 +86,19 @@ test('`plan` refuses a limit on lost transactions where Trellis can send none', 
   const { code, stderr } = await callCommand(cli, 'plan', ...files(experiment, on))
   expect([code, stderr]).toEqual([3, expect.stringContaining('spec.heal.lostTransactions: cannot be measured')])
 })
+
+test('`plan` of a file with a Testnet and an experiment says how to plan the experiment', async () => {
+  const experiment = document('ChaosExperiment', 'testnet: small, faults: [{ name: nap, duration: 9s, pause: {} }]')
+  const file = cli.file('both.yaml', `${document('Testnet', testnet(four))}---\n${experiment}`)
+  expect((await callCommand(cli, 'plan', file)).stderr).toContain(`add \`--on ${file}\``)
+  expect(await callCommand(cli, 'plan', file, '--on', file)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('nap'),
+  })
+})
+
+test('`plan` gives only examples of a duration that the field accepts', async () => {
+  const experiment = 'heal: { within: 200ms }, faults: [{ name: nap, duration: 9s, pause: {} }]'
+  const { stderr } = await callCommand(cli, 'plan', ...files(experiment, testnet(four)))
+  expect(stderr).toContain('must be at least 1s; write for example `5s`')
+})

@@ -62,7 +62,8 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
         return terminal.out(texts.join(format === 'json' ? '\n' : '\n---\n'))
       }
       checkReports(options)
-      if (documents.every(({ kind }) => kind === 'ChaosExperiment'))
+      const experiments = documents.filter(({ kind }) => kind === 'ChaosExperiment')
+      if (experiments.length === documents.length || (experiments.length > 0 && options.on !== undefined))
         return experimentPlan(file, documents, options, terminal, setExit)
       if (options.on !== undefined) throw new UsageError('--on is only for experiments', 'leave it out')
       const testnet = await withSelections(
@@ -79,6 +80,7 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       const layout = { wide: format === 'wide', columns: terminal.columns, inPods: selectsPods(testnet.spec) }
       if (format === 'json' || format === 'yaml') terminal.out(encode(testnet.others ? results : results[0], format))
       else terminal.out(results.map(result => planText(result, layout)).join('\n\n'))
+      if (experiments.length > 0) terminal.err(`${file} also has an experiment; to plan that, add \`--on ${file}\``)
     })
 }
 
