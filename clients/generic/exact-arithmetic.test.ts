@@ -137,6 +137,8 @@ test.each([
   ['$parseInteger("9007199254740993", "0")', '$number'],
   ['$fromMillis(ns)', '$quotient'],
   ['$number("9007199254740993.5")', '$substringBefore'],
+  ['$compare("1.000000000000000001", "1.000000000000000002")', '$number'],
+  ['$add("1.000000000000000001", 1)', '$number'],
   ['$eval("b + 1")', '$add'],
   ['$eval("9e15 * 3 > 0")', '$multiply'],
   ['$each({"x": 9e15}, function($v) { $v * 3 > 0 })', '$multiply'],

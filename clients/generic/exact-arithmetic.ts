@@ -25,6 +25,18 @@ function readNumber(value: unknown): unknown {
   return number
 }
 
+/** A double is sure to keep this many decimal digits. */
+const MAX_EXACT_DIGITS = 15
+
+/** Reads a number without rounding it. The decimals of a Cosmos chain have 18 digits after the point. */
+function readOperand(value: unknown): unknown {
+  const number = readNumber(value)
+  const [, whole = '', fraction = ''] = (typeof value === 'string' && /^-?(\d+)\.(\d*[1-9])0*$/.exec(value)) || []
+  if ((whole + fraction).replace(/^0+/, '').length > MAX_EXACT_DIGITS)
+    throw new Error(`${shownJson(value)} has more digits than a fraction keeps; round it with $number(text)`)
+  return number
+}
+
 /** JavaScript compares a bigint with a double exactly. */
 function toComparable(value: unknown): bigint | number {
   if (isLargeInteger(value)) return BigInt(value.rawJSON)
@@ -105,7 +117,7 @@ export function registerExactFunctions(expression: Expression): void {
     expression.registerFunction(name, run, `<${signature}:x>`)
   for (const [name, compute] of Object.entries(operations))
     define(name, 'xx', (a, b) =>
-      a === undefined || b === undefined ? undefined : compute(readNumber(a), readNumber(b)),
+      a === undefined || b === undefined ? undefined : compute(readOperand(a), readOperand(b)),
     )
   for (const [name, compute] of Object.entries(aggregates))
     define(name, 'a', list => list && compute(list as unknown[]))
