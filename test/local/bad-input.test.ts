@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { findTestnet } from '../../local/testnets.ts'
+import { callCommand } from './call-command.ts'
 import { type CommandLine, commandLine, experimentYaml, testnetYaml } from './command-line.ts'
 
 const good = testnetYaml('net', { good: 2 })
@@ -65,7 +66,7 @@ describe('with a running testnet', () => {
     },
   ])('$name', async ({ files, args, says }) => {
     for (const [name, text] of Object.entries(files ?? {})) cli.file(name, text)
-    const { code, stdout, stderr } = await cli.run(...args)
+    const { code, stdout, stderr } = await callCommand(cli, ...args)
     expect(stderr).toMatch(says)
     expect({ code, stdout }).toEqual({ code: 3, stdout: '' })
     expect(readdirSync(cli.home).filter(name => !name.startsWith('.'))).toEqual(['net'])
@@ -95,7 +96,7 @@ test('data of another chain: refused with advice, and kept', async () => {
     cli.file('a.yaml', good)
     cli.file('b.yaml', good.replace('count: 2', 'count: 1'))
     await cli.run('up', 'a.yaml', '--detach')
-    expect((await cli.run('down', 'net', '--keep-data')).stdout).toMatch(/net is down, its data is kept in /)
+    expect((await callCommand(cli, 'down', 'net', '--keep-data')).stdout).toMatch(/net is down, its data is kept in /)
     const data = join(cli.home, 'net', 'nodes', 'good-1', 'data', 'started')
     expect(existsSync(data)).toBe(true)
 

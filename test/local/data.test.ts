@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { isAlive } from '../../local/process-identity.ts'
 import { readRecord, type TestnetRecord } from '../../local/record.ts'
 import { recordFile } from '../../local/state-folder.ts'
+import { callCommand } from './call-command.ts'
 import { type CommandLine, commandLine, type Outcome, type Started, testnetYaml } from './command-line.ts'
 import { eventually } from './testnet-folder.ts'
 
@@ -30,7 +31,7 @@ async function kept(): Promise<string> {
   const file = cli.file('a.yaml', testnetYaml('one', { good: 1 }))
   await cli.run('up', file, '--detach')
   writeFileSync(precious, 'blocks')
-  await cli.run('down', 'one', '--keep-data')
+  await callCommand(cli, 'down', 'one', '--keep-data')
   expect(alive(record())).toBe(false)
   return file
 }
@@ -123,8 +124,11 @@ test('a node that cannot run: the others do, and `up` names it with the command 
   const advice = 'refuse-0 cannot run: port 7 is taken; `trellis restart one refuse-0` starts it again'
   expect(stderr).toContain(advice)
   expect(code).toBe(1)
-  expect(await cli.run('status', 'one')).toMatchObject({ code: 0, stderr: `${advice}\n` })
-  expect(await cli.run('restart', 'refuse-0')).toMatchObject({ code: 3, stderr: expect.stringContaining(advice) })
+  expect(await callCommand(cli, 'status', 'one')).toMatchObject({ code: 0, stderr: `${advice}\n` })
+  expect(await callCommand(cli, 'restart', 'refuse-0')).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining(advice),
+  })
   expect(await cli.run('restart', 'good-0')).toMatchObject({ code: 0, stdout: 'good-0 is ready again\n' })
   expect(record()?.nodes.map(({ name, restarts }) => [name, restarts])).toEqual([
     ['good-0', 1],

@@ -4,6 +4,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import { RUN_VERSION, type RunRecord } from '../../chaos/journal/record.ts'
+import { callCommand } from './call-command.ts'
 import { type CommandLine, commandLine } from './command-line.ts'
 
 const names = ['miner-0', 'miner-1']
@@ -92,7 +93,7 @@ test.for([
   { result: 'failed', finalized: ['a', 'b'], code: 1, says: /^✘ Failed: .*cut on net/s },
 ])('$result: exit code $code, and the same in every report', async ({ result, finalized, code, says }) => {
   const file = cli.file('run.json', JSON.stringify(record(finalized)))
-  const text = await cli.run('chaos', 'judge', file, '--report-json', 'verdict.json', '--junit', 'verdict.xml')
+  const text = await callCommand(cli, 'chaos', 'judge', file, '--report-json', 'verdict.json', '--junit', 'verdict.xml')
   expect(text).toMatchObject({ code, stderr: '' })
   expect(text.stdout).toMatch(says)
   expect(JSON.parse(cli.read('verdict.json'))).toMatchObject({ experiment: 'cut', result })
@@ -102,11 +103,11 @@ test.for([
   const [, details] = /^Details +(.*)$/m.exec(text.stdout)!
   expect((await cli.shell(details!).ended).stdout).toContain('Validity of the test')
 
-  const json = await cli.run('chaos', 'judge', file, '-o', 'json')
+  const json = await callCommand(cli, 'chaos', 'judge', file, '-o', 'json')
   expect(json.code).toBe(code)
   expect(json.stdout).toBe(cli.read('verdict.json'))
 
-  const nowhere = await cli.run('chaos', 'judge', file, '--junit', 'no/such/folder.xml')
+  const nowhere = await callCommand(cli, 'chaos', 'judge', file, '--junit', 'no/such/folder.xml')
   expect(nowhere).toMatchObject({
     code: 3,
     stdout: '',

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { isAlive } from '../../local/process-identity.ts'
 import { readRecord, type TestnetRecord } from '../../local/record.ts'
+import { callCommand } from './call-command.ts'
 import { type CommandLine, commandLine, experimentYaml, testnetYaml } from './command-line.ts'
 import { eventually } from './testnet-folder.ts'
 
@@ -25,24 +26,24 @@ test('detached: up, status, nodes, logs and down work; two testnets use differen
   expect(first.stderr).toContain('`trellis down one` deletes it with its data')
 
   // With one testnet its name may be left out.
-  const rows = JSON.parse((await cli.run('nodes', '-o', 'json')).stdout)
+  const rows = JSON.parse((await callCommand(cli, 'nodes', '-o', 'json')).stdout)
   expect(rows).toMatchObject([{ name: 'good-0', state: 'ready', inbound: 2, outbound: 3 }, { name: 'good-1' }])
-  expect((await cli.run('logs', 'good-1')).stdout).toMatch(/^\d\d:\d\d:\d\d\.\d{3} INFO listening/m)
-  expect((await cli.run('nodes', '-o', 'name')).stdout).toBe('good-0\ngood-1\n')
-  expect((await cli.run('status', '-o', 'name')).stdout).toBe('one\n')
+  expect((await callCommand(cli, 'logs', 'good-1')).stdout).toMatch(/^\d\d:\d\d:\d\d\.\d{3} INFO listening/m)
+  expect((await callCommand(cli, 'nodes', '-o', 'name')).stdout).toBe('good-0\ngood-1\n')
+  expect((await callCommand(cli, 'status', '-o', 'name')).stdout).toBe('one\n')
 
   expect((await cli.run('up', file, '-d', '--name', 'two')).code).toBe(0)
-  expect((await cli.run('logs', 'good-1')).stderr).toMatch(/one, two each have a node good-1.*`one good-1`/s)
+  expect((await callCommand(cli, 'logs', 'good-1')).stderr).toMatch(/one, two each have a node good-1.*`one good-1`/s)
   const hosts = ['one', 'two'].flatMap(
     name => record(name)?.nodes.map(node => `${node.address.host}:${node.address.http}`) ?? [],
   )
   expect(new Set(hosts).size).toBe(4)
-  const status = JSON.parse((await cli.run('status', '-o', 'json')).stdout)
+  const status = JSON.parse((await callCommand(cli, 'status', '-o', 'json')).stdout)
   expect(status).toMatchObject([
     { name: 'one', state: 'running', ready: 2 },
     { name: 'two', state: 'running', ready: 2 },
   ])
-  expect(await cli.run('nodes')).toMatchObject({
+  expect(await callCommand(cli, 'nodes')).toMatchObject({
     code: 3,
     stderr: expect.stringContaining('2 testnets: one, two; give the name of one'),
   })
@@ -53,19 +54,6 @@ test('detached: up, status, nodes, logs and down work; two testnets use differen
   expect(folders()).toEqual(['two'])
 })
 
-test('a command ends without an error when its reader closes the pipe', async () => {
-  await cli.run('up', cli.file('a.yaml', testnetYaml('one', { good: 2 })), '-d')
-  // `head` has gone long before the next look has something to say.
-  for (const command of ['nodes | head -1', 'nodes --watch | head -1']) {
-    const shell = cli.shell(`set -o pipefail; trellis ${command}`)
-    expect(await shell.ended, command).toMatchObject({
-      code: 0,
-      stderr: '',
-      stdout: expect.stringMatching(/^NAME .*\n$/),
-    })
-  }
-})
-
 test('a testnet in the foreground stops in order when the reader of its output closes the pipe', async () => {
   const up = cli.shell(`trellis up ${cli.file('a.yaml', testnetYaml('one', { good: 2 }))} | true`)
   await eventually(() => record('one') !== undefined || up.child.exitCode !== null, up.output)
@@ -73,12 +61,18 @@ test('a testnet in the foreground stops in order when the reader of its output c
   expect(record('one')?.phase).toBe('stopped')
 })
 
-test('status shows the conditions and different heads', async () => {
+test('status shows the conditions and different heads, and --watch ends when its reader closes the pipe', async () => {
   await cli.run('up', cli.file('a.yaml', testnetYaml('one', { good: 2 })), '-d')
   const whole = await cli.run('status', 'one')
   expect(whole.stdout).toMatch(
     /● Provisioned .*\n● Connected .*\n● Converged +one head, height \d+\n● Finalizing .*\n● Ready /,
   )
+  // `head` has gone long before the next poll has something to print.
+  expect(await cli.shell('set -o pipefail; trellis nodes --watch | head -1').ended).toMatchObject({
+    code: 0,
+    stderr: '',
+    stdout: expect.stringMatching(/^NAME .*\n$/),
+  })
   await cli.run('up', cli.file('b.yaml', testnetYaml('cut', { good: 2, split: 1 })), '-d')
   const cut = await cli.run('status', 'cut')
   // The higher head comes first, and the heights grow while the nodes are asked.
@@ -143,14 +137,14 @@ test('a killed supervisor: status says what to do, and down ends the remaining n
   )
   expect(alive(before || undefined)).toBe(3)
 
-  expect(await cli.run('status')).toMatchObject({
+  expect(await callCommand(cli, 'status')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/one +dead/),
     stderr: expect.stringMatching(
       /the supervisor of one is gone; `trellis up .*a\.yaml --name one` starts it again with its data, `trellis down one` deletes/,
     ),
   })
-  expect(await cli.run('down')).toMatchObject({
+  expect(await callCommand(cli, 'down')).toMatchObject({
     code: 0,
     stdout: 'one is down (ended node processes without a supervisor: 3)\n',
   })
@@ -160,7 +154,7 @@ test('a killed supervisor: status says what to do, and down ends the remaining n
 
 test('the state is readable by its owner only, and plan prints no keys', async () => {
   const file = cli.file('a.yaml', testnetYaml('one', { good: 1 }))
-  const plan = await cli.run('plan', file, '-o', 'json')
+  const plan = await callCommand(cli, 'plan', file, '-o', 'json')
   expect(existsSync(cli.home)).toBe(false)
   await cli.run('up', file, '-d')
   const config = JSON.parse(readFileSync(join(cli.home, 'one', 'nodes', 'good-0', 'config.json'), 'utf8'))

@@ -11,6 +11,7 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import { ALLOWANCE_MS, LEASE_MS } from '../../chaos/model/run-length.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import type { TargetGroup } from '../../local/targets-file.ts'
+import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, realNodes, type Started } from '../local/command-line.ts'
 import { findingIn } from '../support/findings.ts'
 import { scrape } from '../support/metrics.ts'
@@ -91,9 +92,9 @@ test('a partition is shown, a second experiment is refused or queued, and abort 
   await expect.poll(() => queued.output().stderr, { timeout: 30_000 }).toMatch(/waiting for first \(process \d+\)/)
   expect(queued.output().stderr).not.toContain('steady state')
 
-  const { stdout: listed } = await cli.run('chaos', 'list')
+  const { stdout: listed } = await callCommand(cli, 'chaos', 'list')
   expect(listed).toMatch(/^NAME +TESTNET +PHASE .*\nfirst +breakable +Running .*\n/)
-  const aborted = await cli.run('chaos', 'abort', 'breakable')
+  const aborted = await callCommand(cli, 'chaos', 'abort', 'breakable')
   expect(aborted).toMatchObject({ code: 0, stdout: 'first on breakable is aborted; its faults are lifted\n' })
   expect((await first.ended).code).toBe(2)
   await expect.poll(() => queued.output().stderr, { timeout: 60_000 }).toContain('steady state')
@@ -103,7 +104,7 @@ test('a partition is shown, a second experiment is refused or queued, and abort 
   expect(await rowsInForce()).toBe(0)
   expect(await seen('trellis_experiment_active')).toBe(0)
   expect(await seen('trellis_experiments_total', { verdict: 'aborted' })).toBe(2)
-  expect(await cli.run('chaos', 'abort')).toMatchObject({
+  expect(await callCommand(cli, 'chaos', 'abort')).toMatchObject({
     code: 3,
     stderr: expect.stringContaining('no experiment runs on testnet breakable'),
   })
@@ -242,5 +243,5 @@ test('faults end although the supervisor dies, and the run ends and says so', as
   // The verdict depends on the moment, but the run ends and names the supervisor.
   expect([0, 1, 2], ended.stderr).toContain(ended.code)
   expect(ended.stdout + ended.stderr).toContain('supervisor')
-  expect((await cli.run('down', 'breakable')).stdout).toContain('without a supervisor')
+  expect((await callCommand(cli, 'down', 'breakable')).stdout).toContain('without a supervisor')
 })

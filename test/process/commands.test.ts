@@ -8,6 +8,7 @@ import { parse } from 'yaml'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { exampleOf } from '../guide-examples.ts'
+import { callCommand } from '../local/call-command.ts'
 import { commandLine, realNodes, testnetYaml } from '../local/command-line.ts'
 import { throwIfOverloaded } from '../support/overload.ts'
 
@@ -52,14 +53,14 @@ test('a step and a check get the variables of `trellis env`, and no report has t
   const { code, text, record } = await run(file, '--report', 'r.html', '--junit', 'r.xml', '--report-json', 'r.json')
   expect(code, text).toBe(1)
   expect(text).toMatch(/Check mine FAILED [^:]*: the check mine ended with exit code 7/)
-  const exported = (await cli.run('env', '--node', 'miner-1')).stdout.trim().split('\n')
+  const exported = (await callCommand(cli, 'env', '--node', 'miner-1')).stdout.trim().split('\n')
   expect(cli.read('env').split('\n')).toEqual(
     expect.arrayContaining(exported.map(line => line.slice('export '.length))),
   )
   const [step, nap] = record.windows
   expect(nap!.plannedStart - step!.endedAt!).toSatisfy(ms => ms >= 0 && ms < 30_000)
   expect(record.checks![0]!.misses[0]!.output).toHaveLength(4_096)
-  const { accounts } = JSON.parse((await cli.run('env', '-o', 'json')).stdout)
+  const { accounts } = JSON.parse((await callCommand(cli, 'env', '-o', 'json')).stdout)
   for (const report of [text, ...['r.html', 'r.xml', 'r.json', 'run.json'].map(cli.read)]) {
     expect(report).toContain('TRELLIS_ACCOUNT_0_PRIVATE_KEY=(redacted)')
     expect(report).toContain('key 0x(redacted)')
@@ -160,7 +161,7 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
     [['true'], ['--simulated', '--on', 'testnet.yaml'], /cannot run your steps and checks/],
   ])('the check %j with %j is refused before any fault', async (command, options, reason) => {
     const file = fileOf([{ name: 'nap', duration: '2s', pause: {} }], [{ name: 'mine', command }])
-    expect(await cli.run('chaos', 'run', file, ...options)).toMatchObject({
+    expect(await callCommand(cli, 'chaos', 'run', file, ...options)).toMatchObject({
       code: 3,
       stderr: expect.stringMatching(reason),
     })

@@ -5,6 +5,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 import { eventually } from '../local/testnet-folder.ts'
 import { LocalNodes } from './local-nodes.ts'
@@ -46,7 +47,7 @@ async function grows(node: string, blocks = 3): Promise<number> {
 test('a node with a damaged store syncs its chain again', async () => {
   await cli.run('up', file, '--detach')
   const height = await grows('full-0')
-  await cli.run('down', 'disks', '--keep-data')
+  await callCommand(cli, 'down', 'disks', '--keep-data')
   const manifest = readdirSync(dataOf('full-0')).find(name => name.startsWith('MANIFEST'))!
   truncateSync(join(dataOf('full-0'), manifest), 10)
 
@@ -55,7 +56,7 @@ test('a node with a damaged store syncs its chain again', async () => {
     async () => (await heightOf('full-0')) > height,
     () => nodes.records(),
   )
-  await cli.run('down', 'disks', '--keep-data')
+  await callCommand(cli, 'down', 'disks', '--keep-data')
 })
 
 test('the only validator keeps its damaged store, until `restart --wipe`', async () => {
@@ -64,11 +65,11 @@ test('the only validator keeps its damaged store, until `restart --wipe`', async
   const up = await cli.run('up', file, '--detach')
   expect(up.stderr).toMatch(/miner-0 cannot run: data directory .* is damaged .*restart disks miner-0 --wipe/)
   expect(up.code).toBe(1)
-  expect(await cli.run('restart', 'miner-0', '--wipe')).toMatchObject({
+  expect(await callCommand(cli, 'restart', 'miner-0', '--wipe')).toMatchObject({
     code: 0,
     stdout: 'miner-0 is ready again and syncs from the others\n',
   })
-  await cli.run('down', 'disks', '--keep-data')
+  await callCommand(cli, 'down', 'disks', '--keep-data')
 })
 
 /** A small file system in the place of a node's data; undefined where that takes rights that we do not have. */
@@ -102,12 +103,14 @@ test('a node whose disk fills up is not ready, and is back after a restart with 
     )
     await grows('miner-0')
 
-    expect((await cli.run('restart', 'disks', 'full-0')).stderr).toMatch(/full-0 cannot run: the disk of .* is full/)
+    expect((await callCommand(cli, 'restart', 'disks', 'full-0')).stderr).toMatch(
+      /full-0 cannot run: the disk of .* is full/,
+    )
     rmSync(filler)
-    expect(await cli.run('restart', 'disks', 'full-0')).toMatchObject({ code: 0 })
+    expect(await callCommand(cli, 'restart', 'disks', 'full-0')).toMatchObject({ code: 0 })
     await grows('full-0')
   } finally {
-    await cli.run('down', 'disks', '--keep-data')
+    await callCommand(cli, 'down', 'disks', '--keep-data')
     unmount()
   }
 })

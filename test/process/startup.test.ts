@@ -6,8 +6,9 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
-import type { NodeConfig } from '../../api/node-config.ts'
+import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
 import { Store } from '../../node/store/store.ts'
+import { ConfigError, readConfig } from '../../runtime/config.ts'
 import { Network, until } from '../support/network.ts'
 
 const testnet = `
@@ -55,6 +56,13 @@ async function refusal(name: string): Promise<string> {
   // A sentence for people: no stack, no line of code.
   expect(errors[0]!.error).not.toMatch(/\n\s+at |Error:/)
   return errors[0]!.error!
+}
+
+/** Expects the error that ends a node with these files, without the cost of a process. */
+async function expectRefused(files: readonly string[], message: string | RegExp): Promise<void> {
+  const reading = readConfig(files, nodeConfigSchema)
+  await expect(reading).rejects.toThrow(ConfigError)
+  await expect(reading).rejects.toThrow(message)
 }
 
 describe('a node that cannot start', () => {
@@ -113,8 +121,6 @@ describe('a node that cannot start', () => {
   })
 
   const broken: readonly [string, (config: NodeConfig) => string, RegExp][] = [
-    ['no JSON', () => '{"name": ', /config\.json is not JSON: /],
-    ['an unknown field', config => JSON.stringify({ ...config, colour: 'red' }), /config\.json: .*colour/],
     ['a wrong type', config => JSON.stringify({ ...config, role: 7 }), /config\.json: role: /],
     [
       'an administration port open to everybody',
@@ -138,6 +144,16 @@ describe('a node that cannot start', () => {
     await network.launch('miner-0')
     expect(await refusal('miner-0')).toMatch(message)
   })
+
+  it.each<(typeof broken)[number]>([
+    ['no JSON', () => '{"name": ', /config\.json is not JSON: /],
+    ['an unknown field', config => JSON.stringify({ ...config, colour: 'red' }), /config\.json: .*colour/],
+  ])('gets the reason from the reader of its configuration: %s', async (_, text, message) => {
+    await create()
+    const file = join(network.directory, 'miner-0', 'config.json')
+    writeFileSync(file, text(network.node('miner-0').config))
+    await expectRefused([file], message)
+  })
 })
 
 describe('a configuration in four layers', () => {
@@ -152,9 +168,8 @@ describe('a configuration in four layers', () => {
     const { files } = network.node('miner-0')
     const text = readFileSync(files[layer]!, 'utf8')
     writeFileSync(files[layer]!, JSON.stringify(change(JSON.parse(text) as object)))
-    await network.launch('miner-0')
     const expected = message.replaceAll(/\{(\d)\}/g, (_, index: string) => files[Number(index)]!)
-    expect(await refusal('miner-0')).toContain(expected)
+    await expectRefused(files, expected)
   })
 })
 

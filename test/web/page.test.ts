@@ -13,6 +13,7 @@ import type { BlockView } from '../../runtime/http/view.ts'
 import type { BrowserAccess } from '../../sdk/driver.ts'
 import { localDriver } from '../../sdk/local/driver.ts'
 import type { NodeRow } from '../../sdk/model/node-rows.ts'
+import { callCommand } from '../local/call-command.ts'
 import { commandLine, experimentYaml, realNodes, type Started, testnetYaml } from '../local/command-line.ts'
 import { eventually } from '../local/testnet-folder.ts'
 import { type Chromium, findChromium, type Page, startChromium } from '../support/chromium.ts'
@@ -28,7 +29,7 @@ let up: Started
 /** With the token. */
 let url: URL
 
-const nodes = async (): Promise<NodeRow[]> => JSON.parse((await cli.run('nodes', '-o', 'json')).stdout)
+const nodes = async (): Promise<NodeRow[]> => JSON.parse((await callCommand(cli, 'nodes', '-o', 'json')).stdout)
 
 beforeAll(async () => {
   const miners = testnetYaml('shown', { miner: 3 }, '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }')
