@@ -92,25 +92,29 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
       expect(await (await fetch(`${urlOf('miner-0')}/v1/blocks/${merged}`)).json()).toMatchObject({ canonical: false })
     })
 
-  it('takes back a miner that was killed', { tags: 'full' }, async () => {
-    await network.kill('miner-1')
-    await network.start('miner-1')
-    await healthy()
-  })
+  // process/kill.test.ts kills the miners of this stack.
+  if (stack !== 'websocket')
+    it('takes back a miner that was killed', { tags: 'full' }, async () => {
+      await network.kill('miner-1')
+      await network.start('miner-1')
+      await healthy()
+    })
 
-  it('drops a peer that spreads forged blocks, and no other', { tags: 'full' }, async () => {
-    const stranger = await Stranger.start(network, 'miner-0', { number: 1 })
-    try {
-      await stranger.meet()
-      const { head } = await network.status('miner-0')
-      await stranger.publishUntilDropped('block', forged(head, 200))
-      await until('the connection ends', 30_000, () => !stranger.connected)
-      await expect(stranger.meet(), 'dialled again').rejects.toThrow()
-    } finally {
-      await stranger.stack.stop()
-    }
-    await untilAgreed(network, (await highest()) + 2, 60_000)
-  })
+  // process/hostile.test.ts forges blocks on the default stack.
+  if (stack !== 'gossipsub')
+    it('drops a peer that spreads forged blocks, and no other', { tags: 'full' }, async () => {
+      const stranger = await Stranger.start(network, 'miner-0', { number: 1 })
+      try {
+        await stranger.meet()
+        const { head } = await network.status('miner-0')
+        await stranger.publishUntilDropped('block', forged(head, 200))
+        await until('the connection ends', 30_000, () => !stranger.connected)
+        await expect(stranger.meet(), 'dialled again').rejects.toThrow()
+      } finally {
+        await stranger.stack.stop()
+      }
+      await untilAgreed(network, (await highest()) + 2, 60_000)
+    })
 })
 
 /** Blocks on the head by producers that are no validators. */

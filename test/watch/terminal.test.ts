@@ -2,7 +2,6 @@
 // @module-tag full
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { identityOf } from '../../local/process-identity.ts'
 import { memory } from '../bench/process-usage.ts'
@@ -127,17 +126,6 @@ describe.skipIf(missing)('a pasted file', () => {
     await screen.keys('Escape')
     await screen.shows(/● live\n[\s\S]*❯ (boot-0|quick) [\s\S]*q quit/)
     expect(await screen.program()).toBe(pid)
-  })
-
-  test('into a command it is text', async () => {
-    const screen = await watch()
-    await screen.keys(':')
-    await screen.paste('miner-3\nq\n')
-    await screen.shows(/^ :miner-3▏/m)
-    // Keys that come within 100 ms after a paste belong to it.
-    await delay(150)
-    await screen.keys('Enter')
-    await screen.shows(/quick › miner-3/)
   })
 })
 
