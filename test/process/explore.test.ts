@@ -15,12 +15,15 @@ const testnet = cli.file(
   'net.yaml',
   testnetYaml('net', { miner: 4 }, chain).replace('network: {', 'network: { stack: websocket,'),
 )
+/** Shrinking and confirming a find take dozens of runs, so these have few nodes and no workload. */
+const idleTestnet = cli.file('idle.yaml', `${cli.read(testnet).replace('count: 4', 'count: 3')}  load: { rate: 0 }\n`)
 const strict = (...faults: string[]): string =>
   cli.file(
     'strict.yaml',
     `${experimentYaml('net', faults.join('\n    - '))}  limits: [{ figure: reorgDepth, during: recovery, atMost: 1 }]\n`,
   )
-const explore = (...more: string[]) => ['explore', testnet, '--simulated', '--seed', 'one', '--jobs', '1', ...more]
+const repeatable = ['--simulated', '--seed', 'one', '--jobs', '1']
+const explore = (...more: string[]) => ['explore', testnet, ...repeatable, ...more]
 
 test('a short search that finds nothing is no pass, and says what it has tried and what not', async () => {
   const { code, stdout, stderr } = await cli.run(...explore('--faults', 'wipe', '--runs', '1', '--junit', 'none.xml'))
@@ -69,15 +72,16 @@ test('a search that is killed continues, and the command of its find repeats the
     'limits.yaml',
     `${header}\nspec: { limits: [{ figure: reorgDepth, during: recovery, atMost: 1 }] }`,
   )
-  const options = explore('--faults', 'partition,pause', '--limits', limits, '--finds', '1', '--out', 'a b')
+  const search = ['--faults', 'partition,pause', '--limits', limits, '--finds', '1', '--out', 'a b']
+  const options = ['explore', idleTestnet, ...repeatable, ...search]
   const first = cli.start(options)
   await vi.waitFor(() => expect(first.output().stderr).toContain('found a b/1-limits'), 600_000)
-  expect(await cli.run(...options, '--resume')).toMatchObject({
-    code: 3,
-    stderr: expect.stringContaining('another search uses a b'),
-  })
+  // A stopped search keeps its lock, and cannot finish while the second one starts.
+  first.child.kill('SIGSTOP')
+  const second = await cli.run(...options, '--resume')
   first.child.kill('SIGKILL')
   await first.ended
+  expect(second).toMatchObject({ code: 3, stderr: expect.stringContaining('another search uses a b') })
   expect(await cli.run(...options)).toMatchObject({ code: 3, stderr: expect.stringContaining('--resume continues it') })
   const other = await cli.run(...options, '--resume', '--timers', '9s')
   expect(other).toMatchObject({ code: 3, stderr: expect.stringContaining('differs in --timers (then: none)') })
@@ -131,7 +135,17 @@ test("a person's experiment shrinks to the fault that matters", { tags: 'full' }
     '{ name: split, when: { after: slow }, duration: 23.4s, partition: { shape: random-halves } }',
     '{ name: again, at: 35s, duration: 3s, select: { count: 1 }, restart: {} }',
   )
-  const { code, stdout } = await cli.run('shrink', file, '--on', testnet, '--simulated', '--seed', '5', '--jobs', '1')
+  const { code, stdout } = await cli.run(
+    'shrink',
+    file,
+    '--on',
+    idleTestnet,
+    '--simulated',
+    '--seed',
+    '5',
+    '--jobs',
+    '1',
+  )
   expect(code, stdout).toBe(1)
   expect(parse(cli.read('shrunk/1-limits/experiment.yaml')).spec).toMatchObject({
     faults: [{ name: 'split', duration: expect.stringMatching(/^\d+s$/), partition: { shape: 'isolate' } }],
