@@ -133,7 +133,18 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     expect(found).toMatchObject({ result: { total_count: '0' } })
   })
 
-  test('survive a partition and a kill of all, which tests their durability, and leave no credentials behind', async () => {
+  test('survive the faults of their commands, and leave no credentials in the folder of the run', async () => {
+    const verdict = await verdictOn('faults.yaml')
+    expectResult(verdict, 'passed')
+    expect(verdict.findings.map(({ id }) => id)).toEqual(expect.arrayContaining(['transactions', 'validators']))
+    expect(verdict.reason).toContain('accepted as untested: durability')
+    const grep = (text: string) =>
+      shell(`grep -rlE '${text}' '${dirname(cli.home)}' --exclude=net.yaml --exclude-dir=files || true`)
+    expect(await grep('https://me:')).not.toBe('')
+    expect(await grep(`${PASSWORD}|${PATH_KEY}`)).toBe('')
+  })
+
+  test('survive a partition, and have their durability tested when all are killed', async () => {
     const alone = { ...onNode3, duration: '14s', partition: { shape: 'isolate' } }
     const outage = { name: 'outage', stage: 2, duration: '3s', select: { groups: ['validators'] }, kill: {} }
     const verdict = await verdictOn(experiment(alone, outage), {
@@ -141,11 +152,6 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
     })
     expectResult(verdict, 'passed')
     expect(verdict.findings).toContainEqual(expect.objectContaining({ id: 'durability', passed: true }))
-    expect(verdict.findings.map(({ id }) => id)).toEqual(expect.arrayContaining(['transactions', 'validators']))
-    const grep = (text: string) =>
-      shell(`grep -rlE '${text}' '${dirname(cli.home)}' --exclude=net.yaml --exclude-dir=files || true`)
-    expect(await grep('https://me:')).not.toBe('')
-    expect(await grep(`${PASSWORD}|${PATH_KEY}`)).toBe('')
   })
 
   test('get no pass from commands that do nothing', async () => {
