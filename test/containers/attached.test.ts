@@ -53,6 +53,8 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
   const container = (index: number) => started.engine.docker.getContainer(`my_net-node${index}-1`)
   const states = async () => (await started.engine.docker.listContainers({ all: true })).map(it => it.State).sort()
   const recorded = (index: number) => readRecord(join(cli.home, 'net'))?.nodes[index]
+  // Without `--since` the command prints only the last lines, which the client replaces within seconds.
+  const firstNodeLog = async () => (await cli.run('logs', 'my-net-node0-1', '--since', '1h')).stdout
   const untouched = ['exited', 'running', 'running', 'running']
   const on = (index: number) => ({ duration: '3s', select: { names: [`my-net-node${index}-1`] } })
 
@@ -114,13 +116,13 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     expectResult(verdict, 'passed')
     expect(verdict.findings.map(({ id }) => id)).toEqual(expect.arrayContaining(['crash', 'transactions']))
     expect(JSON.stringify(verdict)).toContain(`"image":"${image}","digest":"sha256:`)
-    expect((await cli.run('logs', 'my-net-node0-1')).stdout).toMatch(/committed state/i)
+    expect(await firstNodeLog()).toMatch(/committed state/i)
   })
 
   test('keep the secrets of their environment and command out of the logs that Trellis stores', async () => {
     const print = `echo 'login with ${secrets.variable} and ${secrets.command}' > /proc/1/fd/1`
     await $({ env: { ...process.env, ...started.env }, quiet: true })`docker exec my_net-node0-1 sh -c ${print}`
-    await expect.poll(async () => (await cli.run('logs', 'my-net-node0-1')).stdout, soon).toContain('login with')
+    await expect.poll(firstNodeLog, soon).toContain('login with')
     await cli.run('dump', 'net', '-o', 'dumped')
     expect((await $({ cwd: cli.folder, quiet: true })`grep -rh 'login with' dumped`).stdout).toContain(
       'login with (redacted) and (redacted)',
