@@ -20,6 +20,8 @@ interface Limited {
   readonly faults?: readonly { readonly name: string }[] | undefined
 }
 
+const metricFields = ['metric', 'measure', 'dividedBy'] as const
+
 export function checkLimits({ limits = [], faults = [] }: Limited): RuleViolation[] {
   const names = faults.map(({ name }) => name)
   const phases = [...wholePhases, ...names]
@@ -41,11 +43,18 @@ export function checkLimits({ limits = [], faults = [] }: Limited): RuleViolatio
       refuse('select', `\`${figure}\` is a figure of the whole chain`, 'remove `select`')
     if (figure === 'metric' && !metric)
       refuse('figure', 'does not say which metric', 'add for example `metric: go_goroutines`')
-    if (figure !== 'metric' && metric) refuse('metric', `does not apply to \`${figure}\``, 'write `figure: metric`')
-    if (metric && namedMetrics({ limits }).indexOf(metric) >= MAX_NAMED_METRICS)
-      refuse('metric', `the limits name more than ${MAX_NAMED_METRICS} metrics`, 'remove some')
+    for (const field of metricFields)
+      if (figure !== 'metric' && limit[field])
+        refuse(field, `does not apply to \`${figure}\``, 'write `figure: metric`')
+    for (const field of ['metric', 'dividedBy'] as const)
+      if (namedMetrics({ limits }).indexOf(limit[field] ?? '') >= MAX_NAMED_METRICS)
+        refuse(field, `the limits name more than ${MAX_NAMED_METRICS} metrics`, 'remove some')
     const first = limits.findIndex(
-      other => other.figure === figure && other.metric === metric && other.during === during && !other.select,
+      other =>
+        other.figure === figure &&
+        other.during === during &&
+        !other.select &&
+        metricFields.every(field => other[field] === limit[field]),
     )
     if (!select && first < index)
       refuse('figure', `\`spec.limits[${first}]\` already limits it during \`${during}\``, 'keep one of the two')

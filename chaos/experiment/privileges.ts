@@ -40,6 +40,7 @@ export const harmlessFields = [
   'limits[].name',
   'limits[].during',
   'limits[].metric',
+  'limits[].dividedBy',
   // Inputs of a random generator.
   'seed',
   'faults[].select.seed',

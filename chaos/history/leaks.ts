@@ -14,6 +14,9 @@ export const MIN_LEAK_REPETITIONS = 4
 /** A sample may come just before or after a step, so not every repetition has to show one. */
 const RISING_SHARE = 0.75
 const MAX_LEAKS = 5
+const MIB = 2 ** 20
+/** The heap of a young process grows too, but ever more slowly. So memory must gain this much in the later half of the repetitions. */
+const MIN_LATE_GROWTH_MIB = 16
 /** The words in the names of gauges that follow the chain, the clock or the memory of a young process. */
 const GROWS_BY_NATURE = [
   'height',
@@ -36,24 +39,38 @@ const GROWS_BY_NATURE = [
 
 type UsagePoint = Pick<UsageSample, 'at' | 'node'> & { readonly value: number }
 
-export const metricPoints = (usage: readonly UsageSample[], name: string): UsagePoint[] =>
+const metricPoints = (usage: readonly UsageSample[], name: string): UsagePoint[] =>
   usage.flatMap(({ at, node, metrics }) =>
     typeof metrics?.[name] === 'number' ? { at, node, value: metrics[name] } : [],
   )
 
-/** Returns the counted figures and all recorded metrics, with their values at nodes and services. */
-export function usageSeries(record: RunRecord): { title: string; isMetric: boolean; points: UsagePoint[] }[] {
+interface UsageSeries {
+  readonly title: string
+  /** Memory is in MiB. */
+  readonly kind: 'count' | 'memory' | 'metric'
+  readonly points: UsagePoint[]
+}
+
+/** Returns the memory, the counted figures and all recorded metrics, with their values at nodes and services. */
+export function usageSeries(record: RunRecord): UsageSeries[] {
   const usage = [...record.usage, ...(record.services?.usage ?? [])]
   const reached = usage.filter(it => !it.isOutOfReach)
   const scraped = usage.filter(it => it.metrics)
   const names = new Set(scraped.flatMap(({ metrics }) => Object.keys(metrics!)))
   return [
-    ...countedFigures.map(field => ({
-      title: figures[field].title,
-      isMetric: false,
-      points: reached.flatMap(({ at, node, [field]: value }) => (value === undefined ? [] : { at, node, value })),
-    })),
-    ...[...names].map(title => ({ title, isMetric: true, points: metricPoints(scraped, title) })),
+    {
+      title: figures.memory.title,
+      kind: 'memory',
+      points: reached.map(({ at, node, memoryBytes }) => ({ at, node, value: Math.round(memoryBytes / MIB) })),
+    },
+    ...countedFigures.map(
+      (field): UsageSeries => ({
+        title: figures[field].title,
+        kind: 'count',
+        points: reached.flatMap(({ at, node, [field]: value }) => (value === undefined ? [] : { at, node, value })),
+      }),
+    ),
+    ...[...names].map((title): UsageSeries => ({ title, kind: 'metric', points: metricPoints(scraped, title) })),
   ]
 }
 
@@ -63,12 +80,14 @@ export function findLeaks(history: RunHistory): { title: string; text: string }[
     .filter(([, windows]) => windows.length >= MIN_LEAK_REPETITIONS)
     .map(([fault, windows]) => ({ fault, periods: periodsOf(windows) }))
   if (repeated.length === 0) return []
-  const leaks = usageSeries(history.record).flatMap(({ title, isMetric, points }) => {
+  const leaks = usageSeries(history.record).flatMap(({ title, kind, points }) => {
+    const isMetric = kind === 'metric'
     if (isMetric && title.split('_').some(word => GROWS_BY_NATURE.includes(word))) return []
     const found = [...Map.groupBy(points, ({ node }) => node)].flatMap(([node, own]) =>
       repeated.flatMap(({ fault, periods }) => {
         const growth = steadyGrowth(own, periods)
-        return growth && !(isMetric && growsWithoutFaults(history, own, periods)) ? { node, fault, ...growth } : []
+        if (!growth || (kind === 'memory' && growth.inLaterHalf < MIN_LATE_GROWTH_MIB)) return []
+        return isMetric && growsWithoutFaults(history, own, periods) ? [] : { node, fault, ...growth }
       }),
     )
     const [worst] = found.sort((a, b) => b.factor - a.factor)
@@ -77,7 +96,7 @@ export function findLeaks(history: RunHistory): { title: string; text: string }[
     const others = [...new Set(found.map(each => each.node))].slice(1)
     const range = [first, last].map(figures.metric.unit.format).join(' to ')
     const also = others.length > 0 ? `; also on ${listed(others)}` : ''
-    const text = `possible leak: ${title} of ${node} grew with the repetitions of ${fault}, from ${range}${also}`
+    const text = `possible leak: ${title} of ${node} grew with the repetitions of ${fault}, from ${range}${kind === 'memory' ? ' MiB' : ''}${also}`
     return { title, text, isMetric, factor }
   })
   return leaks.sort((a, b) => Number(a.isMetric) - Number(b.isMetric) || b.factor - a.factor).slice(0, MAX_LEAKS)
@@ -97,7 +116,8 @@ function steadyGrowth(points: readonly UsagePoint[], periods: readonly TimeSpan[
   const first = values[0] ?? 0
   const last = values.at(-1) ?? 0
   if (rises.filter(Boolean).length < needed || last <= values.at(-3)!) return undefined
-  return { first, last, factor: last / Math.max(1, first) }
+  const middle = values[Math.floor(values.length / 2)] ?? last
+  return { first, last, inLaterHalf: last - middle, factor: last / Math.max(1, first) }
 }
 
 /** Whether it also grew after the last repetition, or, where that time has too few samples, before the faults. */

@@ -135,9 +135,9 @@ export const figures = {
   threads: perNode('threads', count, ['atMost'], `Most threads in all processes of each node. ${ON_LINUX}`),
   metric: perNode(
     'metric',
-    { ...rate, format: value => String(Number(value.toPrecision(12))) },
-    ['atMost'],
-    `Peak of the Prometheus metric in \`metric\`, at the endpoint \`metrics\` of each node. ${ON_LINUX}`,
+    { ...rate, format: value => String(Number.isInteger(value) ? value : Number(value.toPrecision(6))) },
+    range,
+    `The Prometheus metric in \`metric\`, at the endpoint \`metrics\` of each node. Every sample must keep the bounds, unless the limit has a \`measure\`. ${ON_LINUX}`,
   ),
 }
 export type Figure = keyof typeof figures
@@ -157,15 +157,28 @@ const bound = z
   })
   .meta({ examples: ['3', '10s', '80%', '"0.5"'] })
 
+const metricSelector = z
+  .string()
+  .max(MAX_SELECTOR_CHARS)
+  .regex(METRIC_SELECTOR, 'expected the name of a metric, and optionally labels')
+  .meta({ examples: ['go_goroutines', 'queue_length{kind="votes"}'] })
+
 const limitSchema = z.strictObject({
   figure: z.enum(figureNames).describe('What is measured (docs/reference/figures.md).'),
-  metric: z
-    .string()
-    .max(MAX_SELECTOR_CHARS)
-    .regex(METRIC_SELECTOR, 'expected the name of a metric, and optionally labels')
-    .meta({ examples: ['go_goroutines', 'queue_length{kind="votes"}'] })
+  metric: metricSelector
     .optional()
     .describe('With `figure: metric`: its name, and optionally labels. All series that match are added up.'),
+  measure: z
+    .enum(['end', 'rate'])
+    .optional()
+    .describe(
+      'With `metric`. `end`: only its last sample in the phase counts. `rate`: its increase per second in the phase, for a counter. Default: every sample counts.',
+    ),
+  dividedBy: metricSelector
+    .optional()
+    .describe(
+      'With `metric`: another metric of the same node, by which it is divided. With `measure: rate`, their increases are divided.',
+    ),
   during: objectName(63, 'faults').describe(
     'When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions.',
   ),
@@ -199,7 +212,7 @@ export const limitListSchema = z
   .describe('Limits on figures of the chain or of its nodes, during or after the faults (docs/guides/experiments.md).')
 
 /** A limit whose bounds are numbers: milliseconds, bytes, counts, and shares of which 1 is all. */
-export interface Limit extends Pick<LimitSpec, 'figure' | 'metric' | 'during' | 'is'> {
+export interface Limit extends Pick<LimitSpec, 'figure' | 'metric' | 'measure' | 'dividedBy' | 'during' | 'is'> {
   readonly select?: Criteria | undefined
   readonly atLeast?: number | undefined
   readonly atMost?: number | undefined
@@ -207,6 +220,17 @@ export interface Limit extends Pick<LimitSpec, 'figure' | 'metric' | 'during' | 
   readonly atLeastTimes?: number | undefined
   /** The same in place of `atMost`. */
   readonly atMostTimes?: number | undefined
+}
+
+/** Returns whether the limit has `atLeast`, as a value or as a multiple. */
+export const isLowerBound = ({ atLeast, atLeastTimes }: Limit): boolean => (atLeast ?? atLeastTimes) !== undefined
+
+/** Returns the name of what the limit measures, such as `memory` or `the rate of errors_total`. */
+export function titleOf({ figure, metric, measure, dividedBy }: Limit): string {
+  if (metric === undefined) return figures[figure].title
+  const name = dividedBy ? `${metric} / ${dividedBy}` : metric
+  if (measure === 'end') return `the last ${name}`
+  return measure === 'rate' ? `the rate of ${name}` : name
 }
 
 /** Converts the bounds of a checked limit to numbers. */
@@ -228,9 +252,14 @@ export const findLimit = (
 ): Limit | undefined => limits.find(limit => limit.figure === figure && limit.during === during && !limit.select)
 
 /** Returns the selectors of the metrics that have a limit. */
-export const namedMetrics = ({ limits = [] }: { readonly limits?: readonly Pick<Limit, 'metric'>[] }): string[] => [
-  ...new Set(limits.flatMap(({ metric }) => metric ?? [])),
-]
+export function namedMetrics({
+  limits = [],
+}: {
+  readonly limits?: readonly Pick<Limit, 'metric' | 'dividedBy'>[]
+}): string[] {
+  const names = limits.flatMap(({ metric, dividedBy }) => [metric, dividedBy])
+  return [...new Set(names.filter(name => name !== undefined))]
+}
 
 /** Leaves out the limits that name a fault which is not among `faults`. */
 export const limitsFor = <L extends { readonly during: string }>(

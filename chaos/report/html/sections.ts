@@ -74,14 +74,14 @@ export function peersSection(history: RunHistory, axis: TimeAxis): string {
 /** A chart of a figure shows the nodes on which it grew most. */
 const MAX_USAGE_LINES = 6
 
-/** Returns a chart for each counted figure, and for each metric that has a limit or seems to leak. */
+/** Returns a chart for the memory, for each counted figure, and for each metric that has a limit or seems to leak. */
 export function usageSections(history: RunHistory, axis: TimeAxis): string[] {
   const leaks = findLeaks(history)
   const named = namedMetrics(history.record.experiment)
-  return usageSeries(history.record).flatMap(({ title, isMetric, points: all }) => {
+  return usageSeries(history.record).flatMap(({ title, kind, points: all }) => {
     const leak = leaks.find(each => each.title === title)
     const shown = all.filter(({ at }) => at >= axis.from && at <= axis.to)
-    if (shown.length === 0 || (isMetric && !leak && !named.includes(title))) return []
+    if (shown.length === 0 || (kind === 'metric' && !leak && !named.includes(title))) return []
     const byNode = Map.groupBy(shown, ({ node }) => node)
     const growth = (node: string): number => byNode.get(node)!.at(-1)!.value - byNode.get(node)![0]!.value
     const lines = [...byNode.keys()]
@@ -91,7 +91,7 @@ export function usageSections(history: RunHistory, axis: TimeAxis): string[] {
       .map((name, index) => ({ name, style: `l${index}`, points: byNode.get(name)!, steps: false }))
     const floor = shown.reduce((lowest, { value }) => Math.min(lowest, value), 0)
     return figure(
-      isMetric ? `Metric ${title}` : `Number of ${title}`,
+      { count: `Number of ${title}`, memory: 'Memory in MiB', metric: `Metric ${title}` }[kind],
       lineChart(`The ${title} of each node`, history, lines, axis, floor),
       lineKey(lines),
       leak ? note(`A ${leak.text}.`) : '',

@@ -5,7 +5,7 @@ import { poissonAtLeast, poissonAtMost } from '../../../foundation/significance.
 import { FAILS_BELOW } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { wasDown } from '../../history/timeline.ts'
-import { type Figure, figures, type Limit } from '../../model/limits.ts'
+import { type Figure, figures, isLowerBound, type Limit, titleOf } from '../../model/limits.ts'
 import { matchingNodes } from '../../model/select.ts'
 import { type Answer, doubts, fails, missedLimit, passes } from '../answer.ts'
 import { missedHarm } from '../missed-harm.ts'
@@ -30,6 +30,13 @@ const timeFigures: Partial<Record<Figure, 'time' | 'blocks' | 'rate'>> = {
 
 /** Returns one answer, or one for each node that does not keep the limit. */
 export function judgeBounds(limit: Limit, judged: JudgedPhase): Answer[] {
+  const { atLeast, atLeastTimes, atMost, atMostTimes, ...rest } = limit
+  // The lowest value of a metric has to keep the one bound, and its highest value the other.
+  if (limit.figure === 'metric' && isLowerBound(limit) && (atMost ?? atMostTimes) !== undefined)
+    return [
+      ...judgeBounds({ ...rest, atLeast, atLeastTimes }, judged),
+      ...judgeBounds({ ...rest, atMost, atMostTimes }, judged),
+    ]
   const { history, spans, phase } = judged
   const isOfProducers = limit.figure === 'blockShare' || limit.figure === 'transactionsPerBlock'
   const producers = isOfProducers && phase.producers?.length ? phase.producers.map(({ node }) => node) : undefined
@@ -47,18 +54,14 @@ export function judgeBounds(limit: Limit, judged: JudgedPhase): Answer[] {
   if (others.length > 0 || all.length === 1) return others.length > 0 ? others : [all[0]!.answer]
   const values = all.map(({ value }) => value!)
   const range = [...new Set([Math.min(...values), Math.max(...values)].map(all[0]!.format))].join(' to ')
-  return [
-    passes(
-      `${limit.metric ?? figures[limit.figure].title} of ${listed(nodes)}: ${range}, expected ${all[0]!.expected}`,
-    ),
-  ]
+  return [passes(`${titleOf(limit)} of ${listed(nodes)}: ${range}, expected ${all[0]!.expected}`)]
 }
 
 function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
-  const { title, unit } = figures[limit.figure]
-  const measure = measures[limit.figure](judged, selected, limit.metric)
+  const { unit } = figures[limit.figure]
+  const measure = measures[limit.figure](judged, selected, limit)
   const { value, node = selected, format = unit.format, detail } = measure
-  const subject = `${limit.metric ?? title}${node ? ` of ${node}` : ''}`
+  const subject = `${titleOf(limit)}${node ? ` of ${node}` : ''}`
   const { bounds, expected } = boundsOf(limit, judged.history, selected, format)
   const of = (answer: Answer) => ({ answer: { ...answer, nodes: node ? [node] : [] }, value, format, expected })
   if (value === null)
@@ -73,9 +76,7 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
   const { atLeastTimes, atMostTimes } = limit
   const spans = [{ from: history.began, to: history.injecting }]
   const isRelative = (atLeastTimes ?? atMostTimes) !== undefined
-  const before = isRelative
-    ? measures[limit.figure](judgedPhase(history, 'before', spans), node, limit.metric)
-    : undefined
+  const before = isRelative ? measures[limit.figure](judgedPhase(history, 'before', spans), node, limit) : undefined
   const bound = (fixed: number | undefined, times: number | undefined) =>
     times === undefined ? fixed : times * (before!.value ?? 0)
   const bounds: Bounds = { atLeast: bound(limit.atLeast, atLeastTimes), atMost: bound(limit.atMost, atMostTimes) }
@@ -91,7 +92,7 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
 }
 
 function judgeValue(
-  { value, total, hidden = 0, mayBeHigher, mayBeLower, isPending }: Measure & { readonly value: number },
+  { value, total, hidden = 0, mayBeHigher, mayBeLower, isPending, isProvisional }: Measure & { readonly value: number },
   { atLeast = -Infinity, atMost = Infinity }: Bounds,
   { figure, during }: Limit,
   { history, spans, phase }: JudgedPhase,
@@ -113,7 +114,7 @@ function judgeValue(
   const kind = timeFigures[figure]
   const isHarmDemanded = kind ? isLow !== (kind === 'rate') : isLow && figure === 'reorgDepth'
   // A lower bound may still be reached while the phase goes on.
-  const isOpen = isLow && history.lastRoundAt < history.deadline
+  const isOpen = (isProvisional ?? isLow) && history.lastRoundAt < history.deadline
   if (isHarmDemanded) return missedHarm(history, during === 'recovery' ? [history.faults!] : spans, text, isOpen)
   // Figures such as the peers or the reorgs of a node depend on the others too.
   const arose = { from: spans[0]!.from, to: spans.at(-1)!.to }

@@ -5,6 +5,7 @@ import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { Limit } from '../../model/limits.ts'
 import { judge } from '../judge.ts'
 
+const MIB = 2 ** 20
 const starts = [21_000, 24_000, 27_000, 30_000, 33_000, 36_000]
 
 /** Repeats a fault on b, and gives a the usage that follows from the number of repetitions so far. */
@@ -32,7 +33,9 @@ test.each<[string, RecordChange, string[]]>([
   ['sockets that come and go', churn(count => ({ sockets: count % 3 })), []],
   ['a gauge that also grows without faults', churn((_, at) => ({ metrics: { blocks: at } })), []],
   ['the height of a chain', churn(count => ({ metrics: { consensus_height: count } })), []],
-  ['memory', churn(count => ({ metrics: { process_resident_memory_bytes: count } })), []],
+  ['a gauge of memory', churn(count => ({ metrics: { process_resident_memory_bytes: count } })), []],
+  ['memory that keeps growing', churn(count => ({ memoryBytes: (80 + 20 * count) * MIB })), ['from 80 to 200 MiB']],
+  ['the heap of a young process', churn(count => ({ memoryBytes: (160 - 80 / (count + 1)) * MIB })), []],
   ['many gauges', manyGauges, Array(5).fill('of a')],
 ])('the remarks on %s', (_, change, texts) => {
   const remarks = judge(runWith(change)).remarks.filter(({ text }) => text.startsWith('possible leak'))
@@ -56,7 +59,7 @@ testFinding('limits', [
   ['a figure that no node reports', 'missing-data', 'not measured', files, limit({ figure: 'sockets', atMost: 9 })],
   ['a metric that is too high', 'promise', 'c of a: 6, expected at most 5', manyGauges, onMetric('c')],
   ['a negative one', 'passed', 'queue of a: -4', queue, onMetric('queue')],
-  ['a misspelled one', 'missing-data', 'no such series', queue, onMetric('quue')],
+  ['a misspelled one', 'missing-data', 'no series quue', queue, onMetric('quue')],
   [
     'the memory of a wrapper',
     'missing-data',
@@ -64,4 +67,59 @@ testFinding('limits', [
     churn(() => ({ isOutOfReach: true })),
     limit({ figure: 'memory', atMost: 9 }),
   ],
+])
+
+/** The nodes a and b serve these metrics every two seconds. The recovery begins at 40 s. */
+const serving =
+  (metricsAt: (seconds: number, node: string) => NodeUsage['metrics']): RecordChange =>
+  run => {
+    for (let seconds = 3; seconds < 60; seconds += 2)
+      for (const node of ['a', 'b']) {
+        const metrics = metricsAt(seconds, node)
+        run.usage.push({ node, at: seconds * 1_000, memoryBytes: 1, cpuMs: 1, diskBytes: 1, metrics })
+      }
+  }
+const onM = (fields: Partial<Limit>) => limit({ figure: 'metric', metric: 'm', ...fields })
+const dipOfB = serving((seconds, node) => ({ m: node === 'b' && seconds === 45 ? 1 : 3 }))
+const backToZero = serving(seconds => ({ m: seconds < 45 ? 1 : 0 }))
+/** The counter m gains 2 in a second, and begins again at zero after 49 s. */
+const counters = serving(seconds => ({ m: 2 * (seconds > 49 ? seconds - 49 : seconds), all: 1_000 + 20 * seconds }))
+
+testFinding('limits', [
+  [
+    'a metric that falls below its bound once',
+    'promise',
+    'm of b: 1, expected at least 2',
+    dipOfB,
+    onM({ atLeast: 2 }),
+  ],
+  ['the same with both bounds', 'promise', 'm of b: 1, expected at least 2', dipOfB, onM({ atLeast: 2, atMost: 3 })],
+  ['the same beside its earlier value', 'promise', 'at least 1.5', dipOfB, onM({ atLeastTimes: 0.5 })],
+  ['a peak at the start of the recovery', 'promise', 'm of a: 1', backToZero, onM({ atMost: 0 })],
+  ['the same when only the end counts', 'passed', 'the last m of a: 0', backToZero, onM({ atMost: 0, measure: 'end' })],
+  [
+    'one node with a wrong last value',
+    'promise',
+    'the last m of b: 1',
+    serving((seconds, node) => ({ m: Number(node === 'b' && seconds > 50) })),
+    onM({ atMost: 0, measure: 'end' }),
+  ],
+  [
+    'a node that no longer serves the metric',
+    'missing-data',
+    'b served no value at the end',
+    serving((seconds, node) => (node === 'b' && seconds > 50 ? {} : { m: 0 })),
+    onM({ atMost: 0, measure: 'end' }),
+  ],
+  ['a rate across a restart', 'passed', 'the rate of m of a: 2', counters, onM({ atLeast: 2, measure: 'rate' })],
+  ['a rate that is too high', 'promise', 'the rate of m of a: 2,', counters, onM({ atMost: 1, measure: 'rate' })],
+  [
+    'a ratio of two rates',
+    'promise',
+    'the rate of m / all of a: 0.1,',
+    counters,
+    onM({ atMost: 0.05, measure: 'rate', dividedBy: 'all' }),
+  ],
+  ['a ratio of two values', 'passed', 'm / all of a: 0.04', counters, onM({ atMost: 0.05, dividedBy: 'all' })],
+  ['a misspelled divisor', 'missing-data', 'no series al', counters, onM({ atMost: 1, dividedBy: 'al' })],
 ])

@@ -99,9 +99,10 @@ function recoveryStart({ figure }: Limit, history: RunHistory): number {
 }
 
 /** Votes that were cast before a phase may finalize blocks in it, so these prove neither that finality advances nor that it stalls. */
-function judgeFinality({ is }: Limit, judged: JudgedPhase): Answer {
+function judgeFinality(limit: Limit, judged: JudgedPhase): Answer {
+  const { is } = limit
   const { history, spans, phase } = judged
-  const { value, mayBeHigher } = measures.finality(judged)
+  const { value, mayBeHigher } = measures.finality(judged, undefined, limit)
   const unclear = (why: string): Answer => doubts('too-short', `${why}, expected "${is}"`)
   const earlierVotes = unclear('votes from before this phase may explain all that was finalized')
   if (value === null) return unclear('finality was not measured')

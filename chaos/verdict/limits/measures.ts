@@ -7,17 +7,17 @@ import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { FAILS_BELOW, POLL_MS, REPEATS, SPELL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { metricPoints } from '../../history/leaks.ts'
 import { deepestReorgs } from '../../history/reorgs.ts'
 import { whoMissed } from '../../history/slots.ts'
-import { isWithin, partsInside } from '../../history/spans.ts'
+import { partsInside } from '../../history/spans.ts'
 import { hasEventGap, type Silence, timelineOf, wasDown } from '../../history/timeline.ts'
 import { nodesOutOfReach, type UsageFigure, usersOf } from '../../history/usage-figures.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
-import type { Figure } from '../../model/limits.ts'
+import type { Figure, Limit } from '../../model/limits.ts'
 import { sumOfWeights } from '../../model/quorum.ts'
 import { lostStretches } from '../durability/lost-blocks.ts'
 import { hiddenLagIn, lagIn } from './lag.ts'
+import { measureMetric } from './metric.ts'
 import { emptySlotsIn, finalityLagIn } from './phase-figures.ts'
 import { phaseOf } from './phases.ts'
 
@@ -45,12 +45,16 @@ export interface Measure {
   readonly mayBeLower?: string | undefined
   /** A longer run may settle that. */
   readonly isPending?: boolean | undefined
+  /** Whether a longer phase can still bring it within its bounds. By default that holds for a value that is too low. */
+  readonly isProvisional?: boolean
   /** By how much it may have been higher between two answers. */
   readonly hidden?: number
 }
 
 /** Measures the figure of one node, or without `node` that of the whole phase. */
-export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: string, metric?: string) => Measure>> = {
+type Measurement = (judged: JudgedPhase, node: string | undefined, limit: Limit) => Measure
+
+export const measures: Readonly<Record<Figure, Measurement>> = {
   finality: judged => ({ value: judged.phase.finalized, mayBeHigher: unanswered(judged, undefined, 'at the end') }),
   lag: (judged, node) => {
     const { phase, history, spans } = judged
@@ -115,12 +119,7 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
   openFiles: usageMeasure('openFiles'),
   sockets: usageMeasure('sockets'),
   threads: usageMeasure('threads'),
-  metric: ({ history, spans }, node, metric = '') => {
-    const all = metricPoints(history.record.usage, metric).filter(point => point.node === (node ?? point.node))
-    const inside = all.filter(({ at }) => isWithin(spans, at)).sort((a, b) => b.value - a.value)
-    const detail = all.length === 0 ? 'the endpoint `metrics` served no such series' : ''
-    return inside[0] ?? { value: null, detail }
-  },
+  metric: measureMetric,
 }
 
 /** Names the running nodes that gave no samples. Heights only grow, so for them only a silence at the end of the phase counts. */
