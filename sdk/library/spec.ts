@@ -3228,6 +3228,14 @@ export interface ExperimentDocument {
        */
       metric?: string
       /**
+       * With `metric`. `end`: only its last sample in the phase counts. `rate`: its increase per second in the phase, for a counter. Default: every sample counts.
+       */
+      measure?: 'end' | 'rate'
+      /**
+       * With `metric`: another metric of the same node, by which it is divided. With `measure: rate`, their increases are divided. For example `go_goroutines` or `queue_length{kind="votes"}`. At most 200 characters.
+       */
+      dividedBy?: string
+      /**
        * When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`. At most 63 characters.
        */
       during: string

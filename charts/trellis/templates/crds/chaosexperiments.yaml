@@ -1097,6 +1097,17 @@ spec:
                         type: string
                         maxLength: 200
                         pattern: ^[a-zA-Z_:][\w:]*(\{\w+="[^"\\]*"(, ?\w+="[^"\\]*")*\})?$
+                      measure:
+                        description: "With `metric`. `end`: only its last sample in the phase counts. `rate`: its increase per second in the phase, for a counter. Default: every sample counts."
+                        type: string
+                        enum:
+                          - end
+                          - rate
+                      dividedBy:
+                        description: 'With `metric`: another metric of the same node, by which it is divided. With `measure: rate`, their increases are divided. For example `go_goroutines` or `queue_length{kind="votes"}`.'
+                        type: string
+                        maxLength: 200
+                        pattern: ^[a-zA-Z_:][\w:]*(\{\w+="[^"\\]*"(, ?\w+="[^"\\]*")*\})?$
                       during:
                         type: string
                         minLength: 1
@@ -1171,8 +1182,8 @@ spec:
                       - figure
                       - during
                     x-kubernetes-validations:
-                      - rule: '!has(self.atLeast) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","producers","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion","medianFinality","p99Finality"]'
-                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, producers, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion, medianFinality, p99Finality
+                      - rule: '!has(self.atLeast) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","producers","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion","medianFinality","p99Finality","metric"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, producers, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion, medianFinality, p99Finality, metric
                         fieldPath: .atLeast
                       - rule: '!has(self.atMost) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","blockShare","transactionRate","transactionsPerBlock","errorRate","medianInclusion","p99Inclusion","medianFinality","p99Finality","memory","cpu","disk","openFiles","sockets","threads","metric"]'
                         message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, blockShare, transactionRate, transactionsPerBlock, errorRate, medianInclusion, p99Inclusion, medianFinality, p99Finality, memory, cpu, disk, openFiles, sockets, threads, metric
