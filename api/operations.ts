@@ -19,6 +19,8 @@ const hash = z.string().max(MAX_HASH_CHARS)
 const word = z.string().max(MAX_WORD_CHARS)
 const reason = z.string().overwrite(all => truncated(all, MAX_WORD_CHARS))
 const height = z.int().min(0)
+/** An amount in the chain's smallest unit. */
+const amount = word.regex(/^\d+$/)
 
 /** Adds a whole number to the value of a key, or replaces the value. Null means that the key does not exist. */
 const changeSchema = z.union([
@@ -51,6 +53,8 @@ export const sendResultSchema = z.object({
   /** Absent where only the node's answer would have given it. Two operations with one id sent the same bytes. */
   id: hash.optional(),
   ...effects,
+  /** The most that it can cost, by what was signed. Only Trellis' own wallets give it. */
+  cost: amount.optional(),
   /** The node said that its mempool is full, or has just shown that in another way. */
   isPoolFull: z.literal(true).optional(),
   /** The answer says that it was executed at this height, and not only accepted. */
@@ -105,11 +109,14 @@ export const queryResultSchema = z.discriminatedUnion('kind', [
 /** The node, and when the request began and ended, in milliseconds since the epoch on the runner's clock. */
 const placed = { node: word, start: z.number(), end: z.number() }
 
+/** `isReported` marks what the team's own workload has printed. Its node and its times may be guesses. */
+const made = { ...placed, isReported: z.literal(true).optional() }
+
 export const operationSchema = z.discriminatedUnion('kind', [
-  sendResultSchema.extend(placed),
-  lookupResultSchema.extend(placed),
-  readResultSchema.extend(placed),
-  eventsResultSchema.extend(placed),
+  sendResultSchema.extend(made),
+  lookupResultSchema.extend(made),
+  readResultSchema.extend(made),
+  eventsResultSchema.extend(made),
   /** Stands for `count` lookups whose answers agreed with the results of this block. Every other answer is a `lookup`. */
   z.object({ kind: z.literal('lookups'), ...outcome, ...placed, block: hash, height, count: z.int().min(1) }),
 ])
@@ -121,6 +128,8 @@ const executionSchema = z.object({
   failure: reason.optional(),
   /** The rest of its receipt that all nodes must agree on, such as the gas used, or a digest of it. */
   receipt: word.optional(),
+  /** The fee that the `cost` of its send limits. What a rollup charges besides is not part of it. */
+  fee: amount.optional(),
   /** How its receipt contradicts its content, such as a log that the call cannot have emitted. */
   contradiction: reason.optional(),
   ...effects,

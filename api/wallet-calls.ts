@@ -19,7 +19,7 @@ const query = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.literal('events'), fromHeight: count, toHeight: count }),
 ])
 const sent = z.discriminatedUnion('kind', [
-  sendResultSchema.extend({ next: text.optional(), cost: amount.optional() }).loose(),
+  sendResultSchema.extend({ next: text.optional() }).loose(),
   z.looseObject({ kind: z.literal('unsent'), reason: text }),
 ])
 

@@ -51,8 +51,6 @@ export interface SentTransaction extends SendResult {
   readonly isMistake?: true | undefined
   /** The account's cursor once this transaction has been executed. */
   readonly next?: string | undefined
-  /** The most that it can cost, in the chain's smallest unit. */
-  readonly cost?: string | undefined
 }
 
 /** An order that never reached the node, and so is no operation. */

@@ -37,6 +37,14 @@ interface Version extends KeyState {
 export const amountIn = (value: string | null): bigint | undefined =>
   value === null || /^(-?\d+|0x[\da-f]+)$/i.test(value) ? BigInt(value ?? 0) : undefined
 
+/** Returns what these changes add to each key. */
+export function sumByKey(changes: readonly StateChange[]): Map<string, bigint> {
+  const sums = new Map<string, bigint>()
+  for (const change of changes)
+    if ('add' in change) sums.set(change.key, (sums.get(change.key) ?? 0n) + BigInt(change.add))
+  return sums
+}
+
 /** The transactions that a lookup has called failed, which a block that lists only ids does not show. */
 const calledFailed = oncePerHistory(history => {
   const { operations = [] } = history.record

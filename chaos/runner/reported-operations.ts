@@ -41,6 +41,8 @@ const lineSchema = z
     changes: z.array(z.strictObject({ key: text, add: text.optional(), set: text.nullish() })),
     events: z.array(z.unknown()),
   })
+  // Only Trellis sets these.
+  .omit({ cost: true, isReported: true })
   .partial()
   .required({ kind: true })
 type Line = z.infer<typeof lineSchema>

@@ -43,7 +43,7 @@ export class OperationLog {
       return
     }
     this.#items.sends += all.length
-    for (const { next: _next, cost: _cost, ...sent } of all) this.#unwritten.push({ ...sent, ...place })
+    for (const { next: _next, ...sent } of all) this.#unwritten.push({ ...sent, ...place })
   }
 
   asked(operation: Operation): void {

@@ -111,9 +111,11 @@ export class Workload {
 
   /** Records operations of the team's own workload, as far as the journal has room. */
   readonly report = (operations: readonly Operation[]): void => {
-    for (const operation of operations)
+    for (const printed of operations) {
+      const operation = { ...printed, isReported: true as const }
       if (operation.kind === 'send') this.#log.sent([operation], operation, true)
       else this.#log.asked(operation)
+    }
   }
 
   /**

@@ -2,22 +2,36 @@
 
 import type { OperationOf, StateChange } from '../../../api/operations.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { sumByKey } from '../../history/replay.ts'
 import { lastIndexUpTo } from '../../history/spans.ts'
 import { workloadOf } from '../../history/workload.ts'
+import type { TransactionFacts } from '../../history/workload-log.ts'
 
 type Send = OperationOf<'send'>
 
 /** When a write was first sent, and the highest block that may have executed it. */
-interface Write {
+export interface Write {
   readonly sentAt: number
   height: number
 }
+
+/** What one transaction can do to an amount. */
+interface Movement extends Write {
+  /** The largest amount that it declares or has moved, without its sign. */
+  readonly size: bigint
+  /** The highest fee that the key may pay for it: 0 for a recipient, and undefined if nothing limits it. */
+  readonly feeLimit: bigint | undefined
+}
+
+const magnitude = (amount: bigint): bigint => (amount < 0n ? -amount : amount)
+const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b)
 
 export class KeyWrites {
   /** The writes of each value. */
   readonly values = new Map<string | null, Write>()
   /** Ordered by time. Each has the greatest height so far. */
   readonly additions: Write[] = []
+  readonly movements: Movement[] = []
   /** The writes that were acknowledged as executed, by their ends. Each is higher than the one before. */
   readonly acknowledged: Send[] = []
   /** When each value was first sent without an id, so that no block can show it. Undefined stands for any value. */
@@ -27,6 +41,24 @@ export class KeyWrites {
   mayBeUntraced(value: string | null, at: number): boolean {
     const isAmount = this.additions.length > 0
     return [value, undefined, ...(isAmount ? this.untraced.keys() : [])].some(it => this.untraced.get(it)! <= at)
+  }
+
+  /**
+   * Returns by how much a block that nobody saw can have raised and lowered the amount. It may have or lack each transaction that was sent
+   * by this time and is not settled at this height. `down` is undefined where a fee has no limit.
+   */
+  reachOf(at: number, settledHeight: number): { up: bigint; down: bigint | undefined } {
+    // A rollup adds fees beyond the signed limit, so each payment may cost as much again as the largest on the record.
+    const largest = this.movements.map(({ size, feeLimit }) => (feeLimit === 0n ? 0n : size)).reduce(larger, 0n)
+    let up = 0n
+    let down: bigint | undefined = 0n
+    for (const { sentAt, height, size, feeLimit } of this.movements) {
+      if (sentAt > at || height <= settledHeight) continue
+      up += size
+      if (down === undefined || feeLimit === undefined) down = undefined
+      else down += size + (feeLimit === 0n ? 0n : feeLimit + largest)
+    }
+    return { up, down }
   }
 
   /** Returns the highest write that was acknowledged as executed before a time. */
@@ -57,6 +89,12 @@ export function writesByKey(history: RunHistory, keys: ReadonlySet<string>): Rea
     const height = kept?.block.height ?? (sends.length === 1 ? send?.height : undefined) ?? Infinity
     const changes = send?.changes ?? executions.flatMap(({ result }) => result.changes ?? [])
     for (const change of changes) byKey.get(change.key)?.add(change, height, send)
+    for (const [key, amounts] of amountsByKey(transaction, keys)) {
+      const isPayer = amounts.some(amount => amount <= 0n)
+      const feeLimit = isPayer ? (send?.cost === undefined ? undefined : BigInt(send.cost)) : 0n
+      const size = amounts.map(magnitude).reduce(larger)
+      byKey.get(key)?.movements.push({ sentAt: send?.start ?? -Infinity, height, size, feeLimit })
+    }
     const done = sends.find(({ outcome, height }) => outcome === 'ok' && height !== undefined)
     if (done && kept?.result.failure === undefined) acknowledged.push([done, changes])
   }
@@ -68,5 +106,13 @@ export function writesByKey(history: RunHistory, keys: ReadonlySet<string>): Rea
   for (const { additions } of byKey.values())
     for (const [index, write] of additions.sort((a, b) => a.sentAt - b.sentAt).entries())
       write.height = Math.max(write.height, additions[index - 1]?.height ?? 0)
+  return byKey
+}
+
+/** Returns what the transaction adds to each of these keys, by its declaration and by each of its executions. */
+function amountsByKey({ sends, executions }: TransactionFacts, keys: ReadonlySet<string>): Map<string, bigint[]> {
+  const byKey = new Map<string, bigint[]>()
+  for (const { changes = [] } of [...sends, ...executions.map(({ result }) => result)])
+    for (const [key, sum] of sumByKey(changes)) if (keys.has(key)) byKey.getOrInsert(key, []).push(sum)
   return byKey
 }

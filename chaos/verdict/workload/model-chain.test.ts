@@ -59,3 +59,21 @@ test('one wrong answer among 10,000 operations is caught and shown', { timeout: 
     { numRuns: 3 },
   )
 })
+
+test.each([10n ** 19n, -(10n ** 19n)])(
+  'a balance that is off by %i fails although blocks may have gone unseen',
+  off => {
+    const run = modelChainRun({ seed: 1, operations: 2_000, isPolled: true })
+    const isHit = (it: Operation) =>
+      it.start > 45_000 && it.start < 46_000 && it.kind === 'read' && it.height === undefined
+    const operations = run.operations!.map(it =>
+      isHit(it) && it.kind === 'read' && it.key.startsWith('account')
+        ? { ...it, value: `${BigInt(it.value!) + off}` }
+        : it,
+    )
+    const { results } = checked({ ...run, operations })
+    const changed = operations.filter((it, index) => it !== run.operations![index]).length
+    expect(changed).toBeGreaterThan(0)
+    expect(results[0]!.figures).toMatchObject({ wrong: changed })
+  },
+)

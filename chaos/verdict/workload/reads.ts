@@ -14,7 +14,7 @@ import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
 import { judgeEvents } from './events.ts'
-import { type KeyWrites, writesByKey } from './key-writes.ts'
+import { type KeyWrites, type Write, writesByKey } from './key-writes.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 
 type Read = OperationOf<'read'> & { readonly value: string | null }
@@ -141,19 +141,34 @@ class ReadJudge {
   }
 
   /** Tells whether the value may come from a write without an id, or from a block that nobody saw. */
-  #mayBeUnrecorded({ key, value, end, height = Infinity }: Read, range: HeadRange): boolean {
+  #mayBeUnrecorded(read: Read, range: HeadRange): boolean {
+    const { key, value, end, height = Infinity } = read
     const writes = this.#writes.get(key)!
     if (writes.mayBeUntraced(value, end)) return true
     if (!range.mayHaveUnseen || height <= range.low) return false
     const tree = blockTreeOf(this.#history)
     const head = tree.find(workloadOf(this.#history).chain.at(-1)!.hash)
     const settled = Math.min(range.low, sharedBlock(range.floor, head)?.height ?? 0)
-    // Pending transfers and their fees can add up to nearly any balance, so they count only where forks are likely.
+    // Pending transfers and their fees can add up to many balances, so they count only where forks are likely.
     const isForking =
       this.#history.record.testnet.blocks === 'lottery' ||
       tree.between(range.low - DEEP_BLOCKS, range.high + DEEP_BLOCKS).some(({ blocks }) => blocks.length > 1)
     const addition = isForking && writes.additions[lastIndexUpTo(writes.additions, ({ sentAt }) => sentAt, end)]
-    return [writes.values.get(value), addition].some(write => write && write.sentAt <= end && write.height > settled)
+    const isOpen = (write: Write | false | undefined) => write && write.sentAt <= end && write.height > settled
+    return Boolean(isOpen(writes.values.get(value)) || (isOpen(addition) && this.#isWithinReach(read, range, settled)))
+  }
+
+  /** Tells whether the transactions above the settled height can take an amount from a recorded state to the value that was read. */
+  #isWithinReach(read: Read, range: HeadRange, settled: number): boolean {
+    const { key, value, end } = read
+    const seen = this.#parse(key, value)
+    const recorded = [...this.#statesOf(read, range)].flatMap(
+      ({ base, added }) => this.#valuesOf(key, base)?.map(each => plus(each, added)) ?? [null],
+    )
+    const amounts = recorded.filter(each => typeof each === 'bigint')
+    if (typeof seen !== 'bigint' || amounts.length === 0 || amounts.length < recorded.length) return true
+    const { up, down } = this.#writes.get(key)!.reachOf(end, settled)
+    return amounts.some(amount => seen <= amount + up && (down === undefined || seen >= amount - down))
   }
 
   /** Tells whether no block at all can have had the value, so that it is wrong wherever a restart has left the node. */

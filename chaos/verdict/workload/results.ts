@@ -1,4 +1,4 @@
-// Finding: a block of the final chain has the same results at every node and at every time.
+// Finding: a block of the final chain has executed what was signed, and has the same results at every node and at every time.
 
 import { hashKey, shortHash } from '../../../api/hash.ts'
 import type { BlockReading } from '../../../api/operations.ts'
@@ -8,10 +8,13 @@ import { moment, outsiders } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts'
 import { type CheckResult, orPasses, proofsOf, type Violation } from '../answer.ts'
+import { findDeparture } from './signed.ts'
 
 export function checkResults(history: RunHistory): CheckResult {
   const blocks = workloadOf(history).chain.flatMap(({ results }) => results ?? [])
-  const violations = blocks.flatMap(block => findContradiction(history, block) ?? findChange(history, block) ?? [])
+  const violations = blocks.flatMap(
+    block => findContradiction(history, block) ?? findUnsigned(history, block) ?? findChange(history, block) ?? [],
+  )
   const filled = blocks.filter(({ transactions }) => transactions.length > 0)
   if (filled.length + violations.length === 0) return { answers: [] }
   const count = filled.filter(({ readings }) => readings.length > 1).length
@@ -36,6 +39,24 @@ function findContradiction(history: RunHistory, { height, readings }: ReadBlock)
     const text = `${node} has a wrong receipt for ${shortHash(wrong.id)} in block ${height}: ${wrong.contradiction}`
     return { text, at: end, nodes: [node], operations: sendsOf(history, wrong.id), symptom: 'wrong-receipt' }
   }
+  return undefined
+}
+
+function findUnsigned(history: RunHistory, { height, readings }: ReadBlock): Violation | undefined {
+  for (const { node, end, transactions = [] } of readings)
+    for (const execution of transactions) {
+      const [send] = sendsOf(history, execution.id)
+      const departure = send && findDeparture(send, execution, history.record.testnet.receiptsShowFees)
+      if (!send || !departure) continue
+      return {
+        text: `${node} did not execute ${shortHash(execution.id)} in block ${height} as it was signed: ${departure}`,
+        limit: 'a transaction has the signed recipient, amount and nonce, and a fee within its signed limit',
+        at: end,
+        nodes: [node],
+        operations: [send],
+        symptom: 'wrong-receipt',
+      }
+    }
   return undefined
 }
 

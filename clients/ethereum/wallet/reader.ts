@@ -179,7 +179,8 @@ export class EthereumReader {
     const succeeded = receipt.status !== 0n
     const isOurs = this.#senders.has(from)
     const logs = receipt.logs ?? []
-    const fee = isOurs ? feeOf(transaction, receipt, baseFee) : 0n
+    const gasFee = gasFeeOf(transaction, receipt, baseFee)
+    const fee = isOurs ? gasFee + rollupFeeOf(receipt) : 0n
     const hasEffect = succeeded && to && (hasContract || to !== this.#contract)
     const call = hasEffect ? { to, value: value ?? 0n, data: input ?? data ?? '' } : {}
     const { changes, events } = this.effectsOf(from ?? '', call, fee)
@@ -192,7 +193,7 @@ export class EthereumReader {
       changes,
       events,
       receipt: [`gas ${receipt.gasUsed}`, fee && `fee ${fee}`, logsDigest].filter(Boolean).join(', '),
-      ...(isOurs && { spends: `${from}/${nonce}` }),
+      ...(isOurs && { spends: `${from}/${nonce}`, fee: String(gasFee) }),
       ...(!succeeded && { failure: 'its receipt has the status 0' }),
       ...(isWrong && { contradiction: `its receipt has the logs [${logged}] instead of [${events}]` }),
     }
@@ -202,19 +203,24 @@ export class EthereumReader {
 /** Whether the chain has added it by itself. Such a transaction may lack a receipt, and its id may recur. */
 const isUnsigned = ({ from, r }: Transaction): boolean => !from || ZERO.test(from) || ZERO.test(r ?? '')
 
-/** Returns what the sender has paid, with the fees that rollups add (specs.optimism.io, "Execution Engine"). */
-function feeOf(
+/** Returns what the sender has paid for its gas. */
+function gasFeeOf(
   { gasPrice, maxFeePerGas, maxPriorityFeePerGas }: Transaction,
-  receipt: Receipt,
+  { gasUsed, effectiveGasPrice }: Receipt,
   baseFee: bigint,
 ): bigint {
-  const { gasUsed, effectiveGasPrice, l1Fee, operatorFeeScalar, operatorFeeConstant } = receipt
   const offered = baseFee + (maxPriorityFeePerGas ?? 0n)
   const price = effectiveGasPrice ?? (maxFeePerGas ? (offered < maxFeePerGas ? offered : maxFeePerGas) : gasPrice)
+  return gasUsed * (price ?? 0n)
+}
+
+/** Returns the fees that rollups add, which no signature limits (specs.optimism.io, "Execution Engine"). */
+function rollupFeeOf(receipt: Receipt): bigint {
+  const { gasUsed, l1Fee, operatorFeeScalar, operatorFeeConstant } = receipt
   const scaled = gasUsed * (operatorFeeScalar ?? 0n)
   // The fork Jovian, which added this field, changed the scale.
   const operatorFee = receipt.daFootprintGasScalar ? scaled * 100n : scaled / 1_000_000n
-  return gasUsed * (price ?? 0n) + (l1Fee ?? 0n) + operatorFee + (operatorFeeConstant ?? 0n)
+  return (l1Fee ?? 0n) + operatorFee + (operatorFeeConstant ?? 0n)
 }
 
 const wordsOf = (data: string): bigint[] => [2, 66].map(at => BigInt(`0x${data.slice(at, at + 64).padEnd(64, '0')}`))

@@ -1,0 +1,36 @@
+// Compares what a block has executed with what Trellis has signed. The node's own account of a transaction proves nothing.
+
+import type { BlockResults, OperationOf } from '../../../api/operations.ts'
+import { sumByKey } from '../../history/replay.ts'
+
+type Send = OperationOf<'send'>
+type Execution = BlockResults['transactions'][number]
+
+/** Returns how the execution differs from the send, as the end of a sentence; undefined if it does not. */
+export function findDeparture(send: Send, execution: Execution, showsFees = true): string | undefined {
+  const { cost, spends } = send
+  const fee = showsFees ? execution.fee : undefined
+  // Only Trellis' own wallets give a cost, and only their sends list all effects.
+  if (cost === undefined) return undefined
+  if (spends !== undefined && execution.spends !== undefined && execution.spends !== spends)
+    return `it spent ${execution.spends} instead of ${spends}`
+  if (fee !== undefined && BigInt(fee) > BigInt(cost))
+    return `its fee is ${fee}, which is ${BigInt(fee) - BigInt(cost)} above the signed limit of ${cost}`
+  return execution.failure === undefined ? findOtherAmount(send, execution) : undefined
+}
+
+function findOtherAmount(send: Send, execution: Execution): string | undefined {
+  if (!send.changes || !execution.changes) return undefined
+  const signed = sumByKey(send.changes)
+  const executed = sumByKey(execution.changes)
+  for (const key of new Set([...signed.keys(), ...executed.keys()])) {
+    // Where gas is free, a reorg can put a call before the creation of its contract, and then it changes nothing there.
+    if (!executed.has(key) && send.events?.length) continue
+    const expected = signed.get(key) ?? 0n
+    const seen = executed.get(key) ?? 0n
+    // The sender also pays the fee.
+    const isRight = expected > 0n ? seen === expected : seen <= expected
+    if (!isRight) return `it added ${seen} to ${key} instead of ${expected}`
+  }
+  return undefined
+}
