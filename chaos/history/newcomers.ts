@@ -40,6 +40,10 @@ export interface Newcomer {
   readonly followsAt?: number
 }
 
+/** Returns the nodes without those that join later and have never answered. No check has seen anything of these. */
+export const withoutAbsent = (names: readonly string[], newcomers: ReadonlyMap<string, Newcomer>): string[] =>
+  names.filter(name => !newcomers.has(name) || newcomers.get(name)?.answeredAt !== undefined)
+
 type AnsweredRound = SampleRound & { readonly digests: ReadonlyMap<string, Pick<StatusDigest, 'startedAt'>> }
 
 export class Newcomers {

@@ -1,4 +1,4 @@
-// When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
+// When each node owes its work. A node is healthy from the end of the testnet's start on, except while a fault touches it and until it has recovered.
 
 import { can } from '../../api/abilities.ts'
 import { LONGEST_LATENCY_MS } from '../../api/geography.ts'
@@ -23,6 +23,18 @@ interface Disturbance extends TimeSpan {
   /** Nothing shows that the fault did anything from which the node would have to recover. */
   readonly isUnproven?: boolean
 }
+
+/** Returns when the start of the testnet was over: all nodes had followed the chain with a new block, or the faults began. */
+export const startedUpAt = oncePerHistory(history => {
+  // A chain that depends on another may have to wait for the start of that one too.
+  if (history.record.upstream) return history.injecting
+  const first = history.names.filter(name => !history.newcomers.has(name))
+  const allFollowAt = first.reduce(
+    (at, name) => Math.max(at, followsAgainAt(history, name, history.began)),
+    history.began,
+  )
+  return Math.min(allFollowAt, history.injecting)
+})
 
 /** Returns for each node the times in which it was healthy. */
 export const healthOf = oncePerHistory(history => undisturbed(history, withWaits(history)))
@@ -76,7 +88,7 @@ function undisturbed(
   disturbing: (cuts: TimeSpan[]) => TimeSpan[],
   harmless: readonly FaultWindow[] = [],
 ): Map<string, TimeSpan[]> {
-  const run = { from: history.injecting, to: history.lastRoundAt }
+  const run = { from: startedUpAt(history), to: history.lastRoundAt }
   const cutOff = cutOffSpans(history, run)
   const touched = Map.groupBy(touches(history, harmless), ({ node }) => node)
   return new Map(

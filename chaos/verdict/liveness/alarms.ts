@@ -4,6 +4,7 @@ import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM } from '../../../api/alarm.ts'
 import { isMaskedByLeakCheck } from '../../../api/node-exit.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { withoutAbsent } from '../../history/newcomers.ts'
 import { isWithin } from '../../history/spans.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import { unlike } from '../../history/wording.ts'
@@ -35,7 +36,7 @@ export function checkAlarms(history: RunHistory): CheckResult {
   return {
     answers: orPasses(proofsOf(violations), 'no client raised an alarm'),
     limit: 'no race, report of a sanitizer, logged panic or violated assertion',
-    checked: { count: history.names.length, unit: 'node' },
+    checked: { count: withoutAbsent(history.names, history.newcomers).length, unit: 'node' },
     passTitle: allowed.length > 0 && `${plural(allowed.length, 'alarm')} excused`,
     figures: { alarms: counted.length },
     remarks: [...unlike(allowed), ...assertionRemarks(history)],

@@ -3,6 +3,7 @@
 import { can } from '../../../api/abilities.ts'
 import { isMaskedByLeakCheck, shutdownOf } from '../../../api/node-exit.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { withoutAbsent } from '../../history/newcomers.ts'
 import { crashText } from '../../history/process-lines.ts'
 import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
@@ -40,7 +41,7 @@ export function checkCrash(history: RunHistory): CheckResult {
   return {
     answers: orPasses(answers, 'no process ended by itself, and no shutdown failed'),
     limit: 'only faults end processes',
-    checked: { count: timelines.length, unit: 'node' },
+    checked: { count: withoutAbsent(history.names, history.newcomers).length, unit: 'node' },
     figures: { crashes: crashesIn(history).length },
   }
 }

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import {
   faultOn,
   grows,
+  hung,
   keepHead,
   lateBy,
   paused,
@@ -235,4 +236,45 @@ describe('the blocks that count as checked', () => {
     expect(checked(beginAgain(names))).toBe(14))
   test('do not depend on one node that is back first without its blocks', () =>
     expect(checked(beginAgain(['a']), silent(times.gone, 43_000, ['b', 'c', 'd']))).toBe(checked()))
+})
+
+describe('before the first fault', () => {
+  const quick = all(bft, testnet({ blockWithin: '5s' }))
+  testFinding('halt', [
+    [
+      'the chain stands still',
+      'promise',
+      'beginning before the faults',
+      grows({ gapAfter: pausing(6_000, 16_000) }),
+      quick,
+    ],
+    [
+      'the machine was late then',
+      'passed',
+      '',
+      grows({ gapAfter: pausing(6_000, 16_000) }),
+      quick,
+      lateBy(0.8, 0, 16_000),
+    ],
+    ['its first block comes late', 'passed', '', grows({ gapAfter: pausing(0, 12_000) }), quick],
+    [
+      'a node is still starting',
+      'passed',
+      '',
+      grows({ gapAfter: pausing(6_000, 16_000) }),
+      quick,
+      silent(0, 16_000, ['b']),
+    ],
+  ])
+  testFinding('responsive', [
+    [
+      'a node hangs',
+      'promise',
+      'b hung: it gave no answer for 10.0 s, beginning before',
+      grows(),
+      hung(6_000, 16_000, ['b']),
+    ],
+    ['the machine was late then', 'passed', '', grows(), hung(6_000, 16_000, ['b']), lateBy(0.8, 0, 16_000)],
+    ['it is still starting', 'passed', '', grows(), hung(1_000, 16_000, ['b'])],
+  ])
 })

@@ -1,4 +1,4 @@
-// Finding: the chain did not halt. Healthy nodes that hold the quorum owe blocks, during the faults and after them.
+// Finding: the chain did not halt. Healthy nodes that hold the quorum owe blocks: before the faults, during them and after them.
 
 import { hasRotation } from '../../../api/promises.ts'
 import { milliseconds } from '../../../api/units.ts'
@@ -17,7 +17,7 @@ import { Reachability, type TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { sumOfWeights } from '../../model/quorum.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
-import { blocksOwed, healthOf, holdsQuorum } from '../health.ts'
+import { blocksOwed, healthOf, holdsQuorum, startedUpAt } from '../health.ts'
 import { stateOf } from './network-state.ts'
 
 /** A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when one had; Infinity when none did. */
@@ -35,15 +35,22 @@ export function checkHalt(history: RunHistory): CheckResult {
   const overcomeMs = pauses
     .filter(
       ({ from, nextAt }) =>
-        nextAt < history.faults!.to && history.windows.every(({ to }) => to <= from || to >= nextAt),
+        history.injecting < nextAt &&
+        nextAt < history.faults!.to &&
+        history.windows.every(({ to }) => to <= from || to >= nextAt),
     )
     .reduce((most, { from, to, nextAt }) => Math.max(most, Math.min(nextAt, to + POLL_MS) - from), 0)
+  const sinceFaults = all.filter(({ nextAt }) => history.injecting < nextAt)
   const answers = [
-    ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause), overcomeMs)),
-    ...coresOf(history).flatMap(core => crawl(history, core, partsInside(all, core))),
+    ...pauses.flatMap(pause =>
+      judgePause(history, pause, partsInside(cores, pause), overcomeMs)
+        // A young testnet keeps the machine busy, so before the faults only a certain halt counts.
+        .filter(({ cause }) => cause !== 'late-machine' || history.injecting < pause.nextAt),
+    ),
+    ...coresOf(history).flatMap(core => crawl(history, core, partsInside(sinceFaults, core))),
     ...neverResumed(history),
   ]
-  const during = pauses.filter(({ nextAt }) => nextAt < history.faults!.to)
+  const during = pauses.filter(({ nextAt }) => history.injecting < nextAt && nextAt < history.faults!.to)
   const resumed = history.blocksBetween(heightAfterFaults(history, history.faults), heightAt(history.rounds, Infinity))
   // The chain may just have stopped.
   const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
@@ -118,10 +125,10 @@ function goesOnWithout(history: RunHistory, present: ReadonlySet<string>, taken:
 function pausesOf(history: RunHistory): Pause[] {
   // Where the undisturbed nodes owe blocks by themselves, a head that only a delayed node has does not end their wait.
   const undisturbed = unionOf(coresOf(history))
-  const seen = new Set<string | undefined>(history.before.at(-1)?.views.map(({ recent }) => recent[0]))
-  const pauses = [
-    { from: history.injecting, to: history.injecting, nextAt: Infinity, height: highestHead(history.before.at(-1)) },
-  ]
+  const since = startedUpAt(history)
+  const first = history.before.findLast(({ at }) => at <= since)
+  const seen = new Set<string | undefined>(first?.views.map(({ recent }) => recent[0]))
+  const pauses = [{ from: since, to: since, nextAt: Infinity, height: highestHead(first) }]
   for (const { name, recent, height, seenAt } of history.rounds.flatMap(({ views }) => views)) {
     const health = isWithin(undisturbed, seenAt - 1) ? healthOf(history) : blocksOwed(history)
     if (!isWithin(health.get(name)!, seenAt - 1)) continue
@@ -133,7 +140,14 @@ function pausesOf(history: RunHistory): Pause[] {
       pauses.push({ from: seenAt, to: seenAt, nextAt: Infinity, height })
     }
   }
-  return pauses
+  // The usual wait in which the first fault came is no part of a halt that the fault has caused.
+  const { injecting, record } = history
+  const usualSince = injecting - inFlightMs(record.testnet.blockIntervalMs)
+  return pauses.map(pause =>
+    usualSince <= pause.from && pause.from < injecting && injecting < pause.nextAt
+      ? { ...pause, from: injecting, to: Math.max(injecting, pause.to) }
+      : pause,
+  )
 }
 
 /** `overcomeMs`: the longest pause that the chain was seen to end by itself during the faults. */

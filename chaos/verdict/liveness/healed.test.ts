@@ -172,7 +172,8 @@ describe('a node that joins later', () => {
       ' 850 ms after the last fault',
       joining({ at: 43_000 }, 44_000, 9_000),
     ],
-    ['is not due yet', 'passed', '', joining({ height: 1_000 })],
+    ['is due long after the run', 'passed', 'e was not tested: it joins at height 1000', joining({ height: 1_000 })],
+    ['is due soon', 'too-short', 'and the run ended before that', joining({ height: 55 })],
     [
       'was due just before the end',
       'too-short',

@@ -1,6 +1,6 @@
 // Finding: all nodes were back on one growing chain within `heal.within`, and stayed on it.
 
-import { joinText } from '../../../api/join-time.ts'
+import { type JoinTime, joinText } from '../../../api/join-time.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
@@ -14,7 +14,7 @@ import { heightAt, problemTexts, type RunRound } from '../../history/rounds.ts'
 import { mayAddUp, overruns } from '../../history/spans.ts'
 import { moment, withoutUpgradeText } from '../../history/wording.ts'
 import { highestHead, isOneHead } from '../../model/convergence.ts'
-import { observeMs } from '../../model/run-length.ts'
+import { observeMs, settleMs } from '../../model/run-length.ts'
 import {
   type Answer,
   type CheckResult,
@@ -55,7 +55,7 @@ export function checkHealed(history: RunHistory): CheckResult {
       deepestBlocks,
     },
     evidence: steps.map(({ ms, what }) => `${span(ms)} after the last fault: ${what}`),
-    remarks: deepestBlocks > 0 ? [reorg] : [],
+    remarks: [...untestedNewcomers(history), ...(deepestBlocks > 0 ? [reorg] : [])],
   }
 }
 
@@ -147,7 +147,11 @@ function joined(history: RunHistory): Answer[] {
         ? [passes(`${node} joined, and had caught up after ${span(followsAt - answeredAt!)}`)]
         : []
     const from = grewAt ?? dueAt
-    if (stopped.has(node) || from === undefined) return []
+    if (stopped.has(node)) return []
+    if (from === undefined) {
+      const text = `${node} ${joinText(joins)}, and the run ended before that`
+      return isWorthWaiting(history, joins) ? [{ ...doubts('too-short', text), delaysStage: false }] : []
+    }
     const problem = rounds.at(-1)?.digests.get(node)?.problem
     const [limitMs, text] =
       answeredAt === undefined
@@ -162,6 +166,24 @@ function joined(history: RunHistory): Answer[] {
     return [{ ...doubts('too-short', text), delaysStage: to - from > followsWithinMs(record.testnet) }]
   })
 }
+
+/** Returns whether a node that is not due yet will be so early enough to have `heal.within` before the run has to end. */
+function isWorthWaiting({ rounds, lastRoundAt, faults, record }: RunHistory, { height = 0, at }: JoinTime): boolean {
+  const { experiment, testnet } = record
+  const expectedAt = at ?? lastRoundAt + (height - heightAt(rounds, Infinity)) * testnet.blockIntervalMs
+  return (
+    faults !== null &&
+    expectedAt + Math.max(experiment.heal.withinMs, JOIN_MS) <= faults.to + settleMs(experiment, testnet)
+  )
+}
+
+/** Names the nodes that join too late for this run. */
+const untestedNewcomers = (history: RunHistory): string[] =>
+  [...history.newcomers].flatMap(([node, { joins, dueAt, answeredAt }]) =>
+    (dueAt ?? answeredAt) !== undefined || isWorthWaiting(history, joins)
+      ? []
+      : `${node} was not tested: it ${joinText(joins)}, after this run; lengthen \`heal.observe\` to wait for it`,
+  )
 
 /** The network may heal around a ban, so no other finding has to show it. A validator whose twin has run did sign twice. */
 function bans(history: RunHistory): Answer[] {

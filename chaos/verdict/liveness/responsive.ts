@@ -1,4 +1,4 @@
-// Finding: no healthy node hangs, even if it recovers. It must answer, and take the blocks that its peers have.
+// Finding: no healthy node hangs, even if it recovers. It must answer, also the requests of the workload, and take the blocks that its peers have.
 
 import { hasRotation, mayHaveLeader } from '../../../api/promises.ts'
 import { span } from '../../../foundation/format.ts'
@@ -28,6 +28,7 @@ import {
 } from '../answer.ts'
 import { answersOwed, healthOf, holdsQuorum } from '../health.ts'
 import { blockWithinMs } from './halt.ts'
+import { findHungRequests } from './hung-requests.ts'
 
 export function checkResponsive(history: RunHistory): CheckResult {
   const { record, faults } = history
@@ -37,6 +38,9 @@ export function checkResponsive(history: RunHistory): CheckResult {
   const answers = [...timelinesOf(history).values()].flatMap(own => [
     ...judgeSpells(history, own.name, hangsOf(history, own), answerMs, 'hung: it gave no answer'),
     ...judgeSpells(history, own.name, stallsOf(history, own), followMs, 'hung: it was behind and took no block'),
+    ...[...findHungRequests(history, own)].flatMap(([request, spells]) =>
+      judgeSpells(history, own.name, spells, answerMs, `hung: it answered no ${request}`),
+    ),
     ...lateReturns(history, own),
   ])
   return {
@@ -70,11 +74,13 @@ function lateReturns(history: RunHistory, { name: node, answers, stops, slowed }
 function judgeSpells(
   history: RunHistory,
   node: string,
-  spells: readonly Spell[],
+  found: readonly Spell[],
   limitMs: number,
   what: string,
 ): Answer[] {
-  const { lastRoundAt } = history
+  const { lastRoundAt, injecting } = history
+  // A young testnet keeps the machine busy, so before the faults only the time counts that the machine does not explain.
+  const spells = found.map(spell => (spell.to <= injecting ? { ...spell, ms: spell.certainMs } : spell))
   const limit = `\`promises.respondsWithin\` allows ${span(limitMs)}`
   const describe = (group: readonly Spell[], but = ''): Statement => {
     // A spell is counted from the last good answer, which may be a poll older than the fault that caused it.

@@ -170,6 +170,46 @@ testFindingAfter('reads', all(chain, opened), [
   ['an event outside of the range', 'proof', '"paid 12" of t12 instead of none', events(30, 10, 11, [10, 11, 12])],
 ])
 
+const timedOut = (start: number, ms: number, more: Partial<OperationOf<'read'>> = {}) =>
+  read(0, 'slot', null, { outcome: 'unknown', reason: 'timeout', start, end: start + ms, ...more })
+/** From this second on, the node lets one read after the other time out. */
+const timeouts = (second: number, count: number, node = 'b') =>
+  all(...Array.from({ length: count }, (_, index) => timedOut(1_000 * (second + 3 * index), 3_000, { node })))
+const slowSend = (second: number) => sent(0, { outcome: 'unknown', start: 1_000 * second, end: 1_000 * second + 3_000 })
+const slowSends = all(...[45, 48, 51, 54].map(slowSend))
+
+testFindingAfter('responsive', all(chain, opened), [
+  [
+    'reads time out while the node follows the chain',
+    'promise',
+    'b hung: it answered no read for 12.0 s',
+    timeouts(45, 4),
+  ],
+  ['only two do', 'passed', '', timeouts(45, 2)],
+  ['others are answered in between', 'passed', '', timeouts(45, 4), read(49, 'slot', 'v49')],
+  ['the chain allows that', 'passed', '', timeouts(45, 4), testnet({ respondsWithin: '15s' })],
+  ['the machine was late', 'late-machine', 'answered no read', timeouts(45, 4), lateBy(0.8)],
+  ['a fault acts on the node', 'passed', '', timeouts(22, 4)],
+  ['only another node has ever answered one', 'promise', 'c hung', timeouts(45, 4, 'c')],
+  ['they were open together', 'passed', '', ...[45_000, 45_001, 45_002].map(start => timedOut(start, 10_000))],
+  [
+    "the team's own workload printed them",
+    'passed',
+    '',
+    ...[45, 48, 51].map(second => timedOut(1_000 * second, 3_000, { isReported: true })),
+  ],
+  [
+    'sends that wait for a block may have filled the connections',
+    'passed',
+    '',
+    timeouts(45, 4),
+    sent(5, { height: 5 }),
+  ],
+  ['errors come immediately', 'passed', '', errs],
+  ['sends time out', 'promise', 'a hung: it answered no send', sent(5, {}), slowSends],
+  ['their answers wait for a block', 'passed', '', sent(5, { height: 5 }), slowSends],
+])
+
 const found = all(chain, lookup(6, 't5', { height: 5 }))
 const missed = lookup(50, 't30')
 const inUnread = all(unread(30), sent(28, { id: 't30', spends: 'n' }))
@@ -317,7 +357,36 @@ test('the run goes on while its last answers look wrong and prove nothing yet', 
 
 const failed = (failure: string): Result => ({ id: 't30', ...effectsOf(30), failure })
 
+const transfer = (from: string, to: string, toKey = 'bob') => [
+  { key: 'alice', add: from },
+  { key: toKey, add: to },
+]
+const signed = all(
+  sent(28, { id: 't30', spends: 'alice/1', cost: '5', changes: transfer('-100', '100') }),
+  reading(50, 'b', 30),
+)
+const executed = (fields: Partial<Result>) =>
+  all(signed, blockHas(30, { id: 't30', spends: 'alice/1', fee: '5', changes: transfer('-105', '100'), ...fields }))
+
 testFindingAfter('results', chain, [
+  ['a fee on a chain whose receipts do not show it', 'passed', '', executed({ fee: '50' }), hidesFees],
+  ['a transfer as it was signed', 'passed', '', executed({})],
+  ['a rollup charges more than the fee', 'passed', '', executed({ changes: transfer('-900', '100') })],
+  ['another amount', 'proof', 'added 200 to bob instead of 100', executed({ changes: transfer('-205', '200') })],
+  [
+    'another recipient',
+    'proof',
+    'added 0 to bob instead of 100',
+    executed({ changes: transfer('-105', '100', 'eve') }),
+  ],
+  [
+    'a sender that pays less',
+    'proof',
+    'added -5 to alice instead of -100',
+    executed({ changes: transfer('-5', '100') }),
+  ],
+  ['another nonce', 'proof', 'spent alice/2 instead of alice/1', executed({ spends: 'alice/2' })],
+  ['a fee above the limit', 'proof', 'its fee is 50, which is 45 above the signed limit of 5', executed({ fee: '50' })],
   ['the same at another node', 'passed', 'every reading of 1 block', reading(50, 'b', 30)],
   ['no second reading', 'untested', 'was read twice', withWorkload({ fromHeight: 0 })],
   [
