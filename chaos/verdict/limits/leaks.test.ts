@@ -108,7 +108,7 @@ testFinding('limits', [
     'a node that no longer serves the metric',
     'missing-data',
     'b served no value at the end',
-    serving((seconds, node) => (node === 'b' && seconds > 50 ? {} : { m: 0 })),
+    serving((seconds, node) => (node === 'b' && seconds > 50 ? undefined : { m: 0 })),
     onM({ atMost: 0, measure: 'end' }),
   ],
   ['a rate across a restart', 'passed', 'the rate of m of a: 2', counters, onM({ atLeast: 2, measure: 'rate' })],
