@@ -9,7 +9,8 @@ import { type Figure, figures, isLowerBound, type Limit, titleOf } from '../../m
 import { matchingNodes } from '../../model/select.ts'
 import { type Answer, doubts, fails, missedLimit, passes } from '../answer.ts'
 import { missedHarm } from '../missed-harm.ts'
-import { type JudgedPhase, judgedPhase, type Measure, measures } from './measures.ts'
+import { type JudgedPhase, judgedPhase, type Measure } from './judged-phase.ts'
+import { measures } from './measures.ts'
 import { pausesIn } from './phase-figures.ts'
 
 type Bounds = Pick<Limit, 'atLeast' | 'atMost'>

@@ -19,7 +19,8 @@ import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../a
 import { missedHarm } from '../missed-harm.ts'
 import { finalityReports } from '../safety/fork.ts'
 import { judgeBounds } from './bounds.ts'
-import { type JudgedPhase, judgedPhase, measures } from './measures.ts'
+import { type JudgedPhase, judgedPhase } from './judged-phase.ts'
+import { measures } from './measures.ts'
 import { heldByAll, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
 
 export function checkOwnLimits(history: RunHistory): CheckResult {

@@ -6,7 +6,6 @@ import type { PhaseFigures } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { FAILS_BELOW, POLL_MS, REPEATS, SPELL_MS } from '../../history/constants.ts'
-import type { RunHistory } from '../../history/history.ts'
 import { deepestReorgs } from '../../history/reorgs.ts'
 import { whoMissed } from '../../history/slots.ts'
 import { partsInside } from '../../history/spans.ts'
@@ -16,40 +15,10 @@ import type { TimeSpan } from '../../model/connectivity.ts'
 import type { Figure, Limit } from '../../model/limits.ts'
 import { sumOfWeights } from '../../model/quorum.ts'
 import { lostStretches } from '../durability/lost-blocks.ts'
+import type { JudgedPhase, Measure } from './judged-phase.ts'
 import { hiddenLagIn, lagIn } from './lag.ts'
 import { measureMetric } from './metric.ts'
 import { emptySlotsIn, finalityLagIn } from './phase-figures.ts'
-import { phaseOf } from './phases.ts'
-
-export interface JudgedPhase {
-  readonly phase: PhaseFigures
-  readonly history: RunHistory
-  readonly spans: readonly TimeSpan[]
-}
-
-export function judgedPhase(history: RunHistory, name: string, spans: readonly TimeSpan[], nodes = history.names) {
-  return { phase: phaseOf(history, name, spans, nodes), history, spans } satisfies JudgedPhase
-}
-
-export interface Measure {
-  /** null when it was not measured. */
-  readonly value: number | null
-  /** The node that it belongs to, where the limit names none. */
-  readonly node?: string | undefined
-  readonly format?: (value: number) => string
-  readonly detail?: string
-  /** The number of blocks of which it is a share, if it varies by chance. */
-  readonly total?: number | undefined
-  /** Why the true value may be higher, or lower, by any amount. */
-  readonly mayBeHigher?: string | undefined
-  readonly mayBeLower?: string | undefined
-  /** A longer run may settle that. */
-  readonly isPending?: boolean | undefined
-  /** Whether a longer phase can still bring it within its bounds. By default that holds for a value that is too low. */
-  readonly isProvisional?: boolean
-  /** By how much it may have been higher between two answers. */
-  readonly hidden?: number
-}
 
 /** Measures the figure of one node, or without `node` that of the whole phase. */
 type Measurement = (judged: JudgedPhase, node: string | undefined, limit: Limit) => Measure

@@ -6,7 +6,7 @@ import { wasDown } from '../../history/timeline.ts'
 import type { UsageSample } from '../../history/usage-figures.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { isLowerBound, type Limit } from '../../model/limits.ts'
-import type { JudgedPhase, Measure } from './measures.ts'
+import type { JudgedPhase, Measure } from './judged-phase.ts'
 
 /** The samples of one node, with a list for each stretch of the phase. */
 type Stretches = readonly (readonly UsageSample[])[]
