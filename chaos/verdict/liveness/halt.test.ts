@@ -239,6 +239,9 @@ describe('the blocks that count as checked', () => {
 })
 
 describe('before the first fault', () => {
+  const busyRunner: RecordChange = run => {
+    run.contention = [7_000, 9_000, 11_000, 13_000, 15_000].map(at => ({ at, share: 0.2 }))
+  }
   const quick = all(bft, testnet({ blockWithin: '5s' }))
   testFinding('halt', [
     [
@@ -275,6 +278,14 @@ describe('before the first fault', () => {
       hung(6_000, 16_000, ['b']),
     ],
     ['the machine was late then', 'passed', '', grows(), hung(6_000, 16_000, ['b']), lateBy(0.8, 0, 16_000)],
+    [
+      'all hang on a machine that is a little late',
+      'late-machine',
+      'no answer for 10.0 s',
+      grows(),
+      hung(6_000, 16_000, names),
+      busyRunner,
+    ],
     ['it is still starting', 'passed', '', grows(), hung(1_000, 16_000, ['b'])],
   ])
 })

@@ -79,8 +79,10 @@ function judgeSpells(
   what: string,
 ): Answer[] {
   const { lastRoundAt, injecting } = history
-  // A young testnet keeps the machine busy, so before the faults only the time counts that the machine does not explain.
-  const spells = found.map(spell => (spell.to <= injecting ? { ...spell, ms: spell.certainMs } : spell))
+  // A young testnet keeps the machine busy, so before the faults the time that it is known to have lost leaves no doubt.
+  const spells = found.map(spell =>
+    spell.to <= injecting ? { ...spell, ms: Math.max(0, spell.ms - lateMs(history, spell, node)) } : spell,
+  )
   const limit = `\`promises.respondsWithin\` allows ${span(limitMs)}`
   const describe = (group: readonly Spell[], but = ''): Statement => {
     // A spell is counted from the last good answer, which may be a poll older than the fault that caused it.
