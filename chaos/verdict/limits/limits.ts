@@ -11,7 +11,7 @@ import { inFlightMs } from '../../history/spans.ts'
 import { wasDown } from '../../history/timeline.ts'
 import type { Reachability, TimeSpan } from '../../model/connectivity.ts'
 import { blocksToFinalize, highestHead } from '../../model/convergence.ts'
-import type { Limit } from '../../model/limits.ts'
+import { isLowerBound, type Limit } from '../../model/limits.ts'
 import { aimedAt } from '../../model/link-rules.ts'
 import { votingPower } from '../../model/quorum.ts'
 import { writtenName } from '../../model/values.ts'
@@ -49,9 +49,10 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
 }
 
 /** Whether the rest of a phase in which the journal stops could have met the limit. Nothing makes up for a reorg or a lag. */
-function mayHaveChanged({ figure, during, atLeast, atLeastTimes }: Limit, history: RunHistory, isRunning: boolean) {
+function mayHaveChanged(limit: Limit, history: RunHistory, isRunning: boolean) {
+  const { figure, during } = limit
   const { record, compiled, windows, ended } = history
-  const isWorstCase = (figure === 'reorgDepth' || figure === 'lag') && (atLeast ?? atLeastTimes) === undefined
+  const isWorstCase = (figure === 'reorgDepth' || figure === 'lag') && !isLowerBound(limit)
   if (ended !== record.cutOffAt || isWorstCase) return false
   const own = compiled.values().filter(({ fault }) => during === 'faults' || during === writtenName(fault))
   return isRunning || own.some(fault => windows.every(window => window.compiled !== fault))
