@@ -18,6 +18,7 @@ const symptoms = {
   'stale-read': 'a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node',
   'wrong-read': 'a read equals no such state',
   'wrong-events': 'the events of a range differ from those of its blocks',
+  'lasting-error': 'a healthy node keeps failing a request that it promises to serve',
 }
 const meanings = Object.entries(symptoms).map(([name, meaning]) => `\`${name}\`: ${meaning}.`)
 

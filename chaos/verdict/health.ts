@@ -4,11 +4,12 @@ import { can } from '../../api/abilities.ts'
 import { LONGEST_LATENCY_MS } from '../../api/geography.ts'
 import { composeLinks, type Link, linkValue, openLink } from '../../api/link.ts'
 import { mayHaveLeader } from '../../api/promises.ts'
+import { DEEP_BLOCKS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
 import { oncePerHistory } from '../history/once.ts'
-import { isWithin, lastIndexUpTo, partsOutside, unionOf } from '../history/spans.ts'
-import { type NodeAnswer, timelinesOf } from '../history/timeline.ts'
+import { inFlightMs, isWithin, lastIndexUpTo, partsInside, partsOutside, unionOf } from '../history/spans.ts'
+import { type NodeAnswer, timelineOf, timelinesOf } from '../history/timeline.ts'
 import { unlistedWeight } from '../history/validator-sets.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
@@ -81,6 +82,28 @@ export const answersOwed = oncePerHistory(history =>
     ? healthOf(history)
     : undisturbed(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
 )
+
+/**
+ * Returns when a node owes the requests of its users: while it is healthy, keeps up with the chain, and takes blocks at the usual pace.
+ * While the chain waits, as in an election, a request may wait with it. After damage to its files, an error is the right answer.
+ */
+export const servingTimes = (history: RunHistory, node: string): TimeSpan[] =>
+  knownServingTimes(history).getOrInsertComputed(node, () => {
+    const { answers, incomplete, damagedAt } = timelineOf(history, node)
+    const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
+    const changes = answers.filter(({ status }, index) => status.head.hash !== answers[index - 1]?.status.head.hash)
+    const steps = changes.flatMap((answer, index) => {
+      const from = changes[index - 1]?.at ?? answer.at
+      const keepsUp = blocksAbove(leadFinder(history)(answer), answer.chain.height) <= DEEP_BLOCKS
+      return keepsUp && answer.at - from <= usualMs ? { from, to: answer.at } : []
+    })
+    const following = unionOf(steps)
+    return (healthOf(history).get(node) ?? [])
+      .flatMap(healthy => partsInside(following, healthy))
+      .flatMap(time => partsOutside([...incomplete, { from: damagedAt, to: Infinity }], time))
+  })
+
+const knownServingTimes = oncePerHistory(() => new Map<string, TimeSpan[]>())
 
 /** `disturbing`: returns the disturbances of a node that is cut off in these times. `harmless`: faults that disturb no node. */
 function undisturbed(

@@ -18,7 +18,7 @@ const SAVED_SECONDS = 20
 const ENDANGERED_BLOCKS = 8
 /** So many blocks from before a restart are checked again at the end, and others up to both limits. */
 const REVIEW = { blocks: 256, executions: 2_000 }
-/** A lookup that disagrees with the block is repeated after this time, which doubles with each try. */
+/** A query that fails, or a lookup that disagrees with the block, is repeated after this time, which doubles with each try. */
 const RETRY_MS = 500
 const MAX_TRIES = 8
 const MAX_MISSES = 1_000
@@ -41,6 +41,15 @@ interface BlockLookup {
   readonly execution: BlockResults['transactions'][number]
 }
 
+/** A query that is to be repeated. */
+interface Miss {
+  readonly query: WalletQuery
+  /** For a lookup, what it must find. */
+  readonly expected?: BlockLookup
+  tries: number
+  dueAt: number
+}
+
 export interface NodeReaderParts {
   readonly blocks: BlockReader
   readonly log: OperationLog
@@ -59,7 +68,7 @@ export class NodeVisitor {
   readonly #checked = new Map<FollowedBlock, number>()
   /** The blocks whose events the node has given. */
   readonly #withEvents = new Set<FollowedBlock>()
-  readonly #misses = new Map<string, BlockLookup & { tries: number; dueAt: number }>()
+  readonly #misses = new Map<string, Miss>()
   /** The transactions that the node has accepted and that none of its blocks has, by `hashKey`, the oldest first. */
   readonly #waiting = new Map<string, { readonly id: string; readonly since: number; waitMs: number }>()
   readonly #lookups = { due: 0, made: 0 }
@@ -103,6 +112,8 @@ export class NodeVisitor {
     for await (const batch of this.#answersTo(node, queries))
       for (const answer of batch) {
         this.#parts.log.asked(answer)
+        const query = repetitionOf(answer)
+        if (query) this.#noteMiss(query, answer)
         answers.push(answer)
       }
     return answers
@@ -175,18 +186,21 @@ export class NodeVisitor {
     return due.length === VISIT.blocks
   }
 
-  /** Repeats the lookups that disagreed with their blocks, to distinguish a delay from a loss. */
+  /** Repeats the queries that failed or disagreed with their blocks, to distinguish a passing problem from a lasting one. */
   async retryMisses(node: ReadNode, isClosing: boolean): Promise<void> {
     const now = this.#parts.now()
-    const due = [...this.#misses.values()].filter(
-      ({ tries, dueAt, block }) => hasBlock(node, block) && (isClosing || (tries < MAX_TRIES && dueAt <= now)),
-    )
-    const answers = await this.ask(node, due.slice(0, VISIT.retries * node.terms.batch).map(queryFor))
-    for (const [position, answer] of answers.entries()) {
+    const isDue = ({ tries, dueAt, expected }: Miss): boolean =>
+      (!expected || hasBlock(node, expected.block)) && (isClosing || (tries < MAX_TRIES && dueAt <= now))
+    const due = [...this.#misses.values()].filter(isDue).slice(0, VISIT.retries * node.terms.batch)
+    const queries = due.map(({ query }) => query)
+    for (const [position, answer] of (await this.ask(node, queries)).entries()) {
       const miss = due[position]!
       miss.dueAt = now + RETRY_MS * 2 ** ++miss.tries
-      if (agrees(answer, miss) || (answer.outcome !== 'ok' && miss.tries >= MAX_TRIES))
-        this.#misses.delete(miss.execution.id)
+      const hasFailed = answer.outcome !== 'ok'
+      const isSettled = miss.expected ? agrees(answer, miss.expected) : !hasFailed
+      // A few errors are enough to show that they last.
+      if (isSettled || (hasFailed && miss.tries >= MAX_TRIES && this.#misses.size > VISIT.retries))
+        this.#misses.delete(JSON.stringify(miss.query))
     }
   }
 
@@ -227,7 +241,10 @@ export class NodeVisitor {
       for (const answer of answers) {
         const lookup = lookups[position++]!
         if (agrees(answer, lookup)) agreed.set(lookup.block, (agreed.get(lookup.block) ?? 0) + 1)
-        else this.#noteMiss(answer, lookup)
+        else {
+          log.asked(answer)
+          this.#noteMiss(queryFor(lookup), answer, lookup)
+        }
       }
       const { start, end } = answers[0]!
       for (const [{ hash, height }, count] of agreed)
@@ -240,10 +257,13 @@ export class NodeVisitor {
     return true
   }
 
-  #noteMiss(answer: Answer, lookup: BlockLookup): void {
-    this.#parts.log.asked(answer)
+  #noteMiss(query: WalletQuery, { end }: Answer, expected?: BlockLookup): void {
+    const name = JSON.stringify(query)
+    const miss = { query, tries: 0, dueAt: end + RETRY_MS }
+    // A lookup begins anew, because its transaction may be in another block now.
+    if (expected) this.#misses.set(name, { ...miss, expected })
+    else this.#misses.getOrInsert(name, miss)
     // The newest takes the place of the oldest, which has had the most tries.
-    this.#misses.set(lookup.execution.id, { ...lookup, tries: 0, dueAt: answer.end + RETRY_MS })
     dropOldest(this.#misses, MAX_MISSES)
   }
 
@@ -288,6 +308,13 @@ function* groupsOf(blocks: Iterable<FollowedBlock>, limits: Record<'blocks' | 'e
 }
 
 const queryFor = ({ execution: { id } }: BlockLookup): WalletQuery => ({ kind: 'lookup', id })
+
+/** Returns the query that repeats a failed read of events or of the newest state. */
+function repetitionOf(answer: Answer): WalletQuery | undefined {
+  if (answer.outcome === 'ok' || answer.kind === 'lookup') return undefined
+  if (answer.kind === 'events') return { kind: 'events', fromHeight: answer.fromHeight, toHeight: answer.toHeight }
+  return answer.height === undefined ? { kind: 'read', key: answer.key } : undefined
+}
 
 /** Whether an answer says what the results of the block say, as far as it says anything. */
 function agrees(answer: Answer, { block, execution }: BlockLookup): boolean {

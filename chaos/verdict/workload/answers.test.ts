@@ -90,7 +90,21 @@ const paidMore = all(
 )
 const hidesFees = testnet({ receiptsShowFees: false })
 const error = { outcome: 'unknown', reason: 'closed' } as const
-const errs = all(...[45, 50, 55].flatMap(second => [read(second, 'slot', null, error), lookup(second, 't30', error)]))
+const each = (seconds: number[], change: (second: number) => RecordChange) => all(...seconds.map(change))
+const readErrors = (seconds: number[], more: Partial<OperationOf<'read'>> = {}) =>
+  each(seconds, second => read(second, 'slot', null, { ...error, ...more }))
+const late = [45, 50, 55]
+const errs = all(
+  readErrors(late),
+  each(late, second => lookup(second, 't30', error)),
+)
+const accountIsRead = each([47, 52], second => read(second, 'account', `${1_000 + 10 * second}`))
+const healWithin =
+  (withinMs: number): RecordChange =>
+  run => {
+    run.experiment = { ...run.experiment, heal: { ...run.experiment.heal, withinMs } }
+  }
+const eventErrors = each(late, second => did({ kind: 'events', ...error, ...at(second), fromHeight: 10, toHeight: 12 }))
 const untraced = (second: number) => sent(second, { outcome: 'unknown', changes: [{ key: 'slot', set: 'x' }] })
 
 testFindingAfter('reads', all(chain, opened), [
@@ -144,8 +158,19 @@ testFindingAfter('reads', all(chain, opened), [
     hidesFees,
     read(41, 'account', '1376', { height: 40 }),
   ],
-  ['a node gives only errors since the faults', 'untested', 'b has answered no read since the faults (closed)', errs],
-  ['it recovers', 'passed', '', errs, read(60, 'slot', 'v60')],
+  ['a node gives only errors', 'promise', /b failed every read for 10.0 s, beginning .*: closed/, errs],
+  ['only for one key', 'promise', 'b failed the read of slot for 10.0 s', errs, accountIsRead],
+  ['it recovers too late', 'promise', 'respondsWithin', errs, read(60, 'slot', 'v60')],
+  ['it does so before the faults', 'promise', '', readErrors([8, 12, 16])],
+  ['it answers in between', 'passed', '', errs, read(52, 'slot', 'v52')],
+  ['its errors are brief', 'passed', '', readErrors([45, 46, 47, 48])],
+  ['they are about a past height', 'passed', '', readErrors(late, { height: 40 })],
+  ['or about a key that never existed', 'passed', '', readErrors(late, { key: 'other' })],
+  ['or a limit on the rate', 'passed', '', readErrors(late, { reason: 'it answered HTTP 429' })],
+  ['a fault acts on the failing node', 'passed', '', readErrors([22, 28, 34])],
+  ['the machine was late for its errors', 'late-machine', 'b failed', errs, lateBy(0.8)],
+  ['errors for events', 'promise', 'b failed every query of events', events(30, 10, 12, [10, 11, 12]), eventErrors],
+  ['in a wider range than it ever served', 'passed', '', events(30, 10, 11, [10, 11]), eventErrors],
   ['when it has reported all', 'proof', '"b" for own/k', ownRead, sent(26, { id: 't30', changes: [] })],
   [
     'a repeat may be skipped',
@@ -229,7 +254,11 @@ testFindingAfter('lookups', found, [
   ['the block may be pruned', 'passed', '', missed, prunes, reading(55, 'b', 31)],
   ['the node served an older one later', 'promise', '', missed, prunes, reading(55, 'b', 29)],
   ['the node began with a snapshot', 'passed', '', missed, synced],
-  ['its index gives only errors since the faults', 'untested', 'b has answered no lookup', errs],
+  ['its index gives only errors', 'promise', 'b failed every lookup', errs],
+  ['for one transaction', 'promise', 'b failed the lookup of t30', errs, lookup(52, 't31', { height: 31 })],
+  ['for one beyond its depth', 'passed', '', errs, testnet({ indexDepth: 10 })],
+  ['while it builds the index after a start', 'passed', '', errs, killed(42), healWithin(20_000)],
+  ['for longer than a recovery may take', 'promise', '', errs, killed(42), healWithin(10_000)],
   ['its block is unread', 'passed', '', missed, inUnread],
   ['but a successor was executed', 'promise', 'its block 31 has a transaction that follows it', missed, followed],
   ['only a moment ago', 'passed', '', lookup(34, 't30'), followed],
@@ -240,6 +269,18 @@ testFindingAfter('lookups', found, [
   ['a transaction of no block', 'proof', 'is in no block', lookup(50, 'other', { height: 31 })],
   ['another result', 'proof', 't30 failed in block 30', lookup(50, 't30', { height: 30, succeeded: false })],
   ['no block was read', 'untested', 'no lookup could be compared', unread(0, 99)],
+])
+
+const refused = (more: Partial<OperationOf<'send'>> = {}) =>
+  each(late, second => sent(second, { ...at(second), outcome: 'failed', reason: 'no', id: `r${second}`, ...more }))
+const accepted = each([5, 60], second => sent(second, { ...at(second), id: `t${second + 1}`, spends: `n${second}` }))
+
+testFindingAfter('transactions', all(chain, accepted), [
+  ['a node refuses all sends for a while', 'promise', 'b failed every send for 10.0 s', refused()],
+  ['later a rival is accepted', 'promise', '', refused({ spends: 'n60' })],
+  ['they are rivals of an earlier one', 'passed', '', refused({ spends: 'n5' })],
+  ['its mempool is full', 'passed', '', refused({ isPoolFull: true })],
+  ['their predecessor is in no block', 'passed', '', refused({ follows: 'r45' })],
 ])
 
 const workloadWith =
@@ -351,6 +392,7 @@ test('every report names a known bug', () => {
 test('the run goes on while its last answers look wrong and prove nothing yet', () => {
   expect(staysOpen('reads', all(chain, opened, read(68, 'slot', 'x')))).toBe(true)
   expect(staysOpen('reads', all(chain, opened, read(68, 'slot', 'v68')))).toBe(false)
+  expect(staysOpen('reads', all(chain, opened, readErrors([68])))).toBe(true)
   expect(staysOpen('lookups', all(found, lookup(66, 't65')))).toBe(true)
   expect(staysOpen('lookups', all(found, lookup(66, 't65'), lookup(67, 't65', { height: 65 })))).toBe(false)
 })

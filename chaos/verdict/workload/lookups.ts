@@ -16,6 +16,7 @@ import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts'
 import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
+import { judgeLookupErrors } from './errors.ts'
 import { judgeImpliedExecutions } from './implied-executions.ts'
 import { indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
@@ -85,8 +86,10 @@ export function checkLookups(history: RunHistory): CheckResult {
   const { due = 0, made = 0 } = workload?.lookups ?? {}
   const share = percentText(Math.min(0.99, made / due))
   const remarks = made < due ? [`the nodes were asked for a sample of their transactions, ${share} on average`] : []
+  const result = tally.result('lookup', limit, [...batches, ...single], hasIndex)
   return {
-    ...tally.result('lookup', limit, [...batches, ...single], hasIndex),
+    ...result,
+    answers: [...result.answers, ...judgeLookupErrors(history)],
     remarks: [...remarks, ...unreviewedBlocks(history, byBlock)],
   }
 }

@@ -13,6 +13,7 @@ import { lastIndexUpTo } from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
+import { judgeEventErrors, judgeReadErrors } from './errors.ts'
 import { judgeEvents } from './events.ts'
 import { type KeyWrites, type Write, writesByKey } from './key-writes.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
@@ -55,7 +56,14 @@ export function checkReads(history: RunHistory): CheckResult {
   const passTitle = Boolean(unchecked) && 'Right reads until the journal was full'
   const result = tally.result('read', limit, events)
   const hasEventGaps = all.length === 0 || tally.counts.right > 0
-  return { ...result, remarks, passTitle, gaps: hasEventGaps ? [...gaps, ...result.gaps!] : gaps }
+  const errors = [...judgeReadErrors(history, all), ...judgeEventErrors(history, events)]
+  return {
+    ...result,
+    answers: [...result.answers, ...errors],
+    remarks,
+    passTitle,
+    gaps: hasEventGaps ? [...gaps, ...result.gaps!] : gaps,
+  }
 }
 
 const isOwn = ({ key }: OperationOf<'read'>): boolean => key.startsWith(OWN_KEY_PREFIX)

@@ -1,9 +1,9 @@
 // Counts the answers of one kind of query, and turns them into the result of a check.
 
 import type { Operation, OperationOf } from '../../../api/operations.ts'
-import { type Gap, MAX_EVIDENCE } from '../../../api/verdict.ts'
+import { MAX_EVIDENCE } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
-import { REPEATS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
+import { RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { lastIndexUpTo } from '../../history/spans.ts'
@@ -31,18 +31,6 @@ export function withoutQueries(
     ? `check \`exec.${kind}\`, or lengthen \`heal.observe\``
     : `add \`exec.${kind}\`, or make some in a workload of your own`
   return { answers: [], gaps: [{ reason: `no ${kind} was made`, fix, isPromised: isOwed }] }
-}
-
-/** Returns a gap for each node that answered these queries once, and has only given errors since the faults. */
-function findUnanswered({ faults, expected, full }: RunHistory, unit: string, queries: readonly Operation[]): Gap[] {
-  return [...Map.groupBy(queries, ({ node }) => node)].flatMap(([node, own]) => {
-    const answeredAt = own.reduce((last, it) => (it.outcome === 'ok' ? Math.max(last, it.start) : last), -Infinity)
-    if (!faults || answeredAt === -Infinity || answeredAt >= faults.to) return []
-    const errors = own.filter(({ start }) => start >= faults.to)
-    if (errors.length < REPEATS || !expected.includes(node) || !full.includes(node)) return []
-    const reason = `${node} has answered no ${unit} since the faults (${errors.at(-1)!.reason ?? 'no reason'})`
-    return { reason, fix: 'see its log' }
-  })
 }
 
 export class AnswerTally {
@@ -82,14 +70,12 @@ export class AnswerTally {
           fix: 'report the `transactions` of each block, and the id and the effects of each transaction',
         }
       : { reason: `no ${unit} was answered (${queries.at(-1)?.reason ?? 'no reason'})`, fix: 'enable that query' }
-    const unanswered = findUnanswered(this.#history, unit, queries)
-    if (unanswered.length > 0) this.#waitsUntil = Math.max(this.#waitsUntil, this.#history.deadline)
     return {
       answers: [...failures, passes(text, this.#history.lastRoundAt < this.#waitsUntil)],
       limit,
       checked: { count: right, unit },
       figures: this.counts,
-      gaps: (right > 0 ? unanswered : [gap]).map(gap => ({ ...gap, isPromised })),
+      gaps: right > 0 ? [] : [{ ...gap, isPromised }],
     }
   }
 }

@@ -9,6 +9,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { moment } from '../../history/wording.ts'
 import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proofsOf } from '../answer.ts'
+import { judgeSendErrors } from './errors.ts'
 import { forbiddenExecutions, transactionName } from './executions.ts'
 import { type Fate, findFate, isAboutToBeRead, type MissingTransaction, unreadPart } from './fates.ts'
 import { isDraining, mayStayFull } from './waiting.ts'
@@ -53,7 +54,7 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const isUseless = record.testnet.guessesTransactions && sent > 0 && included === failed
   const losses = isUseless ? [] : [...judgeLosses(history, missing), ...failuresSinceFaults(history, counts)]
   const refusals = refusalsSinceHeal(history)
-  const answers = [...proofs, ...losses, ...lateInclusions(history), ...refusals.answers]
+  const answers = [...proofs, ...losses, ...lateInclusions(history), ...refusals.answers, ...judgeSendErrors(history)]
   const gap = answers.length === 0 && (isUseless ? uselessTransactions : findGap(history, counts))
   if (gap) {
     const isOpen = count(undecided) > 0

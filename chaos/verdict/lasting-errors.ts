@@ -1,0 +1,131 @@
+// The one rule for errors: a healthy node must not keep failing a request that it promises to serve (ADR 144).
+
+import { isRateLimit } from '../../api/observation.ts'
+import type { Operation } from '../../api/operations.ts'
+import { span } from '../../foundation/format.ts'
+import { REPEATS } from '../history/constants.ts'
+import { respondsWithinMs } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { lastIndexUpTo, partsInside, totalMs } from '../history/spans.ts'
+import { timelineOf } from '../history/timeline.ts'
+import { moment } from '../history/wording.ts'
+import { type Answer, doubts, missedLimit, passes } from './answer.ts'
+import { servingTimes } from './health.ts'
+
+/** One request to a node. */
+export interface Try {
+  readonly node: string
+  readonly start: number
+  readonly end: number
+  /** What was asked, such as "the read of KEY". The repetitions of a request have the same text. */
+  readonly request: string
+  readonly failed?: boolean | undefined
+  readonly reason?: string | undefined
+  /** Shown with a failure. */
+  readonly operation?: Operation
+}
+
+export interface RequestKind {
+  /** Names all requests of the kind, such as "every read". */
+  readonly name: string
+  /** The longest time for which a request may fail, and the field that sets it. By default that is `respondsWithin`. */
+  readonly within?: { readonly ms: number; readonly field: string }
+}
+
+/** Failed tries of one process, without a success between them. */
+interface Streak {
+  readonly request: string
+  readonly tries: Try[]
+  /** The errors before this time are those of a start. */
+  readonly owedFrom: number
+  hasEnded: boolean
+}
+
+/**
+ * Judges the tries of one kind of request at all nodes. A node fails if one request, or the whole kind, failed
+ * repeatedly and for longer than the limit while the node was healthy and followed the chain.
+ *
+ * The caller leaves out the failures of requests that the chain does not promise to serve, such as those for pruned data.
+ * A group of nodes that has never answered the kind may not be meant to, so its errors are not judged.
+ * Returns at most one answer for each process. One that passes only keeps the run going for more tries.
+ */
+export function judgeLastingErrors(history: RunHistory, tries: readonly Try[], kind: RequestKind): Answer[] {
+  if (!tries.some(({ failed }) => failed)) return []
+  const groupOf = (node: string) => history.nodeOf(node)?.group
+  const offering = new Set(tries.flatMap(({ node, failed }) => (failed ? [] : groupOf(node))))
+  const counted = tries.filter(({ reason = '' }) => !isRateLimit(reason)).sort((a, b) => a.start - b.start)
+  return [...Map.groupBy(counted, ({ node }) => node)].flatMap(([node, own]) => {
+    if (!history.full.includes(node) || !offering.has(groupOf(node))) return []
+    const { processes } = timelineOf(history, node)
+    const byProcess = Map.groupBy(own, ({ start }) => lastIndexUpTo(processes, it => it.answers[0]!.at, start))
+    return [...byProcess].flatMap(([index, ofProcess]) => {
+      if (index < 0) return []
+      // A process may build its index after its start. It has as long for that as for any recovery.
+      const readyAt = processes[index]!.startedAt + history.record.experiment.heal.withinMs
+      const streaks = findStreaks(ofProcess, kind.name, readyAt, index > 0)
+      const answers = streaks.flatMap(streak => judgeStreak(history, streak, kind) ?? [])
+      return [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? []).slice(0, 1)
+    })
+  })
+}
+
+/** Returns the streaks of the whole kind and of each request in the tries of one process, the earliest first. */
+function findStreaks(tries: readonly Try[], kindName: string, readyAt: number, isRestart: boolean): Streak[] {
+  const streaks: Streak[] = []
+  const open = new Map<string, Streak>()
+  const answered = new Set<string>()
+  for (const attempt of tries)
+    for (const request of new Set([kindName, attempt.request])) {
+      if (attempt.failed) {
+        // After a restart, an index may have its newest blocks long before the old ones.
+        const owedFrom = answered.has(isRestart ? request : kindName) ? -Infinity : readyAt
+        const streak = open.getOrInsert(request, { request, tries: [], owedFrom, hasEnded: false })
+        if (streak.tries.length === 0) streaks.push(streak)
+        streak.tries.push(attempt)
+        continue
+      }
+      answered.add(request)
+      const ended = open.get(request)
+      if (ended) ended.hasEnded = true
+      open.delete(request)
+    }
+  return streaks
+}
+
+function judgeStreak(history: RunHistory, streak: Streak, { within }: RequestKind): Answer | undefined {
+  const { record, lastRoundAt, injecting } = history
+  const { ms: limitMs, field } = within ?? { ms: respondsWithinMs(record.testnet), field: 'promises.respondsWithin' }
+  const { node } = streak.tries[0]!
+  const serving = servingTimes(history, node)
+  const owed = inTurn(streak.tries.filter(({ start, end }) => serving.some(it => it.from <= start && end <= it.to)))
+  const mayGoOn = !streak.hasEnded && streak.tries.at(-1)!.end > lastRoundAt - limitMs
+  if (owed.length < REPEATS) return mayGoOn ? passes('no request kept failing', true) : undefined
+
+  const first = owed[0]!
+  const last = owed.at(-1)!
+  const time = { from: first.start, to: last.start }
+  const failed = `${node} failed ${streak.request} for ${span(last.start - first.start)}`
+  const said = {
+    text: `${failed}, beginning ${moment(history, first.start)}: ${last.reason ?? 'no reason'}`,
+    limit: `a healthy node fails no request for ${span(limitMs)} (\`${field}\`)`,
+    at: first.start,
+    nodes: [node],
+    operations: [first, last].flatMap(({ operation }) => operation ?? []),
+    premises: ['disk'],
+    symptom: 'lasting-error',
+  } as const
+  const missedMs = Math.min(totalMs(partsInside(serving, time)) - limitMs, last.start - streak.owedFrom)
+  if (missedMs <= 0) return mayGoOn ? doubts('too-short', said) : undefined
+  const answer = missedLimit(history, { ...time, node, missedMs }, said)
+  if (answer.holds === false) return answer
+  // A young testnet keeps any machine busy (ADR 141).
+  if (answer.cause === 'late-machine' && time.to <= injecting && !mayGoOn) return undefined
+  return { ...answer, isOpen: mayGoOn }
+}
+
+/** Returns the tries that came one after the other. Those that were open together count once. */
+export function inTurn<T extends Pick<Try, 'start' | 'end'>>(tries: readonly T[]): T[] {
+  const turns: T[] = []
+  for (const attempt of tries) if (attempt.start >= (turns.at(-1)?.end ?? -Infinity)) turns.push(attempt)
+  return turns
+}

@@ -1,0 +1,118 @@
+// Decides which failed operations a node had promised to serve. ../lasting-errors.ts judges them.
+
+import { shortHash } from '../../../api/hash.ts'
+import type { Operation, OperationOf } from '../../../api/operations.ts'
+import { blockTreeOf } from '../../history/block-tree.ts'
+import { POLL_MS } from '../../history/constants.ts'
+import { indexWithinMs } from '../../history/head-ranges.ts'
+import { respondsWithinMs } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { workloadOf } from '../../history/workload.ts'
+import type { TransactionFacts } from '../../history/workload-log.ts'
+import type { Answer } from '../answer.ts'
+import { judgeLastingErrors, type RequestKind } from '../lasting-errors.ts'
+import { owesIndex } from './owed-index.ts'
+import { operationsByKind } from './tally.ts'
+
+interface Requests<O extends Operation> extends RequestKind {
+  readonly requestOf: (operation: O) => string
+  /** Tells whether the node had to serve an operation that it has failed. */
+  readonly isOwed: (operation: O) => boolean
+}
+
+const isAnswered = ({ outcome }: Operation): boolean => outcome === 'ok'
+
+/** The node and the times of what the team's own workload prints may be guesses, so that does not count. */
+function judgeErrors<O extends Operation>(history: RunHistory, all: readonly O[], kind: Requests<O>): Answer[] {
+  if (all.every(isAnswered)) return []
+  const tries = all.flatMap(operation => {
+    const { node, start, end, reason } = operation
+    const failed = !isAnswered(operation)
+    if ('isReported' in operation || (failed && !kind.isOwed(operation))) return []
+    return { node, start, end, request: kind.requestOf(operation), failed, reason, operation }
+  })
+  return judgeLastingErrors(history, tries, kind)
+}
+
+/** Judges the reads of the newest state. No chain promises older states, and an API may refuse a key that does not exist. */
+export function judgeReadErrors(history: RunHistory, reads: readonly OperationOf<'read'>[]): Answer[] {
+  if (reads.every(isAnswered)) return []
+  const knownSince = new Map<string, number>()
+  const note = (key: string, at: number) => knownSince.set(key, Math.min(at, knownSince.get(key) ?? at))
+  for (const read of reads) if (isAnswered(read)) note(read.key, read.end)
+  for (const { readings, transactions } of workloadOf(history).log.blocks.values())
+    for (const { id, changes } of transactions)
+      for (const { key } of changes ?? workloadOf(history).log.find(id)!.sends[0]?.changes ?? [])
+        note(key, readings[0]!.end)
+  return judgeErrors(history, reads, {
+    name: 'every read',
+    requestOf: ({ key }) => `the read of ${key}`,
+    isOwed: ({ key, height, start }) => height === undefined && start >= (knownSince.get(key) ?? Infinity),
+  })
+}
+
+/** Returns the time that a node has for a query of its index. */
+function indexLimitOf({ record: { testnet } }: RunHistory): Pick<RequestKind, 'within'> {
+  const ms = indexWithinMs(testnet)
+  return ms > respondsWithinMs(testnet) ? { within: { ms, field: 'promises.indexWithin' } } : {}
+}
+
+/** Judges the lookups of the transactions in the blocks that a node must index. */
+export function judgeLookupErrors(history: RunHistory): Answer[] {
+  const { lookup = [], lookups = [] } = operationsByKind(history)
+  const { log } = workloadOf(history)
+  const tree = blockTreeOf(history)
+  return judgeErrors(history, [...lookup, ...lookups], {
+    name: 'every lookup',
+    ...indexLimitOf(history),
+    requestOf: it => (it.kind === 'lookup' ? `the lookup of ${shortHash(it.id)}` : `the lookups in ${it.block}`),
+    isOwed: it => {
+      const executions = (it.kind === 'lookup' && log.find(it.id)?.executions) || []
+      return executions.some(({ block }) => owesIndex(history, it, tree.find(block.hash)!, 0))
+    },
+  })
+}
+
+/** Judges the queries of events in the blocks that a node must index. A node may limit the width of a range. */
+export function judgeEventErrors(history: RunHistory, queries: readonly OperationOf<'events'>[]): Answer[] {
+  const tree = blockTreeOf(history)
+  const widest = new Map<string, number>()
+  for (const { node, fromHeight, toHeight } of queries.filter(isAnswered))
+    widest.set(node, Math.max(toHeight - fromHeight, widest.get(node) ?? 0))
+  return judgeErrors(history, queries, {
+    name: 'every query of events',
+    ...indexLimitOf(history),
+    requestOf: ({ fromHeight, toHeight }) => `the query of the events in the blocks ${fromHeight} to ${toHeight}`,
+    isOwed: query => {
+      const { node, fromHeight, toHeight } = query
+      const owes = (height: number) => tree.at(height).some(block => owesIndex(history, query, block, 0))
+      return toHeight - fromHeight <= (widest.get(node) ?? 0) && owes(fromHeight) && owes(toHeight)
+    },
+  })
+}
+
+/**
+ * Judges the sends. A node rightly refuses a transaction for which it has no room, one that it may have already, the rival of an
+ * earlier one, and one whose predecessor is not in its blocks. An error that comes late may end a wait for a block.
+ */
+export function judgeSendErrors(history: RunHistory): Answer[] {
+  const { log } = workloadOf(history)
+  const tree = blockTreeOf(history)
+  return judgeErrors(history, operationsByKind(history).send ?? [], {
+    name: 'every send',
+    requestOf: () => 'every send',
+    isOwed: send => {
+      const { id, spends, follows, isPoolFull, outcome, start, end } = send
+      if (isPoolFull || (outcome === 'unknown' && end - start >= POLL_MS)) return false
+      const own = id === undefined ? undefined : log.find(id)
+      const rivals = spends === undefined ? undefined : log.conflicts.get(spends)
+      if ([own, ...(rivals ?? [])].some(it => it && mayBeTaken(it, end))) return false
+      const before = follows === undefined ? undefined : log.find(follows)?.executions
+      return before?.some(({ block }) => owesIndex(history, send, tree.find(block.hash)!, 0)) ?? true
+    },
+  })
+}
+
+/** Tells whether some node may have taken the transaction by this time. */
+const mayBeTaken = ({ sends, executions }: TransactionFacts, at: number): boolean =>
+  sends.length === 0 || sends.some(send => send.start <= at && (isAnswered(send) || executions.length > 0))
