@@ -9,6 +9,7 @@ const symptoms = {
   'executed-after-refusal': 'one succeeds although it was refused',
   'double-spend': 'two conflicting ones succeed',
   'wrong-receipt': 'a receipt contradicts its transaction',
+  'wrong-commitment': 'the content of a block does not fit a hash or a sum in its header',
   'changed-result': 'two readings of a block have different results',
   'index-lost-at-crash':
     'a node finds no transaction of a block that it got just before it crashed, was killed or lost power',

@@ -55,6 +55,8 @@ export const sendResultSchema = z.object({
   ...effects,
   /** The most that it can cost, by what was signed. Only Trellis' own wallets give it. */
   cost: amount.optional(),
+  /** The most that a unit of gas may cost, by what was signed. */
+  price: amount.optional(),
   /** The node said that its mempool is full, or has just shown that in another way. */
   isPoolFull: z.literal(true).optional(),
   /** The answer says that it was executed at this height, and not only accepted. */
@@ -128,11 +130,28 @@ const executionSchema = z.object({
   failure: reason.optional(),
   /** The rest of its receipt that all nodes must agree on, such as the gas used, or a digest of it. */
   receipt: word.optional(),
-  /** The fee that the `cost` of its send limits. What a rollup charges besides is not part of it. */
+  /** What its sender paid, as far as the `cost` of its send limits that. What a rollup charges besides is not part of it. */
   fee: amount.optional(),
+  /** What its sender paid for a unit of gas. */
+  price: amount.optional(),
+  /** It failed because it, or its block, had no gas left. */
+  isOutOfGas: z.literal(true).optional(),
   /** How its receipt contradicts its content, such as a log that the call cannot have emitted. */
   contradiction: reason.optional(),
   ...effects,
+})
+
+/** Values by the name of their field in a header. */
+const headerValues = z.record(word, word)
+
+/** What a header says about the content of its block, and what the chain's standard makes of that content. */
+const commitmentsSchema = z.object({
+  /** Equal for the blocks that a chain must hash by the same rules, such as those with the same types of transactions. */
+  format: word,
+  claimed: headerValues,
+  /** What the header says about the block before it, such as the hash of its results. */
+  claimedOfParent: headerValues.optional(),
+  computed: headerValues,
 })
 
 /** All transactions that a block executed, in order, from any sender. */
@@ -141,9 +160,13 @@ export const blockResultsSchema = z.object({
   parent: hash,
   height,
   transactions: z.array(executionSchema).max(MAX_BLOCK_TRANSACTIONS),
+  commitments: commitmentsSchema.optional(),
 })
 
-/** A node's answer for the results of a block. Without `transactions`, they equal those of the block's first reading. */
+/**
+ * A node's answer for the results of a block. Without `transactions`, they equal those of the block's first reading.
+ * It has `commitments` only if they were computed, and differ from the last that were recorded for the block.
+ */
 export const blockReadingSchema = blockResultsSchema.partial({ transactions: true }).extend(placed)
 
 export type StateChange = z.infer<typeof changeSchema>
@@ -151,5 +174,6 @@ export type SendResult = z.infer<typeof sendResultSchema>
 export type QueryResult = z.infer<typeof queryResultSchema>
 export type Operation = z.infer<typeof operationSchema>
 export type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { kind: Kind }>
+export type Commitments = z.infer<typeof commitmentsSchema>
 export type BlockResults = z.infer<typeof blockResultsSchema>
 export type BlockReading = z.infer<typeof blockReadingSchema>

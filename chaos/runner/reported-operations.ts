@@ -42,7 +42,7 @@ const lineSchema = z
     events: z.array(z.unknown()),
   })
   // Only Trellis sets these.
-  .omit({ cost: true, isReported: true })
+  .omit({ cost: true, price: true, isReported: true })
   .partial()
   .required({ kind: true })
 type Line = z.infer<typeof lineSchema>

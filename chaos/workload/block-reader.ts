@@ -28,6 +28,8 @@ export interface FollowedBlock extends BlockRef {
   /** Both are those of its first reading. */
   executions?: BlockResults['transactions']
   digest?: string
+  /** That of the commitments that were recorded last. */
+  commitmentsDigest?: string
   /** The node that showed it first, and then the one that it was read from. */
   source: string
   tries: number
@@ -44,6 +46,14 @@ interface BlockReaderParts {
 /** Whether the block is on the node's chain. Below the blocks that the node lists, it is taken to be. */
 export const hasBlock = ({ chain }: ReadNode, { hash, height }: BlockRef): boolean =>
   height <= chain.height && (hashAt(chain, height) ?? hash) === hash
+
+/** Returns the commitments of a reading, unless they are the last that were taken for the block. */
+function takeNewCommitments(block: FollowedBlock, { commitments }: BlockResults): Pick<BlockResults, 'commitments'> {
+  const digest = commitments && digestOf('sha1', JSON.stringify(commitments))
+  if (!digest || digest === block.commitmentsDigest) return {}
+  block.commitmentsDigest = digest
+  return { commitments }
+}
 
 export class BlockReader {
   readonly fromHeight: number
@@ -111,7 +121,8 @@ export class BlockReader {
     const { hash, parent, height } = results
     const digest = digestOf('sha1', JSON.stringify(results.transactions))
     const transactions = digest === block.digest ? undefined : log.checkedOf(results)
-    log.read({ hash, parent, height, ...(transactions && { transactions }), node: name, start, end: now() })
+    const news = { ...(transactions && { transactions }), ...takeNewCommitments(block, results) }
+    log.read({ hash, parent, height, ...news, node: name, start, end: now() })
     if (block.executions) return
     Object.assign(block, { executions: transactions, digest, source: name })
     block.parent ??= this.note({ hash: parent, height: heightOf(parent) ?? height - 1 }, name)

@@ -7,7 +7,7 @@ import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { JournalEntry } from '../journal/entries.ts'
 import { MAX_CHECKED_TRANSACTIONS } from '../model/load.ts'
 
-/** Operations, events, readings and executions together. They take about 300 bytes each. */
+/** Operations, events, readings, executions and commitments together. They take about 300 bytes each. */
 const MAX_ITEMS = 1_200_000
 /** Those of queries. A quarter is free from the start, and the rest is spread over the run. Its end may exceed them. */
 const MAX_QUERY_ITEMS = 400_000
@@ -59,7 +59,8 @@ export class OperationLog {
 
   read(reading: BlockReading): void {
     if (this.isFull) return
-    this.#items[reading.transactions ? 'results' : 'queries'] += 1 + (reading.transactions?.length ?? 0)
+    const size = 1 + (reading.transactions?.length ?? 0) + Object.keys(reading.commitments?.computed ?? {}).length
+    this.#items[reading.transactions ? 'results' : 'queries'] += size
     // A journal can stop anywhere, and the sends explain the block.
     if (reading.transactions?.length) this.flush()
     this.#append({ kind: 'block-reading', reading })

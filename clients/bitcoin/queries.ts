@@ -1,28 +1,48 @@
 // What the observer and the wallet read from a Bitcoin node.
-import { Block } from 'bitcoinjs-lib'
+import { Block, type Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
+import type { Commitments } from '../../api/operations.ts'
 import { parseCoin } from './coins.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './dialect.ts'
-import { markOf } from './preset/blocks.ts'
+import { hashBytes, markOf } from './preset/blocks.ts'
 
 const SATOSHI = 100_000_000
 
 const hex = z.string().regex(/^[0-9a-f]*$/)
-const blockSchema = z.object({ previousblockhash: hash, time: z.int().min(0), tx: z.array(hash) })
+const blockSchema = z.object({
+  previousblockhash: hash,
+  merkleroot: hash.optional().catch(undefined),
+  time: z.int().min(0),
+  tx: z.array(hash),
+})
 const outputSchema = z.object({ value: z.number() }).nullish()
+
+const hashText = (bytes: Uint8Array): string => Buffer.from(bytes).reverse().toHex()
 
 /** Reads a block of Bitcoin's format. The transactions are those after the coinbase. */
 export async function readRawBlock(rpc: BitcoinDialect, id: string) {
   const block = Block.fromHex(await rpc.ask(hex, 'getblock', id, 0))
-  const parent = Buffer.from(block.prevHash!).reverse().toString('hex')
-  return { parent, seconds: block.timestamp, mark: markOf(block), transactions: block.transactions!.slice(1) }
+  const parent = hashText(block.prevHash!)
+  const all = block.transactions!
+  const commitments = (): Commitments => ({
+    format: 'raw',
+    claimed: { hash: id, merkleroot: hashText(block.merkleRoot!) },
+    computed: { hash: block.getId(), merkleroot: hashText(Block.calculateMerkleRoot(all)) },
+  })
+  return { parent, seconds: block.timestamp, mark: markOf(block), transactions: all.slice(1), commitments }
 }
 
 /** Reads a block of any fork, with only the ids of those transactions. */
 export async function readListedBlock(rpc: BitcoinDialect, id: string) {
   // Without a second parameter, old and new versions answer alike.
-  const { previousblockhash: parent, time: seconds, tx } = await rpc.ask(blockSchema, 'getblock', id)
-  return { parent, seconds, mark: undefined, transactions: tx.slice(1) }
+  const { previousblockhash: parent, merkleroot, time: seconds, tx } = await rpc.ask(blockSchema, 'getblock', id)
+  function commitments(): Commitments {
+    // The library needs only the hash of each transaction.
+    const leaves = tx.map(each => ({ getHash: () => hashBytes(each) }) as Transaction)
+    const computed = { merkleroot: hashText(Block.calculateMerkleRoot(leaves)) }
+    return { format: 'listed', claimed: merkleroot ? { merkleroot } : {}, computed }
+  }
+  return { parent, seconds, mark: undefined, transactions: tx.slice(1), commitments }
 }
 
 /** Returns the satoshi of a coin at the head, without the mempool; null when it is spent or does not exist. */

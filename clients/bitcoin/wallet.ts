@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { hashKey } from '../../api/hash.ts'
 import type { QueryResult } from '../../api/operations.ts'
 import type { Wallet, WalletQuery } from '../../api/wallet.ts'
+import { admitsBlock } from '../observer/commitment-budget.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { CoinPayments } from './coin-payments.ts'
 import { coinEffects } from './coins.ts'
@@ -66,9 +67,10 @@ export function bitcoinWallet(rpc: BitcoinDialect, coins: readonly number[] | un
     },
     async results({ hash, height }) {
       try {
-        const { parent, transactions } = await (coins ? readRawBlock : readListedBlock)(rpc, hash)
+        const { parent, transactions, commitments } = await (coins ? readRawBlock : readListedBlock)(rpc, hash)
         const executed = transactions.map(each => (typeof each === 'string' ? { id: each } : coinEffects(each)))
-        return { hash, parent, height, transactions: executed }
+        const results = { hash, parent, height, transactions: executed }
+        return admitsBlock(executed.length) ? { ...results, commitments: commitments() } : results
       } catch (error) {
         if (error instanceof RpcError) return null
         throw error

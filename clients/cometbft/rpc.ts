@@ -31,7 +31,20 @@ const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
 const checked = z.object({ code: z.int(), log: z.string() })
 /** Events are most of an answer, and few readers need them, so they are parsed where they are used. */
 const events = z.unknown().optional()
-const executed = z.object({ code: z.int(), gas_used: z.string().optional(), data: z.string().nullish(), events })
+const gas = z
+  .string()
+  .regex(/^-?\d+$/)
+  .optional()
+const executed = z.object({
+  code: z.int(),
+  codespace: z.string().optional(),
+  gas_wanted: gas,
+  gas_used: gas,
+  data: z.string().nullish(),
+  events,
+})
+/** A fork may lack this field of a header, or fill it with something else. */
+const commitment = hash.optional().catch(undefined)
 
 const schemas = {
   status: z.object({
@@ -70,7 +83,12 @@ const schemas = {
   block: z.object({
     block_id: z.object({ hash }),
     block: z.object({
-      header: z.object({ last_block_id: z.object({ hash }) }),
+      header: z.object({
+        version: z.unknown().optional(),
+        last_block_id: z.object({ hash }),
+        data_hash: commitment,
+        last_results_hash: commitment,
+      }),
       data: z.object({ txs: z.array(base64).nullable() }),
       evidence: z.object({
         // The other kind, an attack on a light client, has no votes.

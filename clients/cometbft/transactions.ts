@@ -3,10 +3,12 @@
 import { hash } from 'node:crypto'
 import { hashKey } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
-import type { BlockResults, QueryResult, SendResult } from '../../api/operations.ts'
+import type { BlockResults, Commitments, QueryResult, SendResult } from '../../api/operations.ts'
 import type { WalletQuery } from '../../api/wallet.ts'
+import { admitsBlock } from '../observer/commitment-budget.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import type { CometbftCalls } from './calls.ts'
+import { dataHash, resultsHash } from './commitments.ts'
 import type { CometbftAnswer } from './rpc.ts'
 
 const POOL_FULL = /mempool is full|considered as full|pool reached max tx capacity/
@@ -86,8 +88,30 @@ export async function readExecutedBlock(calls: CometbftCalls, wanted: BlockRef, 
   const [[stored], [results]] = await Promise.all([calls.each('block', at), calls.each('block_results', at)])
   if (stored instanceof Error || stored?.block_id.hash !== hashKey(wanted.hash)) return null
   const { header, data } = stored.block
-  const block = { hash: wanted.hash, height: wanted.height, parent: header.last_block_id.hash || genesisHash }
-  return { block, transactions: data.txs ?? [], results: results! }
+  const transactions = data.txs ?? []
+  const commitments = commitmentsOf(header, transactions, (results instanceof Error ? [] : results!.txs_results) ?? [])
+  const parent = header.last_block_id.hash || genesisHash
+  return { block: { hash: wanted.hash, height: wanted.height, parent, commitments }, transactions, results: results! }
+}
+
+function commitmentsOf(
+  header: CometbftAnswer<'block'>['block']['header'],
+  transactions: readonly Uint8Array[],
+  results: readonly CometbftTxResult[],
+): Commitments {
+  const { version, data_hash, last_results_hash } = header
+  const isChecked = admitsBlock(transactions.length)
+  // A fork may also hash the codespace, which only a failure has.
+  const rules = JSON.stringify([version, results.some(({ codespace }) => codespace)])
+  return {
+    format: hash('sha256', rules).slice(0, 8),
+    claimed: isChecked && data_hash !== undefined ? { data_hash } : {},
+    claimedOfParent: last_results_hash === undefined ? {} : { last_results_hash },
+    computed: {
+      ...(isChecked && { data_hash: dataHash(transactions) }),
+      ...(isChecked && results.length > 0 && { last_results_hash: resultsHash(results) }),
+    },
+  }
 }
 
 export type CometbftTxResult = NonNullable<CometbftAnswer<'block_results'>['txs_results']>[number]

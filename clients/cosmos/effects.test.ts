@@ -35,3 +35,19 @@ test.each([
 test('a transaction that fails before its fee uses no sequence', () => {
   expect(cosmosEffects(transfer, { code: 32, events: [] }, followed)).toEqual({ changes: [] })
 })
+
+test.each([
+  ['the signed amount', paid('a', 'b', '5coin'), '105', undefined],
+  ['another amount', paid('a', 'b', '6coin'), '106', 'its events add 6 to b instead of the signed 5'],
+  ['another recipient', paid('a', 'c', '5coin'), '105', 'its events add 0 to b instead of the signed 5'],
+])('tells what the sender paid, and whether the events contradict a transfer, for %s', (_, events, cost, expected) => {
+  const effects = cosmosEffects(transfer, { code: 0, events: [...fee, ...events] }, followed)
+  expect([effects.fee, effects.contradiction]).toEqual([cost, expected])
+})
+
+test.each([
+  ['sdk', true],
+  ['bank', undefined],
+])('the code 11 of %s means a lack of gas: %s', (codespace, expected) => {
+  expect(cosmosEffects(transfer, { code: 11, codespace, events: fee }, followed).isOutOfGas).toBe(expected)
+})

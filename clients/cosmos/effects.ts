@@ -1,9 +1,12 @@
 // What a transaction in a block of a Cosmos SDK chain has done to the workload's accounts. Pure.
 
 import { z } from 'zod'
-import type { StateChange } from '../../api/operations.ts'
+import type { BlockResults, StateChange } from '../../api/operations.ts'
 import type { CometbftTxResult } from '../cometbft/transactions.ts'
 import { decodeTransfer } from './transfer.ts'
+
+/** The SDK's code for a transaction that has used up its own gas or that of its block. */
+const OUT_OF_GAS = { codespace: 'sdk', code: 11 }
 
 const attribute = z.object({ key: z.string(), value: z.string().nullish() })
 const eventsSchema = z.compile(z.array(z.object({ type: z.string(), attributes: z.array(attribute).nullish() })))
@@ -52,20 +55,31 @@ export function cosmosEffects(
   transaction: Uint8Array,
   result: CometbftTxResult,
   followed: FollowedBalances,
-): { spends?: string; changes: StateChange[] } {
+): Omit<BlockResults['transactions'][number], 'id'> & { changes: StateChange[] } {
   const { addresses, denom } = followed
   const events = eventsSchema.parse(result.events ?? [])
   const gains = reportedGains(events, followed)
   const transfer = result.code === 0 ? decodeTransfer(transaction) : undefined
   const { fromAddress: from = '', toAddress: to = '', amount = [] } = transfer ?? {}
+  const spends = events
+    .map(event => (event.type === 'tx' ? fieldOf(event, 'acc_seq') : ''))
+    .find(used => addresses.has(used.split('/')[0]!))
+  const paid = -(gains.get(spends?.split('/')[0] ?? from) ?? 0n)
+  let contradiction: string | undefined
   if (from !== to && addresses.has(from) && addresses.has(to)) {
     const signed = BigInt(amount.find(coin => coin.denom === denom)?.amount ?? 0)
+    const received = gains.get(to) ?? 0n
+    if (gains.size > 0 && received !== signed)
+      contradiction = `its events add ${received} to ${to} instead of the signed ${signed}`
     const reported = events.find(event => event.type === 'transfer' && fieldOf(event, 'recipient') === to)
     const fee = -(gains.get(from) ?? 0n) - (reported ? amountOf(reported, denom) : 0n)
     gains.set(from, -signed - fee).set(to, signed)
   }
-  const spends = events
-    .map(event => (event.type === 'tx' ? fieldOf(event, 'acc_seq') : ''))
-    .find(used => addresses.has(used.split('/')[0]!))
-  return { ...(spends && { spends }), changes: [...gains].map(([key, gain]) => ({ key, add: String(gain) })) }
+  return {
+    changes: [...gains].map(([key, gain]) => ({ key, add: String(gain) })),
+    ...(spends && { spends }),
+    ...(paid > 0n && { fee: String(paid) }),
+    ...(contradiction && { contradiction }),
+    ...(result.codespace === OUT_OF_GAS.codespace && result.code === OUT_OF_GAS.code && { isOutOfGas: true }),
+  }
 }

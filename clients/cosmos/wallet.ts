@@ -108,7 +108,12 @@ class CosmosWallet implements Wallet {
       // Without a memo, two equal transfers with one sequence would be one transaction.
       const memo = `${run}-${serial}`.padEnd(payloadBytes, '.')
       const bytes = await this.#signers[account]!({ chainId, accountNumber, sequence, message, fee, memo })
-      signed.push({ bytes, about: { spends: `${message.fromAddress}/${sequence}`, next, cost: String(cost) } })
+      const changes = [
+        { key: message.fromAddress, add: String(-amount) },
+        { key: message.toAddress, add: String(amount) },
+      ]
+      const spends = `${message.fromAddress}/${sequence}`
+      signed.push({ bytes, about: { spends, changes, next, cost: String(cost) } })
     }
     return signed
   }

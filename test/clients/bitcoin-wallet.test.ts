@@ -83,4 +83,7 @@ withNode("sends from the node's own wallet once that has coins, but never within
   const request = { run: 'a', orders: [{ serial: 0 }], payloadBytes: 0 }
   expect(await wallet.send(request)).toMatchObject([{ outcome: 'ok' }])
   expect(await wallet.send({ ...request, budget: '1' })).toMatchObject([{ kind: 'unsent' }])
+  await ask('generatetoaddress', 1, address)
+  const { claimed, computed } = (await wallet.results(await rpc.best()))!.commitments!
+  expect(computed).toEqual({ merkleroot: claimed.merkleroot })
 })

@@ -20,9 +20,10 @@ describe.skipIf(!(await hasClient('btcd')))('two miners of btcd', () => {
     const when = { after: 'cut', event: 'reorged' }
     const halves = guide.shortExperiment('8s')
     const faults = [...halves.faults, { name: 'nap', when, duration: '2s', select: { pick: 'event-node' }, pause: {} }]
-    const { passed, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
+    const { passed, finding, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
     const { cause } = record.starts!.find(({ fault }) => fault === 'nap')!
     expect(record.windows.at(-1)).toMatchObject({ fault: 'nap', targets: [cause!.node] })
     expect([passed.transactions, passed.history, passed.fork]).toEqual([true, true, undefined])
+    expect(finding('results').value).toContain('fits `hash`, `merkleroot`')
   })
 })

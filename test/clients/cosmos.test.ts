@@ -39,8 +39,10 @@ exec ${program} "$@"`
 
   test('heals after halves, and the transfers of both sides succeed', async () => {
     const { faults } = guide.shortExperiment('5s')
-    const { passed } = await expectVerdict(cli, 'passed', { faults, heal: { within: '90s', lostTransactions: 0 } })
+    const heal = { within: '90s', lostTransactions: 0 }
+    const { passed, finding } = await expectVerdict(cli, 'passed', { faults, heal })
     expect(passed).toMatchObject({ transactions: true, reads: true, lookups: true, state: true, history: true })
+    expect(finding('results').value).toContain('fits `data_hash`, `last_results_hash`')
   })
 
   test('has funded the accounts that `env` prints', async () => {

@@ -111,7 +111,16 @@ const withoutEstimates: Rewrites = {
 }
 
 const bugs: readonly (readonly [string, string, () => Rewrites])[] = [
-  ['a fee that is not that of its receipt', 'reads', () => withOneReceipt(it => ({ gasUsed: toHex(it.gasUsed - 1) }))],
+  [
+    'a fee that is not that of its receipt',
+    'reads',
+    () => withOneReceipt(it => ({ effectiveGasPrice: toHex(it.effectiveGasPrice - 1) })),
+  ],
+  [
+    'a receipt that its header does not commit to',
+    'results',
+    () => withOneReceipt(() => ({ cumulativeGasUsed: '0x1' })),
+  ],
   ['a receipt without its log', 'results', () => withOneReceipt(() => ({ logs: [] }))],
   [
     'a log that a range leaves out',
@@ -169,8 +178,10 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     ['one that estimates no gas either', withoutEstimates],
   ])('pays once, within the limit, for a pass of %s', async (_, rewrites) => {
     const account = await fundedAccount()
-    const { passed, record } = await run('passed', account, await startProxy(rewrites, rewrites !== rollup))
+    const { passed, finding, record } = await run('passed', account, await startProxy(rewrites, rewrites !== rollup))
     expect(passed).toMatchObject({ transactions: true, results: true, lookups: true, reads: true })
+    const fitting = rewrites === rollup ? ['hash'] : ['hash', 'transactionsRoot', 'receiptsRoot', 'gasUsed']
+    for (const field of [...fitting, 'transactions.hash']) expect(finding('results').value).toContain(`\`${field}\``)
     expect(record.operations!.some(it => it.kind === 'events' && it.events?.length)).toBe(rewrites === rollup)
     expect(await call('eth_getTransactionCount', account.address, 'latest')).toBe('0x1')
     expect(BigInt(await call('eth_getBalance', account.address, 'latest'))).toBeGreaterThan(9n * FEES)

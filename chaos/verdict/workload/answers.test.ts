@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { BugSymptom } from '../../../api/known-bugs.ts'
-import type { BlockResults, Operation, OperationOf } from '../../../api/operations.ts'
+import type { BlockResults, Commitments, Operation, OperationOf } from '../../../api/operations.ts'
 import { faultOn, grows, hung, lateBy, staysOpen, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
@@ -404,7 +404,7 @@ const transfer = (from: string, to: string, toKey = 'bob') => [
   { key: toKey, add: to },
 ]
 const signed = all(
-  sent(28, { id: 't30', spends: 'alice/1', cost: '5', changes: transfer('-100', '100') }),
+  sent(28, { id: 't30', spends: 'alice/1', cost: '5', price: '2', changes: transfer('-100', '100') }),
   reading(50, 'b', 30),
 )
 const executed = (fields: Partial<Result>) =>
@@ -428,7 +428,18 @@ testFindingAfter('results', chain, [
     executed({ changes: transfer('-5', '100') }),
   ],
   ['another nonce', 'proof', 'spent alice/2 instead of alice/1', executed({ spends: 'alice/2' })],
-  ['a fee above the limit', 'proof', 'its fee is 50, which is 45 above the signed limit of 5', executed({ fee: '50' })],
+  [
+    'a fee above the limit',
+    'proof',
+    'its cost is 50, which is 45 above the signed limit of 5',
+    executed({ fee: '50' }),
+  ],
+  [
+    'a price above the cap',
+    'proof',
+    'price of gas is 3, which is 1 above the signed limit of 2',
+    executed({ price: '3' }),
+  ],
   ['the same at another node', 'passed', 'every reading of 1 block', reading(50, 'b', 30)],
   ['no second reading', 'untested', 'was read twice', withWorkload({ fromHeight: 0 })],
   [
@@ -448,3 +459,81 @@ testFindingAfter('results', chain, [
   ['a transaction more', 'proof', 'no such transaction', blockHas(30), reading(50, 'b', 30, {})],
   ['a receipt that cannot be', 'proof', 'block 30: no log', blockHas(30, { id: 't30', contradiction: 'no log' })],
 ])
+
+const rejected = (fields: Partial<Result> = {}) =>
+  executed({ failure: 'code 5', changes: transfer('-5', '0'), ...fields })
+const changeSend =
+  (id: string, fields: Partial<OperationOf<'send'>>): RecordChange =>
+  run =>
+    void Object.assign(run.operations!.find(it => it.kind === 'send' && it.id === id)!, fields)
+/** Another transfer of the same account succeeds in this block. */
+const paysIn = (height: number) => {
+  const effects = { id: 'other', spends: 'alice/0', changes: transfer('-1', '1') }
+  return all(sent(18, { ...effects, cost: '5' }), blockHas(height, effects))
+}
+const funds = (value: string, second = 2) => read(second, 'alice', value)
+const follows = changeSend('t30', { follows: 'other' })
+const rival = sent(28, { id: 'rival', spends: 'alice/1' })
+
+const couldPay = all(funds('0', 1), funds('111'))
+
+testFindingAfter('results', chain, [
+  [
+    'a valid transfer that fails',
+    'proof',
+    /valid transfer t30 failed .* code 5.*at least 105/,
+    rejected(),
+    couldPay,
+    paysIn(20),
+    follows,
+  ],
+  ['a failure where no transfer succeeds', 'passed', '', rejected(), couldPay],
+  [
+    'a failure where no call succeeds',
+    'passed',
+    '',
+    rejected(),
+    couldPay,
+    paysIn(20),
+    changeSend('t30', { events: ['paid'] }),
+  ],
+  ['a failure of an account that may lack the funds', 'passed', '', rejected(), paysIn(20), funds('110')],
+  ['a failure of an account that got its funds later', 'passed', '', rejected(), paysIn(20), funds('900', 40)],
+  ['a failure without gas', 'passed', '', rejected({ isOutOfGas: true }), couldPay, paysIn(20)],
+  ['a failure that does not use its nonce', 'passed', '', rejected({ spends: undefined }), couldPay, paysIn(20)],
+  ['a failure ahead of its turn', 'passed', '', rejected(), couldPay, paysIn(31), follows],
+  ['a failure in a conflict', 'passed', '', rejected(), couldPay, paysIn(20), rival],
+])
+
+/** Gives the last reading of a block these commitments. */
+const commits =
+  (height: number, fields: Partial<Commitments>): RecordChange =>
+  run => {
+    const commitments = { format: 'usual', claimed: {}, computed: {}, ...fields }
+    Object.assign(run.blockReadings!.findLast(it => it.height === height)!, { commitments })
+  }
+const root = (height: number, claimed: string, computed: string, format = 'usual') =>
+  commits(height, { format, claimed: { root: claimed }, computed: { root: computed } })
+const rootInNext = (height: number, claimed: string, computed: string) =>
+  all(commits(height, { computed: { root: computed } }), commits(height + 1, { claimedOfParent: { root: claimed } }))
+
+testFindingAfter('results', all(chain, reading(50, 'b', 30)), [
+  ['headers that fit', 'passed', 'the content of 2 blocks fits `root`', root(10, 'x', 'x'), rootInNext(20, 'y', 'y')],
+  ['a wrong root', 'proof', /block 30 at b .* is y, but the content gives z/, root(30, 'y', 'z'), root(40, 'x', 'x')],
+  [
+    'a wrong root in the next header',
+    'proof',
+    /block 20 .* of block 21 is y/,
+    root(9, 'x', 'x'),
+    rootInNext(20, 'y', 'z'),
+  ],
+  ['roots of another kind', 'passed', '', root(10, '0', 'x'), root(20, '0', 'y')],
+  ['another root in another format', 'passed', '', root(10, 'x', 'x'), root(20, 'y', 'z', 'with deposits')],
+])
+
+test('the verdict counts the headers that were right, and names what it could not check', () => {
+  const headers = all(root(10, 'x', 'x'), root(20, 'y', 'z', 'with deposits'))
+  const { findings, remarks } = judge(historyWith(chain, reading(50, 'b', 30), headers).record)
+  expect(findings.find(({ id }) => id === 'results')?.title).toBe('Right hashes (1 block) and same results')
+  expect(JSON.stringify(remarks)).toContain('`root` of 1 block could not be checked')
+})

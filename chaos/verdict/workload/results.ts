@@ -1,4 +1,5 @@
-// Finding: a block of the final chain has executed what was signed, and has the same results at every node and at every time.
+// Finding: a block of the final chain has executed what was signed, fits its header, and has the same results at every
+// node and at every time.
 
 import { hashKey, shortHash } from '../../../api/hash.ts'
 import type { BlockReading } from '../../../api/operations.ts'
@@ -8,24 +9,33 @@ import { moment, outsiders } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts'
 import { type CheckResult, orPasses, proofsOf, type Violation } from '../answer.ts'
+import { judgeCommitments } from './commitments.ts'
+import { findNeedlessFailures } from './must-succeed.ts'
 import { findDeparture } from './signed.ts'
 
 export function checkResults(history: RunHistory): CheckResult {
   const blocks = workloadOf(history).chain.flatMap(({ results }) => results ?? [])
-  const violations = blocks.flatMap(
+  const changed = blocks.flatMap(
     block => findContradiction(history, block) ?? findUnsigned(history, block) ?? findChange(history, block) ?? [],
   )
+  const headers = judgeCommitments(history)
+  const violations = [...changed, ...findNeedlessFailures(history), ...headers.violations]
   const filled = blocks.filter(({ transactions }) => transactions.length > 0)
   if (filled.length + violations.length === 0) return { answers: [] }
   const count = filled.filter(({ readings }) => readings.length > 1).length
   // A converted record has one reading of each block, although its runner read no results.
   if (count + violations.length === 0 && history.record.workload?.fromHeight === undefined) return { answers: [] }
   const gap = { reason: 'no block with transactions was read twice', fix: 'lengthen `heal.observe`' }
+  const fitting = headers.blocks > 0 && plural(headers.blocks, 'block')
+  const same = `the same in every reading of ${plural(count, 'block')}`
+  const text = fitting ? `${same}; the content of ${fitting} fits ${headers.fields.join(', ')}` : same
   return {
-    answers: orPasses(proofsOf(violations), `the same in every reading of ${plural(count, 'block')}`),
+    answers: orPasses(proofsOf(violations), text),
+    passTitle: fitting && `Right hashes (${fitting}) and same results`,
+    remarks: headers.remarks,
     limit: 'the results of a block are the same on all nodes, and never change',
     checked: { count, unit: 'block' },
-    figures: { blocks: count, changed: violations.length },
+    figures: { blocks: count, hashed: headers.blocks, changed: violations.length },
     gaps: count > 0 ? [] : [gap],
   }
 }

@@ -9,14 +9,19 @@ type Execution = BlockResults['transactions'][number]
 /** Returns how the execution differs from the send, as the end of a sentence; undefined if it does not. */
 export function findDeparture(send: Send, execution: Execution, showsFees = true): string | undefined {
   const { cost, spends } = send
-  const fee = showsFees ? execution.fee : undefined
   // Only Trellis' own wallets give a cost, and only their sends list all effects.
   if (cost === undefined) return undefined
   if (spends !== undefined && execution.spends !== undefined && execution.spends !== spends)
     return `it spent ${execution.spends} instead of ${spends}`
-  if (fee !== undefined && BigInt(fee) > BigInt(cost))
-    return `its fee is ${fee}, which is ${BigInt(fee) - BigInt(cost)} above the signed limit of ${cost}`
+  const excess =
+    findExcess('its price of gas', execution.price, send.price) ?? findExcess('its cost', execution.fee, cost)
+  if (showsFees && excess) return excess
   return execution.failure === undefined ? findOtherAmount(send, execution) : undefined
+}
+
+function findExcess(what: string, paid: string | undefined, limit: string | undefined): string | undefined {
+  if (paid === undefined || limit === undefined || BigInt(paid) <= BigInt(limit)) return undefined
+  return `${what} is ${paid}, which is ${BigInt(paid) - BigInt(limit)} above the signed limit of ${limit}`
 }
 
 function findOtherAmount(send: Send, execution: Execution): string | undefined {

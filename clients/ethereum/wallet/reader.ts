@@ -8,10 +8,12 @@ import type { BlockRef } from '../../../api/observation.ts'
 import type { BlockResults, QueryResult, StateChange } from '../../../api/operations.ts'
 import type { WalletQuery } from '../../../api/wallet.ts'
 import { truncated } from '../../../foundation/truncated.ts'
+import { admitsBlock } from '../../observer/commitment-budget.ts'
 import { COUNTER_SLOTS, COUNTER_TOPIC, type EthereumAccounts } from '../preset/accounts.ts'
 import { quantity } from '../preset/ethereum.ts'
 import { ethereumHash, ethereumNumber, unlessRefused } from '../rpc.ts'
 import { ethereumAmount as amount, type BatchingRpc } from './batches.ts'
+import { ethereumCommitments } from './commitments.ts'
 import type { EthereumCall } from './sender.ts'
 
 const SLOT = 'slot '
@@ -29,7 +31,8 @@ const placeSchema = z.object({
   blockNumber: ethereumNumber.nullish(),
   status: amount.nullish(),
 })
-const receiptSchema = placeSchema.extend({
+/** Receipts, transactions and blocks keep their other fields, because the header commits to them. */
+const receiptSchema = placeSchema.loose().extend({
   transactionHash: hex,
   gasUsed: amount,
   effectiveGasPrice: amount.nullish(),
@@ -41,7 +44,7 @@ const receiptSchema = placeSchema.extend({
 })
 const receiptsSchema = z.array(receiptSchema).nullish()
 /** The transactions that a chain adds by itself lack many fields. */
-const transactionSchema = z.object({
+const transactionSchema = z.looseObject({
   hash: hex,
   from: hex.nullish(),
   to: hex.nullish(),
@@ -50,12 +53,16 @@ const transactionSchema = z.object({
   input: hex.nullish(),
   data: hex.nullish(),
   r: hex.nullish(),
+  gas: amount.nullish(),
   gasPrice: amount.nullish(),
   maxFeePerGas: amount.nullish(),
   maxPriorityFeePerGas: amount.nullish(),
 })
 const headerSchema = z.object({ hash: ethereumHash, parentHash: ethereumHash, baseFeePerGas: amount.nullish() })
-const blockSchema = headerSchema.extend({ transactions: z.array(transactionSchema) }).nullable()
+const blockSchema = headerSchema
+  .loose()
+  .extend({ transactions: z.array(transactionSchema) })
+  .nullable()
 const maybePlace = placeSchema.nullable()
 const maybeReceipt = receiptSchema.nullable()
 const maybeOffer = transactionSchema.pick({ gasPrice: true, maxFeePerGas: true }).nullable()
@@ -149,7 +156,12 @@ export class EthereumReader {
     const transactions = listed.map((each, index) =>
       this.#execution(each, receipts[index]!, block.baseFeePerGas ?? 0n, !(isEarly && isSilentCall(each, index))),
     )
-    return { hash, parent: block.parentHash, height, transactions }
+    const results = { hash, parent: block.parentHash, height, transactions }
+    if (!admitsBlock(block.transactions.length)) return results
+    const own = listed.filter(({ from }) => this.#senders.has(from))
+    // What a chain adds by itself may be outside its tries.
+    const ofAll = block.transactions.some(isUnsigned) ? undefined : (receipts as Receipt[])
+    return { ...results, commitments: ethereumCommitments(block, own, ofAll) }
   }
 
   #concerns({ from, to }: Transaction): boolean {
@@ -175,11 +187,12 @@ export class EthereumReader {
 
   /** Returns the effects of a transaction. Only its success and its fee are taken from the receipt. */
   #execution(transaction: Transaction, receipt: Receipt, baseFee: bigint, hasContract: boolean) {
-    const { hash: id, from, to, nonce, value, input, data } = transaction
+    const { hash: id, from, to, nonce, value, input, data, gas } = transaction
     const succeeded = receipt.status !== 0n
     const isOurs = this.#senders.has(from)
     const logs = receipt.logs ?? []
-    const gasFee = gasFeeOf(transaction, receipt, baseFee)
+    const price = gasPriceOf(transaction, receipt, baseFee)
+    const gasFee = receipt.gasUsed * price
     const fee = isOurs ? gasFee + rollupFeeOf(receipt) : 0n
     const hasEffect = succeeded && to && (hasContract || to !== this.#contract)
     const call = hasEffect ? { to, value: value ?? 0n, data: input ?? data ?? '' } : {}
@@ -193,8 +206,9 @@ export class EthereumReader {
       changes,
       events,
       receipt: [`gas ${receipt.gasUsed}`, fee && `fee ${fee}`, logsDigest].filter(Boolean).join(', '),
-      ...(isOurs && { spends: `${from}/${nonce}`, fee: String(gasFee) }),
+      ...(isOurs && { spends: `${from}/${nonce}`, fee: String(gasFee), price: String(price) }),
       ...(!succeeded && { failure: 'its receipt has the status 0' }),
+      ...(!succeeded && receipt.gasUsed === gas && { isOutOfGas: true as const }),
       ...(isWrong && { contradiction: `its receipt has the logs [${logged}] instead of [${events}]` }),
     }
   }
@@ -203,15 +217,15 @@ export class EthereumReader {
 /** Whether the chain has added it by itself. Such a transaction may lack a receipt, and its id may recur. */
 const isUnsigned = ({ from, r }: Transaction): boolean => !from || ZERO.test(from) || ZERO.test(r ?? '')
 
-/** Returns what the sender has paid for its gas. */
-function gasFeeOf(
+/** Returns what the sender has paid for a unit of gas. */
+function gasPriceOf(
   { gasPrice, maxFeePerGas, maxPriorityFeePerGas }: Transaction,
-  { gasUsed, effectiveGasPrice }: Receipt,
+  { effectiveGasPrice }: Receipt,
   baseFee: bigint,
 ): bigint {
   const offered = baseFee + (maxPriorityFeePerGas ?? 0n)
   const price = effectiveGasPrice ?? (maxFeePerGas ? (offered < maxFeePerGas ? offered : maxFeePerGas) : gasPrice)
-  return gasUsed * (price ?? 0n)
+  return price ?? 0n
 }
 
 /** Returns the fees that rollups add, which no signature limits (specs.optimism.io, "Execution Engine"). */

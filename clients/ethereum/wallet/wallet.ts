@@ -123,7 +123,8 @@ export class EthereumWallet implements Wallet {
         const result = await this.#sender.send(from, { ...call, nonce }, quote.offer)
         if (this.#hasOverflowed(result)) result.isPoolFull = true
         const effects = this.#reader.effectsOf(from.address, call)
-        results[index] = { ...result, ...effects, spends: `${from.address}/${nonce}`, next, cost: String(cost) }
+        const limits = { cost: String(cost), price: String(quote.offer.price) }
+        results[index] = { ...result, ...effects, ...limits, spends: `${from.address}/${nonce}`, next }
         if (result.outcome !== 'ok') return
       }
     }

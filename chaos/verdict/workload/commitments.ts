@@ -1,0 +1,81 @@
+// Compares what the headers of the final chain commit to with what the wallets have computed from the blocks.
+//
+// Many chains have the API of a standard and hash in their own way. So a field is demanded only if it was right in
+// some block of the same format, which no chain with other rules achieves by chance.
+
+import type { BlockReading } from '../../../api/operations.ts'
+import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { workloadOf } from '../../history/workload.ts'
+import type { ReadBlock } from '../../history/workload-log.ts'
+import type { Violation } from '../answer.ts'
+
+/** One field of a header, beside what follows from one reading of its block. */
+interface Comparison {
+  readonly field: string
+  readonly claimed: string
+  readonly computed: string
+  readonly reading: BlockReading
+  /** The reading with the header. It is of the next block where that commits to the results. */
+  readonly header: BlockReading
+}
+
+interface JudgedCommitments {
+  readonly violations: Violation[]
+  /** The number of blocks in which a field was right, and the names of those fields. */
+  readonly blocks: number
+  readonly fields: string[]
+  readonly remarks: string[]
+}
+
+export function judgeCommitments(history: RunHistory): JudgedCommitments {
+  const { chain } = workloadOf(history)
+  const all = chain.flatMap(({ results }, index) => (results ? comparisonsOf(results, chain[index + 1]?.results) : []))
+  const { right = [], other = [] } = Object.groupBy(all, it => (it.claimed === it.computed ? 'right' : 'other'))
+  const rightByRule = Map.groupBy(right, ruleOf)
+  const { wrong = [], unchecked = [] } = Object.groupBy(other, it =>
+    rightByRule.has(ruleOf(it)) ? 'wrong' : 'unchecked',
+  )
+  const byReading = Map.groupBy(wrong, ({ reading }) => reading).values()
+  const why = 'no block of their format follows the standard in that'
+  const remark = `${listed(fieldsOf(unchecked))} of ${plural(countBlocks(unchecked), 'block')} could not be checked: ${why}`
+  return {
+    violations: byReading.map(own => violationOf(own, rightByRule.get(ruleOf(own[0]!))!)).toArray(),
+    blocks: countBlocks(right),
+    fields: fieldsOf(right),
+    remarks: unchecked.length > 0 ? [remark] : [],
+  }
+}
+
+function comparisonsOf({ readings }: ReadBlock, next: ReadBlock | undefined): Comparison[] {
+  return readings.flatMap(reading =>
+    Object.entries(reading.commitments?.computed ?? {}).flatMap(([field, computed]) => {
+      const compare = (header: BlockReading, claimed: string | undefined) =>
+        claimed === undefined ? [] : [{ field, claimed, computed, reading, header }]
+      const ofNext = next?.readings.flatMap(header => compare(header, header.commitments?.claimedOfParent?.[field]))
+      return [...compare(reading, reading.commitments?.claimed[field]), ...(ofNext ?? [])]
+    }),
+  )
+}
+
+const ruleOf = ({ field, reading }: Comparison): string => `${field} ${reading.commitments?.format}`
+const fieldsOf = (all: readonly Comparison[]): string[] => [...new Set(all.map(({ field }) => `\`${field}\``))]
+const countBlocks = (all: readonly Comparison[]): number => new Set(all.map(({ reading }) => reading.height)).size
+
+const differenceOf = ({ field, claimed, computed, header }: Comparison): string =>
+  `\`${field}\` of block ${header.height} is ${claimed}, but the content gives ${computed}`
+
+/** Returns the violation of one reading. `right` are the comparisons for which its first field is demanded. */
+function violationOf(wrong: readonly Comparison[], right: readonly Comparison[]): Violation {
+  const first = wrong[0]!
+  const { field, reading, header } = first
+  return {
+    text: `block ${reading.height} at ${reading.node} is not what its chain commits to: ${differenceOf(first)}`,
+    limit: `\`${field}\` follows from the content by the standard, as it does in ${plural(countBlocks(right), 'block')}`,
+    at: Math.max(reading.end, header.end),
+    nodes: [...new Set([reading.node, header.node])],
+    evidence: wrong.map(differenceOf),
+    symptom: 'wrong-commitment',
+  }
+}

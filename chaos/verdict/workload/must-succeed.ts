@@ -1,0 +1,81 @@
+// Finds the transactions of Trellis' own wallets that failed in their blocks, although nothing can make them fail.
+
+import { shortHash } from '../../../api/hash.ts'
+import type { OperationOf } from '../../../api/operations.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { amountIn, sumByKey } from '../../history/replay.ts'
+import { workloadOf } from '../../history/workload.ts'
+import type { RecordedExecution, TransactionFacts } from '../../history/workload-log.ts'
+import type { Violation } from '../answer.ts'
+import { operationsByKind } from './tally.ts'
+
+type Send = OperationOf<'send'>
+
+/** Returns a violation for each failed transaction that had its turn, its gas and its funds, on a chain that allows its like. */
+export function findNeedlessFailures(history: RunHistory): Violation[] {
+  const { log, keptExecutions, successes } = workloadOf(history)
+  // Only Trellis' own wallets give a cost.
+  const signed = log.sent.filter(it => it.sends[0]!.cost !== undefined && keptExecutions(it).length > 0)
+  const { succeeded = [], failed = [] } = Object.groupBy(signed, it => (successes(it)[0] ? 'succeeded' : 'failed'))
+  // A chain may forbid all transfers, or all calls.
+  const allowed = new Set(succeeded.map(({ sends }) => kindOf(sends[0]!)))
+  return failed.flatMap(transaction => {
+    const send = transaction.sends[0]!
+    const execution = keptExecutions(transaction)[0]!
+    const { block, result } = execution
+    if (!allowed.has(kindOf(send)) || result.isOutOfGas || !hadItsTurn(history, send, execution)) return []
+    const funds = findFunds(history, send)
+    if (!funds) return []
+    const { node, end } = block.readings[0]!
+    return {
+      text: `the valid ${kindOf(send)} ${shortHash(result.id)} failed in block ${block.height} at ${node}: ${result.failure}`,
+      limit: 'a transaction succeeds if it has the next nonce, enough gas and enough funds',
+      at: end,
+      nodes: [node],
+      evidence: [funds],
+      operations: [send],
+      symptom: 'wrong-receipt' as const,
+    }
+  })
+}
+
+const kindOf = ({ events }: Send): string => (events?.length ? 'call' : 'transfer')
+
+/** Whether the chain has accepted its nonce, no rival has that nonce, and the transaction before it had succeeded. */
+function hadItsTurn(history: RunHistory, { follows }: Send, { block, result }: RecordedExecution): boolean {
+  const { log, successes } = workloadOf(history)
+  const isBefore = (other: RecordedExecution): boolean =>
+    other.block === block
+      ? block.transactions.indexOf(other.result) < block.transactions.indexOf(result)
+      : other.block.height < block.height
+  const hasSucceeded = (other: TransactionFacts | undefined) => other !== undefined && successes(other).some(isBefore)
+  if (result.spends === undefined || log.conflicts.has(result.spends)) return false
+  return follows === undefined || hasSucceeded(log.find(follows))
+}
+
+/** Returns a sentence that shows that the sender could pay; undefined if the record does not show that. */
+function findFunds(history: RunHistory, { changes = [], cost, start }: Send): string | undefined {
+  const debit = [...sumByKey(changes)].find(([, sum]) => sum <= 0n)
+  if (!debit) return undefined
+  const [payer, change] = debit
+  const floor = floorsOf(history).get(payer)
+  const needed = BigInt(cost!) - change
+  if (!floor || floor.since > start || floor.amount < needed) return undefined
+  return `${payer} had at least ${floor.amount}, and needed at most ${needed}`
+}
+
+/** Returns the least that each key can have had since the first read that showed funds: those funds, less all its payments. */
+const floorsOf = oncePerHistory(history => {
+  const floors = new Map<string, { amount: bigint; since: number }>()
+  for (const { key, value = null, end } of operationsByKind(history).read ?? []) {
+    const amount = amountIn(value)
+    if (amount) floors.getOrInsert(key, { amount, since: end })
+  }
+  for (const { changes = [] } of workloadOf(history).chain.flatMap(({ results }) => results?.transactions ?? []))
+    for (const [key, sum] of sumByKey(changes)) {
+      const floor = floors.get(key)
+      if (floor && sum < 0n) floor.amount += sum
+    }
+  return floors
+})
