@@ -85,6 +85,18 @@ const tlsSettings = z.strictObject({
     .describe("Whether Trellis verifies the server's certificate. Default: only with `ca`, and for attached nodes."),
 })
 
+const MAX_COMPARED = 32
+const comparedRequest = z.strictObject({
+  ...requestFields,
+  value: expression('What is compared, if the answer has fields that may differ. Default: the whole answer.'),
+  kept: z
+    .boolean()
+    .optional()
+    .describe(
+      'Set `false` if a node drops this answer earlier than the block, as with a past state. Errors for old blocks then do not fail a run. Default: `true`.',
+    ),
+})
+
 export const apiSettings = z.strictObject({
   standard: z
     .enum(standardApis)
@@ -129,6 +141,13 @@ export const apiSettings = z.strictObject({
     })
     .optional()
     .describe('The request for the blocks from `$from` to `$to`, at most `$limit`, and expressions for their fields.'),
+  compare: z
+    .record(z.string().regex(/^[\w-]{1,63}$/, 'expected a name of letters, digits and dashes'), comparedRequest)
+    .refine(all => Object.keys(all).length <= MAX_COMPARED, `may have at most ${MAX_COMPARED} requests`)
+    .optional()
+    .describe(
+      'Requests about the block at `$height` with `$hash`, by names of your choice. Their whole answers must be the same on every node and at every time. With `standard`, they are asked besides the usual ones.',
+    ),
 })
 export type ApiSettings = z.infer<typeof apiSettings>
 
@@ -177,6 +196,7 @@ export const requestVariables = {
   head: [],
   block: ['height'],
   blocks: ['from', 'to', 'limit'],
+  compare: ['height', 'hash'],
   produce: ['height', 'mark'],
 } as const
 

@@ -11,6 +11,7 @@ const symptoms = {
   'wrong-receipt': 'a receipt contradicts its transaction',
   'wrong-commitment': 'the content of a block does not fit a hash or a sum in its header',
   'changed-result': 'two readings of a block have different results',
+  'changed-answer': 'two whole answers about a block differ',
   'index-lost-at-crash':
     'a node finds no transaction of a block that it got just before it crashed, was killed or lost power',
   'confirmed-in-mempool': 'it says that a transaction of its blocks is still in its mempool',
@@ -33,6 +34,14 @@ export const knownBugSchema = z.strictObject({
     .max(32)
     .describe(
       'The releases that have the bug, as the nodes report them. `v0.38` stands for every `0.38.x`, and `"*"` for any release, also one that reports no version.',
+    ),
+  requests: z
+    .array(z.string().min(1).max(128))
+    .min(1)
+    .max(32)
+    .optional()
+    .describe(
+      'For the finding `answers`: the requests that show the bug, as a failure names them, such as `eth_getLogs`. Default: all.',
     ),
   issue: z
     .string()

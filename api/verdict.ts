@@ -9,6 +9,7 @@ export const findingIds = [
   'state',
   'signing',
   'results',
+  'answers',
   'reads',
   'durability',
   'history',

@@ -4,6 +4,7 @@
 // A wallet remembers nothing that it cannot read again, so the workload outlives it. All arguments and results are JSON,
 // because the wallet of a client runs beside its observer. A call that rejects has an unknown outcome.
 
+import type { SurveyRequest, SurveyResult } from './answers.ts'
 import type { BlockRef } from './observation.ts'
 import type { BlockResults, QueryResult, SendResult } from './operations.ts'
 
@@ -93,4 +94,6 @@ export interface Wallet {
   query(queries: readonly WalletQuery[]): Promise<readonly QueryResult[]>
   /** Reads a block and its receipts from the node. Returns null when the node lacks any part of them. */
   results(block: BlockRef): Promise<BlockResults | null>
+  /** Asks the node about blocks, and returns its whole answers. Returns null where Trellis knows nothing to ask. */
+  survey?(request: SurveyRequest): Promise<SurveyResult | null>
 }

@@ -20,7 +20,7 @@ import type { Testnet } from '../testnet.ts'
 import { checkTexts } from './placeholders.ts'
 
 /** The fields that every standard API takes. */
-const STANDARD_FIELDS = ['url', 'headers', 'tls', 'cookieFile', 'notReady', 'head', 'block']
+const STANDARD_FIELDS = ['url', 'headers', 'tls', 'cookieFile', 'notReady', 'head', 'block', 'compare']
 /** Its reader finds blocks by these, so they cannot be replaced. */
 const FIXED_FIELDS = ['height', 'hash', 'parent', 'absent']
 
@@ -53,6 +53,10 @@ export function checkClientApi(exec: ExecSettings, known: readonly string[], spe
     ...checkAction('head', ['api', 'head'], head),
     ...checkAction('block', ['api', 'block'], block),
     ...checkAction('blocks', ['api', 'blocks'], blocks),
+    ...Object.entries(api.compare ?? {}).flatMap(([name, { kept: _, ...request }]) => [
+      ...checkAction('compare', ['api', 'compare', name], request),
+      ...checkNamesBlock(['api', 'compare', name], request),
+    ]),
     ...checkAction('submit', ['submit'], submit),
     ...checkAction('lookup', ['lookup'], lookup),
     ...checkAction('read', ['read'], read),
@@ -73,6 +77,12 @@ function checkVariables(exec: ExecSettings): RuleViolation[] {
   const fix = 'let it set `$key` to `$value`, or remove `read`'
   const unwritten = [...demand('submit', 'value', fix), ...demand('submit', 'key', fix)].slice(0, 1)
   return [...unfound, ...unwritten, ...demand('read', 'key', 'put the key into the request')]
+}
+
+/** The answers to a request about the head would change with each block. */
+function checkNamesBlock(path: Path, request: ApiRequest): RuleViolation[] {
+  if (/\$(height|hash)\b|\{(height|hash)\}/.test(JSON.stringify(request))) return []
+  return violation(path, 'names no block', 'put `$height` or `$hash` into the request, or `{height}` into its path')
 }
 
 /** JSONata takes an unset variable for empty, so all transactions would be equal, and all but one would seem lost. */

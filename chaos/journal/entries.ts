@@ -66,6 +66,7 @@ const chainEntrySchema = z.discriminatedUnion('kind', [
   entry('check', { check: checkRunSchema.partial().required({ name: true }) }),
   entry('operations', { operations: shape.operations.unwrap() }),
   entry('block-reading', { reading: shape.blockReadings.unwrap().element }),
+  entry('answers', { check: shape.answerChecks.unwrap().element }),
   entry('interruption', { interruption: shape.interruptions.unwrap().element, position }),
   /** The interruptions from this position on were taken back. */
   entry('interruptions-end', { position }),

@@ -79,6 +79,10 @@ export class RecordFold {
       case 'block-reading':
         addPiece(record, entry)
         break
+      case 'answers':
+        record.answerChecks ??= []
+        record.answerChecks.push(entry.check)
+        break
       case 'interruption':
         record.interruptions = (record.interruptions ?? []).toSpliced(entry.position, 1, entry.interruption)
         break

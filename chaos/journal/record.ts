@@ -1,6 +1,7 @@
 // The record of a run: everything that the verdict needs. It is the fold of the run's journal (fold.ts).
 
 import { z } from 'zod'
+import { answerCheckSchema, MAX_ANSWER_CHECKS } from '../../api/answers.ts'
 import { attackReportSchema } from '../../api/attack.ts'
 import { bridgeStateSchema, MAX_BRIDGES, MAX_TESTNETS, MAX_TRANSFERS } from '../../api/bridge.ts'
 import { commandRunSchema } from '../../api/commands.ts'
@@ -309,6 +310,8 @@ const nodeRecordSchema = z.object({
   operations: z.array(operationSchema).max(MAX_OPERATIONS).optional(),
   /** The results of the blocks of all branches since the workload began. */
   blockReadings: z.array(blockReadingSchema).max(MAX_OPERATIONS).optional(),
+  /** How the whole answers of the nodes about blocks compare. Absent where Trellis knows nothing to ask. */
+  answerChecks: z.array(answerCheckSchema).max(MAX_ANSWER_CHECKS).optional(),
   history: z.array(historySchema).max(MAX_HISTORY_NODES),
   /** The same from one node, before the faults. */
   historyBefore: historySchema.optional(),

@@ -18,6 +18,7 @@ export const consensusPromises: readonly FindingId[] = [
   'state',
   'signing',
   'results',
+  'answers',
   'reads',
   'transactions',
   'lookups',

@@ -30,6 +30,7 @@ const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'reads', 'lookup
 /** What the runner usually waits for while a finding is open. */
 const awaited: Readonly<Partial<Record<Finding['id'], string>>> = {
   state: 'the state of every node',
+  answers: 'the answers of every node about old blocks',
   halt: 'a new block',
   responsive: 'an answer of every node',
   finalizing: 'a new final block on every node',

@@ -138,7 +138,8 @@ async function record(
     if (recorder.isFull) session.abort('the record has no room for more samples')
   })
   const sending = new AbortController()
-  const workload = session.workload.run(AbortSignal.any([signal, sending.signal]))
+  const isOver = AbortSignal.any([signal, sending.signal])
+  collectors.push(session.workload.run(isOver), session.survey.run(isOver))
   let isComplete = false
   try {
     await work()
@@ -150,7 +151,7 @@ async function record(
     await sampler.stop()
     session.noteExits()
     collecting.abort()
-    await Promise.all([...collectors, workload])
+    await Promise.all(collectors)
     // What a check does to the chain is not judged, so the record of the nodes ends here.
     recorder.phase('done', session.observedUntil)
     await endRepeatedChecks()

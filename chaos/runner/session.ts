@@ -20,6 +20,7 @@ import { NodeClient } from '../target/node-client.ts'
 import { Processes } from '../target/processes.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
+import { AnswerSurvey } from '../workload/answers/survey.ts'
 import { Workload } from '../workload/workload.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import { type Recorder, startRecording } from './recorder.ts'
@@ -68,6 +69,7 @@ export class Session implements LiveTestnet {
   readonly recorder: Recorder
   readonly sampler: Sampler
   readonly workload: Workload
+  readonly survey: AnswerSurvey
   /** Holds for each fault a function that injects it again into a node that lost it. */
   readonly renewals = new Map<string, (node: string) => Promise<void>>()
   /** End the faults that last until the end of the run. */
@@ -118,15 +120,19 @@ export class Session implements LiveTestnet {
       now,
     })
     const { steadyMs, restMs } = runLength(this.experiment, this.compiled, testnet)
-    this.workload = new Workload({
+    const asUsers = {
       record: this.record,
       append: this.recorder.append,
-      setFacts: workload => this.recorder.set({ workload }),
       now,
       lengthMs: steadyMs + restMs,
-      wallet: node => target.wallet?.(node),
+      wallet: (node: string) => target.wallet?.(node),
+      isStopped: (node: string) => this.isStopped(node),
+    }
+    this.survey = new AnswerSurvey({ ...asUsers, rounds: () => this.sampler.rounds })
+    this.workload = new Workload({
+      ...asUsers,
+      setFacts: workload => this.recorder.set({ workload }),
       lastRound: () => this.sampler.rounds.at(-1),
-      isStopped: node => this.isStopped(node),
       heightOf: hash => this.recorder.observations.readAll().blocks.heights.get(hash),
     })
     this.recorder.listeners.add(this.workload.noteEvent)

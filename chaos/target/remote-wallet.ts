@@ -39,5 +39,6 @@ export function remoteWallet(endpoint: NodeEndpoint): Wallet {
       }),
     query: queries => call('query', walletCalls.query.result, queries, queries.length),
     results: ({ hash, height }) => call('results', walletCalls.results.result, { hash, height }),
+    survey: request => call('survey', walletCalls.survey.result, request),
   }
 }

@@ -22,6 +22,8 @@ export interface Statement
   readonly suspects?: readonly string[]
   /** Lets a known bug of the release that `nodes` ran at `causedAt` or `at` explain it. It must fit all that failed. */
   readonly symptom?: BugSymptom
+  /** The kind of request that has shown it, to which a known bug can be limited. */
+  readonly request?: string
   /** If it stands for several failures, the time of the last. A known bug must list all releases until then. */
   readonly lastAt?: number
 }

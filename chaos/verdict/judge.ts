@@ -44,6 +44,7 @@ import { checkHalt } from './liveness/halt.ts'
 import { checkPace } from './liveness/pace.ts'
 import { checkResponsive } from './liveness/responsive.ts'
 import { checkValidators } from './liveness/validators.ts'
+import { checkAnswers } from './safety/answers.ts'
 import { checkFork } from './safety/fork.ts'
 import { checkSigning } from './safety/signing.ts'
 import { checkState } from './safety/state.ts'
@@ -68,6 +69,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   state: { group: 'safety', title: 'One state', check: checkState },
   signing: { group: 'safety', title: 'No double signing', check: checkSigning },
   results: { group: 'safety', title: 'Same results', check: checkResults },
+  answers: { group: 'safety', title: 'Same answers', check: checkAnswers },
   reads: { group: 'safety', title: 'Right reads', check: checkReads },
   durability: {
     group: 'durability',
@@ -95,6 +97,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
 const proofPremises: Readonly<Partial<Record<Finding['id'], readonly Premise[]>>> = {
   fork: ['chain'],
   signing: ['disk'],
+  answers: ['disk'],
   reads: ['start'],
   lookups: ['start'],
   durability: ['start'],

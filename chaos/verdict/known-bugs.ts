@@ -26,11 +26,12 @@ function versionsIn(history: RunHistory, node: string, from: number, to: number)
 
 /** Marks a failure or a doubt as known if a listed bug has its symptom, and the release that each of its nodes ran. */
 export function unlessKnown(history: RunHistory, answer: Answer): Answer {
-  const { holds, symptom, nodes = [], at = Infinity, causedAt = at, lastAt = causedAt } = answer
+  const { holds, symptom, request = '', nodes = [], at = Infinity, causedAt = at, lastAt = causedAt } = answer
   const { knownBugs } = history.record.testnet
   if (holds || !knownBugs || !symptom || nodes.length === 0) return answer
   const versions = [...new Set(nodes.flatMap(node => versionsIn(history, node, causedAt, lastAt)))]
-  const bug = knownBugs.find(bug => bug.symptom === symptom && versions.every(version => listsVersion(bug, version)))
+  const fitting = knownBugs.filter(bug => bug.symptom === symptom && (bug.requests?.includes(request) ?? true))
+  const bug = fitting.find(bug => versions.every(version => listsVersion(bug, version)))
   if (bug) return { ...answer, holds: true, known: { ...bug, versions } }
   const hint = `\`chain.promises.knownBugs\` can list this as \`${symptom}\` of version ${versions.join(', ') || '"*"'}`
   return { ...answer, evidence: [...(answer.evidence ?? []), hint] }

@@ -4,6 +4,7 @@ import { pause } from '../../foundation/pause.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { RpcError } from '../observer/json-rpc.ts'
+import { bitcoinAnswers } from './answers.ts'
 import { bitcoindDialect } from './bitcoind-dialect.ts'
 import { btcdDialect } from './btcd-dialect.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './dialect.ts'
@@ -117,6 +118,7 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
       const { timemillis: time } = await rpc.ask(totalsSchema, 'getnettotals')
       return { time, stepMs: 1, from, to: Date.now() }
     },
+    answerSources: [bitcoinAnswers(rpc)],
     wallet: load => bitcoinWallet(rpc, hasStartingBlocks ? coinsOf(load) : undefined, config.client.isReadOnly),
     async start(onBlock, signal) {
       rpc.follow(onBlock, signal)

@@ -34,7 +34,10 @@ export class BtcdRpc {
       this.#socket = undefined
       throw error
     })
-    return schema.parse(await this.#send(socket, method, params))
+    const onResult = this.#config.client.onCall?.({ method, params })
+    const result = await this.#send(socket, method, params)
+    onResult?.(result)
+    return schema.parse(result)
   }
 
   close(): void {

@@ -12,6 +12,7 @@ import { validatorName } from '../observer/consensus-watch.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { askDateHeader } from '../observer/json-request.ts'
 import { findPeer, validatorFinder } from '../observer/known-nodes.ts'
+import { cometbftAnswers } from './answers.ts'
 import { BlockBatch } from './block-batch.ts'
 import { CometbftCalls } from './calls.ts'
 import { CALLS_PER_REQUEST, cometbft } from './preset/cometbft.ts'
@@ -199,6 +200,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { total, total_bytes } = await ask('num_unconfirmed_txs')
       return { count: total, bytes: total_bytes }
     },
+    answerSources: [cometbftAnswers(target)],
     wallet: load =>
       keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key', load !== undefined),
     time: () => askDateHeader(config.client),

@@ -10,6 +10,7 @@ import { CometbftCalls } from '../cometbft/calls.ts'
 import { failedTransactions } from '../cometbft/rpc.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
+import { cosmosAnswers } from './answers.ts'
 import { deferredWallet } from './deferred-wallet.ts'
 import { bech32Address, type ChainFacts, cosmosPublicKey, FACTS_FILE, workloadKeys } from './preset/accounts.ts'
 import { TRANSFERS_PER_REQUEST } from './preset/cosmos.ts'
@@ -47,6 +48,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     ...comet,
     withAdvice: withStakeAdvice,
     governance,
+    answerSources: [...comet.answerSources!, cosmosAnswers(target)],
     async head() {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()
       const { prefix, denoms, gasPrice = `0${denoms[0]}`, evmDenom } = readFacts()

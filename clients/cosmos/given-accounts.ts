@@ -6,6 +6,7 @@ import { CometbftCalls } from '../cometbft/calls.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
+import { cosmosAnswers } from './answers.ts'
 import { deferredWallet } from './deferred-wallet.ts'
 import { openCosmosWallet } from './wallet.ts'
 
@@ -19,6 +20,7 @@ export function cometbftApiWithAccounts(parts: ChainApiParts): ChainApi {
   const given = client.accounts!
   return {
     ...comet,
+    answerSources: [...comet.answerSources!, cosmosAnswers(target)],
     wallet: load =>
       deferredWallet(async () => {
         const { last_block_height: height } = (await askCometbft(target, 'abci_info')).response

@@ -1,10 +1,12 @@
 // Asks any client with the JSON-RPC API of Ethereum (github.com/ethereum/execution-apis). It needs only the namespace `eth`.
 
 import { z } from 'zod'
+import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { askDateHeader } from '../observer/json-request.ts'
 import { validatorFinder } from '../observer/known-nodes.ts'
 import { nodeKey } from '../presets/secp256k1.ts'
+import { ethereumAnswers } from './answers.ts'
 import { ethereumAddress } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
 import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber, unlessRefused } from './rpc.ts'
@@ -81,6 +83,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
       showsPool = pool !== undefined
       return { count: pool ? pool.pending + pool.queued : 0, bytes: 0 }
     },
+    answerSources: [ethereumAnswers(apiTargetOf(client))],
     wallet: load => new EthereumWallet(config, load?.accounts),
     time: () => askDateHeader(client),
     async start() {},

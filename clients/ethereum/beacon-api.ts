@@ -8,6 +8,7 @@ import type { ApiClient } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { askDateHeader } from '../observer/json-request.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
+import { beaconAnswers } from './beacon-answers.ts'
 import { type AskBeacon, beaconRequests, decimal, headerSchema, prefixedHash, withData } from './beacon-requests.ts'
 import { type BeaconChain, BeaconValidators, ownersOf, type ValidatorWork } from './beacon-validators.ts'
 
@@ -96,6 +97,7 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
 
   return {
     reportsBlocks: false,
+    answerSources: [beaconAnswers(ask)],
     transactions: async () => [],
     pool: async () => ({ count: 0, bytes: 0 }),
     start: async () => {},

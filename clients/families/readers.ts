@@ -51,6 +51,7 @@ export async function loadApi({
     (await import('../generic/replaced-fields.ts'))
   const mapping = (submit ?? lookup) && (await import('../generic/mapped-wallet.ts'))
   const producing = produce && (await import('../generic/exec-produce.ts'))
+  const listing = speaks?.compare && (await import('../generic/listed-answers.ts'))
   return parts => {
     const api = replacing ? replacing.withReplacedFields(read(parts), parts) : read(parts)
     const built = builder?.(parts)
@@ -63,6 +64,7 @@ export async function loadApi({
         untilProducing: built.untilProducing!,
       }),
       ...(mapping && { wallet: load => mapping.mappedWallet(parts, load !== undefined, api.wallet?.(load)) }),
+      ...(listing && { answerSources: [...(api.answerSources ?? []), listing.listedAnswers(parts.config.client)] }),
       ...(producing && { produce: producing.execProduce(parts) }),
     }
   }

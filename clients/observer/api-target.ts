@@ -3,11 +3,12 @@ import { readFileSync } from 'node:fs'
 import type { ConnectionOptions } from 'node:tls'
 import { pathPrefixOf } from '../../api/attached.ts'
 import { type ApiSettings, mappedUrl } from '../../api/client-api.ts'
+import type { CallListener } from './answer-source.ts'
 import type { ObservedClient } from './observed-node.ts'
 
 export type ApiClient = Pick<
   ObservedClient,
-  'host' | 'api' | 'speaks' | 'pathPrefix' | 'direct' | 'inPod' | 'isSelected'
+  'host' | 'api' | 'speaks' | 'pathPrefix' | 'direct' | 'inPod' | 'isSelected' | 'onCall'
 >
 
 /** The paths of its files are absolute. */
@@ -16,14 +17,15 @@ export interface ApiTarget extends Pick<ApiSettings, 'headers' | 'tls' | 'cookie
   readonly url: string
   /** Whether Trellis has started or found the server, at an address that no certificate can name beforehand. */
   readonly isOurs?: boolean
+  readonly onCall?: CallListener | undefined
 }
 
 export const LOOPBACK_HOSTS: readonly string[] = ['127.0.0.1', 'localhost', '[::1]']
 
 /** Returns the target of the requests to a client. */
-export function apiTargetOf({ host, api, speaks = {}, direct, inPod, isSelected }: ApiClient): ApiTarget {
+export function apiTargetOf({ host, api, speaks = {}, direct, inPod, isSelected, onCall }: ApiClient): ApiTarget {
   const { url = `http://${host}:${api}`, headers, tls, cookieFile } = speaks
-  const target = { url, headers, tls, cookieFile, isOurs: isSelected ?? host !== undefined }
+  const target = { url, headers, tls, cookieFile, onCall, isOurs: isSelected ?? host !== undefined }
   const place = direct && !inPod ? new URL(url) : undefined
   if (!place || !LOOPBACK_HOSTS.includes(place.hostname)) return target
   // That loopback is in the node's namespace, where its sidecar forwards to it (clients/sidecar/loopback.ts).

@@ -4,6 +4,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { agentsByProtocol, requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { truncated } from '../../foundation/truncated.ts'
+import type { RpcCall } from './answer-source.ts'
 import { type ApiClient, type ApiTarget, apiTargetOf, readCredentials } from './api-target.ts'
 import type { ClientTime } from './client-times.ts'
 import { ContractError } from './contract-error.ts'
@@ -40,8 +41,13 @@ export const shownJson = (value: unknown, maxChars = MAX_SHOWN_CHARS): string =>
   truncated(JSON.stringify(value) ?? 'nothing', maxChars)
 
 /** The JSON of the answer, whatever its status. @throws Error when it does not come within the limits, or is no JSON */
-export const postJson = (target: ApiTarget, value: unknown, limits: JsonRequestOptions): Promise<unknown> =>
-  exchangeJson(target, JSON.stringify(value), limits)
+export async function postJson(target: ApiTarget, value: unknown, limits: JsonRequestOptions): Promise<unknown> {
+  const calls = [value].flat() as (RpcCall & { readonly id: unknown })[]
+  const listeners = new Map(calls.map(call => [call.id, target.onCall?.(call)]))
+  const json = await exchangeJson(target, JSON.stringify(value), limits)
+  for (const { id, result } of [json].flat().map(Object)) listeners.get(id)?.(result)
+  return json
+}
 
 /** Works like `postJson`, but sends a GET request. */
 export const getJson = (target: ApiTarget, limits: JsonRequestOptions): Promise<unknown> =>

@@ -1,6 +1,7 @@
 // JSON-RPC calls to a client.
 
 import { z } from 'zod'
+import type { RpcCall } from './answer-source.ts'
 import type { ApiTarget } from './api-target.ts'
 import { ContractError } from './contract-error.ts'
 import { type JsonRequestOptions, postJson, shownJson } from './json-request.ts'
@@ -33,6 +34,20 @@ export async function callRpc(
   if (error?.code === METHOD_NOT_FOUND) throw new RpcError({ ...error, message: `${call.method}: ${error.message}` })
   if (error) throw new RpcError(error)
   return result
+}
+
+/** Sends the calls in one batch, and singly those that its answer lacks. Returns a result for each, as `callRpc` does. */
+export function callTogether(target: ApiTarget, calls: readonly RpcCall[], options: JsonRequestOptions) {
+  const requests = calls.map((call, id) => ({ jsonrpc: '2.0' as const, id, ...call, params: call.params as object }))
+  // A node or a proxy may refuse batches in any way.
+  const batch = requests.length > 1 ? postJson(target, requests, options).catch(() => []) : []
+  return requests.map(async request => {
+    const answer = [await batch].flat().find(each => Object(each).id === request.id)
+    if (!answer) return await callRpc(target, request, options)
+    const { result, error } = rpcAnswerSchema.parse(answer)
+    if (error) throw new RpcError(error)
+    return result
+  })
 }
 
 /** Returns the result of a method of a standard API. @throws ContractError when it has another form */

@@ -5,8 +5,10 @@ import { StandingLoad } from '../../chaos/workload/standing-load.ts'
 import type { Events } from '../../runtime/observe/events.ts'
 import { createSharedMetrics, type Metrics } from '../../runtime/observe/metrics.ts'
 import { Observer } from '../../runtime/observe/observer.ts'
+import { AnswerCollector } from './answer-collector.ts'
 import type { ChainApi, ChainApiFactory, ChainApiParts, ClientLoad } from './chain-api.ts'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
+import { onWalletConnections } from './json-request.ts'
 import { lastingWallet } from './lasting-wallet.ts'
 import type { ObservedNode, ObservedProcess } from './observed-node.ts'
 import { ClientProblem } from './problem.ts'
@@ -32,6 +34,7 @@ export interface NodeObserverParts
 
 interface Reading extends ClientReading {
   readonly production: Production | undefined
+  readonly answers: AnswerCollector
   readonly ended: AbortController
   readonly config: ObservedNode
   isStarted?: true
@@ -87,7 +90,10 @@ export class NodeObserver {
   /** Returns the wallet of the runs, or that of a load. It outlives `reset`. */
   wallet(load?: ClientLoad): Wallet {
     const create = (api: ChainApi) => api.wallet?.(load)
-    return lastingWallet(() => this.api, create, this.#parts.config.client.isReadOnly)
+    return {
+      ...lastingWallet(() => this.api, create, this.#parts.config.client.isReadOnly),
+      survey: request => onWalletConnections(() => this.#reading.answers.survey(request)),
+    }
   }
 
   /** Begins to ask the client. Resolves with true when it is set up, and with false after a `reset` or a `stop`. */
@@ -141,7 +147,9 @@ export class NodeObserver {
   #createReading(): Reading {
     const { config, log, createApi, node = { spawn: needsProcess }, restart = needsProcess } = this.#parts
     const { peerAt = () => undefined, connections = () => undefined, mayProduce = () => true } = this.#parts
-    const api = createApi({ node, config, log, restart, peerAt, connections })
+    const answers: AnswerCollector = new AnswerCollector({ client: config.client, api: () => api, watch: () => watch })
+    const client = { ...config.client, onCall: answers.onCall }
+    const api = createApi({ node, config: { ...config, client }, log, restart, peerAt, connections })
     const onBlock = (): void => watch.pollNow()
     const production = config.makes && new Production({ api, schedule: config.makes, mayProduce, onBlock, log })
     const watch: ClientWatch = new ClientWatch({
@@ -164,6 +172,7 @@ export class NodeObserver {
       watch,
       problem,
       production,
+      answers,
       process: this.#parts.process,
       startedAt: Date.now(),
       ended: new AbortController(),

@@ -2,6 +2,7 @@
 import type { Genesis } from '../../api/node-config.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
+import type { CallListener } from './answer-source.ts'
 
 /** How a client is asked. Its address is `speaks.url`, or else `host` and `api`. */
 export interface ObservedClient
@@ -15,6 +16,8 @@ export interface ObservedClient
   readonly isSelected?: true | undefined
   /** With true, no transaction is sent to it. */
   readonly isReadOnly?: boolean
+  /** Gets every JSON-RPC call of a standard reader, so that whole answers can be compared. */
+  readonly onCall?: CallListener
 }
 
 export interface ObservedNode

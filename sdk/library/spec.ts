@@ -330,7 +330,7 @@ export interface TestnetDocument {
          */
         knownBugs?: {
           /**
-           * The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `confirmed-in-mempool`: it says that a transaction of its blocks is still in its mempool. `not-indexed`: it does not find any other transaction of its blocks. `wrong-lookup`: it names a wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve.
+           * The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `changed-answer`: two whole answers about a block differ. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `confirmed-in-mempool`: it says that a transaction of its blocks is still in its mempool. `not-indexed`: it does not find any other transaction of its blocks. `wrong-lookup`: it names a wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve.
            */
           symptom:
             | 'lost-transaction'
@@ -341,6 +341,7 @@ export interface TestnetDocument {
             | 'wrong-receipt'
             | 'wrong-commitment'
             | 'changed-result'
+            | 'changed-answer'
             | 'index-lost-at-crash'
             | 'confirmed-in-mempool'
             | 'not-indexed'
@@ -356,6 +357,13 @@ export interface TestnetDocument {
            * @maxItems 32
            */
           versions: string[]
+          /**
+           * For the finding `answers`: the requests that show the bug, as a failure names them, such as `eth_getLogs`. Default: all. From 1 to 32 items.
+           *
+           * @minItems 1
+           * @maxItems 32
+           */
+          requests?: string[]
           /**
            * The public report of the bug. A URL, such as `https://example.org/issues/1`. At most 200 characters.
            */
@@ -1308,6 +1316,41 @@ export interface TestnetDocument {
                        * The validator whose turn follows it. At most 4096 characters.
                        */
                       nextProposer?: string
+                    }
+                    /**
+                     * Requests about the block at `$height` with `$hash`, by names of your choice. Their whole answers must be the same on every node and at every time. With `standard`, they are asked besides the usual ones.
+                     */
+                    compare?: {
+                      [k: string]: {
+                        /**
+                         * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+                         */
+                        rpc?: string
+                        /**
+                         * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                         */
+                        params?: unknown
+                        /**
+                         * The path of a GET request. At most 4096 characters.
+                         */
+                        get?: string
+                        /**
+                         * The path of a POST request. At most 4096 characters.
+                         */
+                        post?: string
+                        /**
+                         * The body of `post`, which is sent as JSON. A text is sent as it is.
+                         */
+                        body?: unknown
+                        /**
+                         * What is compared, if the answer has fields that may differ. Default: the whole answer. At most 4096 characters.
+                         */
+                        value?: string
+                        /**
+                         * Set `false` if a node drops this answer earlier than the block, as with a past state. Errors for old blocks then do not fail a run. Default: `true`.
+                         */
+                        kept?: boolean
+                      }
                     }
                   }
               /**

@@ -1911,8 +1911,8 @@ spec:
                     - finding
                     - kind
                 verdict:
-                  description: "A summary for people: the findings that did not pass, a line for each group with those that did, and the first remarks. `trellis chaos report` has all details. At most 323 items."
-                  maxItems: 323
+                  description: "A summary for people: the findings that did not pass, a line for each group with those that did, and the first remarks. `trellis chaos report` has all details. At most 324 items."
+                  maxItems: 324
                   type: array
                   items:
                     type: string

@@ -399,6 +399,7 @@ spec:
                                   - wrong-receipt
                                   - wrong-commitment
                                   - changed-result
+                                  - changed-answer
                                   - index-lost-at-crash
                                   - confirmed-in-mempool
                                   - not-indexed
@@ -407,7 +408,7 @@ spec:
                                   - wrong-read
                                   - wrong-events
                                   - lasting-error
-                                description: "The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `confirmed-in-mempool`: it says that a transaction of its blocks is still in its mempool. `not-indexed`: it does not find any other transaction of its blocks. `wrong-lookup`: it names a wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve."
+                                description: "The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `changed-answer`: two whole answers about a block differ. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `confirmed-in-mempool`: it says that a transaction of its blocks is still in its mempool. `not-indexed`: it does not find any other transaction of its blocks. `wrong-lookup`: it names a wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve."
                               versions:
                                 minItems: 1
                                 maxItems: 32
@@ -417,6 +418,15 @@ spec:
                                   minLength: 1
                                   maxLength: 64
                                 description: The releases that have the bug, as the nodes report them. `v0.38` stands for every `0.38.x`, and `"*"` for any release, also one that reports no version. From 1 to 32 items.
+                              requests:
+                                description: "For the finding `answers`: the requests that show the bug, as a failure names them, such as `eth_getLogs`. Default: all. From 1 to 32 items."
+                                minItems: 1
+                                maxItems: 32
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 128
                               issue:
                                 type: string
                                 maxLength: 200
@@ -433,7 +443,7 @@ spec:
                           items:
                             type: string
                             maxLength: 80
-                            pattern: ^(fork|state|signing|results|reads|durability|history|transactions|lookups|crash|alarms|halt|responsive|healed|finalizing|validators|pace|attack|limits|conditions|effect|(service|check)-.+)$
+                            pattern: ^(fork|state|signing|results|answers|reads|durability|history|transactions|lookups|crash|alarms|halt|responsive|healed|finalizing|validators|pace|attack|limits|conditions|effect|(service|check)-.+)$
                       description: What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin`, `respondsWithin` and `acceptGaps`.
                     maxBlockBytes:
                       default: 1MiB
@@ -1946,6 +1956,42 @@ spec:
                                         minLength: 1
                                         maxLength: 4096
                                     x-kubernetes-preserve-unknown-fields: true
+                                  compare:
+                                    description: Requests about the block at `$height` with `$hash`, by names of your choice. Their whole answers must be the same on every node and at every time. With `standard`, they are asked besides the usual ones.
+                                    type: object
+                                    additionalProperties:
+                                      type: object
+                                      properties:
+                                        rpc:
+                                          description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 4096
+                                        params:
+                                          description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        get:
+                                          description: The path of a GET request.
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 4096
+                                        post:
+                                          description: The path of a POST request.
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 4096
+                                        body:
+                                          description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        value:
+                                          description: "What is compared, if the answer has fields that may differ. Default: the whole answer."
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 4096
+                                        kept:
+                                          description: "Set `false` if a node drops this answer earlier than the block, as with a past state. Errors for old blocks then do not fail a run. Default: `true`."
+                                          type: boolean
+                                      x-kubernetes-preserve-unknown-fields: true
                                 description: "How Trellis reads the client over HTTP, instead of `status` or `watch`: the name of a standard API, or a mapping of requests and fields (docs/guides/json-apis.md). A name is short for `{ standard: NAME }`."
                               submit:
                                 x-kubernetes-preserve-unknown-fields: true

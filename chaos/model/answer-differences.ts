@@ -1,0 +1,69 @@
+// Finds the differences between two whole answers, and says which of them are allowed.
+
+import type { GivenAnswer } from '../../api/answers.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+
+const MAX_DIFFERENCES = 100
+const MAX_DEPTH = 64
+
+export interface AnswerDifference {
+  /** Such as `logs[0].logIndex`; empty for the whole answer. */
+  readonly path: string
+  /** `field`: only one answer has it. `format`: both have the same value in another notation. */
+  readonly sort: 'value' | 'field' | 'format'
+  readonly first: unknown
+  readonly second: unknown
+}
+
+type Answer = Pick<GivenAnswer, 'kind' | 'build' | 'json'>
+
+/** Returns the first differences between two answers, those of values first. The order of fields means nothing. */
+export function differencesOf(first: Pick<Answer, 'json'>, second: Pick<Answer, 'json'>): AnswerDifference[] {
+  if (first.json === second.json) return []
+  const values: AnswerDifference[] = []
+  const others: AnswerDifference[] = []
+  // A secret that was taken out of a record may leave a text that is no JSON.
+  const parse = ({ json }: Pick<Answer, 'json'>): unknown => tryParseJson(json) ?? json
+  for (const difference of compare(parse(first), parse(second), '', 0)) {
+    const list = difference.sort === 'value' ? values : others
+    if (list.length < MAX_DIFFERENCES) list.push(difference)
+  }
+  return [...values, ...others]
+}
+
+/** Whether two answers may differ in this way. One program must always answer one kind of request alike. */
+export const isAllowed = ({ sort }: AnswerDifference, first: Answer, second: Answer): boolean =>
+  sort !== 'value' && (first.build !== second.build || first.kind !== second.kind)
+
+/** Returns the path without positions, as in `logs[].logIndex`. */
+export const fieldOf = ({ path }: AnswerDifference): string => path.replaceAll(/\[\d+\]/g, '[]')
+
+const isRecord = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+function* compare(first: unknown, second: unknown, path: string, depth: number): Generator<AnswerDifference> {
+  if (first === second) return
+  if (depth === MAX_DEPTH && JSON.stringify(first) === JSON.stringify(second)) return
+  if (depth < MAX_DEPTH && Array.isArray(first) && Array.isArray(second) && first.length === second.length) {
+    for (const [index, item] of first.entries()) yield* compare(item, second[index], `${path}[${index}]`, depth + 1)
+  } else if (depth < MAX_DEPTH && isRecord(first) && isRecord(second)) {
+    for (const name of new Set([...Object.keys(first), ...Object.keys(second)]))
+      yield* compare(fieldIn(first, name), fieldIn(second, name), path ? `${path}.${name}` : name, depth + 1)
+  } else if (first === undefined || second === undefined) {
+    yield { path, sort: 'field', first, second }
+  } else {
+    yield { path, sort: meaningOf(first) === meaningOf(second) ? 'format' : 'value', first, second }
+  }
+}
+
+const fieldIn = (record: Record<string, unknown>, name: string): unknown =>
+  Object.hasOwn(record, name) ? record[name] : undefined
+
+/** Returns a text that is the same for the usual notations of a number, of hex digits, and of nothing. */
+function meaningOf(value: unknown): string {
+  const text = typeof value === 'string' ? value : JSON.stringify(value)
+  if (['null', '', '[]', '{}'].includes(text)) return ''
+  if (text === '0x') return '0'
+  if (/^(0x[0-9a-f]{1,64}|\d{1,78})$/i.test(text)) return String(BigInt(text))
+  return /^(0x)?[0-9a-f]+$/i.test(text) ? text.toLowerCase() : text
+}

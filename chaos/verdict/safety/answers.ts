@@ -1,0 +1,165 @@
+// Finding: an answer about a block is the same on every node and at every time, and a node goes on giving it (ADR 142).
+
+import type { AnswerCheck, AnswerPair, GivenAnswer, QuestionTry } from '../../../api/answers.ts'
+import { shortHash } from '../../../api/hash.ts'
+import { MAX_EVIDENCE } from '../../../api/verdict.ts'
+import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { truncated } from '../../../foundation/truncated.ts'
+import { indexWithinMs } from '../../history/head-ranges.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { timelineOf } from '../../history/timeline.ts'
+import { firstLines, moment } from '../../history/wording.ts'
+import { type AnswerDifference, differencesOf, fieldOf, isAllowed } from '../../model/answer-differences.ts'
+import { type Answer, type CheckResult, passes, proofsOf, type Violation } from '../answer.ts'
+import { judgeLastingErrors } from '../lasting-errors.ts'
+
+const MAX_SHOWN_CHARS = 72
+const MAX_NAMED_FIELDS = 6
+/** A run waits for the questions to a new process for so many times `indexWithin`, after which they begin. */
+const AWAITED_TIMES = 2
+
+type NodeTry = QuestionTry & Pick<AnswerCheck, 'node' | 'build' | 'start' | 'end'>
+
+export function checkAnswers(history: RunHistory): CheckResult {
+  const checks = history.record.answerChecks ?? []
+  if (checks.length === 0) return { answers: [] }
+  const sum = (count: (check: AnswerCheck) => number | undefined) =>
+    checks.reduce((total, check) => total + (count(check) ?? 0), 0)
+  const pairs = checks.flatMap(({ differences = [] }) => differences).filter(pair => isAboutOneBlock(history, pair))
+  const tries = checks.flatMap(({ tries = [], node, build, start, end }) =>
+    tries.map((each): NodeTry => ({ ...each, node, build, start, end })),
+  )
+  const agreed = sum(check => check.agreed)
+  const omitted = sum(check => check.omitted)
+  const rest = omitted > 0 ? `; there was no room to compare ${omitted} more` : ''
+  const text = `${plural(agreed, 'answer')} agreed with that of another node, time or request${rest}`
+  return {
+    answers: [
+      ...proofsOf(pairs.flatMap(pair => violationIn(history, pair) ?? [])),
+      ...judgeErrors(history, tries),
+      passes(text, awaitsQuestions(history, checks)),
+    ],
+    limit: 'every answer about a block is the same on all nodes, and never changes',
+    checked: { count: agreed, unit: 'answer' },
+    figures: { agreed, differed: sum(check => check.differed), omitted },
+    evidence: unservedLines(tries),
+    remarks: remarksOnBuilds(pairs),
+  }
+}
+
+/** A height stands for a block only if the run had no other block there. That is a fork or a loss, which other checks judge. */
+function isAboutOneBlock({ blocks }: RunHistory, { block, height }: AnswerPair): boolean {
+  return (
+    block !== undefined ||
+    blocks.heights
+      .values()
+      .filter(each => each === height)
+      .toArray().length <= 1
+  )
+}
+
+/** Two answers do not show which of them is right, so the sentence blames neither. */
+function violationIn(history: RunHistory, pair: AnswerPair): Violation | undefined {
+  const { name, block, height, first, second } = pair
+  const wrong = differencesOf(first, second).filter(difference => !isAllowed(difference, first, second))
+  if (!wrong[0]) return undefined
+  const place = height ?? (block && shortHash(block))
+  const subject = `${withShortHashes(name)}${place === undefined ? '' : ` in block ${place}`}`
+  const field = wrong[0].path && ` in \`${wrong[0].path}\``
+  const [earlier, later] = shownValues(wrong[0])
+  const isOneNode = first.node === second.node
+  const given =
+    first.kind === second.kind
+      ? `${first.node} answered ${first.kind} with ${earlier}, and ${isOneNode ? 'later' : second.node} with ${later}`
+      : `${first.node} answered ${first.kind} with ${earlier}, and ${isOneNode ? '' : `${second.node} `}${second.kind} with ${later}`
+  const lineOf = ({ node, at, request }: GivenAnswer): string => `${node} ${moment(history, at)}: ${request}`
+  return {
+    text: `two answers about ${subject} differ${field}: ${given}`,
+    at: second.at,
+    nodes: [...new Set([first.node, second.node])],
+    evidence: [lineOf(first), lineOf(second), ...firstLines(wrong.slice(1).map(differenceLine), MAX_EVIDENCE / 2)],
+    symptom: 'changed-answer',
+    request: second.kind,
+  }
+}
+
+const withShortHashes = (text: string): string => text.replaceAll(/\b(0x)?[0-9a-f]{40,}\b/gi, hash => shortHash(hash))
+
+function differenceLine(difference: AnswerDifference): string {
+  const [first, second] = shownValues(difference)
+  return `also \`${difference.path}\`: ${first} and ${second}`
+}
+
+/** Returns both values as text. Long ones begin shortly before their first difference. */
+function shownValues({ first, second }: AnswerDifference): string[] {
+  if (Array.isArray(first) && Array.isArray(second)) return [first, second].map(it => `a list of ${it.length}`)
+  const one = JSON.stringify(first) ?? 'missing'
+  const other = JSON.stringify(second) ?? 'missing'
+  let alike = 0
+  while (alike < one.length && one[alike] === other[alike]) alike++
+  const from = alike < MAX_SHOWN_CHARS - 4 ? 0 : alike - MAX_SHOWN_CHARS / 4
+  return [one, other].map(text => `${from > 0 ? '…' : ''}${truncated(text.slice(from), MAX_SHOWN_CHARS)}`)
+}
+
+/** Returns the one remark on the fields and notations in which different builds differ. */
+function remarksOnBuilds(pairs: readonly AnswerPair[]): string[] {
+  const across = pairs.filter(({ first, second }) => first.build !== second.build)
+  const fields = across.flatMap(({ first, second }) =>
+    differencesOf(first, second)
+      .filter(difference => isAllowed(difference, first, second))
+      .map(difference => (difference.path ? `\`${fieldOf(difference)}\` of ${second.kind}` : second.kind)),
+  )
+  if (fields.length === 0) return []
+  const builds = new Set(across.flatMap(({ first, second }) => [first.build, second.build]))
+  const named = firstLines([...new Set(fields)], MAX_NAMED_FIELDS).join(', ')
+  return [`the builds ${listed([...builds])} differ in additional fields or in formatting: ${named}`]
+}
+
+/** Judges each kind of question for each build by itself, because another build may not know it. */
+function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
+  const within = { ms: indexWithinMs(history.record.testnet), field: 'promises.indexWithin' }
+  return [...Map.groupBy(all, ({ kind, build }) => `${kind} ${build}`).values()].flatMap(ofKind => {
+    const { kind } = ofKind[0]!
+    const tries = owedTries(history, ofKind).map(({ node, start, end, height, error }) => {
+      const request = `${kind} about block ${height}`
+      return { node, start, end, request, failed: error !== undefined, reason: error }
+    })
+    const answers = judgeLastingErrors(history, tries, { name: `every ${kind}`, within })
+    return answers.flatMap(answer => (answer.holds && !answer.isOpen ? [] : { ...answer, request: kind }))
+  })
+}
+
+/**
+ * Leaves out the errors about what a node need not keep. It owes the data of a block for as long as it has the block.
+ * It owes a state or an index for new blocks, down to the greatest depth at which it has shown to keep them.
+ */
+function owedTries({ record: { testnet } }: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
+  const deepest = new Map<string, number>()
+  return tries.filter(({ node, error, isKept, isRepeated, depth }) => {
+    if (error === undefined) deepest.set(node, Math.max(depth, deepest.get(node) ?? 0))
+    if (error === undefined) return true
+    if (isKept) return !isRepeated || !testnet.prunes
+    return !isRepeated && !testnet.prunes && depth <= (deepest.get(node) ?? -1)
+  })
+}
+
+/** Names the kinds of questions that a node has never answered. */
+function unservedLines(tries: readonly NodeTry[]): string[] {
+  const unserved = [...Map.groupBy(tries, ({ node, kind }) => `${node} ${kind}`).values()]
+    .filter(own => own.every(({ error }) => error !== undefined))
+    .map(([first]) => first!)
+  return [...Map.groupBy(unserved, ({ kind }) => kind)].map(
+    ([kind, same]) => `${listed(same.map(({ node }) => node))} never answered ${kind}: ${same[0]!.error}`,
+  )
+}
+
+/** Whether a node has only just started, and has not been asked about a block since. */
+function awaitsQuestions(history: RunHistory, checks: readonly AnswerCheck[]): boolean {
+  const since = history.lastRoundAt - AWAITED_TIMES * indexWithinMs(history.record.testnet)
+  return history.expected.some(node => {
+    const startedAt = timelineOf(history, node).processes.at(-1)?.answers[0]?.at ?? -Infinity
+    const own = checks.filter(check => check.node === node)
+    return startedAt > since && own.length > 0 && !own.some(({ start, blocks }) => start > startedAt && blocks > 0)
+  })
+}

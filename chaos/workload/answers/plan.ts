@@ -1,0 +1,110 @@
+// Decides about which blocks one node is asked next, and which outcomes of the questions the record needs. Pure.
+
+import { MAX_SURVEYED_BLOCKS, type QuestionTry, type SurveyResult } from '../../../api/answers.ts'
+import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { type Rng, sample } from '../../../foundation/random.ts'
+import { blocksAbove, hashAt, heightAtDepth, type NodeChain } from '../../model/convergence.ts'
+
+/** A call asks about so many new blocks at most. A node that has caught up gets the newest ones first. */
+const NEW_BLOCKS = 4
+/** After a restart, a node is asked again about so many of its newest blocks, and about as many older ones. */
+const AFTER_RESTART = 4
+/** Every few calls repeat the questions about one older block. */
+const REPEATS_EVERY = 8
+/** A block with a failed question is asked about in so many more calls, of which there are few at a time. */
+const RETRIES = { calls: 24, blocks: 2 }
+const MAX_REMEMBERED = 1_024
+
+/** What all nodes share. */
+export interface SurveyScope {
+  /** One block of so many is asked about, the same at every node. */
+  readonly stride: number
+  /** No block below this height is new. */
+  readonly fromHeight: number
+  /** The first and the latest heights that any node was asked about. */
+  readonly heights: readonly number[]
+  readonly rng: Rng
+}
+
+/** A node's chain now, and from so long ago that the node must have indexed those blocks. One process has shown both. */
+export interface SettledChain {
+  readonly now: NodeChain
+  readonly settled: NodeChain
+  readonly startedAt: number
+}
+
+export class SurveyPlan {
+  /** The hash that each height had when the node was asked about it. */
+  readonly #asked = new Map<number, string>()
+  readonly #retries = new Map<number, number>()
+  /** For each build and kind of question, the greatest depth at which the node has answered it. */
+  readonly #deepest = new Map<string, number>()
+  readonly #offered: Set<string>
+  readonly #failed = new Set<string>()
+  #startedAt: number | undefined
+  #calls = 0
+
+  /** `offered`: the builds and kinds that any node of its group has answered. All plans of the group add to it. */
+  constructor(offered: Set<string>) {
+    this.#offered = offered
+  }
+
+  /** Returns the blocks for the next call: those that are new to the node with their hashes, and the heights to repeat. */
+  next({ now, settled, startedAt }: SettledChain, scope: SurveyScope) {
+    const { stride, fromHeight, heights, rng } = scope
+    const isSettled = (height: number): boolean => {
+      const [then, present] = [settled, now].map(chain => hashAt(chain, height))
+      // Below the blocks that a chain lists, it is taken to be unchanged.
+      return height <= settled.height && height < now.height && (!then || !present || then === present)
+    }
+    const fresh = new Map<number, string>()
+    for (const [depth, hash] of settled.recent.entries()) {
+      const height = heightAtDepth(settled, depth)
+      if (height < fromHeight || fresh.size === NEW_BLOCKS) break
+      const isChosen = Math.floor(height / stride) > Math.floor(heightAtDepth(settled, depth + 1) / stride)
+      if (isChosen && isSettled(height) && this.#asked.get(height) !== hash) fresh.set(height, hash)
+    }
+    const older = heights.filter(isSettled)
+    const again = [...this.#retries.keys()]
+    if (this.#startedAt !== startedAt) {
+      const newest = [...this.#asked.keys()].sort((a, b) => b - a).slice(0, AFTER_RESTART)
+      again.push(...older.slice(0, 1), ...newest, ...sample(older, AFTER_RESTART, rng))
+    } else if (++this.#calls % REPEATS_EVERY === 0) again.push(...sample(older, 1, rng))
+    const repeated = [...new Set(again)].filter(height => isSettled(height) && !fresh.has(height))
+    return { fresh, repeated: repeated.slice(0, MAX_SURVEYED_BLOCKS - fresh.size) }
+  }
+
+  /** Notes the outcome of a call. Returns the tries that show something new about what the node serves. */
+  note(chain: SettledChain, fresh: ReadonlyMap<number, string>, { build, blocks }: SurveyResult): QuestionTry[] {
+    if (blocks.length > 0) this.#startedAt = chain.startedAt
+    for (const { height } of blocks) if (fresh.has(height)) this.#asked.set(height, fresh.get(height)!)
+    dropOldest(this.#asked, MAX_REMEMBERED)
+    const retried = new Set(this.#retries.keys())
+    for (const [height, calls] of this.#retries)
+      if (calls < RETRIES.calls) this.#retries.set(height, calls + 1)
+      else this.#retries.delete(height)
+    return blocks.flatMap(({ height, questions }) => {
+      const depth = blocksAbove(chain.now, height)
+      const hasFailed = questions.some(
+        ({ kind, isKept, error }) => error && isKept && this.#offered.has(`${build} ${kind}`),
+      )
+      if (!hasFailed) this.#retries.delete(height)
+      else if (!retried.has(height) && this.#retries.size < RETRIES.blocks) this.#retries.set(height, 0)
+      const tries = questions.map(question => ({ ...question, height, depth, isRepeated: !fresh.has(height) }))
+      return tries.filter(each => this.#isNews(`${build} ${each.kind}`, each))
+    })
+  }
+
+  /** An error for a kind that the group does not offer is recorded once. An answer is, until the first error, if it is the deepest. */
+  #isNews(key: string, { depth, error }: QuestionTry): boolean {
+    if (error !== undefined) {
+      const isNews = this.#offered.has(key) || !this.#failed.has(key)
+      this.#failed.add(key)
+      return isNews
+    }
+    const deepest = this.#deepest.get(key) ?? -1
+    this.#deepest.set(key, Math.max(depth, deepest))
+    this.#offered.add(key)
+    return this.#failed.has(key) || depth > deepest
+  }
+}

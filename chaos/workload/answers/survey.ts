@@ -1,0 +1,135 @@
+// Asks every node about the same blocks, collects all that it has said about blocks, and records how its answers compare
+// with the earlier ones. It needs no transactions, and decides no verdict (ADR 142).
+
+import { MAX_ANSWER_CHECKS } from '../../../api/answers.ts'
+import type { Wallet } from '../../../api/wallet.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { fastRng } from '../../../foundation/random.ts'
+import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+import { indexWithinMs } from '../../history/head-ranges.ts'
+import type { RunRound } from '../../history/rounds.ts'
+import type { JournalEntry } from '../../journal/entries.ts'
+import type { RunRecord } from '../../journal/record.ts'
+import { highestHead } from '../../model/convergence.ts'
+import { AnswerBook } from './book.ts'
+import { type SettledChain, SurveyPlan, type SurveyScope } from './plan.ts'
+
+/** The time between two calls to one node. */
+const CALL_MS = { least: 1_000, perNode: 100 }
+/** Each call asks about so many new blocks on average. A faster chain is sampled. */
+const BLOCKS_PER_CALL = 2
+/** After a call, a node is left alone for so many times as long as that took, so that large blocks do not slow it. */
+const REST = { factor: 4, mostMs: 5_000 }
+/** The text that all nodes together may collect between two calls. */
+const COLLECTED_CHARS = 4 * 1_024 * 1_024
+/** The survey begins so many blocks below the head. */
+const EARLIER_BLOCKS = 8
+/** The heights that are kept for repetitions. Half of them are those from the start. */
+const MAX_HEIGHTS = 128
+const LAST_CALL_MS = 2_000
+
+export interface AnswerSurveyParts {
+  readonly record: Readonly<RunRecord>
+  readonly append: (entry: JournalEntry) => void
+  readonly now: () => number
+  /** The longest time that the run can take. */
+  readonly lengthMs: number
+  readonly wallet: (node: string) => Wallet | undefined
+  readonly rounds: () => readonly RunRound[]
+  /** Whether a node is known not to answer now, even if it did in the last round. */
+  readonly isStopped: (node: string) => boolean
+}
+
+type Ask = NonNullable<Wallet['survey']>
+
+export class AnswerSurvey {
+  readonly #parts: AnswerSurveyParts
+  readonly #book = new AnswerBook()
+  readonly #heights: number[] = []
+  readonly #rng
+  readonly #everyMs: number
+  #fromHeight: number | undefined
+
+  constructor(parts: AnswerSurveyParts) {
+    const { record, lengthMs } = parts
+    const nodes = record.testnet.nodes.length
+    this.#parts = parts
+    this.#rng = fastRng(`${record.experiment.seed}/answers`)
+    this.#everyMs = Math.max(CALL_MS.least, nodes * CALL_MS.perNode, (nodes * lengthMs) / MAX_ANSWER_CHECKS)
+  }
+
+  /** Asks the nodes until the signal aborts, and then collects their last answers. Never rejects. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { record, wallet } = this.#parts
+    const servedByGroup = new Map<string, Set<string>>()
+    const surveys = record.testnet.nodes.map(({ name, group }) => {
+      const ask = wallet(name)?.survey
+      return ask && this.#follow(name, ask, new SurveyPlan(servedByGroup.getOrInsert(group, new Set())), signal)
+    })
+    await Promise.all(surveys)
+  }
+
+  async #follow(node: string, ask: Ask, plan: SurveyPlan, signal: AbortSignal): Promise<void> {
+    const { now, isStopped } = this.#parts
+    const over = new AbortController()
+    signal.addEventListener('abort', () => void pause(LAST_CALL_MS, over.signal).then(() => over.abort()))
+    for (let isLast = false; !isLast; ) {
+      isLast = signal.aborted
+      const start = now()
+      const chain = isLast ? undefined : this.#settledChainOf(node)
+      if (!isStopped(node) && !(await this.#call(node, ask, plan, chain, over.signal))) break
+      const restMs = Math.min(REST.mostMs, REST.factor * (now() - start))
+      await pause(Math.max(this.#everyMs, restMs), signal)
+    }
+    over.abort()
+  }
+
+  /** Makes one call, which without a chain only collects. Returns false if the node has no answers to compare. */
+  async #call(node: string, ask: Ask, plan: SurveyPlan, chain: SettledChain | undefined, over: AbortSignal) {
+    const { record, append, now } = this.#parts
+    const { fresh, repeated } = chain ? plan.next(chain, this.#scope()) : { fresh: new Map(), repeated: [] }
+    const maxChars = Math.floor(COLLECTED_CHARS / record.testnet.nodes.length)
+    const start = now()
+    const call = ask({ heights: [...fresh.keys(), ...repeated], maxChars })
+    // The samples show a node that is silent.
+    const result = await unlessAborted(call, over).catch(() => undefined)
+    if (!result) return result !== null
+    const { build, blocks, answers, omitted } = result
+    const end = now()
+    const compared = this.#book.add(answers, { node, build, at: end })
+    const tries = chain ? plan.note(chain, fresh, result) : []
+    for (const { height } of blocks) this.#remember(height)
+    const hasRoom = (record.answerChecks?.length ?? 0) < MAX_ANSWER_CHECKS
+    if (!hasRoom || blocks.length + answers.length + omitted === 0) return true
+    const rest = { ...(omitted > 0 && { omitted }), ...(tries.length > 0 && { tries }) }
+    append({ kind: 'answers', check: { node, build, start, end, blocks: blocks.length, ...compared, ...rest } })
+    return true
+  }
+
+  #scope(): SurveyScope {
+    const { record, rounds } = this.#parts
+    this.#fromHeight ??= Math.max(1, highestHead(rounds().find(({ views }) => views.length > 0)) - EARLIER_BLOCKS)
+    const stride = Math.ceil(this.#everyMs / BLOCKS_PER_CALL / record.testnet.blockIntervalMs)
+    return { stride, fromHeight: this.#fromHeight, heights: this.#heights, rng: this.#rng }
+  }
+
+  #remember(height: number): void {
+    if (this.#heights.includes(height)) return
+    if (this.#heights.push(height) > MAX_HEIGHTS) this.#heights.splice(MAX_HEIGHTS / 2, 1)
+  }
+
+  /** Returns undefined unless the node answers, and its process did so `indexWithin` ago. */
+  #settledChainOf(node: string): SettledChain | undefined {
+    const { record, rounds, now } = this.#parts
+    const before = now() - indexWithinMs(record.testnet)
+    const latest = rounds().at(-1)
+    const earlier = rounds().findLast(({ at }) => at <= before)
+    const chainIn = (round: RunRound | undefined) => round?.views.find(({ name }) => name === node)
+    const present = chainIn(latest)
+    const settled = chainIn(earlier)
+    const startedAt = latest?.digests.get(node)?.startedAt
+    if (!present || !settled || startedAt === undefined || startedAt !== earlier?.digests.get(node)?.startedAt)
+      return undefined
+    return { now: present, settled, startedAt }
+  }
+}

@@ -1,0 +1,97 @@
+// What users ask a CometBFT node about a block (docs.cometbft.com, "RPC").
+
+import { hash as digest } from 'node:crypto'
+import { type AnswerPart, type AnswerSource, type BlockSurvey, itemsToAsk } from '../observer/answer-source.ts'
+import type { ApiTarget } from '../observer/api-target.ts'
+import { callTogether } from '../observer/json-rpc.ts'
+import { limits } from './rpc.ts'
+
+interface Result {
+  readonly code: number
+}
+interface StoredBlock {
+  readonly block: { readonly header: { readonly height: string }; readonly data: { readonly txs: string[] | null } }
+}
+interface BlockMeta {
+  readonly header: { readonly height: string }
+}
+type Params = Partial<Record<'height' | 'maxHeight' | 'hash' | 'page' | 'per_page', string>>
+
+/** The log of a failure may have paths of source files and addresses in memory, so ABCI leaves it out of consensus. */
+const resultPart = (index: unknown, result: Result, height: number): AnswerPart => ({
+  name: `the result of transaction ${index}`,
+  value: result.code === 0 ? result : { ...result, log: undefined },
+  height,
+})
+
+export function cometbftAnswers(target: ApiTarget): AnswerSource {
+  return {
+    async survey({ hash, height }, survey) {
+      const at = { height: String(height) }
+      const [stored] = await askCometbftAll(target, survey, true, [
+        ['block', at],
+        ['block_by_hash', { hash: Buffer.from(hash, 'hex').toBase64() }],
+        ['blockchain', { minHeight: at.height, maxHeight: at.height }],
+        ['block_results', at],
+        ['commit', at],
+        ['validators', { ...at, per_page: '100' }],
+        ['consensus_params', at],
+      ])
+      const transactions = itemsToAsk((stored as StoredBlock | undefined)?.block.data.txs ?? [], height)
+      const ids = transactions.map(each => digest('sha256', Buffer.from(each, 'base64'), 'base64'))
+      await askCometbftAll(
+        target,
+        survey,
+        false,
+        ids.map(id => ['tx', { hash: id }]),
+      )
+    },
+    partsOf: ({ method, params }, result) => partsOfResult(method, params as Params, result),
+  }
+}
+
+function partsOfResult(method: string, params: Params, result: unknown): AnswerPart[] {
+  const height = Number(params.height)
+  const named = (name: string, value: unknown): AnswerPart[] => (height > 0 ? [{ name, value, height }] : [])
+  switch (method) {
+    case 'block':
+      return named('the block', result)
+    case 'block_by_hash':
+      return [{ name: 'the block', value: result, height: Number((result as StoredBlock).block.header.height) }]
+    case 'blockchain':
+      // Its other field, `last_height`, is about the head.
+      return (result as { block_metas: BlockMeta[] }).block_metas.map(value => ({
+        name: 'the summary',
+        value,
+        height: Number(value.header.height),
+      }))
+    case 'block_results': {
+      const { txs_results: results } = result as { txs_results: Result[] | null }
+      const each = height > 0 ? (results ?? []).map((it, index) => resultPart(index, it, height)) : []
+      return [...named('the results', { ...(result as object), txs_results: results?.length ?? 0 }), ...each]
+    }
+    case 'commit': {
+      const { canonical, signed_header: signed } = result as { canonical: boolean; signed_header: BlockMeta }
+      // Until the next block, each node shows the votes that it has seen itself.
+      return [...named('the header', signed.header), ...(canonical ? named('the commit', result) : [])]
+    }
+    case 'validators':
+      return named(`page ${params.page ?? 1} of the validators, ${params.per_page ?? 30} a page`, result)
+    case 'consensus_params':
+      return named('the consensus parameters', result)
+    case 'tx': {
+      const { tx_result: executed, ...rest } = result as { tx_result: Result; height: string; index: number }
+      const name = `transaction ${Buffer.from(params.hash!, 'base64').toHex().toUpperCase()}`
+      return [{ name, value: rest, height: Number(rest.height) }, resultPart(rest.index, executed, Number(rest.height))]
+    }
+    default:
+      return []
+  }
+}
+
+/** Sends the calls in one request. Returns their results, and undefined for each error. */
+function askCometbftAll(target: ApiTarget, survey: BlockSurvey, isKept: boolean, all: [string, object][]) {
+  const calls = all.map(([method, params]) => ({ method, params }))
+  const results = callTogether(target, calls, limits)
+  return Promise.all(calls.map(({ method }, index) => survey.ask({ kind: method, isKept }, () => results[index]!)))
+}

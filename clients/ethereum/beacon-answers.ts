@@ -1,0 +1,24 @@
+// What users ask a beacon node about a block (github.com/ethereum/beacon-APIs).
+
+import { z } from 'zod'
+import { type AnswerSource, withoutFields } from '../observer/answer-source.ts'
+import type { AskBeacon } from './beacon-requests.ts'
+
+const varying = {
+  execution_optimistic: "it says how far the node's execution client has come",
+  finalized: 'it changes when the block becomes final',
+  canonical: "it changes with the node's fork choice",
+}
+/** The paths by the names of their answers. */
+const paths = { 'the block': 'v2/beacon/blocks', 'the header': 'v1/beacon/headers' }
+const answerSchema = z.looseObject({ data: z.looseObject({}) })
+
+export const beaconAnswers = (ask: AskBeacon): AnswerSource => ({
+  async survey({ hash, height }, survey) {
+    for (const [name, path] of Object.entries(paths)) {
+      const kind = `GET /eth/${path}`
+      const answer = await survey.ask({ kind, isKept: true }, () => ask(answerSchema, `${path}/0x${hash}`))
+      if (answer) survey.add(kind, `${kind}/0x${hash}`, { name, value: withoutFields(answer, varying), hash, height })
+    }
+  },
+})

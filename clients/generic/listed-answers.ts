@@ -1,0 +1,24 @@
+// Sends the requests of `api.compare`, whose answers about a block must be the same everywhere (docs/guides/json-apis.md).
+
+import type { AnswerSource } from '../observer/answer-source.ts'
+import type { ApiClient } from '../observer/api-target.ts'
+import { ApiRequests } from './api-requests.ts'
+
+export function listedAnswers(client: ApiClient): AnswerSource {
+  const requests = new ApiRequests(client)
+  return {
+    async survey({ hash, height }, survey) {
+      const variables = { height, hash }
+      for (const [name, { value: text, kept = true, ...request }] of Object.entries(client.speaks?.compare ?? {})) {
+        const field = `api.compare.${name}`
+        const answer = await survey.ask({ kind: field, isKept: kept }, async () => {
+          const { value: input } = await requests.send(field, request, { variables })
+          // The wrapper lets an answer of null be compared like any other.
+          return { value: text ? await requests.evaluate({ field: `${field}.value`, text, input, variables }) : input }
+        })
+        const { value } = Object(answer)
+        if (answer) survey.add(field, `\`${field}\` for height ${height}`, { name: `\`${name}\``, value, height })
+      }
+    },
+  }
+}

@@ -1,0 +1,168 @@
+// Collects what one process of a client says about blocks, for as long as a runner asks for it (ADR 142).
+
+import { statSync } from 'node:fs'
+import { isAbsolute } from 'node:path'
+import {
+  MAX_ANSWER_CHARS,
+  type SurveyQuestion,
+  type SurveyRequest,
+  type SurveyResult,
+  type WholeAnswer,
+} from '../../api/answers.ts'
+import { hashKey } from '../../api/hash.ts'
+import type { BlockRef } from '../../api/observation.ts'
+import type { AnswerPart, BlockSurvey, CallListener, RpcCall } from './answer-source.ts'
+import type { ChainApi } from './chain-api.ts'
+import type { ClientWatch } from './client-watch.ts'
+import type { ObservedClient } from './observed-node.ts'
+import { servedBlocks } from './served-blocks.ts'
+
+/** It stops collecting when no runner has called for so long. */
+const WANTED_MS = 60_000
+/** A call begins no further block after this time, so that it ends within the runner's limit. */
+const SURVEY_MS = 2_000
+
+export interface AnswerCollectorParts {
+  readonly client: Pick<ObservedClient, 'finality' | 'command'>
+  readonly api: () => Pick<ChainApi, 'answerSources' | 'blocks' | 'reread'>
+  readonly watch: () => Pick<ClientWatch, 'head' | 'finalized' | 'recent' | 'version'>
+}
+
+/** A block that is being asked about. What is said about its height counts if the node still has it afterwards. */
+interface OpenBlock extends BlockRef {
+  readonly answers: WholeAnswer[]
+}
+
+/** What was known when a request began. */
+interface Moment {
+  readonly open: OpenBlock | undefined
+  readonly finalHeight: number
+}
+
+export class AnswerCollector {
+  readonly #parts: AnswerCollectorParts
+  #answers: WholeAnswer[] = []
+  #omitted = 0
+  #roomChars = 0
+  #wantedUntil = 0
+  #open: OpenBlock | undefined
+  #programs: string | undefined
+
+  constructor(parts: AnswerCollectorParts) {
+    this.#parts = parts
+  }
+
+  /** Gets every JSON-RPC call to the client. */
+  readonly onCall: CallListener = call => {
+    if (Date.now() > this.#wantedUntil) return undefined
+    const { api, watch } = this.#parts
+    const moment = this.#moment()
+    const headHeight = watch().head?.height ?? 0
+    return result => {
+      if (result === null || result === undefined) return
+      try {
+        for (const source of api().answerSources ?? [])
+          for (const part of source.partsOf?.(call, result, headHeight) ?? [])
+            this.#add(`${call.method}${part.variant ?? ''}`, () => requestText(call), part, moment)
+      } catch {
+        // The reader that made the call reports a result that is not standard.
+      }
+    }
+  }
+
+  /** Asks about the blocks of these heights, and returns all answers since the last call; null if the API has none. */
+  async survey({ heights, maxChars }: SurveyRequest): Promise<SurveyResult | null> {
+    if (!this.#parts.api().answerSources?.length) return null
+    const start = Date.now()
+    this.#wantedUntil = start + WANTED_MS
+    this.#roomChars = maxChars
+    const blocks: SurveyResult['blocks'] = []
+    for (const height of heights) {
+      if (this.#open || Date.now() - start > SURVEY_MS) break
+      const questions = await this.#askAbout(height)
+      if (questions) blocks.push({ height, questions })
+    }
+    const result = { build: this.#build(), blocks, answers: this.#answers, omitted: this.#omitted }
+    this.#answers = []
+    this.#omitted = 0
+    this.#roomChars = maxChars
+    return result
+  }
+
+  /** Returns undefined unless the node has had one block at this height, from before the questions until after them. */
+  async #askAbout(height: number): Promise<SurveyQuestion[] | undefined> {
+    const hash = await this.#hashAt(height)
+    if (hash === undefined || this.#open) return undefined
+    const open: OpenBlock = { hash, height, answers: [] }
+    this.#open = open
+    const questions: SurveyQuestion[] = []
+    const survey: BlockSurvey = {
+      async ask({ kind, isKept }, send) {
+        try {
+          const result = await send()
+          if (result !== null) questions.push({ kind, isKept })
+          else if (isKept) throw new Error('it answered null')
+          return result ?? undefined
+        } catch (error) {
+          questions.push({ kind, isKept, error: (error as Error).message })
+          return undefined
+        }
+      },
+      add: (kind, request, part) => this.#add(kind, () => request, part, { open, finalHeight: 0 }),
+    }
+    const sources = this.#parts.api().answerSources ?? []
+    // A question that builds on an answer which is not standard is left out.
+    await Promise.allSettled(sources.map(source => source.survey({ hash, height }, survey)))
+    this.#open = undefined
+    if ((await this.#hashAt(height)) !== hash) return undefined
+    this.#answers = this.#answers.concat(open.answers)
+    return questions
+  }
+
+  /** Returns the hash of the node's block at a height below its head. A client may answer for its head beyond that. */
+  async #hashAt(height: number): Promise<string | undefined> {
+    const { api, watch } = this.#parts
+    if (height >= (watch().head?.height ?? 0)) return undefined
+    const final = this.#finalHashAt(height, this.#moment())
+    return final ?? (await servedBlocks(api(), height, height).catch(() => []))[0]?.hash
+  }
+
+  #finalHashAt(height: number, { finalHeight }: Moment): string | undefined {
+    return height > finalHeight ? undefined : this.#parts.watch().recent.find(block => block.height === height)?.hash
+  }
+
+  #moment(): Moment {
+    return { open: this.#open, finalHeight: this.#parts.watch().finalized?.height ?? 0 }
+  }
+
+  #add(kind: string, request: () => string, { name, value, hash, height }: AnswerPart, moment: Moment): void {
+    const needsBlock = hash === undefined && height !== undefined && this.#parts.client.finality !== 'instant'
+    const open = needsBlock && moment.open?.height === height ? moment.open : undefined
+    const block = needsBlock ? (open?.hash ?? this.#finalHashAt(height, moment)) : hash
+    if ((needsBlock && block === undefined) || (open && open !== this.#open)) return
+    const json = this.#roomChars > 0 ? (JSON.stringify(value) ?? 'null') : undefined
+    if (json === undefined || json.length > MAX_ANSWER_CHARS) return void this.#omitted++
+    const subject = { name, ...(block !== undefined && { block: hashKey(block) }), ...(height && { height }) }
+    const answer = { ...subject, kind, request: request(), json }
+    this.#roomChars -= name.length + answer.request.length + json.length
+    ;(open?.answers ?? this.#answers).push(answer)
+  }
+
+  /** Builds may report the same version, so the sizes of the program and of its script tell them apart too. */
+  #build(): string {
+    const { client, watch } = this.#parts
+    this.#programs ??= (client.command ?? []).slice(0, 2).flatMap(sizeOfFile).join('+')
+    return [watch().version, this.#programs && `(${this.#programs} bytes)`].filter(Boolean).join(' ')
+  }
+}
+
+const requestText = ({ method, params }: RpcCall): string => `${method} ${JSON.stringify(params)}`
+
+function sizeOfFile(word: string): number[] {
+  try {
+    const stats = isAbsolute(word) ? statSync(word) : undefined
+    return stats?.isFile() ? [stats.size] : []
+  } catch {
+    return []
+  }
+}

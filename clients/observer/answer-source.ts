@@ -1,0 +1,56 @@
+// What a family of clients says about its API, so that whole answers can be compared (ADR 142).
+
+import type { SurveyQuestion } from '../../api/answers.ts'
+import type { BlockRef } from '../../api/observation.ts'
+
+/** A call of JSON-RPC. */
+export interface RpcCall {
+  readonly method: string
+  readonly params: unknown
+}
+
+/** Gets a call when it begins. It returns a function for the result, if it wants that. */
+export type CallListener = (call: RpcCall) => ((result: unknown) => void) | undefined
+
+/** A part of an answer that must be the same on all nodes and at all times. */
+export interface AnswerPart {
+  /** Says what it is within its block, such as `the receipt of 0x12ab…`. */
+  readonly name: string
+  readonly value: unknown
+  /** The hash of its block, where the request or the answer names it. */
+  readonly hash?: string
+  /** Without a hash, the part counts only while the block of this height is final, or is being asked about. */
+  readonly height?: number
+  /** Tells apart requests of one method that may write the part differently. */
+  readonly variant?: string
+}
+
+/** The questions about one block. */
+export interface BlockSurvey {
+  /** Sends a request, and notes whether the node has answered. Returns undefined after an error. */
+  ask(question: Omit<SurveyQuestion, 'error'>, send: () => Promise<unknown>): Promise<unknown>
+  /** Adds an answer that did not come by JSON-RPC. */
+  add(kind: string, request: string, part: AnswerPart): void
+}
+
+export interface AnswerSource {
+  /** Asks what users ask about a block of the node's chain. The questions must depend only on the block. */
+  survey(block: BlockRef, survey: BlockSurvey): Promise<void>
+  /**
+   * Returns the parts of a result that are about blocks. It gets every call that any part of Trellis makes, and the
+   * height of the head when the call began. It may throw for a result that is not standard.
+   */
+  partsOf?(call: RpcCall, result: unknown, headHeight: number): readonly AnswerPart[]
+}
+
+/** Returns a value without these fields at any depth. Each has the reason why sound nodes differ in it. */
+export function withoutFields(value: unknown, reasons: Readonly<Record<string, string>>): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return value.map(item => withoutFields(item, reasons))
+  const kept = Object.entries(value).filter(([name]) => !Object.hasOwn(reasons, name))
+  return Object.fromEntries(kept.map(([name, field]) => [name, withoutFields(field, reasons)]))
+}
+
+/** Returns the first item of a block's list, and another one that follows from the block's height. */
+export const itemsToAsk = <T>(all: readonly T[], height: number): T[] =>
+  all.filter((_, index) => index === 0 || index === height % all.length)
