@@ -44,6 +44,8 @@ const outcome = {
    */
   outcome: z.enum(['ok', 'failed', 'unknown']),
   reason: reason.optional(),
+  /** No answer came within the time limit of the request. */
+  hasTimedOut: z.literal(true).optional(),
 }
 
 /** A transaction was sent. Its effects are those of a successful execution, for chains whose blocks do not show them. */
@@ -118,7 +120,8 @@ export const operationSchema = z.discriminatedUnion('kind', [
   sendResultSchema.extend(made),
   lookupResultSchema.extend(made),
   readResultSchema.extend(made),
-  eventsResultSchema.extend(made),
+  /** A verdict shows only the event that differs, and counts the others as `omitted`. */
+  eventsResultSchema.extend({ ...made, omitted: z.int().min(0).optional() }),
   /** Stands for `count` lookups whose answers agreed with the results of this block. Every other answer is a `lookup`. */
   z.object({ kind: z.literal('lookups'), ...outcome, ...placed, block: hash, height, count: z.int().min(1) }),
 ])
@@ -168,6 +171,14 @@ export const blockResultsSchema = z.object({
  * It has `commitments` only if they were computed, and differ from the last that were recorded for the block.
  */
 export const blockReadingSchema = blockResultsSchema.partial({ transactions: true }).extend(placed)
+
+/** Returns the outcome of a request that has thrown this error. */
+export const unknownAfter = (error: unknown, reason = (error as Error).message) =>
+  ({
+    outcome: 'unknown',
+    reason,
+    ...(Object(error).name === 'TimeoutError' && { hasTimedOut: true as const }),
+  }) as const
 
 export type StateChange = z.infer<typeof changeSchema>
 export type SendResult = z.infer<typeof sendResultSchema>

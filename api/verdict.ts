@@ -72,8 +72,8 @@ export interface Finding {
   readonly limit: string
   /** false fails the run. null means unknown, and makes a run inconclusive that has not failed. */
   readonly passed: boolean | null
-  /** What a pass rests on, such as 4 of the unit `restart`. The count is never 0. */
-  readonly checked?: { readonly count: number; readonly unit: string }
+  /** What a pass rests on, such as 4 of the unit `restart`. The count is never 0. `unjudged` counts the other answers, which proved nothing. */
+  readonly checked?: { readonly count: number; readonly unit: string; readonly unjudged?: number }
   /** Absent when it has passed. */
   readonly cause?: FindingCause
   /** The first bad moment, in milliseconds on the clock of the record. Absent when it has passed, or is about no moment. */

@@ -43,6 +43,11 @@ export const RETURNS_WITHIN_MS = 90_000
 export const STALLED_CHECKPOINTS = 4
 /** A node that starts or is busy gives a wrong answer once or twice. This many in a row are no accident. */
 export const REPEATS = 3
+/**
+ * A check that cannot judge more than `share` of its answers has a gap, and above `usualShare` a remark says why. Restarts and forks leave a
+ * few percent open, and a node that keeps no past states refuses up to a fifth of its reads. Fewer answers say nothing about a share.
+ */
+export const UNJUDGED = { share: 1 / 3, usualShare: 0.05, fewest: 20 }
 
 // Statistical tests.
 

@@ -36,8 +36,8 @@ function exchangeOf(operation: Operation): [request: string, answer: string] {
     case 'read':
       return [`read ${operation.key}${where}`, operation.value ?? 'no value']
     case 'events': {
-      const { fromHeight, toHeight, events = [] } = operation
-      return [`read the events of heights ${fromHeight} to ${toHeight}`, plural(events.length, 'event')]
+      const { fromHeight, toHeight, events = [], omitted = 0 } = operation
+      return [`read the events of heights ${fromHeight} to ${toHeight}`, plural(events.length + omitted, 'event')]
     }
   }
 }

@@ -46,9 +46,17 @@ export type FindingOutcome = 'passed' | 'failed' | 'unknown'
 export const findingOutcome = ({ passed }: Finding): FindingOutcome =>
   passed === null ? 'unknown' : passed ? 'passed' : 'failed'
 
+/** Returns `, 12 not judged`, or nothing if all answers were. */
+export const unjudgedClause = ({ unjudged }: NonNullable<Finding['checked']>): string =>
+  unjudged ? `, ${unjudged} not judged` : ''
+
 /** Returns what a finding rests on, to append to a word: ` (broken promise)`, or ` (4 restarts checked)`. */
 export const causeSuffix = ({ cause, checked }: Finding): string =>
-  cause ? ` (${causeWords[cause]})` : checked ? ` (${plural(checked.count, checked.unit)} checked)` : ''
+  cause
+    ? ` (${causeWords[cause]})`
+    : checked
+      ? ` (${plural(checked.count, checked.unit)} checked${unjudgedClause(checked)})`
+      : ''
 
 /** Returns the groups that have findings. */
 export const groupedFindings = ({ findings }: Pick<Verdict, 'findings'>): { title: string; findings: Finding[] }[] =>

@@ -14,7 +14,7 @@ import { fidelityDetails } from './fidelity.ts'
 import { type LineOptions, page, resultTones } from './lines.ts'
 import { logEntriesOf } from './log-kinds.ts'
 import { proofLines } from './operation-text.ts'
-import { groupedFindings, resultWords } from './outcome.ts'
+import { groupedFindings, resultWords, unjudgedClause } from './outcome.ts'
 import { targetTexts } from './phase-table.ts'
 import { tellingLines } from './telling-lines.ts'
 
@@ -123,7 +123,7 @@ function fitted(texts: readonly string[], columns: number, most: number): string
 /** Returns `no lost blocks (4 restarts)`. */
 const tickText = ({ title, checked }: Finding): string =>
   title.replace(/^[A-Z](?=[a-z])/, letter => letter.toLowerCase()) +
-  (checked ? ` (${plural(checked.count, checked.unit)})` : '')
+  (checked ? ` (${plural(checked.count, checked.unit)}${unjudgedClause(checked)})` : '')
 
 function passRows(verdict: Verdict): Row[] {
   const groups = groupedFindings(verdict).filter(({ findings }) => findings[0]!.group !== 'validity')

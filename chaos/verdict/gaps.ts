@@ -1,6 +1,8 @@
 // The one rule for what a run could not test: a gap in a promise that one of its faults tests takes away the pass.
 
 import { type Finding, type FindingId, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
+import { plural } from '../../foundation/format.ts'
+import { UNJUDGED } from '../history/constants.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { type FaultTraits, restartPromises } from '../model/traits.ts'
 import { doubts, type NamedResult } from './answer.ts'
@@ -57,7 +59,7 @@ export function withGapsJudged(
 ): Omit<NamedResult, 'gaps'> & { gaps: JudgedGap[] } {
   if (result.answers.some(({ holds }) => holds === false)) return { ...result, gaps: [] }
   const found = new Map([...knownGaps(testnet, result.id), ...(result.gaps ?? [])].map(gap => [gap.reason, gap]))
-  const all = found.size > 0 ? [...found.values()] : findEmptyPass(result)
+  const all = found.size > 0 ? [...found.values()] : [...findEmptyPass(result), ...findThinPass(result)]
   const gaps = all.map(gap => judgeGap(result.id, gap, testnet, faults))
   if (gaps.length === 0 && result.checked?.count !== 0) return { ...result, gaps }
   const untested = gaps.flatMap(gap => (gap.status === 'blocking' ? doubts('untested', gapSentence(gap)) : []))
@@ -68,4 +70,12 @@ export function withGapsJudged(
 function findEmptyPass({ answers, checked }: NamedResult): Gap[] {
   if (checked?.count !== 0 || answers.length === 0 || answers.some(({ holds }) => !holds)) return []
   return [{ reason: `the run had no ${checked.unit} to check`, fix: 'observe it for longer with `heal.observe`' }]
+}
+
+/** Returns the gap of a check that could not judge too many of its answers. */
+function findThinPass({ checked }: NamedResult): Gap[] {
+  const { count = 0, unjudged = 0, unit = '' } = checked ?? {}
+  if (count === 0 || unjudged < UNJUDGED.fewest || unjudged <= UNJUDGED.share * (count + unjudged)) return []
+  const reason = `${unjudged} of ${plural(count + unjudged, unit)} could not be judged`
+  return [{ reason, fix: 'remove the causes that the remarks name, or lengthen `heal.observe`' }]
 }

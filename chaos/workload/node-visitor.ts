@@ -1,7 +1,7 @@
 // Asks one node what a wallet would: the transactions of its blocks by their ids, values, and events.
 
 import { hashKey } from '../../api/hash.ts'
-import type { BlockResults, OperationOf, QueryResult } from '../../api/operations.ts'
+import { type BlockResults, type OperationOf, type QueryResult, unknownAfter } from '../../api/operations.ts'
 import type { WalletQuery } from '../../api/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { type Rng, sample, sampleInOrder, shuffled } from '../../foundation/random.ts'
@@ -283,8 +283,7 @@ export class NodeVisitor {
       } catch (error) {
         return log.asked({
           ...queries[from]!,
-          outcome: 'unknown',
-          reason: reasonOf(error),
+          ...unknownAfter(error, reasonOf(error)),
           node: name,
           start,
           end: now(),

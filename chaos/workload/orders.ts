@@ -1,5 +1,6 @@
 // Numbers the orders of a workload and hands them to wallets, within the limit on what it may spend.
 
+import { unknownAfter } from '../../api/operations.ts'
 import type { SendRequest, SentTransaction, UnsentOrder, Wallet, WalletPreparation } from '../../api/wallet.ts'
 import type { LoadFacts } from '../model/load.ts'
 import { reasonOf } from '../target/reason.ts'
@@ -67,7 +68,7 @@ export class OrderDesk {
       answers = orders.length > 0 ? await wallet.send(request) : []
       this.#fees += budget
     } catch (error) {
-      answers = orders.map(() => ({ kind: 'send', outcome: 'unknown', reason: reasonOf(error) }))
+      answers = orders.map(() => ({ kind: 'send', ...unknownAfter(error, reasonOf(error)) }))
     }
     this.#open--
     for (const answer of answers) this.#charge(answer)

@@ -21,6 +21,9 @@ const MAX_MISSING = 2_000
 /** The most reads in one step that follow an acknowledged write. */
 const FRESH_READS = 8
 
+/** The first state is read again when it is this old and this deep, so that no fork can explain its values. */
+const SETTLED = { ms: 4_000, blocks: 6 }
+
 interface VisitedNode {
   readonly reader: NodeVisitor
   readonly firstStart: number
@@ -42,6 +45,8 @@ export class WorkloadReader {
   #justWritten: string[] = []
   #nodes: readonly ReadNode[] = []
   #freshReads = 0
+  /** When the opening reads were made, until they have been repeated. */
+  #opening: { readonly at: number; readonly height: number } | undefined
 
   constructor(parts: NodeReaderParts) {
     this.#parts = parts
@@ -49,6 +54,7 @@ export class WorkloadReader {
 
   /** Reads the wallet's keys before the first transaction. Returns whether a node has answered for all of them. */
   async open(nodes: readonly ReadNode[]): Promise<boolean> {
+    this.#opening = { at: this.#parts.now(), height: Math.max(...nodes.map(({ chain }) => chain.height)) }
     const read = async (node: ReadNode): Promise<boolean> => {
       const keys = node.terms.queries.includes('read') ? node.terms.keys : []
       const answers = await this.#of(node).reader.ask(node, readsOf(keys))
@@ -69,6 +75,7 @@ export class WorkloadReader {
       visited.dueAt = now() + everyMs * (0.5 + rng())
       void this.#visit(node, async ({ reader }) => {
         if (this.#readsState) await reader.readState(node, this.#justWritten)
+        await this.#repeatOpening(node, reader)
         await reader.retryMisses(node, false)
         await reader.checkBlocks(node)
         await reader.checkWaiting(node)
@@ -134,6 +141,17 @@ export class WorkloadReader {
 
   get #readsState(): boolean {
     return this.#parts.log.unchecked === 0
+  }
+
+  /** Reads the balances once more at the height of the opening, where the node keeps that state. The replay starts from them. */
+  async #repeatOpening(node: ReadNode, reader: NodeVisitor): Promise<void> {
+    if (!this.#opening || node.terms.accounts === 0) return
+    const { at, height } = this.#opening
+    if (this.#parts.now() < at + SETTLED.ms || node.chain.height < height + SETTLED.blocks) return
+    this.#opening = undefined
+    const queries = node.terms.keys.map((key): WalletQuery => ({ kind: 'read', key, height }))
+    const [first] = await reader.ask(node, queries.slice(0, 1))
+    if (first?.outcome === 'ok') await reader.ask(node, queries.slice(1))
   }
 
   /** Returns the oldest accepted transactions that no block of the chain is known to have. */

@@ -3,7 +3,7 @@
 import type { SentTransaction, TransactionOrder, UnsentOrder, Wallet, WalletTerms } from '../../api/wallet.ts'
 import { AccountPool, type SendingAccount } from './accounts.ts'
 
-/** Open requests of one node. The rest of its connections are for the questions on which the verdict rests. */
+/** Open requests of one node. */
 const MAX_OPEN_REQUESTS = 4
 /** Requests are costly, so while the chain works, nodes take turns over so many steps or one block interval. */
 const ROUND_STEPS = 4

@@ -1,5 +1,5 @@
 // Sends from the coins of the starting blocks. An account of the workload is one coin, which is spent again and again.
-import type { SendResult } from '../../api/operations.ts'
+import { type SendResult, unknownAfter } from '../../api/operations.ts'
 import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { RpcError } from '../observer/json-rpc.ts'
@@ -95,5 +95,5 @@ function outcomeOfError(error: Error): Pick<SendResult, 'outcome' | 'reason' | '
   // btcd gives the same code for a transaction that it has.
   const isRefused = error instanceof RpcError && error.code === REJECTED && !/already[ -](have|in|known)/.test(reason)
   const isPoolFull = /mempool (full|min fee not met)/.test(reason)
-  return { outcome: isRefused ? 'failed' : 'unknown', reason, ...(isPoolFull && { isPoolFull }) }
+  return { ...(isRefused ? { outcome: 'failed', reason } : unknownAfter(error)), ...(isPoolFull && { isPoolFull }) }
 }

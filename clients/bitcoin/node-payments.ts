@@ -1,5 +1,7 @@
 // Lets the wallet of a Bitcoin node pay itself, on a chain where Trellis has no coins of its own.
+
 import { z } from 'zod'
+import { unknownAfter } from '../../api/operations.ts'
 import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/wallet.ts'
 import { METHOD_NOT_FOUND, RpcError } from '../observer/json-rpc.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
@@ -35,7 +37,7 @@ export function nodePayments(rpc: BitcoinDialect, isReadOnly = false) {
       return { kind: 'send', outcome: 'ok', id }
     } catch (error) {
       if (id === undefined && cannotPay(error)) return { kind: 'unsent', reason: withFix(error.message) }
-      return { kind: 'send', outcome: 'unknown', id, reason: (error as Error).message }
+      return { kind: 'send', id, ...unknownAfter(error) }
     }
   }
 

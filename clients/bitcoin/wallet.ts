@@ -1,9 +1,10 @@
 // The wallet of a Bitcoin node. A key is a coin, `TRANSACTION:OUTPUT`, and its value is in satoshi.
 import { z } from 'zod'
 import { hashKey } from '../../api/hash.ts'
-import type { QueryResult } from '../../api/operations.ts'
+import { type QueryResult, unknownAfter } from '../../api/operations.ts'
 import type { Wallet, WalletQuery } from '../../api/wallet.ts'
 import { admitsBlock } from '../observer/commitment-budget.ts'
+import { onWalletConnections } from '../observer/json-request.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { CoinPayments } from './coin-payments.ts'
 import { coinEffects } from './coins.ts'
@@ -51,7 +52,8 @@ export function bitcoinWallet(rpc: BitcoinDialect, coins: readonly number[] | un
       return { keys: [], queries, batch: BATCH, maxPending: MAX_CHAIN, ...(await payments.terms()) }
     },
     cursors: accounts => payments.cursors(accounts),
-    send: request => payments.send(request),
+    // Bitcoin Core refuses more than 16 open requests, and its sends never wait for a block.
+    send: request => onWalletConnections(() => payments.send(request)),
     query(queries) {
       const headers = new Map()
       async function answer(query: WalletQuery): Promise<QueryResult> {
@@ -61,7 +63,7 @@ export function bitcoinWallet(rpc: BitcoinDialect, coins: readonly number[] | un
       }
       return Promise.all(
         queries.map(query =>
-          answer(query).catch((error: Error): QueryResult => ({ ...query, outcome: 'unknown', reason: error.message })),
+          answer(query).catch((error: Error): QueryResult => ({ ...query, ...unknownAfter(error) })),
         ),
       )
     },

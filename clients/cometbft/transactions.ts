@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto'
 import { hashKey } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
-import type { BlockResults, Commitments, QueryResult, SendResult } from '../../api/operations.ts'
+import { type BlockResults, type Commitments, type QueryResult, type SendResult, unknownAfter } from '../../api/operations.ts'
 import type { WalletQuery } from '../../api/wallet.ts'
 import { admitsBlock } from '../observer/commitment-budget.ts'
 import { RpcError } from '../observer/json-rpc.ts'
@@ -34,7 +34,7 @@ function outcomeOfBroadcast(
   const reason = isError ? answer.message : applicationRefusal(answer)
   if (POOL_FULL.test(reason)) return { outcome: 'failed', reason, isPoolFull: true }
   // After any other error, such as "tx already exists in cache", it may be pending or committed.
-  return { outcome: !isError || NOT_TAKEN.test(reason) ? 'failed' : 'unknown', reason }
+  return !isError || NOT_TAKEN.test(reason) ? { outcome: 'failed', reason } : unknownAfter(answer)
 }
 
 export const applicationRefusal = ({ code, log }: { readonly code: number; readonly log: string }): string =>
@@ -66,12 +66,12 @@ export async function answerQueries(
     if (query.kind === 'lookup') {
       const answer = found.shift()!
       if (isNotIndexed(answer)) return { ...query, outcome: 'ok', found: 'nowhere' }
-      if (answer instanceof Error) return unknown(answer.message)
+      if (answer instanceof Error) return { ...query, ...unknownAfter(answer) }
       return { ...query, outcome: 'ok', found: 'block', height: answer.height, succeeded: answer.tx_result.code === 0 }
     }
     if (query.kind === 'events' || !reader) return unknown('Trellis cannot ask this application')
     const answer = values.shift()!
-    if (answer instanceof Error) return unknown(answer.message)
+    if (answer instanceof Error) return { ...query, ...unknownAfter(answer) }
     if (answer.response.code !== 0) return unknown(applicationRefusal(answer.response))
     if (!answer.response.height) return unknown('the application has no state yet')
     return { kind: 'read', key: query.key, outcome: 'ok', ...reader.decode(answer.response) }

@@ -64,7 +64,7 @@ export function commandRunner(place: Place, withinMs = QUERY_WITHIN_MS): (words:
     void command.ended.then(() => {
       late = undefined
     })
-    throw new Error(late)
+    throw Object.assign(new Error(late), { name: 'TimeoutError' })
   }
 }
 

@@ -1,6 +1,6 @@
 // The parts of a wallet that the file describes: `exec.submit`, `exec.lookup` and `exec.read` (docs/guides/workload.md).
 import type { LookupRequest, ReadRequest } from '../../api/client-api.ts'
-import type { QueryResult } from '../../api/operations.ts'
+import { type QueryResult, unknownAfter } from '../../api/operations.ts'
 import type { Wallet, WalletQuery } from '../../api/wallet.ts'
 import { withLargeAsText } from '../../foundation/exact-json.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
@@ -34,7 +34,7 @@ export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet
       if (query.kind === 'read' && read) return await readKey(requests, read, query.key)
       return (await base.query([query]))[0]!
     } catch (error) {
-      return { ...query, outcome: 'unknown', reason: (error as Error).message }
+      return { ...query, ...unknownAfter(error) }
     }
   }
 

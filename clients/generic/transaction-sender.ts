@@ -1,5 +1,7 @@
 // Sends one transaction through `exec.submit`, a command or a request, and says what the answer means.
+
 import type { SubmitRequest } from '../../api/client-api.ts'
+import { unknownAfter } from '../../api/operations.ts'
 import { fill } from '../../api/placeholders.ts'
 import type { SentTransaction, UnsentOrder } from '../../api/wallet.ts'
 import { hashSchema } from '../observer/answer.ts'
@@ -24,10 +26,9 @@ type Send = (variables: Readonly<Record<string, string>>) => Promise<SentTransac
 export const transactionSender = (parts: ChainApiParts, submit: string[] | SubmitRequest): Send =>
   Array.isArray(submit) ? byCommand(parts, submit) : byRequest(parts, submit)
 
-const unknownAfter = (error: unknown): SentTransaction => ({
+const unknownSend = (error: unknown): SentTransaction => ({
   kind: 'send',
-  outcome: 'unknown',
-  reason: (error as Error).message,
+  ...unknownAfter(error),
   ...(error instanceof ContractError && { isMistake: true }),
 })
 
@@ -47,7 +48,7 @@ function byCommand(parts: ChainApiParts, command: readonly string[]): Send {
       // A pipeline prints nothing when the client refuses its request.
       throw printed === '' ? new Error(message) : new ContractError(message, 'submit')
     } catch (error) {
-      return { ...unknownAfter(error), ...(POOL_FULL.test((error as Error).message) && { isPoolFull: true }) }
+      return { ...unknownSend(error), ...(POOL_FULL.test((error as Error).message) && { isPoolFull: true }) }
     } finally {
       running--
     }
@@ -100,7 +101,7 @@ function byRequest({ config }: ChainApiParts, request: SubmitRequest): Send {
       const height = readMappedField('height', evaluation, await requests.evaluate(evaluation)) as number | undefined
       return { kind: 'send', outcome: 'ok', id, height }
     } catch (error) {
-      return { ...unknownAfter(error), id }
+      return { ...unknownSend(error), id }
     }
   }
 }

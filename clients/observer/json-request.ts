@@ -11,11 +11,12 @@ import { ContractError } from './contract-error.ts'
 
 /** An idle connection is closed before the client would close it, which could cross a request (CometBFT: after 10 s). */
 const IDLE_MS = 4_000
-/** For the observer, and as many for the wallet. Further requests wait: Bitcoin Core refuses more than 16 open ones. */
+/** For the observer, and as many for the wallet and for its sends. Further requests wait. */
 const MAX_CONNECTIONS = 8
 const pooling = { keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS }
 const observerAgents = agentsByProtocol(pooling)
 const walletAgents = agentsByProtocol(pooling)
+const sendAgents = agentsByProtocol(pooling)
 const chosenAgents = new AsyncLocalStorage<typeof walletAgents>()
 const agentFor = (url: string) => (chosenAgents.getStore() ?? observerAgents)(url)
 const MAX_SHOWN_CHARS = 300
@@ -29,9 +30,16 @@ export interface JsonRequestOptions {
 export const onWalletConnections = async <T>(work: () => Promise<T>): Promise<T> =>
   await chosenAgents.run(walletAgents, work)
 
+/** Runs `work` on connections of its own. Sends may wait for a block, and must not keep the wallet's queries waiting. */
+export const onSendConnections = async <T>(work: () => Promise<T>): Promise<T> =>
+  await chosenAgents.run(sendAgents, work)
+
 /** Counts the connections that these requests have open to a client. */
 export function countConnections(url: string, host: string, ports: readonly number[]): number {
-  const pools = [observerAgents(url), walletAgents(url)].flatMap(({ sockets, freeSockets }) => [sockets, freeSockets])
+  const pools = [observerAgents(url), walletAgents(url), sendAgents(url)].flatMap(({ sockets, freeSockets }) => [
+    sockets,
+    freeSockets,
+  ])
   const all = pools.flatMap(pool => Object.values(pool).flat())
   return all.filter(socket => socket?.remoteAddress === host && ports.includes(socket.remotePort!)).length
 }

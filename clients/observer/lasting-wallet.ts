@@ -1,7 +1,7 @@
 // The wallet of an observed node, across the restarts of its client.
 import type { Wallet } from '../../api/wallet.ts'
 import type { ChainApi } from './chain-api.ts'
-import { onWalletConnections } from './json-request.ts'
+import { onSendConnections, onWalletConnections } from './json-request.ts'
 
 const NO_SUBMIT = 'the file has no `exec.submit`'
 
@@ -50,7 +50,7 @@ export function lastingWallet(
     prepare: request => onWalletConnections(async () => (await current().prepare?.(request)) ?? { state: 'ready' }),
     terms: () => onWalletConnections(() => current().terms()),
     cursors: accounts => onWalletConnections(() => current().cursors(accounts)),
-    send: request => onWalletConnections(() => current().send(request)),
+    send: request => onSendConnections(() => current().send(request)),
     query: queries => onWalletConnections(() => current().query(queries)),
     results: block => onWalletConnections(() => current().results(block)),
   }

@@ -1,7 +1,7 @@
 // The wallet of the built-in chain: transfers between funded accounts. A cursor is a nonce, and a key is a balance.
 import { type BatchResult, type BlockTransfers, MAX_BATCH_ITEMS } from '../../api/batches.ts'
 import type { BlockRef } from '../../api/observation.ts'
-import type { BlockResults, QueryResult } from '../../api/operations.ts'
+import { type BlockResults, type QueryResult, unknownAfter } from '../../api/operations.ts'
 import type { SendRequest, SentTransaction, UnsentOrder, Wallet, WalletQuery, WalletTerms } from '../../api/wallet.ts'
 import type { SigningKey } from '../../foundation/ed25519.ts'
 import { toHex } from './hex.ts'
@@ -94,7 +94,7 @@ export class BuiltInWallet implements Wallet {
         next: String(signed.message.nonce + 1),
         cost: String(signed.message.fee),
         ...this.#effectsOf(describeTransfer(signed, this.#domain)),
-        ...sendOutcome(answers instanceof Error ? { kind: 'busy', reason: answers.message } : answers[index]!),
+        ...(answers instanceof Error ? unknownAfter(answers) : sendOutcome(answers[index]!)),
       }
     })
   }

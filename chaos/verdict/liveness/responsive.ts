@@ -38,7 +38,7 @@ export function checkResponsive(history: RunHistory): CheckResult {
   const answers = [...timelinesOf(history).values()].flatMap(own => [
     ...judgeSpells(history, own.name, hangsOf(history, own), answerMs, 'hung: it gave no answer'),
     ...judgeSpells(history, own.name, stallsOf(history, own), followMs, 'hung: it was behind and took no block'),
-    ...[...findHungRequests(history, own)].flatMap(([request, spells]) =>
+    ...[...findHungRequests(history, own.name)].flatMap(([request, spells]) =>
       judgeSpells(history, own.name, spells, answerMs, `hung: it answered no ${request}`),
     ),
     ...lateReturns(history, own),

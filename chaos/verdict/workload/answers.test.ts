@@ -108,12 +108,20 @@ const eventErrors = each(late, second => did({ kind: 'events', ...error, ...at(s
 const untraced = (second: number) => sent(second, { outcome: 'unknown', changes: [{ key: 'slot', set: 'x' }] })
 
 testFindingAfter('reads', all(chain, opened), [
-  ['the state of the block before the head', 'passed', '2 reads agreed', read(30, 'account', '1290')],
+  ['the state of the block before the head', 'passed', /^4 reads agreed with the blocks$/, read(30, 'account', '1290')],
+  ['a first value that nothing confirms', 'passed', '2 reads agreed with the blocks, cannot tell for 1'],
   [
     'an older one',
     'proof',
-    /b read 1280 for account .* only 1290, 1300.*starts from "1000"/,
+    /b read 1280 for account .* only 1290, 1300.*10 less than 1290 .*the value after block 28.*starts from "1000".*readLag/,
     read(30, 'account', '1280'),
+  ],
+  [
+    'a fee that is charged twice',
+    'proof',
+    /that is 3 less than 1280 \(the fee of t30 in block 30\);.*up to its height have left$/,
+    blockHas(30, { id: 't30', fee: '3', changes: [{ key: 'account', add: '-10' }] }),
+    read(31, 'account', '1277', { height: 30 }),
   ],
   ['within a declared lag', 'passed', '', read(30, 'account', '1280'), testnet({ readLag: 2 })],
   ['a state of the future', 'proof', '"v40"', read(30, 'slot', 'v40')],
@@ -125,7 +133,7 @@ testFindingAfter('reads', all(chain, opened), [
     ...[...'abcd'].map(node => read(30, 'account', '1301', { node })),
   ],
   ['an attacker may say anything', 'passed', '', read(30, 'slot', 'x', { node: 'attacker-0' })],
-  ['a restart may go back', 'passed', 'cannot tell for 3', killed(30), read(30, 'slot', 'v3')],
+  ['a restart may go back', 'passed', 'cannot tell for 2', killed(30), read(30, 'slot', 'v3')],
   ['but not before the kill', 'proof', '"v3"', killed(32), read(30, 'slot', 'v3')],
   ['nor to a value that nobody wrote', 'proof', '"x"', killed(30), read(30, 'slot', 'x')],
   ['an unread block may have changed anything', 'passed', '', unread(20), read(30, 'account', '7')],
@@ -189,18 +197,64 @@ testFindingAfter('reads', all(chain, opened), [
   ['a stale one without any blocks', 'proof', 'stale read', fresh, unread(0, 99), read(30, 'slot', null)],
   ['one beside the write', 'passed', '', fresh, read(29.5, 'slot', 'v29'), read(31, 'slot', 'v31')],
   ['no read after a write', 'untested', 'no read followed an acknowledged write', fresh],
-  ['the events of a range', 'passed', '2 reads', events(30, 10, 12, [10, 11, 12])],
+  ['the events of a range', 'passed', '3 reads', events(30, 10, 12, [10, 11, 12])],
   ['the newest are not indexed yet', 'passed', '', events(30, 28, 30, [28])],
   ['an old block lacks its events', 'promise', 'block 11 is none instead of "paid 11"', events(30, 10, 12, [10, 12])],
-  ['an event outside of the range', 'proof', '"paid 12" of t12 instead of none', events(30, 10, 11, [10, 11, 12])],
+  [
+    'an event outside of the range',
+    'proof',
+    /"paid 12" of t12 instead of none.*in their order$/,
+    events(30, 10, 11, [10, 11, 12]),
+  ],
 ])
 
+/** The transfer t30 is pending on a chain with forks, and the only read that shows the first balance comes after these. */
+const beforeFirstValue = (value: string) =>
+  all(
+    testnet({ finality: 'none', blocks: 'lottery' }),
+    run => void Object.assign(run, { events: [] }),
+    ...Array.from({ length: 69 }, (_, below) =>
+      sent(below - 1, { id: `t${below + 1}`, changes: [{ key: 'account', add: '10' }] }),
+    ),
+    read(30, 'account', value),
+    read(50, 'account', '1400', { height: 40 }),
+  )
+const refusedPast = (count: number) => all(...Array(count).fill(readErrors([30], { height: 3 })))
+const rightReads = all(...Array(38).fill(read(30, 'slot', 'v30')))
+
+testFindingAfter('reads', chain, [
+  ['a later read shows that an earlier one was right', 'passed', /^2 reads agreed/, beforeFirstValue('1300')],
+  ['or that no pending transfers can explain it', 'proof', '1000000', beforeFirstValue('1000000')],
+  [
+    'many are not judged',
+    'passed',
+    '20 reads could not be judged: 19 got an error',
+    opened,
+    rightReads,
+    refusedPast(19),
+  ],
+  ['too many are not', 'untested', '21 of 61 reads could not be judged', opened, rightReads, refusedPast(20)],
+])
+
+test('the summary shows beside the tick how many answers were not judged', () => {
+  const verdict = judge(historyWith(chain, opened, refusedPast(4)).record)
+  expect(summaryLines({ ...verdict, result: 'passed' }, { width: 200, color: false }).join('\n')).toContain(
+    'right reads (2 reads, 5 not judged)',
+  )
+})
+
+test('the operation that shows a wrong event counts all events of its answer', () => {
+  const { answers } = checkReads(historyWith(chain, opened, events(30, 10, 11, [10, 11, 12])))
+  expect(answers[0]!.operations!.at(-1)).toMatchObject({ events: [{ height: 12 }], omitted: 2 })
+})
+
+const timeout = { outcome: 'unknown', reason: 'timeout', hasTimedOut: true } as const
 const timedOut = (start: number, ms: number, more: Partial<OperationOf<'read'>> = {}) =>
-  read(0, 'slot', null, { outcome: 'unknown', reason: 'timeout', start, end: start + ms, ...more })
+  read(0, 'slot', null, { ...timeout, start, end: start + ms, ...more })
 /** From this second on, the node lets one read after the other time out. */
 const timeouts = (second: number, count: number, node = 'b') =>
   all(...Array.from({ length: count }, (_, index) => timedOut(1_000 * (second + 3 * index), 3_000, { node })))
-const slowSend = (second: number) => sent(0, { outcome: 'unknown', start: 1_000 * second, end: 1_000 * second + 3_000 })
+const slowSend = (second: number) => sent(0, { ...timeout, start: 1_000 * second, end: 1_000 * second + 3_000 })
 const slowSends = all(...[45, 48, 51, 54].map(slowSend))
 
 testFindingAfter('responsive', all(chain, opened), [
@@ -223,16 +277,18 @@ testFindingAfter('responsive', all(chain, opened), [
     '',
     ...[45, 48, 51].map(second => timedOut(1_000 * second, 3_000, { isReported: true })),
   ],
-  [
-    'sends that wait for a block may have filled the connections',
-    'passed',
-    '',
-    timeouts(45, 4),
-    sent(5, { height: 5 }),
-  ],
+  ['the sends of the chain wait for a block', 'promise', 'no read', timeouts(45, 4), sent(5, { height: 5 })],
   ['errors come immediately', 'passed', '', errs],
   ['sends time out', 'promise', 'a hung: it answered no send', sent(5, {}), slowSends],
   ['their answers wait for a block', 'passed', '', sent(5, { height: 5 }), slowSends],
+  [
+    'but the other nodes answer theirs',
+    'promise',
+    'a hung: it answered no send',
+    sent(5, { height: 5 }),
+    slowSends,
+    each([46, 49, 52], second => sent(second, { ...at(second), height: second })),
+  ],
 ])
 
 const found = all(chain, lookup(6, 't5', { height: 5 }))

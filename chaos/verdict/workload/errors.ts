@@ -2,6 +2,7 @@
 
 import { shortHash } from '../../../api/hash.ts'
 import type { Operation, OperationOf } from '../../../api/operations.ts'
+import { median } from '../../../foundation/statistics.ts'
 import { blockTreeOf } from '../../history/block-tree.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import { indexWithinMs } from '../../history/head-ranges.ts'
@@ -21,6 +22,13 @@ interface Requests<O extends Operation> extends RequestKind {
 }
 
 const isAnswered = ({ outcome }: Operation): boolean => outcome === 'ok'
+
+/** Tells whether the chain answers such requests immediately, and not only when it has a block for them. */
+export function isUsuallyPrompt(operations: readonly Operation[]): boolean {
+  const answered = operations.filter(isAnswered)
+  const waitsForBlock = answered.some(it => it.kind === 'send' && it.height !== undefined)
+  return !waitsForBlock && (median(answered.map(({ start, end }) => end - start)) ?? Infinity) < POLL_MS
+}
 
 /** The node and the times of what the team's own workload prints may be guesses, so that does not count. */
 function judgeErrors<O extends Operation>(history: RunHistory, all: readonly O[], kind: Requests<O>): Answer[] {
@@ -93,17 +101,19 @@ export function judgeEventErrors(history: RunHistory, queries: readonly Operatio
 
 /**
  * Judges the sends. A node rightly refuses a transaction for which it has no room, one that it may have already, the rival of an
- * earlier one, and one whose predecessor is not in its blocks. An error that comes late may end a wait for a block.
+ * earlier one, and one whose predecessor is not in its blocks. Where sends wait for a block, a late error may end that wait.
  */
 export function judgeSendErrors(history: RunHistory): Answer[] {
   const { log } = workloadOf(history)
   const tree = blockTreeOf(history)
-  return judgeErrors(history, operationsByKind(history).send ?? [], {
+  const { send: sends = [] } = operationsByKind(history)
+  const mayWait = !sends.every(isAnswered) && !isUsuallyPrompt(sends)
+  return judgeErrors(history, sends, {
     name: 'every send',
     requestOf: () => 'every send',
     isOwed: send => {
       const { id, spends, follows, isPoolFull, outcome, start, end } = send
-      if (isPoolFull || (outcome === 'unknown' && end - start >= POLL_MS)) return false
+      if (isPoolFull || (mayWait && outcome === 'unknown' && end - start >= POLL_MS)) return false
       const own = id === undefined ? undefined : log.find(id)
       const rivals = spends === undefined ? undefined : log.conflicts.get(spends)
       if ([own, ...(rivals ?? [])].some(it => it && mayBeTaken(it, end))) return false

@@ -2,6 +2,7 @@
 
 import { hashKey, shortHash } from '../../../api/hash.ts'
 import type { OperationOf } from '../../../api/operations.ts'
+import { plural } from '../../../foundation/format.ts'
 import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
 import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -10,7 +11,7 @@ import { declaredEffects } from '../../history/replay.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import { fails, type Statement } from '../answer.ts'
-import { indexWasLate, owesIndex } from './owed-index.ts'
+import { indexLimitText, indexWasLate, owesIndex } from './owed-index.ts'
 import type { AnswerTally } from './tally.ts'
 
 type Query = OperationOf<'events'>
@@ -53,7 +54,8 @@ function firstDifference(expected: Events, seen: Events): number {
 /** Judges each height by itself, because a reorg may come in the middle of an answer. */
 export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTally): void {
   const { node, start, end, fromHeight, toHeight, outcome, events } = query
-  if (outcome !== 'ok' || !events || !history.full.includes(node)) return void tally.counts.cannotTell++
+  if (outcome !== 'ok' || !events) return void tally.cannotTell(query, 'error')
+  if (!history.full.includes(node)) return void tally.cannotTell(query, 'restart')
   const tree = blockTreeOf(history)
   const expectedAt = expectedEventsOf(history)
   const range = headRangesOf(history)(node, start - indexWithinMs(history.record.testnet), end)
@@ -61,7 +63,16 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
   const outside = events.find(({ height }) => height < fromHeight || height > toHeight)
   if (outside)
     return void tally.wrong(query, 'events', () =>
-      fails('proof', differs(history, query, outside.height, [], [outside])),
+      fails(
+        'proof',
+        differs(
+          history,
+          query,
+          outside.height,
+          [],
+          events.filter(({ height }) => height === outside.height),
+        ),
+      ),
     )
 
   const byHeight = Map.groupBy(events, ({ height }) => height)
@@ -78,13 +89,14 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
       return void tally.wrong(query, 'events', () => fails('proof', differs(history, query, height, lists[0]!, seen)))
     else {
       const owed = seen.length === 0 && blocks.find(block => owesIndex(history, query, block))
-      const said = () => differs(history, query, height, lists[0]!, seen)
+      const said = () => ({ ...differs(history, query, height, lists[0]!, seen), limit: indexLimitText(history) })
       if (owed) return void tally.wrong(query, 'no events', () => indexWasLate(history, query, owed, said()))
       isSuspect = true
     }
   }
-  if (isSuspect) tally.suspect(query)
-  else tally.counts[hasAgreed ? 'right' : 'cannotTell']++
+  if (isSuspect) tally.suspect(query, range.isCertain ? 'index' : 'restart')
+  else if (hasAgreed) tally.counts.right++
+  else tally.cannotTell(query, 'unread')
 }
 
 function differs(history: RunHistory, query: Query, height: number, expected: Events, seen: Events): Statement {
@@ -93,12 +105,15 @@ function differs(history: RunHistory, query: Query, height: number, expected: Ev
   const pair = [expected[place], seen[place]]
   const [right, wrong] = pair.map(it => (it ? `"${it.event}" of ${shortHash(it.id)}` : 'none'))
   const sends = pair.flatMap(it => (it && workloadOf(history).log.find(it.id)?.sends[0]) ?? [])
+  const shown = events.filter(event => event === seen[place])
   const what = `wrong events for the blocks ${fromHeight} to ${toHeight} ${moment(history, end)}`
   return {
     text: `${node} gave ${what}: event ${place + 1} of block ${height} is ${wrong} instead of ${right}`,
+    limit: 'the events of a range are those of the transactions in its blocks, in their order',
+    evidence: [`the answer has ${plural(seen.length, 'event')} of block ${height} instead of ${expected.length}`],
     at: end,
     nodes: [node],
-    operations: [...sends, { ...query, events: events.filter(event => event === seen[place]) }],
+    operations: [...sends, { ...query, events: shown, omitted: events.length - shown.length }],
     symptom: 'wrong-events',
   }
 }

@@ -12,7 +12,7 @@ type Send = OperationOf<'send'>
 /** When a write was first sent, and the highest block that may have executed it. */
 export interface Write {
   readonly sentAt: number
-  height: number
+  readonly height: number
 }
 
 /** What one transaction can do to an amount. */
@@ -23,14 +23,13 @@ interface Movement extends Write {
   readonly feeLimit: bigint | undefined
 }
 
-const magnitude = (amount: bigint): bigint => (amount < 0n ? -amount : amount)
+export const magnitude = (amount: bigint): bigint => (amount < 0n ? -amount : amount)
 const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b)
 
 export class KeyWrites {
   /** The writes of each value. */
   readonly values = new Map<string | null, Write>()
-  /** Ordered by time. Each has the greatest height so far. */
-  readonly additions: Write[] = []
+  /** Empty unless the key is an amount. */
   readonly movements: Movement[] = []
   /** The writes that were acknowledged as executed, by their ends. Each is higher than the one before. */
   readonly acknowledged: Send[] = []
@@ -39,8 +38,14 @@ export class KeyWrites {
 
   /** Tells whether a write without an id may have given the key this value by then. */
   mayBeUntraced(value: string | null, at: number): boolean {
-    const isAmount = this.additions.length > 0
+    const isAmount = this.movements.length > 0
     return [value, undefined, ...(isAmount ? this.untraced.keys() : [])].some(it => this.untraced.get(it)! <= at)
+  }
+
+  /** Tells whether a transaction that was sent by this time moved the amount above the settled height. */
+  isUnsettled(at: number, settledHeight: number): boolean {
+    // The loser of a conflict is in no block, and must not leave a balance in doubt for ever.
+    return this.movements.some(({ sentAt, height }) => sentAt <= at && height > settledHeight && height < Infinity)
   }
 
   /**
@@ -70,8 +75,7 @@ export class KeyWrites {
     const sentAt = send?.start ?? -Infinity
     const value = 'set' in change ? change.set : undefined
     if (send && send.id === undefined) this.untraced.set(value, Math.min(sentAt, this.untraced.get(value) ?? sentAt))
-    // The loser of a conflict must not leave a balance in doubt for ever.
-    if (value === undefined) return void this.additions.push({ sentAt, height: height === Infinity ? 0 : height })
+    if (value === undefined) return
     const other = this.values.get(value) ?? { sentAt, height }
     this.values.set(value, { sentAt: Math.min(sentAt, other.sentAt), height: Math.max(height, other.height) })
   }
@@ -85,6 +89,7 @@ export function writesByKey(history: RunHistory, keys: ReadonlySet<string>): Rea
   for (const transaction of [...log.sent, ...log.transactions.values().filter(({ sends }) => sends.length === 0)]) {
     const { sends, executions } = transaction
     const send = sends.find(({ outcome }) => outcome !== 'failed')
+    if (!send && executions.length === 0) continue
     const kept = keptExecutions(transaction).at(-1)
     const height = kept?.block.height ?? (sends.length === 1 ? send?.height : undefined) ?? Infinity
     const changes = send?.changes ?? executions.flatMap(({ result }) => result.changes ?? [])
@@ -103,9 +108,6 @@ export function writesByKey(history: RunHistory, keys: ReadonlySet<string>): Rea
       const own = byKey.get(key)?.acknowledged
       if (own && send.height! > (own.at(-1)?.height ?? -1)) own.push(send)
     }
-  for (const { additions } of byKey.values())
-    for (const [index, write] of additions.sort((a, b) => a.sentAt - b.sentAt).entries())
-      write.height = Math.max(write.height, additions[index - 1]?.height ?? 0)
   return byKey
 }
 

@@ -3,7 +3,7 @@
 import { shortHash } from '../../../api/hash.ts'
 import { isCrash, stopSignalOf } from '../../../api/node-exit.ts'
 import type { OperationOf } from '../../../api/operations.ts'
-import { percentText, plural, span } from '../../../foundation/format.ts'
+import { percentText, plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
 import { madeAfter } from '../../history/blocks.ts'
@@ -18,7 +18,7 @@ import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
 import { judgeLookupErrors } from './errors.ts'
 import { judgeImpliedExecutions } from './implied-executions.ts'
-import { indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'
+import { indexLimitText, indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 
 type Lookup = OperationOf<'lookup'>
@@ -53,16 +53,16 @@ export function checkLookups(history: RunHistory): CheckResult {
   for (const batch of batches) {
     const block = tree.find(batch.block)?.results
     if (block && batch.outcome === 'ok') countFound(batch, block, batch.count)
-    else tally.counts.cannotTell += batch.count
+    else tally.cannotTell(batch, 'unread', batch.count)
   }
   for (const lookup of single) {
     const executions = log.find(lookup.id)?.executions ?? []
-    if (lookup.outcome !== 'ok' || !lookup.found) tally.counts.cannotTell++
+    if (lookup.outcome !== 'ok' || !lookup.found) tally.cannotTell(lookup, 'error')
     else if (lookup.found !== 'block')
       for (const { block } of executions) answersOf(lookup.node, block).misses.push(lookup)
     else {
       const place = judgePlace(history, lookup, executions)
-      if (place === 'unknown') tally.suspect(lookup)
+      if (place === 'unknown') tally.suspect(lookup, 'unread')
       else if (place === 'wrong') tally.wrong(lookup, 'place', () => misplaced(history, lookup, executions))
       else countFound(lookup, place, 1)
     }
@@ -80,17 +80,16 @@ export function checkLookups(history: RunHistory): CheckResult {
         tally.wrong(last, `${found} ${crashedAt} ${foundAt > last.end}`, describe, count)
       }
       if (overdue.length === 0 && onChain.has(hash) && hasIndex && misses.some(({ end }) => end >= foundAt))
-        tally.suspect(firstSinceFaults(history, misses), 2 * indexWithinMs(testnet))
+        tally.suspect(firstSinceFaults(history, misses), 'index', 2 * indexWithinMs(testnet))
     }
-  const limit = `found within ${span(indexWithinMs(testnet))} (\`promises.indexWithin\`, \`promises.indexDepth\`)`
   const { due = 0, made = 0 } = workload?.lookups ?? {}
   const share = percentText(Math.min(0.99, made / due))
   const remarks = made < due ? [`the nodes were asked for a sample of their transactions, ${share} on average`] : []
-  const result = tally.result('lookup', limit, [...batches, ...single], hasIndex)
+  const result = tally.result('lookup', indexLimitText(history), [...batches, ...single], hasIndex)
   return {
     ...result,
     answers: [...result.answers, ...judgeLookupErrors(history)],
-    remarks: [...remarks, ...unreviewedBlocks(history, byBlock)],
+    remarks: [...result.remarks!, ...remarks, ...unreviewedBlocks(history, byBlock)],
   }
 }
 
@@ -156,6 +155,7 @@ function misplaced(history: RunHistory, lookup: Lookup, executions: readonly Rec
   const text = `${node} said ${moment(history, end)} that ${seen}, but it ${expected}`
   return fails('proof', {
     text,
+    limit: "a lookup names a block of the node's own chain that has the transaction, and the result in that block",
     at: end,
     nodes: [node],
     operations: withSend(history, lookup),

@@ -1,6 +1,7 @@
 // Decides for which blocks a node must serve lookups and events.
 
 import type { Operation, OperationOf } from '../../../api/operations.ts'
+import { span } from '../../../foundation/format.ts'
 import { buildsOn, type TreeBlock } from '../../history/block-tree.ts'
 import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -29,6 +30,10 @@ export function owesIndex(
   const next = served[lastIndexUpTo(served, ({ start }) => start, end) + 1]
   return next !== undefined && next.height <= block.height && !wipes.some(at => at > end && at < next.start)
 }
+
+/** Returns the rule for an index, as the limit of a finding. */
+export const indexLimitText = ({ record: { testnet } }: RunHistory): string =>
+  `found within ${span(indexWithinMs(testnet))} (\`promises.indexWithin\`, \`promises.indexDepth\`)`
 
 /** Returns the answer on a query that missed a block although it was owed. A late machine may account for that. */
 export function indexWasLate(history: RunHistory, query: Operation, block: TreeBlock, said: Statement): Answer {

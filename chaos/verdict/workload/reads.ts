@@ -1,42 +1,52 @@
 // Finding: each read equals the replayed state at a block that its node can have had at that time (ADR 113).
 
 import { type OperationOf, OWN_KEY_PREFIX } from '../../../api/operations.ts'
-import { plural, span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { blockTreeOf, sharedBlock } from '../../history/block-tree.ts'
+import { plural } from '../../../foundation/format.ts'
+import { blockTreeOf, sharedBlock, type TreeBlock } from '../../history/block-tree.ts'
 import { DEEP_BLOCKS, NOTICED_WITHIN_MS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import { type HeadRange, headRangesOf } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { amountIn, type BaseValue, type KeyState, StateReplay } from '../../history/replay.ts'
-import { lastIndexUpTo } from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
-import { type Answer, type CheckResult, fails } from '../answer.ts'
+import type { Answer, CheckResult } from '../answer.ts'
 import { judgeEventErrors, judgeReadErrors } from './errors.ts'
 import { judgeEvents } from './events.ts'
 import { type KeyWrites, type Write, writesByKey } from './key-writes.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
+import { type Read, readLagText, staleRead, type Value, wrongRead } from './wrong-reads.ts'
 
-type Read = OperationOf<'read'> & { readonly value: string | null }
-/** Amounts are compared as numbers. */
-type Value = string | bigint | null
+/** `suspect`: it differs from some state, which proves nothing yet. */
+type Outcome = 'right' | 'wrong' | 'suspect' | 'cannotTell'
+
+/** What an unknown base can be. */
+interface LearnedBase {
+  values: readonly Value[]
+  /** The reads that have narrowed it down. */
+  readonly reads: Read[]
+  /** Whether another read than the first has agreed with it. */
+  isConfirmed: boolean
+}
 
 export function checkReads(history: RunHistory): CheckResult {
   const { read: all = [], events = [] } = operationsByKind(history)
-  const { readLag = 1, freshReads, receiptsShowFees = true } = history.record.testnet
+  const { freshReads, receiptsShowFees = true } = history.record.testnet
   if (all.length + events.length === 0)
     return withoutQueries(history, 'read', freshReads || history.record.workload?.queries.includes('read'))
-  const honest = new Set(history.full)
-  const reads = all.filter((it): it is Read => it.outcome === 'ok' && it.value !== undefined && honest.has(it.node))
   const tally = new AnswerTally(history)
-  tally.counts.cannotTell += all.length - reads.length
+  const reads: Read[] = []
+  const full = new Set(history.full)
+  for (const read of all)
+    if (!hasValue(read)) tally.cannotTell(read, 'error')
+    // The head of a light node is unknown, so only a read that names its height can be compared.
+    else if (full.has(read.node) || read.height !== undefined) reads.push(read)
+    else tally.cannotTell(read, 'restart')
   const judge = new ReadJudge(history, new Set(reads.map(({ key }) => key)), tally)
-  for (const read of reads) if (isOwn(read)) judge.next(read)
+  judge.judgeAll(reads.filter(isOwn))
   const isOwnUntested = tally.counts.right === 0 && all.some(isOwn)
-  for (const read of reads) if (!isOwn(read)) judge.next(read)
-  const fields = '(`promises.readLag`, `promises.receiptsShowFees`)'
-  const limit = `the state of a block at most ${plural(readLag, 'block')} behind the node's head ${fields}`
+  judge.judgeAll(reads.filter(read => !isOwn(read)))
+  const limit = readLagText(history)
   // Right events say nothing about the values of keys.
   const gaps = all.length > 0 ? [...tally.result('read', limit, all).gaps!] : []
   if (isOwnUntested && tally.counts.right > 0)
@@ -60,11 +70,13 @@ export function checkReads(history: RunHistory): CheckResult {
   return {
     ...result,
     answers: [...result.answers, ...errors],
-    remarks,
+    remarks: [...result.remarks!, ...remarks],
     passTitle,
     gaps: hasEventGaps ? [...gaps, ...result.gaps!] : gaps,
   }
 }
+
+const hasValue = (read: OperationOf<'read'>): read is Read => read.outcome === 'ok' && read.value !== undefined
 
 const isOwn = ({ key }: OperationOf<'read'>): boolean => key.startsWith(OWN_KEY_PREFIX)
 
@@ -88,8 +100,7 @@ class ReadJudge {
   readonly #tally: AnswerTally
   readonly #replay: StateReplay
   readonly #writes: ReadonlyMap<string, KeyWrites>
-  /** What each unknown base can be, and the reads that have narrowed it down. */
-  readonly #learned = new Map<BaseValue, { readonly values: readonly Value[]; readonly reads: readonly Read[] }>()
+  readonly #learned = new Map<BaseValue, LearnedBase>()
 
   constructor(history: RunHistory, keys: ReadonlySet<string>, tally: AnswerTally) {
     this.#history = history
@@ -98,16 +109,41 @@ class ReadJudge {
     this.#writes = writesByKey(history, keys)
   }
 
-  next(read: Read): void {
-    const range = headRangesOf(this.#history)(read.node, read.start, read.end)
-    if (isOwn(read) && range.high >= unreportedFrom(this.#history)) return void this.#tally.counts.cannotTell++
-    const outcome = this.#compare(read, range)
+  /** Judges the reads. One that proves nothing at first is compared again, when the others have shown the first values. */
+  judgeAll(reads: readonly Read[]): void {
+    const undecided: Read[] = []
+    for (const read of reads) {
+      const range = this.#rangeOf(read)
+      if (isOwn(read) && range.high >= unreportedFrom(this.#history)) this.#tally.cannotTell(read, 'unread')
+      else if (this.#compare(read, range) === 'right') this.#count(read, 'right')
+      else undecided.push(read)
+    }
+    // A read that has shown a first value is right if another one agrees, so it comes last.
+    const firsts = new Set(this.#learned.values().map(({ reads }) => reads[0]))
+    for (const read of undecided.sort((a, b) => Number(firsts.has(a)) - Number(firsts.has(b))))
+      this.#count(read, this.#compare(read, this.#rangeOf(read)))
+  }
+
+  #rangeOf({ node, start, end }: Read): HeadRange {
+    return headRangesOf(this.#history)(node, start, end)
+  }
+
+  #count(read: Read, outcome: Outcome): void {
+    const range = this.#rangeOf(read)
     const isWrong = outcome === 'wrong' || (outcome === 'suspect' && this.#wasNeverWritten(read, range))
     const missed = isWrong ? undefined : this.#findMissedWrite(read, range)
     if (isWrong) this.#tally.wrong(read, 'value', () => this.#describe(read, range))
     else if (missed) this.#tally.wrong(read, 'stale', () => staleRead(this.#history, read, missed))
-    else if (outcome === 'suspect') this.#tally.suspect(read)
-    else this.#tally.counts[outcome]++
+    else if (outcome === 'right') this.#tally.counts.right++
+    else if (this.#hasHiddenFees(read)) return
+    else if (outcome === 'suspect') this.#tally.suspect(read, range.isCertain ? 'unseen' : 'restart')
+    else this.#tally.cannotTell(read, 'unread')
+  }
+
+  /** Tells whether the key pays fees that the chain does not promise to show. A remark says that those are not checked. */
+  #hasHiddenFees({ key }: Read): boolean {
+    const { receiptsShowFees = true } = this.#history.record.testnet
+    return !receiptsShowFees && this.#writes.get(key)!.movements.some(({ feeLimit }) => feeLimit !== 0n)
   }
 
   #statesOf({ key, height }: Read, { low, high, isCertain }: HeadRange): Iterable<KeyState> {
@@ -126,7 +162,7 @@ class ReadJudge {
   }
 
   /** Compares a read with the states of a range. If it fits only one unknown base, later reads must agree with it. */
-  #compare(read: Read, range: HeadRange): 'right' | 'wrong' | 'suspect' | 'cannotTell' {
+  #compare(read: Read, range: HeadRange): Outcome {
     const seen = this.#parse(read.key, read.value)
     const fitting: [BaseValue, Value][] = []
     let hasDiffered = false
@@ -134,18 +170,37 @@ class ReadJudge {
       const values = this.#valuesOf(read.key, base)
       const needed = plus(seen, -added)
       if (values && !values.includes(needed)) hasDiffered = true
-      else if (values?.length === 1) return 'right'
+      else if (values?.length === 1 && this.#agrees(read, base)) return 'right'
       else fitting.push([base, needed])
     }
     const [base] = fitting[0] ?? []
     const isConclusive = range.isCertain && fitting.every(([it]) => it === base) && !this.#mayBeUnrecorded(read, range)
-    if (!isConclusive || !base) return hasDiffered ? (isConclusive ? 'wrong' : 'suspect') : 'cannotTell'
-    const before = this.#learned.get(base)
-    const values = [...new Set(fitting.map(([, value]) => value))]
-    if (before?.values.length !== values.length)
-      this.#learned.set(base, { values, reads: [...(before?.reads ?? []), read] })
-    if (before) return 'right'
-    return hasDiffered ? 'suspect' : 'cannotTell'
+    if (!base) return hasDiffered ? (isConclusive ? 'wrong' : 'suspect') : 'cannotTell'
+    if (isConclusive) this.#learn(read, base, [...new Set(fitting.map(([, value]) => value))])
+    if (fitting.some(([it]) => this.#agrees(read, it)) || this.#isUnwritten(read, range)) return 'right'
+    return hasDiffered && !isConclusive ? 'suspect' : 'cannotTell'
+  }
+
+  #learn(read: Read, base: BaseValue, values: readonly Value[]): void {
+    const learned = this.#learned.getOrInsert(base, { values: [], reads: [], isConfirmed: false })
+    if (learned.values.length === values.length) return
+    learned.values = values
+    learned.reads.push(read)
+  }
+
+  /** Notes that the read fits this base. Returns whether more than the read itself says what the base is. */
+  #agrees(read: Read, base: BaseValue): boolean {
+    const learned = this.#learned.get(base)
+    if (!learned) return base.value !== undefined
+    learned.isConfirmed ||= learned.reads[0] !== read
+    return learned.isConfirmed
+  }
+
+  /** Tells whether the read found no value, and the blocks show that the key's first write is not yet in the oldest state of the range. */
+  #isUnwritten({ key, value, height }: Read, { low }: HeadRange): boolean {
+    const { values, movements } = this.#writes.get(key)!
+    const isLater = (write: Write): boolean => write.height > (height ?? low) && write.height < Infinity
+    return value === null && values.size > 0 && movements.length === 0 && values.values().every(isLater)
   }
 
   /** Tells whether the value may come from a write without an id, or from a block that nobody saw. */
@@ -161,9 +216,9 @@ class ReadJudge {
     const isForking =
       this.#history.record.testnet.blocks === 'lottery' ||
       tree.between(range.low - DEEP_BLOCKS, range.high + DEEP_BLOCKS).some(({ blocks }) => blocks.length > 1)
-    const addition = isForking && writes.additions[lastIndexUpTo(writes.additions, ({ sentAt }) => sentAt, end)]
-    const isOpen = (write: Write | false | undefined) => write && write.sentAt <= end && write.height > settled
-    return Boolean(isOpen(writes.values.get(value)) || (isOpen(addition) && this.#isWithinReach(read, range, settled)))
+    const write = writes.values.get(value)
+    if (write && write.sentAt <= end && write.height > settled) return true
+    return isForking && writes.isUnsettled(end, settled) && this.#isWithinReach(read, range, settled)
   }
 
   /** Tells whether the transactions above the settled height can take an amount from a recorded state to the value that was read. */
@@ -180,11 +235,11 @@ class ReadJudge {
   }
 
   /** Tells whether no block at all can have had the value, so that it is wrong wherever a restart has left the node. */
-  #wasNeverWritten({ key, value, end }: Read, { high }: HeadRange): boolean {
-    const { values, additions } = this.#writes.get(key)!
-    if (value === null || values.has(value) || values.has(null) || values.size === 0 || additions.length > 0)
+  #wasNeverWritten({ node, key, value, end }: Read, { high }: HeadRange): boolean {
+    const { values, movements } = this.#writes.get(key)!
+    if (value === null || values.has(value) || values.has(null) || values.size === 0 || movements.length > 0)
       return false
-    if (end > this.#history.lastRoundAt - RESPONDS_WITHIN_MS) return false
+    if (end > this.#history.lastRoundAt - RESPONDS_WITHIN_MS || !this.#history.full.includes(node)) return false
     // A key that had a value at the beginning may have had others before.
     const first = blockTreeOf(this.#history).blocks.find(({ results }) => results)
     const isOther = ({ base }: KeyState) =>
@@ -202,50 +257,26 @@ class ReadJudge {
     const low = write.height!
     // The heights of the writes need no blocks, and also hold while the node's head is unknown.
     const writtenAt = writes.values.get(read.value)?.height ?? (read.value === null ? -1 : Infinity)
-    if (writtenAt < low && writes.additions.length === 0) return write
+    if (writtenAt < low && writes.movements.length === 0) return write
     return low > range.low && this.#compare(read, { ...range, low }) === 'wrong' ? write : undefined
   }
 
   #describe(read: Read, range: HeadRange): Answer {
-    const { node, key, value, end, height } = read
+    const { key, value, height } = read
+    const valuesIn = ({ base, added }: KeyState) => this.#valuesOf(key, base)?.map(it => plus(it, added)) ?? []
     const states = [...this.#statesOf(read, range)]
-    const expected = states.flatMap(({ base, added }) => this.#valuesOf(key, base)?.map(it => plus(it, added)) ?? [])
-    const openings = [...new Set(states.flatMap(({ base }) => this.#learned.get(base)?.reads ?? []))]
-    const { log } = workloadOf(this.#history)
-    const sends = states.slice(0, 2).flatMap(({ by }) => (by === undefined ? [] : log.find(by)!.sends.slice(0, 1)))
-    const blocks = height === undefined ? `the blocks ${range.low} to ${range.high} give` : `block ${height} gives`
-    const seen = valueText(this.#parse(key, value))
-    const right = listed([...new Set(expected.map(valueText))], 3)
-    return fails('proof', {
-      text: `${node} read ${seen} for ${key} ${moment(this.#history, end)}, but ${blocks} only ${right}`,
-      at: end,
-      nodes: [node],
-      evidence: openings
-        .slice(-1)
-        .map(
-          it => `the replay starts from ${valueText(it.value)}, which ${it.node} read ${moment(this.#history, it.end)}`,
-        ),
-      operations: [read, ...openings, ...sends],
-      symptom: 'wrong-read',
+    const seen = this.#parse(key, value)
+    const hasSeen = (block: TreeBlock): boolean => valuesIn(this.#replay.stateAt(key, block)).includes(seen)
+    const older = blockTreeOf(this.#history).blocks.filter(block => block.height < (height ?? range.low))
+    return wrongRead(this.#history, read, {
+      range,
+      seen,
+      expected: [...new Set(states.flatMap(valuesIn))],
+      heldAt: older.findLast(hasSeen)?.height,
+      openings: [...new Set(states.flatMap(({ base }) => this.#learned.get(base)?.reads ?? []))],
+      writers: states.flatMap(({ by }) => by ?? []),
     })
   }
 }
 
 const plus = (value: Value, amount: bigint): Value => (typeof value === 'bigint' ? value + amount : value)
-
-const valueText = (value: Value): string => (typeof value === 'string' ? `"${value}"` : `${value ?? 'no value'}`)
-
-function staleRead(history: RunHistory, read: Read, write: OperationOf<'send'>): Answer {
-  const { node, key, value, start, end } = read
-  const change = write.changes?.findLast(change => change.key === key)
-  const written = change && 'set' in change ? `the write of ${valueText(change.set)}` : 'a newer write'
-  const since = `${span(start - write.end)} after ${write.node} had acknowledged ${written} at height ${write.height}`
-  return fails('proof', {
-    text: `${node} gave a stale read of ${key} ${moment(history, end)}: ${valueText(value)}, ${since}`,
-    limit: 'a read sees every acknowledged write (`promises.freshReads`)',
-    at: end,
-    nodes: [node],
-    operations: [write, read],
-    symptom: 'stale-read',
-  })
-}

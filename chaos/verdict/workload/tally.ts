@@ -3,7 +3,7 @@
 import type { Operation, OperationOf } from '../../../api/operations.ts'
 import { MAX_EVIDENCE } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
-import { RESPONDS_WITHIN_MS } from '../../history/constants.ts'
+import { RESPONDS_WITHIN_MS, UNJUDGED } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { lastIndexUpTo } from '../../history/spans.ts'
@@ -33,20 +33,40 @@ export function withoutQueries(
   return { answers: [], gaps: [{ reason: `no ${kind} was made`, fix, isPromised: isOwed }] }
 }
 
+/** Why an answer proves nothing. Each text follows the number of such answers. */
+export const unjudgedCauses = {
+  error: 'got an error',
+  unread: 'were about a block or a first value that the record lacks',
+  restart: 'came while the head of the node was unknown, as around a restart',
+  unseen: 'may have come from a block that nobody saw',
+  index: 'came before the node had to index the block',
+} as const
+export type UnjudgedCause = keyof typeof unjudgedCauses
+
 export class AnswerTally {
   readonly counts = { right: 0, wrong: 0, cannotTell: 0 }
   readonly #history: RunHistory
+  readonly #judged: ReadonlySet<string>
   readonly #failures = new Map<string, Answer[]>()
+  readonly #unjudged = new Map<UnjudgedCause, number>()
   #waitsUntil = -Infinity
 
   constructor(history: RunHistory) {
     this.#history = history
+    this.#judged = new Set([...history.full, ...history.names.filter(name => history.nodeOf(name)?.role === 'light')])
+  }
+
+  /** Counts answers that prove nothing. An attacker or a twin may say anything, so its answers do not count. */
+  cannotTell({ node }: Operation, cause: UnjudgedCause, count = 1): void {
+    if (!this.#judged.has(node)) return
+    this.counts.cannotTell += count
+    this.#unjudged.set(cause, (this.#unjudged.get(cause) ?? 0) + count)
   }
 
   /** Counts an answer that looks wrong but proves nothing yet. The run goes on for the samples that can decide it. */
-  suspect({ end }: Operation, moreMs = 0): void {
-    this.counts.cannotTell++
-    this.#waitsUntil = Math.max(this.#waitsUntil, end + RESPONDS_WITHIN_MS + moreMs)
+  suspect(operation: Operation, cause: UnjudgedCause, moreMs = 0): void {
+    this.cannotTell(operation, cause)
+    this.#waitsUntil = Math.max(this.#waitsUntil, operation.end + RESPONDS_WITHIN_MS + moreMs)
   }
 
   /** Counts wrong answers. Only the first few of each `sort` are described, for each process of a node. */
@@ -70,10 +90,15 @@ export class AnswerTally {
           fix: 'report the `transactions` of each block, and the id and the effects of each transaction',
         }
       : { reason: `no ${unit} was answered (${queries.at(-1)?.reason ?? 'no reason'})`, fix: 'enable that query' }
+    const isNotable = cannotTell >= UNJUDGED.fewest && cannotTell > UNJUDGED.usualShare * (right + cannotTell)
+    const causes = [...this.#unjudged]
+      .sort(([, a], [, b]) => b - a)
+      .map(([cause, count]) => `${count} ${unjudgedCauses[cause]}`)
     return {
       answers: [...failures, passes(text, this.#history.lastRoundAt < this.#waitsUntil)],
       limit,
-      checked: { count: right, unit },
+      checked: { count: right, unit, ...(cannotTell > 0 && { unjudged: cannotTell }) },
+      remarks: isNotable ? [`${plural(cannotTell, unit)} could not be judged: ${causes.join(', ')}`] : [],
       figures: this.counts,
       gaps: right > 0 ? [] : [{ ...gap, isPromised }],
     }

@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import type { ApiTarget } from '../../observer/api-target.ts'
-import { postJson, shownJson } from '../../observer/json-request.ts'
+import { onSendConnections, onWalletConnections, postJson, shownJson } from '../../observer/json-request.ts'
 import { parseResult } from '../../observer/json-rpc.ts'
 import { EthereumError } from '../rpc.ts'
 
@@ -59,7 +59,9 @@ export class BatchingRpc {
     for (const [writes, group] of Map.groupBy(calls, isWrite))
       while (group.length > 0) {
         const batch = group.splice(0, writes ? this.#writeLimit : this.#readLimit)
-        this.#post(batch).catch(error => {
+        // A batch joins the calls of several callers, so it cannot keep the connections that they chose.
+        const onConnections = writes ? onSendConnections : onWalletConnections
+        onConnections(() => this.#post(batch)).catch(error => {
           for (const { reject } of batch) reject(error)
         })
       }

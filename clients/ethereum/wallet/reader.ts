@@ -5,7 +5,7 @@ import { hash as digest } from 'node:crypto'
 import { z } from 'zod'
 import { hashKey } from '../../../api/hash.ts'
 import type { BlockRef } from '../../../api/observation.ts'
-import type { BlockResults, QueryResult, StateChange } from '../../../api/operations.ts'
+import { type BlockResults, type QueryResult, type StateChange, unknownAfter } from '../../../api/operations.ts'
 import type { WalletQuery } from '../../../api/wallet.ts'
 import { truncated } from '../../../foundation/truncated.ts'
 import { admitsBlock } from '../../observer/commitment-budget.ts'
@@ -93,7 +93,7 @@ export class EthereumReader {
       const value = height === undefined ? this.#read(key, 'latest') : this.#at(height, tag => this.#read(key, tag))
       return { ...query, outcome: 'ok', value: String(await value) }
     } catch (error) {
-      return { ...query, outcome: 'unknown', reason: (error as Error).message }
+      return { ...query, ...unknownAfter(error) }
     }
   }
 

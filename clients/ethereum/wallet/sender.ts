@@ -3,7 +3,7 @@
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { Transaction } from 'micro-eth-signer'
 import { z } from 'zod'
-import type { SendResult } from '../../../api/operations.ts'
+import { type SendResult, unknownAfter } from '../../../api/operations.ts'
 import type { EthereumAccount } from '../preset/accounts.ts'
 import { quantity } from '../preset/ethereum.ts'
 import { EthereumError, ethereumHash, unlessRefused } from '../rpc.ts'
@@ -123,8 +123,7 @@ export class EthereumSender {
       if (error instanceof EthereumError && !isRefused) this.#takesTips ??= false
       return {
         kind: 'send',
-        outcome: isRefused ? 'failed' : 'unknown',
-        reason,
+        ...(isRefused ? { outcome: 'failed', reason } : unknownAfter(error)),
         ...((says(POOL_FULL) || says(OUTBID)) && { isPoolFull: true }),
       }
     }
