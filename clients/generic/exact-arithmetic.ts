@@ -11,16 +11,22 @@ const builtIns = new Map<string, Expression>()
 const builtIn = (text: string, a: unknown, b?: unknown): Promise<unknown> =>
   builtIns.getOrInsertComputed(text, () => loadJsonata()(text)).evaluate(undefined, { a, b })
 
+/** Returns the digits of a decimal number, and those that its exponent leaves after the point; undefined for any other text. */
+function splitDecimal(text: string): { digits: string; afterPoint: string } | undefined {
+  const [, whole, fraction = '', exponent = '0'] = /^-?(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i.exec(text) ?? []
+  if (whole === undefined) return undefined
+  const digits = whole + fraction
+  return { digits, afterPoint: digits.slice(Math.max(0, whole.length + Number(exponent))) }
+}
+
 /** Returns the number that a text stands for, and any other value as it is. */
 function readNumber(value: unknown): unknown {
   if (typeof value !== 'string') return value
   if (/^(-?\d+|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i.test(value)) return exactInteger(BigInt(value))
-  const [decimal, whole = '', fraction = '', exponent = '0'] =
-    /^(-?\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i.exec(value) ?? []
-  if (!decimal || !Number.isFinite(Number(decimal))) return value
-  const number = exactNumber(decimal)
-  const afterPoint = (whole + fraction).slice(whole.length + Number(exponent))
-  if (isLargeInteger(number) && /[1-9]/.test(afterPoint))
+  const decimal = splitDecimal(value)
+  if (!decimal || !Number.isFinite(Number(value))) return value
+  const number = exactNumber(value)
+  if (isLargeInteger(number) && /[1-9]/.test(decimal.afterPoint))
     throw new Error(`${shownJson(value)} is too large to keep its fraction; drop that with $substringBefore(text, ".")`)
   return number
 }
@@ -31,8 +37,8 @@ const MAX_EXACT_DIGITS = 15
 /** Reads a number without rounding it. The decimals of a Cosmos chain have 18 digits after the point. */
 function readOperand(value: unknown): unknown {
   const number = readNumber(value)
-  const [, whole = '', fraction = ''] = (typeof value === 'string' && /^-?(\d+)\.(\d*[1-9])0*$/.exec(value)) || []
-  if ((whole + fraction).replace(/^0+/, '').length > MAX_EXACT_DIGITS)
+  const { digits = '', afterPoint = '' } = (typeof value === 'string' && splitDecimal(value)) || {}
+  if (/[1-9]/.test(afterPoint) && digits.replace(/^0+|0+$/g, '').length > MAX_EXACT_DIGITS)
     throw new Error(`${shownJson(value)} has more digits than a fraction keeps; round it with $number(text)`)
   return number
 }
