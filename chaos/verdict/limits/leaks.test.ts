@@ -111,6 +111,13 @@ testFinding('limits', [
     serving((seconds, node) => (node === 'b' && seconds > 50 ? undefined : { m: 0 })),
     onM({ atMost: 0, measure: 'end' }),
   ],
+  [
+    'a node that serves no value in the whole phase',
+    'missing-data',
+    'b served no value in that time',
+    serving((_, node) => (node === 'b' ? undefined : { m: 0 })),
+    onM({ atMost: 0 }),
+  ],
   ['a rate across a restart', 'passed', 'the rate of m of a: 2', counters, onM({ atLeast: 2, measure: 'rate' })],
   ['a rate that is too high', 'promise', 'the rate of m of a: 2,', counters, onM({ atMost: 1, measure: 'rate' })],
   [

@@ -18,32 +18,38 @@ export function measureMetric({ history, spans }: JudgedPhase, node: string | un
   const unserved = [metric, dividedBy ?? metric].find(name => usage.every(sample => read(sample, name) === undefined))
   if (unserved) return { value: null, detail: `the endpoint \`metrics\` served no series ${unserved}` }
 
-  const serving = [...Map.groupBy(usage, sample => sample.node)].filter(
-    ([name, own]) => own.some(sample => read(sample, metric) !== undefined) && !wasDown(history, name, spans),
+  const hasMetric = (sample: UsageSample): boolean => read(sample, metric) !== undefined
+  const groupOf = (name: string): string | undefined => history.nodeOf(name)?.group
+  // Other groups may run another client, which does not have the series.
+  const groups = new Set(usage.filter(hasMetric).map(sample => groupOf(sample.node)))
+  const owing = [...Map.groupBy(usage, sample => sample.node)].filter(
+    ([name]) => groups.has(groupOf(name)) && !wasDown(history, name, spans),
   )
-  const measured = serving.map(([name, own]) => {
+  const measured = owing.map(([name, own]) => {
     const stretches = spans.map(span => own.filter(({ at }) => isWithin([span], at)))
-    return { node: name, value: valueIn(stretches, limit) }
+    const value = valueIn(stretches, limit)
+    // A ratio may also have no value because its divisor is zero.
+    const isMissing = limit.measure === 'end' ? value === undefined : !stretches.flat().some(hasMetric)
+    return { node: name, value, isMissing }
   })
   const values = measured.flatMap(({ node, value }) => (value === undefined ? [] : { node, value }))
   const [worst] = values.sort((a, b) => (isLowerBound(limit) ? a.value - b.value : b.value - a.value))
   if (!worst) return { value: null }
-  return { ...worst, ...certaintyOf(limit, history, spans, measured) }
+  return { ...worst, ...certaintyOf(limit, history, spans, measured.find(({ isMissing }) => isMissing)?.node) }
 }
 
-/** Says whether a longer phase can change the value. A node without a last value may have the worst one. */
+/** Says whether a longer phase can change the value. The node that served none may have the worst one. */
 function certaintyOf(
   limit: Limit,
   history: RunHistory,
   spans: readonly TimeSpan[],
-  measured: readonly { readonly node: string; readonly value: number | undefined }[],
+  missing: string | undefined,
 ): Omit<Measure, 'value'> {
-  if (!limit.measure) return { isProvisional: false }
-  const missing = measured.find(({ value }) => value === undefined)
-  if (!missing || limit.measure === 'rate') return { isProvisional: true }
-  const why = `${missing.node} served no value at the end`
+  const isProvisional = limit.measure !== undefined
+  if (!missing) return { isProvisional }
+  const why = `${missing} served no value ${limit.measure === 'end' ? 'at the end' : 'in that time'}`
   return {
-    isProvisional: true,
+    isProvisional,
     isPending: spans.some(({ to }) => to >= history.ended),
     ...(isLowerBound(limit) ? { mayBeLower: why } : { mayBeHigher: why }),
   }
