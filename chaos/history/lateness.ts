@@ -22,6 +22,10 @@ export function lateMs(history: RunHistory, time: TimeSpan, node?: string): numb
   return Math.max(totalMs(shared), ...lost)
 }
 
+/** Returns the lateness that leaves not even a doubt: that of a time before the faults, when a young testnet keeps any machine busy. */
+export const forgivenMs = (history: RunHistory, time: TimeSpan, node?: string): number =>
+  time.to <= history.injecting ? lateMs(history, time, node) : 0
+
 /** Returns how much of a time the timers of most nodes lost, with the time in which nobody was looking. */
 export const lateTimersMs = (history: RunHistory, time: TimeSpan): number =>
   totalMs(partsInside(lostTimes(history).machine, time))

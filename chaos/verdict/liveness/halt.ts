@@ -8,6 +8,7 @@ import { recordedRoundLines } from '../../history/consensus-rounds.ts'
 import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { forgivenMs } from '../../history/lateness.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs, isWithin, partsInside, totalMs, unionOf } from '../../history/spans.ts'
 import { unlistedWeight } from '../../history/validator-sets.ts'
@@ -42,11 +43,7 @@ export function checkHalt(history: RunHistory): CheckResult {
     .reduce((most, { from, to, nextAt }) => Math.max(most, Math.min(nextAt, to + POLL_MS) - from), 0)
   const sinceFaults = all.filter(({ nextAt }) => history.injecting < nextAt)
   const answers = [
-    ...pauses.flatMap(pause =>
-      judgePause(history, pause, partsInside(cores, pause), overcomeMs)
-        // A young testnet keeps the machine busy, so before the faults only a certain halt counts.
-        .filter(({ cause }) => cause !== 'late-machine' || history.injecting < pause.nextAt),
-    ),
+    ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause), overcomeMs)),
     ...coresOf(history).flatMap(core => crawl(history, core, partsInside(sinceFaults, core))),
     ...neverResumed(history),
   ]
@@ -177,7 +174,10 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
   const miss = { from, to: nextAt === Infinity ? history.lastRoundAt : to, missedMs: to - from - limitMs }
   // The limit allows for the nodes that were not healthy.
   const canSpare = (taken: ReadonlySet<string>) => goesOnWithout(history, healthy, taken)
-  if (to - from > limitMs) return [missedLimit(history, { ...miss, canSpare }, said)]
+  if (miss.missedMs > 0)
+    return miss.missedMs > forgivenMs(history, { from, to: nextAt })
+      ? [missedLimit(history, { ...miss, canSpare }, said)]
+      : []
   if (nextAt === Infinity) return [doubts('too-short', said)]
   if (!lifted) return []
   const limit = `make the fault longer than ${span(limitMs)}, or write a shorter \`promises.blockWithin\``

@@ -28,6 +28,16 @@ const bft = testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 
 const halves = faultOn({ kind: 'partition', shape: 'halves', direction: 'both' }, names)
 const isolated = faultOn({ kind: 'partition', shape: 'isolate', direction: 'both' }, ['b'])
 const allHang = hung(45_000, 53_000, names)
+const allFreeze = hung(45_000, 60_000, names)
+/** The runner waits for a CPU for this share of the time, and the kernel reports only a part of that for the nodes. */
+const runnerWaits =
+  (share: number): RecordChange =>
+  run => {
+    run.contention = [{ at: 50_000, share }]
+    run.usage = names.flatMap(node =>
+      [45_000, 60_000].map(at => ({ node, at, cpuMs: at, rssBytes: 1, waitMs: at / 5 })),
+    )
+  }
 const sidecarsReport: RecordChange = run => {
   run.statusErrors = names.map(node => ({ node, at: 48_000, message: 'no answer in 3 s' }))
 }
@@ -113,6 +123,8 @@ describe('a node that gives no answer', () =>
     ['ever again', 'promise', 'b hung', hangs(50, 99)],
     ['with a second one', 'promise', 'b hung', hung(45_000, 53_000, ['b', 'd'])],
     ['with all others, as their sidecars report', 'promise', 'no answer in 3 s', allHang, sidecarsReport],
+    ['with all others, on a slightly late machine', 'promise', '', allFreeze, sidecarsReport, runnerWaits(0.2)],
+    ['with all others, on a very late one', 'late-machine', '', allFreeze, sidecarsReport, runnerWaits(0.95)],
     ['with all others, or the runner lost its network', 'late-machine', 'or the runner', allHang],
     ['with all others for longer than `heal.within`', 'promise', 'a hung', hung(50_000, Infinity, names)],
     ['while nobody asks', 'passed', '', hangs(45, 53), noRounds(45_000, 53_000)],

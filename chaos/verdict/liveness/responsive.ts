@@ -7,7 +7,7 @@ import { keptBlocks } from '../../history/blocks.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { lateMs } from '../../history/lateness.ts'
+import { forgivenMs, lateMs, runnerShare } from '../../history/lateness.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { whySilent } from '../../history/process-lines.ts'
 import { type RunRound, usualRoundMs } from '../../history/rounds.ts'
@@ -78,11 +78,8 @@ function judgeSpells(
   limitMs: number,
   what: string,
 ): Answer[] {
-  const { lastRoundAt, injecting } = history
-  // A young testnet keeps the machine busy, so before the faults the time that it is known to have lost leaves no doubt.
-  const spells = found.map(spell =>
-    spell.to <= injecting ? { ...spell, ms: Math.max(0, spell.ms - lateMs(history, spell, node)) } : spell,
-  )
+  const { lastRoundAt } = history
+  const spells = found.map(spell => ({ ...spell, ms: Math.max(0, spell.ms - forgivenMs(history, spell, node)) }))
   const limit = `\`promises.respondsWithin\` allows ${span(limitMs)}`
   const describe = (group: readonly Spell[], but = ''): Statement => {
     // A spell is counted from the last good answer, which may be a poll older than the fault that caused it.
@@ -122,8 +119,9 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Spell[]
     .map(time => {
       const ms = time.to - time.from - usualMs
       const lostMs = lateMs(history, time, name)
-      // A busy machine also delays the queries, and then those of all nodes alike.
-      const queryMs = lostMs > 0 ? Math.max(0, othersGapMs(history, name, time) - usualMs) : 0
+      // A busy machine also delays the queries of all nodes alike, but only by the share of the CPU that it withholds.
+      const slowestMs = usualMs / (1 - runnerShare(history.record, time))
+      const queryMs = lostMs > 0 ? Math.min(slowestMs, othersGapMs(history, name, time)) - usualMs : 0
       return { ...time, ms, certainMs: isWitnessed(history, time) ? Math.max(0, ms - Math.max(lostMs, queryMs)) : 0 }
     })
 }
