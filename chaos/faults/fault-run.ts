@@ -25,6 +25,8 @@ export interface FaultActuator {
    * For a fault that lasts, and that each target gets at its own time: resolves when that has come, or with the reason why it does not.
    */
   readonly whyNotDue?: (node: string) => Promise<string | undefined>
+  /** For a fault that lasts: moves its end at a node that has it. Rejects when the node has not confirmed that. */
+  readonly prolong?: ((node: string, until: number) => Promise<void>) | undefined
   /** Rejects with the reason when the node still has the fault. */
   lift(node: string): Promise<void>
   /**

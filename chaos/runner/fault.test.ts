@@ -4,7 +4,8 @@ import type { FaultAction } from '../faults/table.ts'
 import { addEvidence } from '../journal/fold.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
-import type { ChaosTarget } from '../target/target.ts'
+import { Processes } from '../target/processes.ts'
+import type { ActOnNodes, ChaosTarget } from '../target/target.ts'
 import { type FaultContext, runFault } from './fault.ts'
 
 const nodes = ['a', 'b', 'c'].map(name => ({ name, group: 'miner', role: 'miner' as const, region: 'here', weight: 1 }))
@@ -14,7 +15,7 @@ async function runOnB(
   action: FaultAction,
   machines: Partial<ChaosTarget['machines']>,
   more: Partial<FaultContext> = {},
-  durationMs = 300,
+  durationMs: number | null = 300,
 ) {
   const faults = [{ name: 'test', atMs: 0, durationMs, select: { names: ['b'] }, action }]
   const [compiled] = compile({ seed: 'test', faults }, nodes) as [CompiledFault]
@@ -22,7 +23,7 @@ async function runOnB(
   const window: FaultWindow = {
     fault: 'test',
     plannedStart,
-    plannedEnd: plannedStart + durationMs,
+    plannedEnd: plannedStart + (durationMs ?? 0),
     injectedAt: null,
     liftedAt: null,
     endedAt: null,
@@ -66,6 +67,50 @@ test('a node that comes back gets a fault again only where the fault is aimed at
   )
   expect(await renewed.promise).toEqual(['b', 'b'])
   expect(window).toMatchObject({ injectedAt: expect.any(Number), endedAt: expect.any(Number), failures: [] })
+})
+
+/** Runs a fault without a duration whose first lease is over within a second. Returns its window, and what ends it. */
+async function runLasting(action: FaultAction, act: ActOnNodes) {
+  let end = async (): Promise<void> => {}
+  const context: Partial<FaultContext> = {
+    processes: new Processes(act, Date.now),
+    session: { refresh: async () => {} } as never,
+    lease: { lastsMs: 1_000, renewMs: 10 },
+    onLasting: lift => {
+      end = lift
+    },
+  }
+  return { window: await runOnB(action, {}, context, null), end }
+}
+
+test.each([
+  [{ kind: 'kill' }, ['kill', 'kill', 'revive']],
+  [{ kind: 'pause' }, ['pause', 'pause', 'resume']],
+  [{ kind: 'replace', args: [] }, ['restart', 'prolong', 'restore']],
+] as const)('a lasting %j outlives its planned end, and always has an end of its own', async (action, expected) => {
+  const calls: { action: string; until: number | undefined }[] = []
+  const { window, end } = await runLasting(action, async (_, action, { until } = {}) => {
+    calls.push({ action, until })
+    return { pid: 1 }
+  })
+  const firstEnd = window.plannedEnd
+  await expect.poll(() => window.plannedEnd, { timeout: 5_000 }).toBeGreaterThan(firstEnd)
+  await end()
+  expect([calls[0], calls[1], calls.at(-1)].map(call => call!.action)).toEqual(expected)
+  expect(calls.at(-2)!.until).toBeGreaterThan(window.plannedEnd)
+  expect(calls.at(-2)!.until).toBeLessThan(Date.now() + 10_000)
+})
+
+test('a renewal that fails leaves the end in the record, so that the judge sees the lapse', async () => {
+  let refusals = 0
+  const { window, end } = await runLasting({ kind: 'replace', args: [] }, async (_, action) => {
+    if (action === 'prolong') throw new Error(`refusal ${++refusals}`)
+    return { pid: 1 }
+  })
+  const firstEnd = window.plannedEnd
+  await expect.poll(() => refusals, { timeout: 5_000 }).toBeGreaterThan(1)
+  await end()
+  expect(window.plannedEnd).toBe(firstEnd)
 })
 
 const cpu = { kind: 'cpu', milliCores: 10 } as const

@@ -5,11 +5,12 @@ import { pause } from '../../foundation/pause.ts'
 import type { FaultActuator, HoldOptions } from '../faults/fault-run.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { nodesNeeding } from '../history/services.ts'
-import { type CompiledFault, isLasting, staggerOf } from '../model/link-rules.ts'
+import { type CompiledFault, staggerOf } from '../model/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../model/run-length.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ActuatorContext } from './actuator-context.ts'
 import { runStep } from './commands.ts'
+import { LastingLeases } from './lasting-leases.ts'
 import { leasedActuator } from './leases.ts'
 import { maintenanceActuator } from './maintenance.ts'
 import type { Session } from './session.ts'
@@ -52,10 +53,10 @@ async function hold(
   { signal, around = work => work() }: HoldOptions & { readonly signal: AbortSignal },
 ): Promise<void> {
   const { window, report, now } = context
-  const durationMs = compiled.fault.durationMs ?? window.plannedEnd - window.plannedStart
+  const { durationMs } = compiled.fault
   const stagger = staggerOf(compiled)
   const { lease = { lastsMs: act.leaseMs ?? LEASE_MS, renewMs: RENEW_MS } } = context
-  if (isLasting(compiled)) return await untilTheEnd(act, durationMs, stagger, context, signal)
+  if (durationMs === null) return await untilTheEnd(act, stagger, context, signal)
   if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, context, signal)
   else await around(() => allAtOnce(act, durationMs, { ...context, lease }, signal))
   // A node may have ended at each start without its service, until its supervisor gave up.
@@ -67,18 +68,29 @@ async function hold(
 /** Injects the fault without lifting it: the record ends while it is in force. A signal that aborts skips the targets that are left. */
 async function untilTheEnd(
   act: FaultActuator,
-  durationMs: number,
   staggerMs: number,
   context: FaultContext,
   signal: AbortSignal,
 ): Promise<void> {
   const { window, report, now, onLasting } = context
+  const leases = new LastingLeases(act, context, context.lease)
   onLasting(async () => {
+    await leases.stop()
     await Promise.allSettled(act.targets.map(node => act.lift(node)))
   })
-  const until = now() + durationMs + ALLOWANCE_MS
+  const injectLasting = async (nodes: readonly string[]): Promise<boolean> => {
+    const end = leases.nextEnd()
+    const isInjected = await inject(act, nodes, end + ALLOWANCE_MS, context)
+    if (isInjected) for (const node of nodes) leases.keep(node, end)
+    return isInjected
+  }
+  const injectWhenDue = async (node: string): Promise<boolean> => {
+    const message = await act.whyNotDue?.(node)
+    if (message !== undefined) report({ failures: [{ node, message }] })
+    return message === undefined && (await injectLasting([node]))
+  }
   if (act.whyNotDue) {
-    const injected = await Promise.all(act.targets.map(node => injectWhenDue(act, node, until, context)))
+    const injected = await Promise.all(act.targets.map(injectWhenDue))
     if (injected.every(Boolean)) report({ injectedAt: now() })
   } else {
     const turns = staggerMs > 0 ? act.targets.map(node => [node]) : [act.targets]
@@ -86,17 +98,11 @@ async function untilTheEnd(
     let done = 0
     for (const nodes of turns) {
       if (done > 0) await pause(firstTurn + done * staggerMs - now(), signal)
-      if ((done > 0 && signal.aborted) || !(await inject(act, nodes, until, context))) break
+      if ((done > 0 && signal.aborted) || !(await injectLasting(nodes))) break
       done++
     }
     if (done === turns.length) report({ injectedAt: now() })
   }
-}
-
-async function injectWhenDue(act: FaultActuator, node: string, until: number, context: FaultContext): Promise<boolean> {
-  const message = await act.whyNotDue?.(node)
-  if (message !== undefined) context.report({ failures: [{ node, message }] })
-  return message === undefined && (await inject(act, [node], until, context))
 }
 
 async function allAtOnce(

@@ -63,6 +63,17 @@ export class Processes {
     })
   }
 
+  /** Moves the end of a kill or a pause that is in force from `old` to `until`. */
+  prolong(node: string, action: 'kill' | 'pause', old: number, until: number): Promise<void> {
+    const end = this.#delayed(until)
+    return this.#next(node, async ({ kills, pauses }) => {
+      const ends = action === 'kill' ? kills : pauses
+      remove(ends, old)
+      ends.push(until)
+      if (action === 'kill' || kills.length === 0) await this.#act(node, action, { until: Math.max(...ends, end()) })
+    })
+  }
+
   /** Does nothing to a node that is down: it gets a new process anyway. */
   restart(node: string): Promise<ProcessAct> {
     return this.#startAgain(node, {})
@@ -71,6 +82,12 @@ export class Processes {
   /** As `restart`, with another build until it is restored. */
   replace(node: string, until: number, { command, image, args, keep }: OtherBuild): Promise<ProcessAct> {
     return this.#startAgain(node, { build: { command, image, args, keep }, until })
+  }
+
+  /** Moves the end of the node's other build. */
+  prolongBuild(node: string, until: number): Promise<void> {
+    const end = this.#delayed(until)
+    return this.#next(node, async () => void (await this.#act(node, 'prolong', { until: end() })))
   }
 
   restore(node: string): Promise<void> {

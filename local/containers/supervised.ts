@@ -146,6 +146,10 @@ export class SupervisedContainer implements SupervisedHandle {
   act(action: NodeAction, { build, ...options }: ActionOptions = {}): Promise<ProcessAct> {
     return this.#inTurn(async () => {
       if (build || action === 'restore') return await this.#swap(build, options.until)
+      if (action === 'prolong') {
+        if (this.#builds.other) this.#leases.keep('build', undefined, options.until)
+        return { pid: null }
+      }
       if (!this.#rpc) await this.#reopen(false)
       return await this.#rpc!.call.act(action, options)
     })

@@ -95,6 +95,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     freeze: ({ until }) => this.#freeze(until),
     thaw: () => this.#thaw(),
     dropOtherBuild: () => this.#dropOtherBuild(),
+    prolongOtherBuild: until => this.setBuild(this.#otherBuild, until),
   })
   /** Ends another build, unless an action that is under way replaces it. */
   readonly #leases = new LeaseKeeper({
@@ -243,11 +244,13 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     { byHand, graceMs, wipe, loss, build, until }: ActionOptions,
   ): Promise<ProcessAct> {
     const { pid } = this
+    const began = Date.now()
     this.#release()
     await this.#end(byHand ? 'user' : 'experiment', action === 'kill' ? 0 : (graceMs ?? this.#graceMs))
     if (this.#isOver) return { pid }
     if (action !== 'restart') this.#set('killed')
-    if (build) this.setBuild(build, until)
+    // The time of another build counts from the end of the shutdown.
+    if (build) this.setBuild(build, until && until + (Date.now() - began))
     if (wipe) this.#wipe()
     return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir!, loss, Date.now(), this.#site) }) }
   }

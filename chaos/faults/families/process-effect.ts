@@ -46,13 +46,21 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
     if (other) alreadyDown++
     holds = both(holds, acted)
   }
-  const stagger = staggerOf(compiled)
-  const turns = stagger > 0 ? `, one after the other, ${span(stagger)} apart` : ''
+  const turns = staggerOf(compiled) > 0 ? turnsText(record.hits ?? []) : ''
   const done = isWipe ? wipeText(history, window) : `${kind} of ${listed(compiled.targets)}`
   const text =
     holds === null ? 'the samples do not show it' : holds ? `${done}${turns}` : without.slice(0, 3).join('; ')
   const isIdle = alreadyDown > 0 && alreadyDown === without.length
   return { holds, isIdle, text, lines, figures: { [`${kind}s`]: compiled.targets.length } }
+}
+
+/** Gives the measured times between the turns, which a slow shutdown makes longer than the stagger. */
+function turnsText(hits: readonly Hit[]): string {
+  const times = hits.map(({ at }) => at).sort((a, b) => a - b)
+  const gaps = times.slice(1).map((at, before) => at - times[before]!)
+  if (gaps.length === 0) return ''
+  const range = new Set([span(Math.min(...gaps)), span(Math.max(...gaps))])
+  return `, one after the other, ${[...range].join(' to ')} apart`
 }
 
 const isBefore = ({ node, at }: NodeExit, hit: Hit): boolean => node === hit.node && at <= hit.at

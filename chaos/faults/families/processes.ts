@@ -6,6 +6,7 @@ import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
+import { keepsNodesDown } from '../../model/traits.ts'
 import type { FaultEffect } from '../effect.ts'
 import type { FaultActuator, FaultRun } from '../fault-run.ts'
 import type { SimplerFault } from '../fault-type.ts'
@@ -64,6 +65,11 @@ export function holdDown(
   const kills = compiled.traits.process === 'kill'
   /** The end tells this fault from others on the same node. */
   const ends = new Map<string, number>()
+  const prolong = (node: string, until: number): Promise<void> => {
+    const old = ends.get(node) ?? 0
+    ends.set(node, until)
+    return processes.prolong(node, kills ? 'kill' : 'pause', old, until)
+  }
   const { when } = compiled.fault
   const isUrgent = when?.event !== undefined && when.delayMs === 0
   return holdProcesses(compiled, run, {
@@ -72,6 +78,7 @@ export function holdDown(
       ends.set(node, until)
       return kills ? processes.kill(node, until, options) : processes.pause(node, until)
     },
+    prolong: keepsNodesDown(compiled.traits) ? prolong : undefined,
     lift: node => processes[kills ? 'revive' : 'resume'](node, ends.get(node) ?? 0),
   })
 }

@@ -29,7 +29,9 @@ export function checkEffect(history: RunHistory): CheckResult {
   const lapsed = windows.filter(window => hasLapsed(history, window))
   const problems = [
     ...(missing.length > 0 ? [missingText(history, missing)] : []),
-    ...lapsed.map(({ record }) => `${record.fault} ended before the run, which took longer than planned`),
+    ...lapsed.map(
+      ({ record }) => `${record.fault} ended before the run, because the runner could not renew it in time`,
+    ),
   ]
   const step = failedStep(record)
   // These already have a doubt that names its cause, so a guess at another one would mislead.
@@ -104,7 +106,7 @@ function unproven(repetitions: readonly WindowEffect[]): WindowEffect[] {
   return open.length < repetitions.length / 2 ? open.filter(({ holds, isIdle }) => holds === false && !isIdle) : open
 }
 
-/** The supervisor ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */
+/** The supervisor ends even a lasting fault with its lease, in case the runner is gone. A stopped node then answers again. */
 function hasLapsed({ rounds, ended }: RunHistory, { compiled, record }: Window): boolean {
   const lapsedAt = record.plannedEnd + ALLOWANCE_MS
   const { process, ends } = compiled.traits
