@@ -230,6 +230,10 @@ export interface Verdict {
   readonly findings: readonly Finding[]
   /** What the run could not test; absent without any. None of these has a finding that passed or failed. */
   readonly gaps?: readonly JudgedGap[] | undefined
+  /** The nodes that join too late for the run, each with a sentence that says so; absent without any. */
+  readonly untestedNodes?: readonly { readonly node: string; readonly text: string }[] | undefined
+  /** The user's accounts from which Trellis has spent, for people; absent without any. */
+  readonly payers?: readonly string[] | undefined
   /** The known bugs that the run met; absent without any. Their checks have no finding that passed. */
   readonly known?: readonly KnownFind[] | undefined
   readonly remarks: readonly Remark[]

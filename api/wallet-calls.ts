@@ -6,6 +6,8 @@ import { blockResultsSchema, queryResultSchema, sendResultSchema } from './opera
 import type { Wallet } from './wallet.ts'
 
 export const WALLET_PATH = '/v1/wallet'
+/** As many as `exec.accounts` can list. */
+export const MAX_PAYERS = 64
 const MAX_BATCH = 1_000
 const MAX_LISTED = 100_000
 const MAX_PAYLOAD_BYTES = 1_024 * 1_024
@@ -26,11 +28,12 @@ const sent = z.discriminatedUnion('kind', [
 
 export const walletCalls = {
   prepare: {
-    argument: z.looseObject({ budget: amount.optional() }),
+    argument: z.looseObject({ budget: amount.optional(), sparesUser: z.boolean().optional() }),
     result: z.looseObject({
       state: z.enum(['ready', 'waiting', 'unable', 'failed']),
       reason: text.optional(),
       cost: amount.optional(),
+      payers: z.array(text).max(MAX_PAYERS).optional(),
     }),
   },
   terms: {

@@ -4,6 +4,7 @@
 // A wallet remembers nothing that it cannot read again, so the workload outlives it. All arguments and results are JSON,
 // because the wallet of a client runs beside its observer. A call that rejects has an unknown outcome.
 
+import { listed } from '../foundation/listed.ts'
 import type { SurveyRequest, SurveyResult } from './answers.ts'
 import type { BlockRef } from './observation.ts'
 import type { BlockResults, QueryResult, SendResult } from './operations.ts'
@@ -77,14 +78,34 @@ export interface WalletPreparation {
   readonly reason?: string | undefined
   /** What this call has taken from the user's account, in the chain's smallest unit. */
   readonly cost?: string | undefined
+  /** The user's accounts that this call has spent from, or that the orders will. */
+  readonly payers?: readonly string[] | undefined
 }
+
+export interface PreparationRequest extends Pick<SendRequest, 'budget'> {
+  /** The file does not let Trellis spend the user's funds. A wallet that needs them answers with `withoutPermission`. */
+  readonly sparesUser?: boolean | undefined
+}
+
+/** Returns why a workload that these accounts would pay for is not sent, with the fix. */
+export const whyNotPermitted = (payers: string): string =>
+  `it would spend from ${payers}; allow that with \`spec.load\`, as in \`load: { rate: 5 }\``
+
+export const withoutPermission = (payers: readonly string[]): WalletPreparation => ({
+  state: 'unable',
+  reason: whyNotPermitted(listed(payers)),
+})
+
+/** Returns the preparation of a wallet whose orders the user's accounts pay for directly. */
+export const preparationPaidBy = (payers: readonly string[], { sparesUser }: PreparationRequest): WalletPreparation =>
+  sparesUser ? withoutPermission(payers) : { state: 'ready', payers }
 
 export interface Wallet {
   /**
    * Takes the next step to fund the accounts or to deploy a contract, for at most `budget`. It does not wait for a block.
    * Once one node is ready, the wallets of all nodes are.
    */
-  prepare?(request: Pick<SendRequest, 'budget'>): Promise<WalletPreparation>
+  prepare?(request: PreparationRequest): Promise<WalletPreparation>
   terms(): Promise<WalletTerms>
   /** Returns the cursor of each account at the node's head, without its mempool; null for an account that cannot pay. */
   cursors(accounts: readonly number[]): Promise<readonly (string | null)[]>

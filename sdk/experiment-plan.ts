@@ -201,7 +201,8 @@ function joinPlans(parts: readonly (ExperimentPart & { readonly plan: Experiment
     plan.warnings.map(each => ({ ...each, text: `${plan.testnet}: ${each.text}` })),
   )
   const longestMs = Math.max(...plans.map(plan => plan.longestMs))
-  return { ...first.plan, testnet: plans.map(plan => plan.testnet).join(', '), faults, warnings, longestMs }
+  const payers = plans.flatMap(plan => plan.payers.map(payer => `${payer} (${plan.testnet})`))
+  return { ...first.plan, testnet: plans.map(plan => plan.testnet).join(', '), faults, payers, warnings, longestMs }
 }
 
 /** When its ttl is over, milliseconds since the epoch; undefined when it has none. */

@@ -8,6 +8,7 @@ import { checkAgainst } from '../chaos/experiment/check.ts'
 import { checkAbilities } from '../chaos/experiment/obstacles.ts'
 import type { ChaosExperiment, FaultSpec } from '../chaos/experiment/schema.ts'
 import { compile } from '../chaos/faults/compile.ts'
+import { typesIn } from '../chaos/faults/table.ts'
 import type { IntendedRun } from '../chaos/model/intended-run.ts'
 import type { WorldName } from './abilities.ts'
 import { checkClientArguments } from './client-arguments.ts'
@@ -97,8 +98,10 @@ function withLinkAtDialer(fault: FaultSpec, all: readonly Testnet[]): FaultSpec 
 /** Returns the bridges of the file, each with its time limit for a transfer in this experiment. */
 export function bridgesIn(experiment: ChaosExperiment, testnet: Testnet) {
   const blocksMs = testnetsIn(testnet).map(({ spec }) => TRANSFER.blocks * blockIntervalOf(spec))
+  // The `duration` of a fault with a time limit is not its length.
+  const timed = experiment.spec.faults.filter(fault => !typesIn(fault)[0]?.timeLimit)
   // A relayer that doubles its wait after each failure tries again at most as late again, and has a backlog.
-  const backoffMs = Math.max(0, ...experiment.spec.faults.map(({ duration = '0s' }) => milliseconds(duration)))
+  const backoffMs = Math.max(0, ...timed.map(({ duration = '0s' }) => milliseconds(duration)))
   return bridgesOf(testnet).map(bridge => ({
     ...bridge,
     withinMs: bridge.within ? milliseconds(bridge.within) : Math.max(TRANSFER.leastMs, ...blocksMs) + backoffMs,

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { parseDocuments } from '../api/parse.ts'
 import { experimentKind } from '../chaos/experiment/document.ts'
+import { limitAfterFaultsMs } from '../chaos/model/run-length.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
 import { experimentOn } from './heal-time.ts'
 
@@ -35,6 +36,20 @@ test.each([
   ['the chain says', slow, { faults: [cut('30s')] }, 120 + 30],
   ['the experiment says', cometbft, { faults: [cut('10m')], heal: { within: '40s' } }, 40],
 ])('time to heal: %s', (_, testnet, spec, seconds) => {
+  expect(healOf(testnet, spec).withinMs).toBe(seconds * 1_000)
+})
+
+test('after a reorg, the limit follows from how long its cut lasted, and not from how long it might have', () => {
+  const reorg = healOf(cometbft, { faults: [{ name: 'fork', reorg: { depth: 6 } }] })
+  const afterCut = (seconds: number): number => healOf(cometbft, { faults: [cut(`${seconds}s`)] }).withinMs
+  for (const seconds of [1, 15, 100, 300]) {
+    expect(limitAfterFaultsMs(reorg, seconds * 1_000)).toBeGreaterThanOrEqual(afterCut(seconds))
+    expect(limitAfterFaultsMs(reorg, seconds * 1_000)).toBeLessThanOrEqual(afterCut(Math.ceil(1.25 * seconds)))
+  }
+  expect([reorg.withinMs, limitAfterFaultsMs(reorg)]).toEqual([30_000, afterCut(300)])
+})
+
+function healOf(testnet: string, spec: object) {
   const experiment = JSON.stringify({
     apiVersion: 'trellis.dev/v1alpha1',
     kind: 'ChaosExperiment',
@@ -42,7 +57,5 @@ test.each([
     spec: { testnet: 'demo', ...spec },
   })
   const { value } = parseDocuments(experiment, 'cut.yaml', [experimentKind])[0]!
-  expect(experimentOn(value, parseDocuments(testnet, 'net.yaml', [testnetKind])[0]!.value).heal.withinMs).toBe(
-    seconds * 1_000,
-  )
-})
+  return experimentOn(value, parseDocuments(testnet, 'net.yaml', [testnetKind])[0]!.value).heal
+}

@@ -21,17 +21,56 @@ const MAX_RETRANSMIT_MS = 120_000
 const UNDECIDED_EPOCHS = 4
 /** Only a new block ends a tie or shows a node that it is behind. It may take so many intervals, by chance or by timeouts. */
 const HEAL_BLOCKS = 20
+/** The measured length of a fault is rounded up by about this factor at most, so that a day has some fifty steps. */
+const LENGTH_STEP = 1.2
 
 /**
  * The values of the experiment on this testnet. Where no votes make blocks final, it waits for that only if it says so. An experiment that
  * is portable, or does not set `heal.within`, gives clients of other projects the time that they need by their own timers.
  */
 export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
-  const { finality, blocks, healsWithin = '0s', blockWithin = '0s' } = chainPromises(testnet)
-  const written = resolveExperiment(document, isFinalByVotes(finality))
+  const written = resolveExperiment(document, isFinalByVotes(chainPromises(testnet).finality))
   const { portable, heal } = document.spec
   if (heal.within !== undefined && !portable) return written
   const values = portable ? fitToChain(written, testnet) : written
+  const limitAfter = (lastsMs: number): number =>
+    Math.max(values.heal.withinMs, neededMs(endingAfter(values, lastsMs), testnet))
+  const steps = possibleLengths(values).map(lastsMs => ({ lastsMs, withinMs: limitAfter(lastsMs) }))
+  const withinMs = limitAfter(0)
+  return {
+    ...values,
+    heal: {
+      ...(blockIntervalSource(testnet) === 'measurement' && { withinBlocks: HEAL_BLOCKS }),
+      ...values.heal,
+      withinMs,
+      askedMs: written.heal.withinMs,
+      ...(steps.some(step => step.withinMs > withinMs) && { steps }),
+    },
+  }
+}
+
+/** The `duration` of such a fault is only the most that it takes. */
+const endsWhenDone = ({ action }: ExperimentFault): boolean => traitsOf(action).ends === 'when-done'
+
+/** Returns the experiment as it goes if each fault that ends when it is done takes this long. */
+const endingAfter = (values: Experiment, lastsMs: number): Experiment => ({
+  ...values,
+  faults: values.faults.map(fault =>
+    endsWhenDone(fault) ? { ...fault, durationMs: Math.min(fault.durationMs ?? lastsMs, lastsMs) } : fault,
+  ),
+})
+
+/** Returns growing lengths up to the longest that such a fault can take. The runner, which knows no client, picks among them. */
+function possibleLengths({ faults }: Experiment): number[] {
+  const mostMs = Math.max(0, ...faults.filter(endsWhenDone).map(({ durationMs }) => durationMs ?? 0))
+  const lengths: number[] = []
+  for (let ms = 1_000; ms < mostMs; ms = Math.ceil((ms * LENGTH_STEP) / 1_000) * 1_000) lengths.push(ms)
+  return mostMs > 0 ? [...lengths, mostMs] : []
+}
+
+/** Returns the time that the slowest client or service may need after the faults. */
+function neededMs(values: Experiment, testnet: Testnet): number {
+  const { blocks, healsWithin = '0s', blockWithin = '0s' } = chainPromises(testnet)
   const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
   const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
   // TCP doubles its wait after each retransmission, so the next one comes at most as late again as packets were lost.
@@ -61,8 +100,7 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   // A service may have to start again, and its connections wait for TCP like those of a client.
   for (const service of testnet.spec.services ?? [])
     needs.push(serviceClient(service).client.healMs(silentMs, false) + retransmitMs)
-  const measured = blockIntervalSource(testnet) === 'measurement' && { withinBlocks: HEAL_BLOCKS }
-  return { ...values, heal: { ...measured, ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
+  return Math.max(0, ...needs)
 }
 
 /** The longest time for which such faults follow each other without a gap. Faults that never end need no heal. */

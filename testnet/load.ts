@@ -2,12 +2,14 @@
 
 import { hasListedNodes, isAttached } from '../api/attached.ts'
 import { TRANSACTION_OVERHEAD_BYTES } from '../api/check/chain.ts'
+import { apiSettingsOf } from '../api/client-api.ts'
 import type { RuleViolation } from '../api/errors.ts'
 import { hasOwnQuery, sendsTransactions } from '../api/exec.ts'
 import { attachedLoadLimit, builtInLoad, type Testnet } from '../api/testnet.ts'
 import { byteCount } from '../api/units.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { LoadFacts } from '../chaos/model/load.ts'
+import { describeApi } from '../clients/families/specs.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
 /**
@@ -22,6 +24,10 @@ export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], block
   const byBlocks = (1_000 * Math.min(MODEST.perBlock, MODEST.shareOfBlock * fitting)) / blockIntervalMs
   const limit = isAttached(spec) ? { ...attachedLoadLimit, ...asked?.limit } : asked?.limit
   const whyNoSending = explainNoSending(spec, nodes)
+  const payers = findPayers(spec)
+  const bridgePayers = (spec.bridges ?? []).flatMap(({ name, ibc }) =>
+    ibc ? `the last funded account at each end of the bridge ${name}` : [],
+  )
   return {
     ...(asked && { rate: asked.rate }),
     modestRate: Math.min(MODEST.perSecond, byBlocks, MODEST.perSecondAtAllNodes / nodes.length),
@@ -29,7 +35,21 @@ export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], block
     ...(asked && !hasListedNodes(spec) && { senders: nodes.flatMap(({ name, load }) => (load ? name : [])) }),
     ...(limit && { limit }),
     ...(whyNoSending && { whyNoSending }),
+    ...(payers && { payers }),
+    ...(bridgePayers.length > 0 && { bridgePayers }),
   }
+}
+
+/** Names the user's funds that the workload needs. The genesis of a built-in protocol funds accounts of Trellis' own. */
+function findPayers({ chain, groups }: Testnet['spec']): string | undefined {
+  if (chain.protocol !== 'exec') return undefined
+  const payers = groups.flatMap(({ client }) => {
+    const { api, accounts = [], submit } = client?.exec ?? {}
+    const { standard, startingBlocks = false } = apiSettingsOf(api)
+    const addresses = accounts.map(({ address }) => address)
+    return (!submit && describeApi(standard).payers?.({ addresses, startingBlocks })) || []
+  })
+  return [...new Set(payers)].join(', and ') || undefined
 }
 
 function explainNoSending(spec: Testnet['spec'], nodes: readonly NodeSpec[]): string | undefined {

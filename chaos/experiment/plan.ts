@@ -8,6 +8,7 @@ import { listed } from '../../foundation/listed.ts'
 import { compile } from '../faults/compile.ts'
 import type { FaultOutlook, TestnetOutlook } from '../faults/fault-type.ts'
 import { testnetLinkOf } from '../faults/link.ts'
+import { plannedPayers } from '../faults/payers.ts'
 import type { FaultKind } from '../faults/table.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { FAILS_BELOW } from '../history/constants.ts'
@@ -26,7 +27,7 @@ import {
 } from '../model/link-rules.ts'
 import { describeLoad } from '../model/load.ts'
 import { votingPower } from '../model/quorum.ts'
-import { observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
+import { healLimitMs, observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
 import type { TargetPick } from '../model/select.ts'
 import { matchingNodes } from '../model/select.ts'
 import { timeInStage } from '../model/stages.ts'
@@ -87,6 +88,10 @@ export interface ExperimentPlan {
   readonly faults: readonly PlannedFault[]
   /** What the run sends, for people. */
   readonly workload: string
+  /** The user's accounts from which it spends, for people. */
+  readonly payers: readonly string[]
+  /** The time limit of the heal, for people; present where Trellis raises it. */
+  readonly heal?: string
   readonly warnings: readonly Warning[]
   /** The whole run at the longest, milliseconds. */
   readonly longestMs: number
@@ -109,6 +114,8 @@ export function planExperiment(
     finality: testnet.finality,
     faults: asWritten(faults, compiled, testnet),
     workload: experiment.workload ? `your program${testnet.load.whyNoSending ? '' : `, and ${load}`}` : load,
+    payers: plannedPayers(experiment.faults, testnet),
+    ...describeRaisedHeal(experiment, testnet),
     warnings: withoutRepeats(compiled, [
       ...obstacles.map(obstacle => ({ fatal: true, ...obstacle })),
       ...compiled
@@ -126,6 +133,17 @@ export function planExperiment(
       ...endWarnings(endOf(compiled), steadyMs + restMs, around.endsInMs),
     ]),
     longestMs: steadyMs + restMs,
+  }
+}
+
+function describeRaisedHeal(experiment: Experiment, testnet: TestnetFacts): Pick<ExperimentPlan, 'heal'> {
+  const { askedMs = Infinity } = experiment.heal
+  const leastMs = healLimitMs(experiment, testnet, 0)
+  const mostMs = healLimitMs(experiment, testnet)
+  if (mostMs <= askedMs) return {}
+  const range = leastMs < mostMs ? ` to ${span(mostMs)}, depending on how long the cut lasts` : ''
+  return {
+    heal: `within ${span(leastMs)}${range}; Trellis raises \`heal.within\` of ${span(askedMs)} for this testnet`,
   }
 }
 

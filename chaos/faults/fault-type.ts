@@ -57,6 +57,8 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   whyNotOnChain?(fault: CompiledFault<Action>, testnet: TestnetFacts): string | undefined
   /** Returns warnings for the plan, each with what to change. */
   warnings?(fault: CompiledFault<Action>, outlook: FaultOutlook): (string | false)[]
+  /** Names the accounts from which it spends. */
+  payers?(action: Action, testnet: TestnetFacts): string | undefined
   /** Returns its fields with the absolute paths of the user's programs that they name. */
   withPrograms?(fields: z.infer<Schema>, find: ProgramFinder): z.infer<Schema>
 

@@ -4,13 +4,34 @@ import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
+import type { Experiment } from '../model/values.ts'
 import type { Halt } from './halts.ts'
 
 /** Returns a time as the logs of clients have it: `12:00:41.539 UTC`. */
 export const clockText = (at: number): string => `${new Date(at).toISOString().slice(11, 23)} UTC`
 
-/** Returns a time of the run as `3.2 s after the last fault`, or relative to the first. */
-export function moment({ faults }: { readonly faults: TimeSpan | null }, at: number): string {
+interface TimedRun {
+  readonly faults: TimeSpan | null
+  readonly began: number
+  readonly record: { readonly experiment: Pick<Experiment, 'faults'> }
+}
+
+const periods = {
+  withFaults: { before: 'before the faults', after: 'after the faults', afterLast: 'after the last fault' },
+  withoutFaults: { before: 'in the baseline', after: 'after the baseline', afterLast: 'after the baseline' },
+}
+
+/** Returns the phrases for the two parts of a run that findings compare. */
+export const periodsOf = ({ record }: Pick<TimedRun, 'record'>) =>
+  periods[record.experiment.faults.length > 0 ? 'withFaults' : 'withoutFaults']
+
+/** Returns the time limit of the heal, and says so if Trellis has raised it. */
+export const healLimitText = ({ heal: { withinMs, askedMs = withinMs } }: Pick<Experiment, 'heal'>): string =>
+  span(withinMs) + (withinMs > askedMs ? ` (raised from ${span(askedMs)})` : '')
+
+/** Returns a time of the run as `3.2 s after the last fault`, or relative to the first, or without any to the start. */
+export function moment({ faults, began, record }: TimedRun, at: number): string {
+  if (record.experiment.faults.length === 0) return `${span(Math.max(0, at - began))} into the run`
   if (!faults || at < faults.from) return 'before the faults'
   const [since, what] = at < faults.to ? [faults.from, 'the first fault began'] : [faults.to, 'the last fault']
   return `${span(at - since)} after ${what}`
@@ -29,7 +50,7 @@ export const firstLines = (lines: readonly string[], most: number): readonly str
 
 /** Returns the first of all sentences that differ only in their numbers, hashes, numbered nodes and times. */
 export function unlike(texts: readonly string[]): string[] {
-  const details = /(\S*\d\S* ?|m?s |before the faults |after the (first fault began|last fault) )+/g
+  const details = /(\S*\d\S* ?|m?s |before the faults |into the run |after the (first fault began|last fault) )+/g
   return [...Map.groupBy(texts, text => text.replace(details, '#')).values()].map(([first]) => first!)
 }
 

@@ -24,6 +24,7 @@ import {
 import { MAX_SERVICES, readingSchema } from '../../api/service.ts'
 import { usageSchema } from '../../api/usage.ts'
 import { checkRunSchema, MAX_CHECKS } from '../../api/user-checks.ts'
+import { MAX_PAYERS } from '../../api/wallet-calls.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { figureNames } from '../model/limits.ts'
 import { MAX_TEXT_CHARS, millis, recordedName as node, text } from '../model/record-fields.ts'
@@ -110,6 +111,7 @@ const sampleSchema = z.object({
 const windowSchema = z.object({
   fault: text,
   plannedStart: millis,
+  /** For a fault that lasts until the end of the run, this is the end of its lease, which each renewal moves. */
   plannedEnd: millis,
   /** When the last target was injected, or the first one of a staggered fault with a duration; null when an injection failed. */
   injectedAt: millis.nullable(),
@@ -178,6 +180,8 @@ const workloadSchema = z.object({
   rate: z.number().min(0),
   /** Why nothing is sent, with the fix. */
   whyNoSending: message.optional(),
+  /** The user's accounts from which it has spent. */
+  payers: z.array(message).max(MAX_PAYERS).optional(),
   /** The kinds of query that any wallet can make. */
   queries: z.array(z.enum(['lookup', 'read', 'events'])).max(3),
   /** The results of blocks are read from this height on. No lower block had to be, unless a reorg went below it. */

@@ -1,6 +1,7 @@
 // What the workload of a run sends, at which rate and to which nodes.
 
 import { z } from 'zod'
+import { whyNotPermitted } from '../../api/wallet.ts'
 import { plural } from '../../foundation/format.ts'
 import { text } from './record-fields.ts'
 
@@ -20,9 +21,16 @@ export const loadFactsSchema = z.object({
   limit: z.object({ transactions: z.int().min(0), fees: text.optional() }).optional(),
   /** Why nothing is sent, where the file shows that, and after a semicolon the fix. */
   whyNoSending: text.optional(),
+  /** The user's funds that the workload needs, as far as the file shows them. */
+  payers: z.string().optional(),
+  /** Those from which the transfers of each bridge are sent. */
+  bridgePayers: z.array(z.string()).optional(),
 })
 
 export type LoadFacts = z.infer<typeof loadFactsSchema>
+
+/** Only a file that asks for a workload lets Trellis spend the user's funds. */
+export const maySpend = ({ rate }: Pick<LoadFacts, 'rate'>): boolean => rate !== undefined
 
 /** A part of the workload with accounts of its own. */
 export interface LoadStream {
@@ -63,9 +71,10 @@ export function planLoad(testnet: LoadedTestnet, lengthMs: number, usualRate = I
 
 /** Returns what a run that takes at most `lengthMs` will send, for people. */
 export function describeLoad(testnet: LoadedTestnet, lengthMs: number): string {
-  const { whyNoSending, rate: written, limit } = testnet.load
+  const { whyNoSending, rate: written, limit, payers } = testnet.load
   const streams = planLoad(testnet, lengthMs)
   if (streams.length === 0) return whyNoSending ?? 'none'
+  if (payers && !maySpend(testnet.load)) return `none if it needs funds: ${whyNotPermitted(payers)}`
   const rate = streams.reduce((sum, stream) => sum + stream.rate, 0)
   const nodes = plural(new Set(streams.flatMap(stream => [...stream.nodes])).size, 'node')
   const parts = [

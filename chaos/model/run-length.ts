@@ -51,9 +51,15 @@ export function usualObserveMs(isFinalizing: boolean, pace: Pace): number {
 /** Returns the time in which a healthy chain almost certainly reaches its steady state, in milliseconds. */
 export const usualSteadyMs = (pace: Pace): number => (20 + 6 * checkpointBlocks(pace)) * pace.blockIntervalMs
 
-/** Returns the time limit of the heal at this pace, in milliseconds. */
-export const healLimitMs = ({ heal }: Pick<Experiment, 'heal'>, pace: Pace): number =>
-  Math.max(heal.withinMs, Math.round((heal.withinBlocks ?? 0) * pace.blockIntervalMs))
+/** Returns the time limit of the heal at this pace, in milliseconds. `lastedMs` is as for `limitAfterFaultsMs`. */
+export const healLimitMs = ({ heal }: Pick<Experiment, 'heal'>, pace: Pace, lastedMs?: number): number =>
+  Math.max(limitAfterFaultsMs(heal, lastedMs), Math.round((heal.withinBlocks ?? 0) * pace.blockIntervalMs))
+
+/** Returns the limit of the heal if the faults that end when they are done have lasted so long. By default that is the longest limit. */
+export function limitAfterFaultsMs({ withinMs, steps = [] }: Experiment['heal'], lastedMs = Infinity): number {
+  const step = steps.find(({ lastsMs }) => lastedMs <= lastsMs) ?? steps.at(-1)
+  return Math.max(withinMs, step?.withinMs ?? 0)
+}
 
 /** Minimum observation of a healed network, milliseconds. */
 export const observeMs = ({ heal, steadyState }: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number =>
@@ -165,7 +171,7 @@ export function withWaitForOthers(
 ): readonly Experiment[] {
   const [first, second] = parts
   if (!first || !second) return parts
-  const healsMs = parts.reduce((sum, { heal }) => sum + heal.withinMs, 0)
+  const healsMs = parts.reduce((sum, { heal }) => sum + limitAfterFaultsMs(heal), 0)
   const transferMs = Math.max(0, ...bridges.map(({ withinMs }) => withinMs))
   const othersMs = healsMs + 2 * transferMs + (first.heal.observeMs ?? 0)
   return parts.map(part => ({ ...part, othersMs }))

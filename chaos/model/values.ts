@@ -71,6 +71,10 @@ export interface Experiment {
     readonly withinMs: number
     /** Raises `withinMs` to so many block intervals, once these are measured. */
     readonly withinBlocks?: number | undefined
+    /** Raises `withinMs` after faults that end when they are done: to that of the first step whose `lastsMs` none has exceeded. */
+    readonly steps?: readonly { readonly lastsMs: number; readonly withinMs: number }[] | undefined
+    /** The limit of the file, or its default, where Trellis may raise it. */
+    readonly askedMs?: number | undefined
     readonly samples: number
     readonly lostTransactions?: number | undefined
     readonly lostBlocks: number

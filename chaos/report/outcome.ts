@@ -64,15 +64,19 @@ export const groupedFindings = ({ findings }: Pick<Verdict, 'findings'>): { titl
     .map(([name, title]) => ({ title, findings: findings.filter(({ group }) => group === name) }))
     .filter(group => group.findings.length > 0)
 
-/** Returns a text for each known bug, each remark, and each gap that has no finding. */
+/** Returns a text for each known bug, each remark, each gap that has no finding, each untested node and each payer. */
 export const remarkTexts = ({
   known = [],
   remarks,
   gaps = [],
-}: Pick<Verdict, 'known' | 'remarks' | 'gaps'>): string[] => [
+  untestedNodes = [],
+  payers = [],
+}: Pick<Verdict, 'known' | 'remarks' | 'gaps' | 'untestedNodes' | 'payers'>): string[] => [
   ...known.map(knownSentence),
   ...remarks.map(({ text }) => text),
   ...gaps.filter(({ status }) => status !== 'blocking').map(gapSentence),
+  ...untestedNodes.map(({ text }) => text),
+  ...payers.map(payer => `Trellis spent from ${payer}`),
 ]
 
 /** Returns a figure of a finding; undefined when the run did not measure it. */

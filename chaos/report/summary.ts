@@ -87,7 +87,8 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
       ['Run', [`${experiment} on ${testnet}`], 1],
       [simulation ? 'Simulated' : 'Time', [fidelityDetails(verdict).slice('; '.length)], 1],
       ['Faults', isAborted ? [] : [targetTexts(verdict).join('; ')], 1],
-      ['Not tested', isAborted ? [] : untestedText(verdict), 2],
+      ['Spent from', verdict.payers ?? [], 2],
+      ['Not tested', isAborted ? [] : untestedText(verdict), verdict.untestedNodes ? 3 : 2],
     ]),
     ...labelled('Report', report ? [report] : []),
     ...labelled('Folder', folder ? [folder] : []),
@@ -172,11 +173,15 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
 }
 
 /** Names all rules with a gap first, because their reasons may not fit. */
-function untestedText({ gaps = [] }: Verdict): string[] {
+function untestedText({ gaps = [], untestedNodes = [] }: Verdict): string[] {
   const names = [...new Set([...gapNames(gaps, 'accepted'), ...gaps.map(({ id }) => id)])]
   const reasons = new Set(names.flatMap(name => gaps.flatMap(({ id, reason }) => (id === name ? reason : []))))
   const rules = `the ${names.length > 1 ? 'rules' : 'rule'} ${names.map(name => `\`${name}\``).join(', ')}`
-  return names.length > 0 ? [`${rules}: ${[...reasons].join('; ')}`] : []
+  const nodes = untestedNodes.map(({ node }) => node)
+  return [
+    ...(nodes.length > 0 ? [`${listed(nodes)}, which would join only after this run; lengthen \`heal.observe\``] : []),
+    ...(names.length > 0 ? [`${rules}: ${[...reasons].join('; ')}`] : []),
+  ]
 }
 
 /** The most entries of logs that are shown. Each may take two lines. */
@@ -195,7 +200,8 @@ function logLines(
   const isOfNodes = lead?.group !== 'validity' || cause?.kind === 'no-steady-state'
   if (!record || !logs?.length || count < 1 || !isOfNodes) return []
   const kinds = tellingLines(logEntriesOf(logs), record, count, lead)
-  if (kinds.length === 0) return labelled('Logs', ['no line of a kind that is new since the first fault'])
+  const since = record.experiment.faults.length > 0 ? 'the first fault' : 'the baseline'
+  if (kinds.length === 0) return labelled('Logs', [`no line of a kind that is new since ${since}`])
   const shown = kinds.slice(0, count).sort((a, b) => a.at - b.at)
   const lines = shown.flatMap(({ at, node, nodes, text, count }) => {
     const times = count > 1 ? ` (${count}x${nodes.length > 1 ? ` on ${nodes.length} nodes` : ''})` : ''

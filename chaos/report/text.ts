@@ -69,5 +69,5 @@ function figures(verdict: Verdict, room: number): string[] {
   const table = lines.every(line => line.length <= room)
     ? lines
     : rows.slice(1).flatMap(([title, ...cells]) => wrap(`${title}: ${cells.join(', ')}`, room))
-  return [...table, ...(verdict.phases.length > 1 ? wrap(PHASES_NOTE, room) : [])]
+  return [...table, ...(verdict.phases.length > 1 && verdict.targets.length > 0 ? wrap(PHASES_NOTE, room) : [])]
 }

@@ -114,4 +114,5 @@ async function injectNow(
     onLasting: end => session.lasting.push(end),
   }
   await runFault(compiled, context, lifted ? AbortSignal.any([signal, lifted]) : signal)
+  session.noteFaultEnd()
 }

@@ -143,10 +143,23 @@ export class Session implements LiveTestnet {
 
   /** Replaces the experiment, also in the record. Faults that have begun keep their targets, which follow from seed and name. */
   revise(experiment: Experiment): void {
-    const heal = { ...experiment.heal, withinMs: healLimitMs(experiment, this.testnet) }
-    this.experiment = { ...experiment, heal }
-    this.recorder.set({ experiment: this.experiment })
     this.compiled = compile(experiment, this.testnet.nodes, this.record.starts)
+    this.#setHealLimit(experiment)
+  }
+
+  /** Raises the limit of the heal to what the clients need after the faults so far, if that depends on how long those took. */
+  noteFaultEnd(): void {
+    if (this.experiment.heal.steps) this.#setHealLimit(this.experiment)
+  }
+
+  #setHealLimit(experiment: Experiment): void {
+    const lengths = this.record.windows.flatMap(({ fault, injectedAt, liftedAt }) => {
+      const isOpenEnded = this.compiled.some(each => each.fault.name === fault && each.traits.ends === 'when-done')
+      return isOpenEnded && injectedAt !== null && liftedAt !== null ? liftedAt - injectedAt : []
+    })
+    const withinMs = healLimitMs(experiment, this.testnet, Math.max(0, ...lengths))
+    this.experiment = { ...experiment, heal: { ...experiment.heal, withinMs } }
+    this.recorder.set({ experiment: this.experiment })
   }
 
   /** Sets the block interval that was measured, also in the record. */

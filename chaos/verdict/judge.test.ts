@@ -181,3 +181,24 @@ describe('attached nodes', () => {
     expect(judgeWith(...changes)).toMatchObject({ result, reason: expect.stringContaining(text) })
   })
 })
+
+test('a run without faults speaks of none', () => {
+  const withoutFaults: RecordChange = run => {
+    run.experiment = { ...run.experiment, faults: [] }
+    run.windows = []
+  }
+  const texts = judgeWith(withoutFaults, crash).findings.flatMap(({ value, limit, evidence }) => [
+    value,
+    limit,
+    ...evidence,
+  ])
+  expect(texts.join('\n')).toMatch(/d crashed [\d.]+ s into the run/)
+  expect(texts.filter(text => /(last|first|the) fault/.test(text))).toEqual([])
+})
+
+test('the verdict names the accounts that the workload has spent from', () => {
+  const paid: RecordChange = run => {
+    run.workload = { rate: 5, queries: [], skipped: 0, unchecked: 0, lookups: { due: 0, made: 0 }, payers: ['0xf39f'] }
+  }
+  expect([judgeWith().payers, judgeWith(paid).payers]).toEqual([undefined, ['0xf39f, for the workload']])
+})

@@ -13,6 +13,7 @@ import {
 import { serviceHistoryOf } from '../faults/history-of.ts'
 import { testnetLinkOf } from '../faults/link.ts'
 import { powerLossClause } from '../faults/missing-syncs.ts'
+import { recordedPayers } from '../faults/payers.ts'
 import type { RunHistory } from '../history/history.ts'
 import { processLines } from '../history/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
@@ -21,14 +22,15 @@ import { servicesOf } from '../model/select.ts'
 import { consensusPromises } from '../model/traits.ts'
 import type { NamedResult } from './answer.ts'
 import { type Answer, type CheckResult, doubts, fails, unlessExcused } from './answer.ts'
+import { caveatsOf } from './caveats.ts'
 import { checkBridges } from './chains/bridge.ts'
 import { combineVerdicts } from './chains/combine.ts'
 import { chainHistories } from './chains/upstream.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import type { Premise } from './excuses.ts'
-import { acceptedClause, withGapsJudged } from './gaps.ts'
-import { knownClause, knownFinds, unlessKnown, withoutKnown } from './known-bugs.ts'
+import { withGapsJudged } from './gaps.ts'
+import { knownFinds, unlessKnown, withoutKnown } from './known-bugs.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { checkOwnWorkload } from './limits/own-workload.ts'
 import { phasesOf } from './limits/phases.ts'
@@ -41,6 +43,7 @@ import { checkAttack } from './liveness/attack.ts'
 import { checkCrash } from './liveness/crash.ts'
 import { checkFinalizing } from './liveness/finalizing.ts'
 import { checkHalt } from './liveness/halt.ts'
+import { untestedNewcomers } from './liveness/healed.ts'
 import { checkPace } from './liveness/pace.ts'
 import { checkResponsive } from './liveness/responsive.ts'
 import { checkValidators } from './liveness/validators.ts'
@@ -76,7 +79,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
     title: 'No lost blocks',
     check: history => datedByRestart(history, checkDurability(history)),
   },
-  history: { group: 'durability', title: 'No lost history', check: onOneChain(checkOldBlocks) },
+  history: { group: 'durability', title: 'Old blocks served', check: onOneChain(checkOldBlocks) },
   transactions: { group: 'durability', title: 'No lost transactions', check: onOneChain(checkTransactions) },
   lookups: { group: 'durability', title: 'Transactions found', check: checkLookups },
   crash: { group: 'liveness', title: 'No crash', check: checkCrash },
@@ -213,7 +216,9 @@ export function judgeChain(history: RunHistory, own: readonly Finding[] = []): V
   )
   const gaps = judged.flatMap(({ gaps }) => gaps)
   const known = results.flatMap(knownFinds)
-  const caveats = knownClause(known.map(({ symptom }) => symptom)) + acceptedClause(gaps)
+  const untestedNodes = untestedNewcomers(history)
+  const caveats = caveatsOf({ known, gaps, untestedNodes })
+  const payers = recordedPayers(record)
   const findings = [
     ...judged.flatMap(result => findingOf(result) ?? []),
     ...own.map((finding): Finding => {
@@ -246,6 +251,8 @@ export function judgeChain(history: RunHistory, own: readonly Finding[] = []): V
     phases: measured.phases,
     findings,
     ...(gaps.length > 0 && { gaps }),
+    ...(untestedNodes.length > 0 && { untestedNodes }),
+    ...(payers.length > 0 && { payers }),
     ...(known.length > 0 && { known }),
     remarks: [...remarks, ...measured.remarks],
   }

@@ -41,12 +41,13 @@ export class OrderDesk {
   }
 
   /** Lets the wallet take its next step towards the first order, with half of the remaining fees at most. */
-  async prepare(wallet: Wallet): Promise<WalletPreparation> {
+  async prepare(wallet: Wallet, sparesUser = false): Promise<WalletPreparation> {
     const budget = this.#fees / 2n
     this.#fees -= budget
     this.#open++
     try {
-      const step = (await wallet.prepare?.(this.#limit?.fees ? { budget: String(budget) } : {})) ?? { state: 'ready' }
+      const request = { sparesUser, ...(this.#limit?.fees && { budget: String(budget) }) }
+      const step = (await wallet.prepare?.(request)) ?? { state: 'ready' }
       this.#fees += budget - BigInt(step.cost ?? 0)
       return step
     } catch (error) {

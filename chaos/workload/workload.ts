@@ -1,7 +1,8 @@
 // The workload of a run. It sends, reads and records, and decides no verdict (ADR 109).
 
 import type { Operation } from '../../api/operations.ts'
-import type { Wallet, WalletTerms } from '../../api/wallet.ts'
+import type { Wallet, WalletPreparation, WalletTerms } from '../../api/wallet.ts'
+import { MAX_PAYERS } from '../../api/wallet-calls.ts'
 import { pause } from '../../foundation/pause.ts'
 import { fastRng } from '../../foundation/random.ts'
 import { unlessAborted } from '../../foundation/unless-aborted.ts'
@@ -9,7 +10,7 @@ import type { RunRound } from '../history/rounds.ts'
 import type { JournalEntry } from '../journal/entries.ts'
 import type { RecordedEvent, RunRecord, WorkloadFacts } from '../journal/record.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
-import { type LoadStream, planLoad } from '../model/load.ts'
+import { type LoadStream, maySpend, planLoad } from '../model/load.ts'
 import { reasonOf } from '../target/reason.ts'
 import { BlockReader, type ReadNode } from './block-reader.ts'
 import { OperationLog } from './operation-log.ts'
@@ -63,6 +64,8 @@ export class Workload {
   #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
   #traffic: WorkloadTraffic | undefined
   /** Why sending has not begun, by node. */
+  /** The user's accounts from which it has spent. */
+  #payers: string[] = []
   readonly #obstacles = new Map<string, Pick<WorkloadFacts, 'whyNoSending' | 'whyUnsent'>>()
   #sending: WorkloadFacts['sending']
   #stopped: WorkloadFacts['stopped']
@@ -245,7 +248,7 @@ export class Workload {
       await pause(nodes.length === 0 ? this.#stepMs : Math.min(REFRESH_MS, OPENING_MS * (1 + failures)), signal)
       const node = nodes[failures % nodes.length]
       if (!node || !this.#reading) continue
-      const { state, reason } = await this.#desk.prepare(node.wallet)
+      const { state, reason } = await this.#prepare(node)
       const cursors = state === 'ready' && (await readCursors(node, [...Array(node.terms.accounts).keys()]))
       if (signal.aborted) return
       const canPay = cursors && (cursors.length === 0 || cursors.some(cursor => cursor !== null))
@@ -259,6 +262,14 @@ export class Workload {
     }
   }
 
+  async #prepare({ wallet }: ReadNode): Promise<WalletPreparation> {
+    const step = await this.#desk.prepare(wallet, !maySpend(this.#parts.record.testnet.load))
+    const known = this.#payers.length
+    this.#payers = [...new Set([...this.#payers, ...(step.payers ?? [])])].slice(0, MAX_PAYERS)
+    if (this.#payers.length > known) this.#record()
+    return step
+  }
+
   /** Prepares the chain again if the accounts have lost their funds, as in a crash that took the newest blocks. */
   async #keepFunded(signal: AbortSignal): Promise<void> {
     for (let turn = 0; this.#traffic && !this.#stopped && !signal.aborted; ) {
@@ -267,7 +278,7 @@ export class Workload {
       const nodes = this.#findNodes().filter(node => canSend(node) && node.isCurrent && node.terms.accounts > 0)
       const node = nodes[turn % nodes.length]
       if (this.#hasSent || !node || (await readCursors(node, [0]))?.[0] !== null) continue
-      if ((await this.#desk.prepare(node.wallet)).state !== 'waiting') turn++
+      if ((await this.#prepare(node)).state !== 'waiting') turn++
     }
   }
 
@@ -302,6 +313,7 @@ export class Workload {
     this.#parts.setFacts({
       rate: this.#streams.reduce((sum, { rate }) => sum + rate, 0),
       ...(!this.#traffic && (whyNoSending ? { whyNoSending } : this.#obstacle)),
+      ...(this.#payers.length > 0 && { payers: this.#payers }),
       queries: [...new Set(this.#wallets.values().flatMap(({ terms }) => terms?.queries ?? []))],
       ...(this.#reading && { fromHeight: this.#reading.blocks.fromHeight }),
       skipped: this.#traffic?.skipped ?? 0,

@@ -191,3 +191,20 @@ test('a limit that cannot be judged for sides that stay apart is refused', () =>
   expect(() => planText([`duration: 20s, ${halves}`], 'expect: apart\n  heal: { lostTransactions: 0 }')).toThrow(
     'no common chain',
   ))
+
+test.each([
+  ['', /^workload: none if it needs funds: it would spend from 0xf39f; allow that with `spec.load`/m],
+  ['load: { rate: 5 }', /^spends from: 0xf39f, for the workload$/m],
+  ['', /^heal: within 32.0 s to 7.5 min, depending on how long the cut lasts; Trellis raises `heal.within` of 30.0 s/m],
+])('with %j, the plan shows what Trellis does by itself: %s', (more, line) => {
+  const exec =
+    '{ command: [node], api: ethereum, produce: { rpc: mine }, accounts: [{ address: "0xf39f", privateKey: k }] }'
+  const head = 'apiVersion: trellis.dev/v1alpha1, metadata: { name: net }'
+  const groups = `groups: [{ name: miner, role: miner, count: 3, client: { exec: ${exec} } }]`
+  const chain = 'chain: { protocol: exec, blockInterval: 1s, promises: { finality: none } }'
+  const net = parsed(`{ ${head}, kind: Testnet, spec: { ${chain}, ${groups}, ${more} } }`).value as Testnet
+  const faults = 'faults: [{ name: fork, select: { names: [miner-0] }, reorg: { depth: 2 } }]'
+  const document = parsed(`{ ${head}, kind: ChaosExperiment, spec: { testnet: net, ${faults} } }`)
+  const [run] = planRuns(document as ParsedDocument<ChaosExperiment>, { testnet: net, world: 'local' }, 0)
+  expect(experimentPlanText(run!.plan)).toMatch(line)
+})

@@ -55,6 +55,8 @@ export function experimentPlanText(plan: ExperimentPlan): string {
   return [
     `${experiment} on ${testnet}: ${plural(faults.length, 'fault')}, seed ${seed}, at most ${span(longestMs)} in all`,
     `workload: ${plan.workload}`,
+    ...plan.payers.map(payer => `spends from: ${payer}`),
+    ...(plan.heal ? [`heal: ${plan.heal}`] : []),
     ...faults.flatMap(fault => faultLines(fault, plan)),
     ...(warnings.length > 0 ? ['', ...warnings.map(warningText)] : []),
   ].join('\n')

@@ -8,10 +8,13 @@ export const bitcoinProtocol = {
   blockInterval: { leastMs: 200, why: 'the times in block headers allow' },
 } as const satisfies WithPromises<ProtocolSpec>
 
+export const NODE_WALLETS = 'the wallet of each node'
+
 export const bitcoinApiSpec = {
   // After a reorg, Bitcoin Core takes back at most 25 transactions that build on each other. btcd takes all.
   promises: { ...bitcoinProtocol.promises, losesTransactionsOn: ['restart', 'full-mempool', 'reorg'] },
   fields: ['startingBlocks'],
+  payers: ({ startingBlocks }) => !startingBlocks && NODE_WALLETS,
   blockRequest: { rpc: 'getblock', params: ['$hash'] },
   statusRequest: { rpc: 'getblockchaininfo', params: [] },
   weakens: isMarked => ({ survivesCrash: 'nothing', ...(!isMarked && { blockTimes: 'other' }) }),

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { hashKey } from '../../api/hash.ts'
 import { type QueryResult, unknownAfter } from '../../api/operations.ts'
-import type { Wallet, WalletQuery } from '../../api/wallet.ts'
+import { preparationPaidBy, type Wallet, type WalletQuery } from '../../api/wallet.ts'
 import { admitsBlock } from '../observer/commitment-budget.ts'
 import { onWalletConnections } from '../observer/json-request.ts'
 import { RpcError } from '../observer/json-rpc.ts'
@@ -11,6 +11,7 @@ import { coinEffects } from './coins.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
 import { nodePayments } from './node-payments.ts'
 import { readCoin, readListedBlock, readRawBlock } from './queries.ts'
+import { NODE_WALLETS } from './spec.ts'
 
 /** Each item is a request of its own. */
 const BATCH = 64
@@ -43,6 +44,7 @@ export function bitcoinWallet(rpc: BitcoinDialect, coins: readonly number[] | un
   }
 
   return {
+    ...(!coins && { prepare: async request => preparationPaidBy([NODE_WALLETS], request) }),
     async terms() {
       const hasIndex = await lookUp(ABSENT_ID, new Map()).catch((error: Error) => {
         if (!(error instanceof RpcError) || error.code !== NOT_FOUND) throw error

@@ -79,6 +79,7 @@ export const cometbftApiSpec = {
   intendedPanic: 'rejected msg on chID |RPC (?:HTTP handler|panic recovery).*(?:leveldb: closed|write tcp )',
   guessesTransactions: true,
   paysFromAccounts: true,
+  payers: ({ addresses }) => addresses.length > 0 && addresses.join(', '),
 } as const satisfies WithPromises<ApiSpec>
 
 export const cometbftPorts = { p2p: 26_656, api: 26_657, metrics: 26_660 }

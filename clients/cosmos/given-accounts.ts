@@ -1,11 +1,13 @@
 // Makes transfers on a Cosmos SDK chain that Trellis has not set up, between the accounts that its file gives.
 
 import { QueryParamsResponse } from 'cosmjs-types/cosmos/staking/v1beta1/query'
+import { preparationPaidBy } from '../../api/wallet.ts'
 import { cometbftApi } from '../cometbft/api.ts'
 import { CometbftCalls } from '../cometbft/calls.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
+import { withParts } from '../observer/lasting-wallet.ts'
 import { cosmosAnswers } from './answers.ts'
 import { deferredWallet } from './deferred-wallet.ts'
 import { openCosmosWallet } from './wallet.ts'
@@ -31,7 +33,9 @@ export function cometbftApiWithAccounts(parts: ChainApiParts): ChainApi {
         const facts = { chainId, denoms: [QueryParamsResponse.decode(value).params.bondDenom] as const }
         // Load nodes that shared an account would compete for its sequence.
         const accounts = load ? [given[load.index % given.length]!] : given
-        return openCosmosWallet({ calls: new CometbftCalls(target), genesisHash, facts, accounts })
+        const wallet = await openCosmosWallet({ calls: new CometbftCalls(target), genesisHash, facts, accounts })
+        const payers = accounts.map(({ address }) => address)
+        return withParts(wallet, { prepare: async request => preparationPaidBy(payers, request) })
       }),
   }
 }

@@ -23,6 +23,10 @@ export const ethereumApiSpec = {
   blockRequest: { rpc: 'eth_getBlockByHash', params: ['$hash', false] },
   statusRequest: { rpc: 'eth_syncing', params: [] },
   paysFromAccounts: true,
+  payers: ({ addresses }) =>
+    addresses.length > 0
+      ? `${addresses.length > 1 ? 'the richest of ' : ''}${addresses.join(', ')}`
+      : 'the richest account that the client has unlocked, or that a setup hands over',
 } as const satisfies WithPromises<ApiSpec>
 
 /** The API of consensus clients. It does not say from which block a client continues after a restart. */

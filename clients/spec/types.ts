@@ -64,6 +64,11 @@ export interface ApiSpec {
   readonly keep?: readonly string[]
   /** Whether `exec.accounts` pay for Trellis' transactions. */
   readonly paysFromAccounts?: true
+  /** Names the user's funds that pay for Trellis' transactions, as far as the file shows them. `addresses`: of `exec.accounts`. */
+  readonly payers?: (file: {
+    readonly addresses: readonly string[]
+    readonly startingBlocks: boolean
+  }) => string | false
   /** Whether another build may accept Trellis' transactions although its application has no use for them. */
   readonly guessesTransactions?: true
   /** Whether its reader can propose an upgrade, and vote on it. */

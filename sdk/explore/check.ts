@@ -22,7 +22,7 @@ import { compile } from '../../chaos/faults/compile.ts'
 import { faultTypeOf } from '../../chaos/faults/table.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
 import { type CompiledFault, endOf } from '../../chaos/model/link-rules.ts'
-import { usualSteadyMs } from '../../chaos/model/run-length.ts'
+import { limitAfterFaultsMs, usualSteadyMs } from '../../chaos/model/run-length.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { findGapObstacles } from '../../chaos/verdict/foresight.ts'
@@ -182,7 +182,7 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
   const neededMs = (changes: Partial<ChaosExperiment['spec']>): number => {
     const { spec } = documents.experiment
     const unlimited = { ...spec, heal: { ...spec.heal, within: undefined }, ...changes }
-    return experimentOn({ ...documents.experiment, spec: unlimited }, documents.testnet).heal.withinMs
+    return limitAfterFaultsMs(experimentOn({ ...documents.experiment, spec: unlimited }, documents.testnet).heal)
   }
   // A node may not have reached its peers between the faults either, and its backoff has then grown all the time.
   const silence = { name: 'all', duration: tenthsText(spanMs), pause: { stagger: '0s' } }

@@ -53,6 +53,7 @@ test('asks for the credentials of a usual port', () => {
   expect([missing, groupsIn(text)]).toEqual(['The API asks for credentials', ['validator a']])
   expect(text).toMatch(/standard: bitcoin.*USER:PASSWORD.*FILL IN/)
   expect(text).toContain('healsWithin: 90s')
+  expect(text).toMatch(/load: .* may spend from the wallet of each node/)
 })
 
 test('writes a skeleton for an unknown API, which is valid once its lines are uncommented', () => {

@@ -1,7 +1,9 @@
 // Writes a Testnet for each chain from what the services of a Compose project have answered, and marks each guess. Pure.
 import { stringify } from 'yaml'
+import { standardApis } from '../../api/client-api.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { apiProbes } from '../../clients/families/probes.ts'
+import { describeApi } from '../../clients/families/specs.ts'
 import { compareNaturally, nodeNameFor } from '../../testnet/selected.ts'
 import type { ProbedPort } from './probe.ts'
 
@@ -140,6 +142,8 @@ function testnetLines(
     ]
     return [`    - name: ${name}`, ...fields.map(line => `      ${line}`)]
   })
+  const standard = standardApis.find(name => name === likelyProbe(nodes[0]!)?.client.exec?.api)
+  const payers = describeApi(standard).payers?.({ addresses: [], startingBlocks: false })
   return [
     `apiVersion: ${API_VERSION}`,
     'kind: Testnet',
@@ -149,6 +153,9 @@ function testnetLines(
     ...Object.entries(known?.spec ?? likelyProbe(nodes[0]!)?.spec ?? {}).map(
       ([field, value]) => `  ${field}: ${inline(value)} # guessed: from the API`,
     ),
+    ...(payers
+      ? [`  load: { rate: 5 } # guessed: Trellis may spend from ${payers}; without this line it sends nothing`]
+      : []),
     ...(groups.some(line => line.endsWith('# client:'))
       ? [
           '  # FILL IN when a block is final: instant, reported or none.',

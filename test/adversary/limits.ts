@@ -10,7 +10,16 @@ import { includedAt, simulatedSends } from './workload.ts'
 
 type Heal = Experiment['heal']
 /** `experiment.ts` draws the times and samples, because the runner reads them. The others need stories of their own, in `defects.ts`. */
-type DrawnElsewhere = 'withinMs' | 'withinBlocks' | 'samples' | 'observeMs' | 'lostBlocks' | 'validators' | 'checks'
+type DrawnElsewhere =
+  | 'withinMs'
+  | 'withinBlocks'
+  | 'steps'
+  | 'askedMs'
+  | 'samples'
+  | 'observeMs'
+  | 'lostBlocks'
+  | 'validators'
+  | 'checks'
 
 /** A limit of `heal` without a draw does not compile. */
 const healDraws: Record<Exclude<keyof Heal, DrawnElsewhere> | 'reorgDepth' | 'phase', Intervention> = {

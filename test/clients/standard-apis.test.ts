@@ -84,6 +84,8 @@ test.skipIf(!(await hasClient('geth')))(
       value: '0xde0b6b3a7640000',
     })
     await expect.poll(() => call('eth_getBalance', address, 'latest'), patiently).not.toBe('0x0')
+    const spared = await walletOf(cli).prepare!({ sparesUser: true })
+    expect(spared).toEqual({ state: 'unable', reason: expect.stringContaining(`it would spend from ${address}`) })
     await expectInclusion(cli)
     await expect
       .poll(async () => {

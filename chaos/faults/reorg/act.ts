@@ -7,7 +7,7 @@ import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs } from '../../history/spans.ts'
 import type { NodeChain } from '../../model/convergence.ts'
 import { type CompiledFault, rowId } from '../../model/link-rules.ts'
-import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../model/run-length.ts'
+import { ALLOWANCE_MS, LEASE_MS, limitAfterFaultsMs, RENEW_MS } from '../../model/run-length.ts'
 import { linkActuator } from '../families/links.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import type { ReorgAction } from './roles.ts'
@@ -154,7 +154,7 @@ class Producers {
       [...this.#limits.keys()].map(async node => {
         if (!kept.includes(node)) return await this.#end(node)
         this.#limits.set(node, heights)
-        await this.#put(node, experiment.heal.withinMs + ALLOWANCE_MS)
+        await this.#put(node, limitAfterFaultsMs(experiment.heal) + ALLOWANCE_MS)
         onLasting(() => this.#end(node))
       }),
     )

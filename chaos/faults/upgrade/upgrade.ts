@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { planName, proposalVote } from '../../../api/governance.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
+import { listed } from '../../../foundation/listed.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { restartPromises } from '../../model/traits.ts'
 import { buildFields, namesBuild, needsOfBuild, withBuildPrograms } from '../families/builds.ts'
@@ -127,6 +128,9 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
     fault.action.plan && !takesProposals
       ? '`upgrade.plan` needs the governance of a Cosmos SDK chain: write the `height` at which these clients halt'
       : undefined,
+  payers: ({ plan }, { nodes }) =>
+    plan &&
+    `the operators of ${listed(nodes.flatMap(({ name, weight }) => (weight > 0 ? name : [])))}, to pass the plan ${plan}`,
   withPrograms: withBuildPrograms,
   trigger: { adds: { halt: true }, wait: beginUpgrade },
   act: runUpgrade,

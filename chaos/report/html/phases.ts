@@ -26,6 +26,6 @@ export function phasesSection(verdict: Verdict): string {
         ),
       ),
     ),
-    note(PHASES_NOTE),
+    ...(verdict.targets.length > 0 ? [note(PHASES_NOTE)] : []),
   )
 }

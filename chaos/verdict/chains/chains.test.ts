@@ -73,6 +73,21 @@ function outcomeOf(record: RunRecord): string {
   return `${result}: ${reason}`
 }
 
+test.each([
+  [25_000, /^failed: on zone, d crashed/],
+  [35_000, /^failed: on hub, d crashed/],
+])('of two proven failures the earlier leads: zone has its own at %i', (at, lead) => {
+  const crashAt = (time: number) => ends(['d'], time, 2, 'panic')
+  expect(outcomeOf(twoChains([], crashAt(30_000), crashAt(at)))).toMatch(lead)
+})
+
+test('a gap is named once, with its testnet unless both have it', () => {
+  const unsigned = testnet({ reportsDoubleSigning: false })
+  const reasons = (onZone: RecordChange) => judge(twoChains([], unsigned, onZone)).gaps?.map(({ reason }) => reason)
+  expect(reasons(unsigned)).toEqual(['the clients report no proofs of double signing'])
+  expect(reasons(all())).toEqual(['on hub, the clients report no proofs of double signing'])
+})
+
 const unpaid = transfer({ arrived: [] })
 const dropped = transfer({ sent: undefined })
 const totals = (locked: string, issued: string) => () => ({ totals: { locked, issued } })

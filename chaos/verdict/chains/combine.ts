@@ -1,10 +1,16 @@
 // Makes one verdict of those on several chains and of the findings on their bridges.
 
 import { mergeRanImages } from '../../../api/ran-images.ts'
-import { type Finding, MAX_EVIDENCE, MAX_PROCESS_LINES, type Verdict, worst } from '../../../api/verdict.ts'
+import {
+  type Finding,
+  type JudgedGap,
+  MAX_EVIDENCE,
+  MAX_PROCESS_LINES,
+  type Verdict,
+  worst,
+} from '../../../api/verdict.ts'
 import { firstLines } from '../../history/wording.ts'
-import { acceptedClause } from '../gaps.ts'
-import { knownClause } from '../known-bugs.ts'
+import { caveatsOf } from '../caveats.ts'
 
 /**
  * Returns the verdict of the whole run. `chains`: each after those on which it depends, so that a cause comes before its consequence.
@@ -16,12 +22,15 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
   const all = chains.map(verdict => withTestnetNamed(verdict, verdict.testnet !== first))
   const gather = <Item>(of: (verdict: Verdict) => readonly Item[] | undefined): Item[] =>
     all.flatMap(it => of(it) ?? [])
-  const gaps = gather(it => it.gaps)
+  const gaps = mergeGaps(chains)
+  const untestedNodes = gather(it => it.untestedNodes)
+  const payers = gather(it => it.payers)
   const known = gather(it => it.known)
   const processes = gather(it => it.processes)
   const images = mergeRanImages(gather(it => it.images).map(it => ({ ...it, users: [...it.users] })))
   const assertions = gather(it => it.assertions)
-  const outcomes = [...all, ...bridges.map(outcomeOf)]
+  const byCause = withCauseFirst(all)
+  const outcomes = [...byCause, ...bridges.map(outcomeOf)]
   const result = worst(...outcomes.map(outcome => outcome.result))
   // Any other doubt may explain a gap.
   const [lead] = outcomes
@@ -30,7 +39,7 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
   const names = chains.map(({ testnet }) => testnet)
   const transfers =
     bridges.map(({ value }) => value).join('; ') || 'no transfer between them was checked, because none has `bridges`'
-  const caveats = knownClause(known.map(({ symptom }) => symptom)) + acceptedClause(gaps)
+  const caveats = caveatsOf({ known, gaps, untestedNodes })
   const { cause: _, ...own } = all.find(({ testnet }) => testnet === first)!
   return {
     ...own,
@@ -46,7 +55,7 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
     findings: [
       ...bridges,
       ...Map.groupBy(
-        gather(it => it.findings),
+        byCause.flatMap(it => it.findings),
         ({ id }) => id,
       )
         .values()
@@ -54,11 +63,35 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
     ],
     remarks: gather(it => it.remarks),
     ...(gaps.length > 0 && { gaps }),
+    ...(untestedNodes.length > 0 && { untestedNodes }),
+    ...(payers.length > 0 && { payers }),
     ...(known.length > 0 && { known }),
     ...(images.length > 0 && { images }),
     ...(assertions.length > 0 && { assertions }),
     ...(processes.length > 0 && { processes: firstLines(processes, MAX_PROCESS_LINES) }),
   }
+}
+
+/** Puts a chain first whose failure is proven before that of the first one that failed, because it cannot be its consequence. */
+function withCauseFirst(chains: readonly Verdict[]): Verdict[] {
+  const timeOf = ({ findings, cause }: Verdict): number | undefined => {
+    const lead = findings.find(({ id }) => id === cause?.finding)
+    return lead?.causedAt ?? lead?.at
+  }
+  const first = chains.find(({ result }) => result === 'failed')
+  const firstAt = (first && timeOf(first)) ?? -Infinity
+  const earlier = chains.filter(it => it.cause?.kind === 'proof' && (timeOf(it) ?? Infinity) < firstAt)
+  return [...new Set([...earlier.sort((a, b) => timeOf(a)! - timeOf(b)!), ...chains])]
+}
+
+/** Returns each gap once. Its reason names the testnets, unless all have it. */
+function mergeGaps(chains: readonly Verdict[]): JudgedGap[] {
+  const all = chains.flatMap(({ testnet, gaps = [] }) => gaps.map(gap => ({ testnet, gap })))
+  return [...Map.groupBy(all, ({ gap }) => JSON.stringify(gap)).values()].map(same => {
+    const { gap } = same[0]!
+    const where = same.length < chains.length ? `on ${same.map(({ testnet }) => testnet).join(' and ')}, ` : ''
+    return { ...gap, reason: where + gap.reason }
+  })
 }
 
 const outcomeOf = ({ id, passed, value, cause }: Finding): Pick<Verdict, 'result' | 'reason' | 'cause'> => ({
@@ -68,7 +101,7 @@ const outcomeOf = ({ id, passed, value, cause }: Finding): Pick<Verdict, 'result
 })
 
 function withTestnetNamed(verdict: Verdict, isOther: boolean): Verdict {
-  const { testnet, reason, findings, targets, remarks, gaps, known, processes, images } = verdict
+  const { testnet, reason, findings, targets, remarks, untestedNodes, payers, known, processes, images } = verdict
   const on = (text: string): string => `on ${testnet}, ${text}`
   const qualified = (nodes: readonly string[]): string[] => nodes.map(node => `${testnet}/${node}`)
   const asInLogs = (nodes: readonly string[]) => (isOther ? qualified(nodes) : nodes)
@@ -89,7 +122,8 @@ function withTestnetNamed(verdict: Verdict, isOther: boolean): Verdict {
       sides: it.sides.map(qualified),
     })),
     remarks: remarks.map(it => ({ ...it, text: on(it.text) })),
-    gaps: gaps?.map(it => ({ ...it, reason: on(it.reason) })),
+    untestedNodes: untestedNodes?.map(({ node, text }) => ({ node: asInLogs([node])[0]!, text: on(text) })),
+    payers: payers?.map(payer => `${payer} (${testnet})`),
     known: known?.map(it => ({ ...it, nodes: asInLogs(it.nodes) })),
     images: images?.map(it => ({ ...it, users: qualified(it.users) })),
     processes: processes?.map(line => `${testnet}: ${line}`),

@@ -9,6 +9,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { findLeaks } from '../../history/leaks.ts'
 import { inFlightMs } from '../../history/spans.ts'
 import { wasDown } from '../../history/timeline.ts'
+import { periodsOf } from '../../history/wording.ts'
 import type { Reachability, TimeSpan } from '../../model/connectivity.ts'
 import { blocksToFinalize, highestHead } from '../../model/convergence.ts'
 import { isLowerBound, type Limit } from '../../model/limits.ts'
@@ -31,7 +32,11 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
     if (phases.length === 0) return [doubts('no-effect', `${limit.during}: the fault was not injected`)]
     return phases.flatMap(judged => {
       const isRunning = judged.spans.some(({ to }) => to >= history.ended)
-      const during = judged.phase.name.replace(/^(?!after$|during\b)/, 'during ').replace(/^\w+$/, '$& the faults')
+      const { name } = judged.phase
+      const during =
+        name === 'after'
+          ? periodsOf(history).after
+          : name.replace(/^(?!during\b)/, 'during ').replace(/^\w+$/, '$& the faults')
       return (limit.is ? [judgeFinality(limit, judged)] : judgeBounds(limit, judged)).map(answer => ({
         ...(!answer.holds && judged.spans[0] && { at: judged.spans[0].from }),
         ...answer,

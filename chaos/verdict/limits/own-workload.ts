@@ -1,15 +1,17 @@
 // Finding: the team's own workload ran throughout. The checks of chaos/verdict/workload/ judge its operations.
 import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { periodsOf } from '../../history/wording.ts'
 import { doubts, type NamedResult, passes } from '../answer.ts'
 
-export function checkOwnWorkload({ record: { ownWorkload, experiment } }: RunHistory): NamedResult[] {
+export function checkOwnWorkload(history: RunHistory): NamedResult[] {
+  const { ownWorkload, experiment } = history.record
   if (!ownWorkload && !experiment.workload) return []
   const { operations = 0, output, problem = operations > 0 ? undefined : 'did not run to the end' } = ownWorkload ?? {}
   const answer = problem
     ? doubts('failed-command', `your workload ${problem}`)
     : passes(`it reported ${plural(operations, 'operation')}`)
-  const limit = 'it reports operations before and after the faults'
+  const limit = `it reports operations before and ${periodsOf(history).after}`
   return [
     {
       id: 'workload',

@@ -7,6 +7,7 @@ import {
   finding,
   forked,
   heal,
+  judgeWith,
   killedForGood,
   type RecordChange,
   samplesOf,
@@ -163,6 +164,13 @@ describe('a node that joins later', () => {
       ),
     )
   const inTheCut = joining({ height: 22 }, 30_000)
+  test('is named as untested if that is after the run, and no tick counts it', () => {
+    const { result, reason, untestedNodes, findings } = judgeWith(joining({ height: 1_000 }))
+    expect([result, reason]).toEqual(['passed', expect.stringMatching(/; not tested: e$/)])
+    expect(untestedNodes).toEqual([{ node: 'e', text: expect.stringContaining('it joins at height 1000') }])
+    const counts = findings.flatMap(({ checked }) => (checked?.unit === 'node' ? checked.count : []))
+    expect(new Set(counts)).toEqual(new Set([4]))
+  })
   testFinding('healed', [
     ['joins during the partition', 'passed', 'e joined, and had caught up after 2.0 s', inTheCut],
     ['had joined before the run', 'passed', '', joining({ height: 1 }, 0, 0)],
@@ -172,7 +180,7 @@ describe('a node that joins later', () => {
       ' 850 ms after the last fault',
       joining({ at: 43_000 }, 44_000, 9_000),
     ],
-    ['is due long after the run', 'passed', 'e was not tested: it joins at height 1000', joining({ height: 1_000 })],
+    ['is due long after the run', 'passed', '', joining({ height: 1_000 })],
     ['is due soon', 'too-short', 'and the run ended before that', joining({ height: 55 })],
     [
       'was due just before the end',

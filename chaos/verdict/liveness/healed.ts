@@ -1,6 +1,7 @@
 // Finding: all nodes were back on one growing chain within `heal.within`, and stayed on it.
 
 import { type JoinTime, joinText } from '../../../api/join-time.ts'
+import type { Verdict } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
@@ -12,7 +13,7 @@ import { JOIN_MS } from '../../history/newcomers.ts'
 import { deepestReorgs } from '../../history/reorgs.ts'
 import { heightAt, problemTexts, type RunRound } from '../../history/rounds.ts'
 import { mayAddUp, overruns } from '../../history/spans.ts'
-import { moment, withoutUpgradeText } from '../../history/wording.ts'
+import { healLimitText, moment, periodsOf, withoutUpgradeText } from '../../history/wording.ts'
 import { highestHead, isOneHead } from '../../model/convergence.ts'
 import { observeMs, settleMs } from '../../model/run-length.ts'
 import {
@@ -32,9 +33,9 @@ import { haltedHeight, stateOf } from './network-state.ts'
 export function checkHealed(history: RunHistory): CheckResult {
   const { faults, record, after } = history
   if (!faults) return { answers: [] }
-  const limit = `one head on all nodes within ${span(record.experiment.heal.withinMs)}, and from then on`
+  const limit = `one head on all nodes within ${healLimitText(record.experiment)}, and from then on`
   const last = after.at(-1)
-  if (!last) return { answers: [doubts('too-short', 'there are no samples from after the faults')], limit }
+  if (!last) return { answers: [doubts('too-short', `there are no samples from ${periodsOf(history).after}`)], limit }
   const heal = healOf(history)
   const steps = healSteps(history)
   const deepest = deepestReorgs(history, { from: faults.from, to: Infinity })
@@ -54,9 +55,16 @@ export function checkHealed(history: RunHistory): CheckResult {
       ...Object.fromEntries(steps.map(({ figure, ms }) => [figure, ms])),
       deepestBlocks,
     },
-    evidence: steps.map(({ ms, what }) => `${span(ms)} after the last fault: ${what}`),
-    remarks: [...untestedNewcomers(history), ...(deepestBlocks > 0 ? [reorg] : [])],
+    evidence: steps.map(({ ms, what }) => `${span(ms)} ${periodsOf(history).afterLast}: ${what}`),
+    remarks: [...(deepestBlocks > 0 ? [reorg] : []), ...raisedLimitRemark(history, heal)],
   }
+}
+
+/** Says so if the heal was in time only because Trellis has raised its limit. */
+function raisedLimitRemark({ record: { experiment }, faults, deadline }: RunHistory, heal: Heal | undefined): string[] {
+  const { askedMs = Infinity } = experiment.heal
+  if (!heal || heal.at > deadline || heal.at - faults!.to <= askedMs) return []
+  return [`the heal took ${span(heal.at - faults!.to)}, and its limit was ${healLimitText(experiment)}`]
 }
 
 function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer {
@@ -64,7 +72,7 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
   const height = haltedHeight(history)
   const what =
     height === undefined ? 'all nodes were on one chain' : `the chain stood still at height ${height}, and resumed`
-  const text = `${what} ${span(at - faults!.to)} after the last fault`
+  const text = `${what} ${span(at - faults!.to)} ${periodsOf(history).afterLast}`
   if (at <= deadline) return passes(text + withoutUpgradeText(history))
   const before = after.findLast(round => round.at < last.at)
   if (!before || before.at + POLL_MS <= deadline)
@@ -178,11 +186,14 @@ function isWorthWaiting({ rounds, lastRoundAt, faults, record }: RunHistory, { h
 }
 
 /** Names the nodes that join too late for this run. */
-const untestedNewcomers = (history: RunHistory): string[] =>
+export const untestedNewcomers = (history: RunHistory): NonNullable<Verdict['untestedNodes']> =>
   [...history.newcomers].flatMap(([node, { joins, dueAt, answeredAt }]) =>
     (dueAt ?? answeredAt) !== undefined || isWorthWaiting(history, joins)
       ? []
-      : `${node} was not tested: it ${joinText(joins)}, after this run; lengthen \`heal.observe\` to wait for it`,
+      : {
+          node,
+          text: `${node} was not tested: it ${joinText(joins)}, after this run; lengthen \`heal.observe\` to wait for it`,
+        },
   )
 
 /** The network may heal around a ban, so no other finding has to show it. A validator whose twin has run did sign twice. */

@@ -1,7 +1,7 @@
 // Describes the state of the network for the findings on a halt and on the heal. It decides nothing.
 
 import { shortHash } from '../../../api/hash.ts'
-import { plural, span } from '../../../foundation/format.ts'
+import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { ancestry, headOfChain } from '../../history/blocks.ts'
 import { SPELL_MS } from '../../history/constants.ts'
@@ -10,7 +10,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { whySilent } from '../../history/process-lines.ts'
 import { heightAt, problemTexts, type RunRound } from '../../history/rounds.ts'
 import { timelineOf } from '../../history/timeline.ts'
-import { outsiders } from '../../history/wording.ts'
+import { healLimitText, outsiders } from '../../history/wording.ts'
 import {
   chainOf,
   type HeadGroup,
@@ -59,7 +59,7 @@ export function stateOf(history: RunHistory, round: RunRound) {
     text: lost ? `${first}, and ${lost}` : first,
     nodes: [...troubled, ...astray],
     evidence: [...(groups.length > 1 ? heads.slice(0, 3) : []), ...others, ...lonely.map(({ text }) => text)],
-    limit: `\`heal.within\` is ${span(history.record.experiment.heal.withinMs)}`,
+    limit: `\`heal.within\` is ${healLimitText(history.record.experiment)}`,
     troubled,
   }
 }

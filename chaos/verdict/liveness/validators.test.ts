@@ -64,7 +64,7 @@ const reports = (at: number, fromHeight: number) =>
 describe('in a rotation', () =>
   testFindingAfter('validators', all(grows(), turns), [
     ['all take their turns', 'passed', '4 validators produced blocks'],
-    ['one misses five', 'promise', 'no block of d in the last 22 blocks', stops(48)],
+    ['one misses five', 'promise', 'no block of d in the last 22 blocks; its last one came', stops(48)],
     ['one misses four', 'too-short', 'no block of d in the last 18 blocks', stops(52)],
     ['one misses one', 'passed', '', stops(64)],
     ['one misses five on a late machine', 'late-machine', '', stops(48), lateBy(0.3)],

@@ -172,7 +172,9 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
       ? [(USUAL_TURNS * total) / weight, (MISSED_TURNS * total) / weight]
       : [blocksFor(DOUBTED_BELOW), blocksFor(FAILS_BELOW)]
     const leftOut = [...blocks.known.values()].filter(({ maker, madeAt }) => maker === name && madeAt > from).length
-    const text = `the chain has no block of ${name} in the last ${plural(count, testnet.blocks === 'slots' ? 'slot' : 'block')}, since ${moment(history, from)}${leftOut > 0 ? `, although it produced ${leftOut}` : ''}`
+    const lastAt = keptBlocks(history).findLast(({ maker }) => maker === name)?.madeAt
+    const last = lastAt === undefined ? 'it has none from this run' : `its last one came ${moment(history, lastAt)}`
+    const text = `the chain has no block of ${name} in the last ${plural(count, testnet.blocks === 'slots' ? 'slot' : 'block')}${leftOut > 0 ? `, although it produced ${leftOut}` : ''}; ${last}`
     const rule = isRotation
       ? `its turn came ${Math.floor((count * weight) / total)} times`
       : `that is no chance (binomial test, p < ${FAILS_BELOW})`

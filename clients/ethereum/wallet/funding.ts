@@ -2,7 +2,8 @@
 // transaction, to the treasury. Each step follows from the state of the chain, so a later run uses what is left.
 
 import { z } from 'zod'
-import type { WalletPreparation } from '../../../api/wallet.ts'
+import { type PreparationRequest, type WalletPreparation, withoutPermission } from '../../../api/wallet.ts'
+import { MAX_PAYERS } from '../../../api/wallet-calls.ts'
 import { COUNTER_CREATION, type EthereumAccount, type EthereumAccounts } from '../preset/accounts.ts'
 import { unlessRefused } from '../rpc.ts'
 import type { BatchingRpc } from './batches.ts'
@@ -18,7 +19,6 @@ const LEAST_COST_WEI = 10n ** 6n
 const AMPLE_GAS = 300_000n
 const BLOCK_WITHIN_MS = 60_000
 const POOLED_WITHIN_MS = 5_000
-const MAX_PAYERS = 64
 /** The user, or another node that funds its load, was faster. */
 const NONCE_TAKEN = /nonce too low|OldNonce|replacement/i
 const NO_PAYER = 'write a funded account in `exec.accounts`'
@@ -54,7 +54,7 @@ export class EthereumFunding {
   }
 
   /** Takes the next step. `gas`: the most that a transaction of the workload takes. */
-  async step(offer: GasOffer, gas: bigint, budget: bigint | undefined): Promise<WalletPreparation> {
+  async step(offer: GasOffer, gas: bigint, request: PreparationRequest): Promise<WalletPreparation> {
     const sender = this.#sender
     const awaited = this.#awaited
     const { senders, treasury } = this.#accounts
@@ -78,7 +78,7 @@ export class EthereumFunding {
     const calls = await this.#plan(poor, { funds, cost, price: offer.price, isFirst: nonce === 0n })
     if (calls.some(({ to }) => to)) return await this.#sendAll(treasury, nonce, calls, offer)
     if (poor.length < senders.length) return { state: 'ready' }
-    const drawn = await this.#draw(offer, cost, budget)
+    const drawn = await this.#draw(offer, cost, request)
     if (drawn.state === 'waiting' || offer.price > 0n) return drawn
     // On a free chain the workload can do without money.
     const created = await this.#sendAll(treasury, nonce, calls, offer)
@@ -115,7 +115,7 @@ export class EthereumFunding {
   }
 
   /** Moves at most a quarter of the richest payer's balance to the treasury. */
-  async #draw(offer: GasOffer, cost: bigint, budget: bigint | undefined): Promise<WalletPreparation> {
+  async #draw(offer: GasOffer, cost: bigint, { budget, sparesUser }: PreparationRequest): Promise<WalletPreparation> {
     const sender = this.#sender
     const unlocked = this.#payers ? [] : await unlessRefused(this.#rpc.ask(z.array(z.string()), 'eth_accounts'))
     const payers = (this.#payers ?? unlocked?.map(address => ({ address })) ?? []).slice(0, MAX_PAYERS)
@@ -124,13 +124,14 @@ export class EthereumFunding {
     const richest = known.sort((a, b) => Number(a.balance - b.balance)).at(-1)
     if (!richest) return { state: 'unable', reason: `the client has no account; ${NO_PAYER}` }
     const { payer, balance } = richest
+    if (sparesUser) return withoutPermission([payer.address])
     const least = 4n * LEAST_SHARE * cost
     if (balance / 4n < least)
       return { state: 'unable', reason: `${payer.address} cannot pay with less than ${4n * least} wei; ${NO_PAYER}` }
     const to = this.#accounts.treasury.address
     const gas = (await unlessRefused(sender.gasFor(payer, { to, value: 1n }))) ?? AMPLE_GAS
     const fee = gas * offer.price
-    const limits = budget === undefined ? [cost * ADVANCE.generous] : [cost * ADVANCE.thrifty, budget - fee]
+    const limits = budget === undefined ? [cost * ADVANCE.generous] : [cost * ADVANCE.thrifty, BigInt(budget) - fee]
     const value = limits.reduce((lowest, limit) => (limit < lowest ? limit : lowest), balance / 4n)
     if (value < least)
       return {
@@ -138,7 +139,8 @@ export class EthereumFunding {
         reason: `funding takes ${least + fee} wei, and may take ${budget}; raise spec.load.limit.fees`,
       }
     const sent = await this.#sendAll(payer, await sender.nonceOf(payer, 'pending'), [{ to, value, gas }], offer)
-    return { ...sent, cost: String(value + fee), ...(sent.reason && { reason: `${sent.reason}; ${NO_PAYER}` }) }
+    const outcome = sent.reason ? { reason: `${sent.reason}; ${NO_PAYER}` } : { payers: [payer.address] }
+    return { ...sent, cost: String(value + fee), ...outcome }
   }
 
   /** Sends the calls up to the first payment that the node does not accept. It goes on without a refused contract. */

@@ -4,7 +4,14 @@
 import { crc32 } from 'node:zlib'
 import { z } from 'zod'
 import type { BlockRef } from '../../../api/observation.ts'
-import type { SendRequest, SentTransaction, UnsentOrder, Wallet, WalletQuery } from '../../../api/wallet.ts'
+import type {
+  PreparationRequest,
+  SendRequest,
+  SentTransaction,
+  UnsentOrder,
+  Wallet,
+  WalletQuery,
+} from '../../../api/wallet.ts'
 import { apiTargetOf } from '../../observer/api-target.ts'
 import type { ObservedNode } from '../../observer/observed-node.ts'
 import {
@@ -75,12 +82,12 @@ export class EthereumWallet implements Wallet {
     return { accounts, keys: this.#reader.keys, queries, batch: BATCH, maxPending: MAX_PENDING }
   }
 
-  async prepare({ budget }: Pick<SendRequest, 'budget'>) {
-    this.#wanted.isThrifty = budget !== undefined
+  async prepare(request: PreparationRequest) {
+    this.#wanted.isThrifty = request.budget !== undefined
     this.#quoted = undefined
     const { offer, mostGas } = await this.#quote()
     if (offer.hasSoared) return { state: 'waiting' } as const
-    return await this.#funding.step(offer, mostGas, budget === undefined ? undefined : BigInt(budget))
+    return await this.#funding.step(offer, mostGas, request)
   }
 
   async cursors(accounts: readonly number[]) {
