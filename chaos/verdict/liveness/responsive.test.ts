@@ -35,7 +35,7 @@ const runnerWaits =
   run => {
     run.contention = [{ at: 50_000, share }]
     run.usage = names.flatMap(node =>
-      [45_000, 60_000].map(at => ({ node, at, cpuMs: at, rssBytes: 1, waitMs: at / 5 })),
+      [45_000, 60_000].map(at => ({ node, at, cpuMs: at, memoryBytes: 1, diskBytes: 1, waitMs: at / 5 })),
     )
   }
 const sidecarsReport: RecordChange = run => {

@@ -1532,7 +1532,7 @@ spec:
                                   minLength: 1
                                   maxLength: 128
                               accounts:
-                                description: "The accounts that your genesis funds, for `trellis env` and the library; the first group that lists any counts. With `api: ethereum`, and with `api: cometbft` on a chain of the Cosmos SDK, the richest one moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. Default: the preset's. At most 64 items."
+                                description: "The accounts that your genesis funds, for `trellis env` and the library; the first group that lists any counts. Trellis spends from them only if the file has `spec.load`. With `api: ethereum`, the richest one then moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. With `api: cometbft` on a chain of the Cosmos SDK, they all send transfers to each other. Default: the preset's. At most 64 items."
                                 maxItems: 64
                                 type: array
                                 items:
