@@ -12,12 +12,17 @@ import { CLOCK_MS, POLL_MS, SPELL_MS } from './constants.ts'
 import { respondsWithinMs } from './heal.ts'
 import type { RunHistory } from './history.ts'
 import { oncePerHistory } from './once.ts'
+import type { RunRound } from './rounds.ts'
 import { lastIndexUpTo } from './spans.ts'
 import { hasEventGap, timelineOf } from './timeline.ts'
 
 export interface HeadRange {
   /** The newest block that was on the node's chain all the time. */
   readonly floor: TreeBlock | undefined
+  /** The heads that it showed, each once. The last one is that of its last answer. */
+  readonly heads: readonly TreeBlock[]
+  /** The rounds from its first answer to its last. */
+  readonly rounds: readonly RunRound[]
   /** The heights of the oldest state that `readLag` allows it to serve, and of the newest one that it can have had. */
   readonly low: number
   readonly high: number
@@ -31,6 +36,8 @@ export interface HeadRange {
 
 const anywhere: HeadRange = {
   floor: undefined,
+  heads: [],
+  rounds: [],
   low: 0,
   high: 0,
   isCertain: false,
@@ -96,8 +103,9 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
     const after = seen.at(-1)!
     const time = { from: before.at - CLOCK_MS, to: after.at + CLOCK_MS }
     const overlaps = ({ from, to }: TimeSpan): boolean => from <= (answers[soon]?.at ?? Infinity) && to >= time.from
-    const had = [...seen.map(it => it.status.head), ...events.slice(eventsUpTo(hadBy[first]!), eventsUpTo(time.to))]
-    const floor = had.map(({ hash }) => tree.find(hash)).reduce(sharedBlock)
+    const shown = [...events.slice(eventsUpTo(hadBy[first]!), eventsUpTo(time.to)), ...seen.map(it => it.status.head)]
+    const had = [...new Set(shown.map(({ hash }) => tree.find(hash)).reverse())].reverse()
+    const floor = had.reduce(sharedBlock)
     let oldest = floor
     for (let lag = 0; oldest && oldest.height > 0 && lag < readLag; lag++) oldest = oldest.parent
     const isAtWork = answers
@@ -111,6 +119,8 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
     const highest = highestMade(highestByRound[after.round]!, answers[soon - 1]?.at ?? after.at)
     return {
       floor,
+      heads: had.filter(head => head !== undefined),
+      rounds: history.rounds.slice(before.round, after.round + 1),
       low: oldest?.height ?? Math.max(0, before.chain.height - readLag),
       high: tree.levels[indexAtHeight(tree.levels, highest) + 1]?.height ?? highest,
       isCertain: !!oldest && last < answers.length && isAtWork && !mayBeStarting && !ends.some(overlaps),

@@ -108,11 +108,11 @@ export class StateReplay {
     return stretch.getOrInsertComputed(key, () => ({ base: {}, added: 0n }))
   }
 
-  /** Yields all states that a key has on any branch from one height to another. */
-  *statesBetween(key: string, low: number, high: number): Generator<KeyState> {
-    for (const block of this.#tree.at(low)) yield this.stateAt(key, block)
-    yield* within(this.#versions.get(key)!, low, high)
-    for (const block of within(this.#breaks, low, high)) yield this.stateAt(key, block)
+  /** Yields all states that a key has from one height to another, after the blocks that count. */
+  *statesBetween(key: string, low: number, high: number, counts = (_: TreeBlock) => true): Generator<KeyState> {
+    for (const block of this.#tree.at(low)) if (counts(block)) yield this.stateAt(key, block)
+    for (const version of within(this.#versions.get(key)!, low, high)) if (counts(version.block)) yield version
+    for (const block of within(this.#breaks, low, high)) if (counts(block)) yield this.stateAt(key, block)
   }
 
   #apply(block: TreeBlock, change: StateChange, by: string): void {

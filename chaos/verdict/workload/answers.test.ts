@@ -339,6 +339,70 @@ testFindingAfter('transactions', all(chain, accepted), [
   ['their predecessor is in no block', 'passed', '', refused({ follows: 'r45' })],
 ])
 
+/** Another branch has the blocks rN from this height to `tip`. Each has the transaction uN, which sets `slot` to wN. */
+const branch =
+  (height: number, tip: number): RecordChange =>
+  run => {
+    for (let own = height; own <= tip; own++) {
+      const transactions = [{ id: `u${own}`, changes: [{ key: 'slot', set: `w${own}` }], events: [`paid ${own}`] }]
+      const parent = own === height ? `m${height - 1}` : `r${own - 1}`
+      run.blockReadings!.push({ ...at(10, 'a'), hash: `r${own}`, parent, height: own, transactions })
+    }
+  }
+/** From this second on the node shows this block as its head. */
+const standsAt =
+  (second: number, hash: string, height: number, node = 'b'): RecordChange =>
+  run => {
+    const head = { hash, height }
+    for (const sample of run.samples)
+      if (sample.node === node && sample.at >= 1_000 * second)
+        sample.status = { ...sample.status!, head, finalized: { hash: 'm0', height: 0 }, recent: [hash] }
+    run.events = run.events.filter(it => it.node !== node || it.event.at < 1_000 * second)
+  }
+const polled = all(testnet({ finality: 'none' }), run => {
+  for (const { event } of run.events) if (event.kind === 'block') event.from = 'unknown'
+})
+const longBranch = branch(20, 60)
+const inBranch = lookup(50, 'u25', { height: 25, block: 'r25' })
+const eventInBranch = did({
+  kind: 'events',
+  outcome: 'ok',
+  ...at(50),
+  fromHeight: 25,
+  toHeight: 25,
+  events: [{ id: 'u25', height: 25, event: 'paid 25' }],
+})
+
+testFindingAfter('lookups', found, [
+  ['a block of a longer branch', 'proof', 'u25 is in block 25 (r25), but its chain had another', longBranch, inBranch],
+  ['only its height', 'proof', 'u25 is in block 25', longBranch, lookup(50, 'u25', { height: 25 })],
+  ['polls cannot hide a branch that no node is on', 'proof', 'u25', longBranch, inBranch, polled],
+  ['they can hide a rival', 'passed', 'cannot tell for 1', longBranch, inBranch, polled, standsAt(40, 'r55', 55, 'c')],
+  ['the node is on that branch', 'passed', '2 lookups', longBranch, inBranch, standsAt(40, 'r55', 55)],
+  [
+    'it has just left the branch',
+    'passed',
+    '1 lookup agreed with the blocks, cannot tell for 1',
+    longBranch,
+    standsAt(47, 'r55', 55),
+    lookup(50, 't30', { height: 30 }),
+  ],
+  [
+    'a block above its head',
+    'proof',
+    'its head was at height 20',
+    standsAt(40, 'm20', 20),
+    lookup(50, 't30', { height: 30 }),
+  ],
+  ['the next block', 'passed', 'cannot tell for 1', standsAt(40, 'm29', 29), lookup(50, 't30', { height: 30 })],
+])
+testFindingAfter('reads', all(chain, opened), [
+  ['the state of another branch', 'proof', '"w50"', longBranch, read(50, 'slot', 'w50')],
+  ['that of its own', 'passed', '2 reads', longBranch, standsAt(40, 'r50', 50), read(50, 'slot', 'w50')],
+  ['a state above its head', 'proof', '"v30"', standsAt(40, 'm20', 20), read(50, 'slot', 'v30')],
+  ['the events of another branch', 'proof', 'of u25 instead of', longBranch, eventInBranch],
+])
+
 const workloadWith =
   (queries: ('read' | 'lookup')[], lookups = { due: 0, made: 0 }): RecordChange =>
   run => {
@@ -385,6 +449,16 @@ test.each([
 ])('the symptom of misses in %s', (_, symptoms, change) => {
   const { answers } = checkLookups(historyWith(found, missed, change))
   expect(answers.filter(({ holds }) => !holds).map(({ symptom }) => symptom)).toEqual(symptoms)
+})
+
+test.each([
+  ['a crash took the block', 'found-above-head-after-crash', all(downFrom(30_600), standsAt(35, 'm20', 20))],
+  ['the block is newer than the crash', 'wrong-lookup', all(downFrom(22_600), standsAt(35, 'm20', 20))],
+  ['the shutdown was clean', 'wrong-lookup', all(killed(30), shutDown, standsAt(31, 'm20', 20))],
+  ['another block has taken its place', 'wrong-lookup', all(downFrom(30_600), longBranch, standsAt(35, 'r55', 55))],
+])('the symptom of a block that is not on the chain of the node, if %s', (_, symptom, change) => {
+  const { answers } = checkLookups(historyWith(found, change, lookup(50, 't30', { height: 30, block: 'm30' })))
+  expect(answers.filter(({ holds }) => !holds)).toMatchObject([{ symptom }])
 })
 
 test('a pass says which blocks a restarted node was not asked about, and when reads ended early', () => {

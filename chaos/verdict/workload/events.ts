@@ -4,7 +4,7 @@ import { hashKey, shortHash } from '../../../api/hash.ts'
 import type { OperationOf } from '../../../api/operations.ts'
 import { plural } from '../../../foundation/format.ts'
 import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
-import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
+import { indexRangeOf, mayHaveHad } from '../../history/branches.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { declaredEffects } from '../../history/replay.ts'
@@ -53,12 +53,12 @@ function firstDifference(expected: Events, seen: Events): number {
 
 /** Judges each height by itself, because a reorg may come in the middle of an answer. */
 export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTally): void {
-  const { node, start, end, fromHeight, toHeight, outcome, events } = query
+  const { node, fromHeight, toHeight, outcome, events } = query
   if (outcome !== 'ok' || !events) return void tally.cannotTell(query, 'error')
   if (!history.full.includes(node)) return void tally.cannotTell(query, 'restart')
   const tree = blockTreeOf(history)
   const expectedAt = expectedEventsOf(history)
-  const range = headRangesOf(history)(node, start - indexWithinMs(history.record.testnet), end)
+  const range = indexRangeOf(history, query)
   const reaching = range.isCertain && !range.wasSlowed ? range.low : 0
   const outside = events.find(({ height }) => height < fromHeight || height > toHeight)
   if (outside)
@@ -81,7 +81,7 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
   let isSuspect = false
   for (const height of heights) {
     const seen = byHeight.get(height) ?? []
-    const blocks = tree.at(height, reaching)
+    const blocks = tree.at(height, reaching).filter(block => mayHaveHad(history, range, block))
     const lists = blocks.flatMap(block => expectedAt(block, height) ?? [undefined])
     if (lists.some(list => list && firstDifference(list, seen) < 0)) hasAgreed = true
     else if (lists.length === 0 || lists.includes(undefined)) continue

@@ -7,13 +7,15 @@ import { percentText, plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
 import { madeAfter } from '../../history/blocks.ts'
+import { indexRangeOf, isAboveHeads, mayHaveHad, wasOnBranch } from '../../history/branches.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
-import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
+import { indexWithinMs } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts'
+import type { NodeExit } from '../../journal/record.ts'
 import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
 import { judgeLookupErrors } from './errors.ts'
@@ -49,11 +51,16 @@ export function checkLookups(history: RunHistory): CheckResult {
     own.foundAt = Math.max(own.foundAt, start)
     tally.counts.right += count
   }
+  const countOffBranch = (lookup: Lookup, block: TreeBlock): void => {
+    const crashedAt = findCrashAbove(history, lookup, block)
+    tally.wrong(lookup, `branch ${crashedAt}`, () => offBranch(history, lookup, block, crashedAt))
+  }
 
   for (const batch of batches) {
-    const block = tree.find(batch.block)?.results
-    if (block && batch.outcome === 'ok') countFound(batch, block, batch.count)
-    else tally.cannotTell(batch, 'unread', batch.count)
+    const block = tree.find(batch.block)
+    if (block?.results && batch.outcome === 'ok' && wasOnBranch(history, batch, block))
+      countFound(batch, block.results, batch.count)
+    else tally.cannotTell(batch, block?.results ? 'branch' : 'unread', batch.count)
   }
   for (const lookup of single) {
     const executions = log.find(lookup.id)?.executions ?? []
@@ -61,10 +68,12 @@ export function checkLookups(history: RunHistory): CheckResult {
     else if (lookup.found !== 'block')
       for (const { block } of executions) answersOf(lookup.node, block).misses.push(lookup)
     else {
-      const place = judgePlace(history, lookup, executions)
-      if (place === 'unknown') tally.suspect(lookup, 'unread')
-      else if (place === 'wrong') tally.wrong(lookup, 'place', () => misplaced(history, lookup, executions))
-      else countFound(lookup, place, 1)
+      const named = findNamedBlocks(history, lookup, executions)
+      const right = named.find(block => wasOnBranch(history, lookup, block))
+      if (right) countFound(lookup, right.results!, 1)
+      else if (!isMisplaced(history, lookup, named)) tally.suspect(lookup, named[0] ? 'branch' : 'unread')
+      else if (named[0]) countOffBranch(lookup, named[0])
+      else tally.wrong(lookup, 'place', () => misplaced(history, lookup, executions))
     }
   }
   judgeImpliedExecutions(history, tally)
@@ -112,29 +121,65 @@ function unreviewedBlocks(history: RunHistory, byBlock: ReadonlyMap<ReadBlock, M
 const firstSinceFaults = ({ faults }: RunHistory, misses: readonly Lookup[]): Lookup =>
   misses.find(({ start }) => faults && start > faults.to) ?? misses.at(-1)!
 
-/** Returns the block in which the node has rightly found the transaction. Of repeated bytes, it may name any copy. */
-function judgePlace(history: RunHistory, lookup: Lookup, executions: readonly RecordedExecution[]) {
-  const { node, start, end, block: hash, height, succeeded } = lookup
+/** Returns the blocks of the executions that the answer describes. Of repeated bytes, the node may name any copy. */
+function findNamedBlocks(history: RunHistory, lookup: Lookup, executions: readonly RecordedExecution[]): TreeBlock[] {
+  const { block: hash, height, succeeded } = lookup
   const tree = blockTreeOf(history)
-  // An index has as long to forget a reverted block as to learn a new one.
-  const range = headRangesOf(history)(node, start - indexWithinMs(history.record.testnet), end)
-  const reaching = range.isCertain && !range.wasSlowed ? range.low : 0
-  const named = hash === undefined ? undefined : tree.find(hash)
-  const right = executions.find(({ block, result: { failure, receipt, changes } }) => {
-    const isNamed = (hash === undefined || named?.results === block) && (height ?? block.height) === block.height
+  const named = executions.filter(({ block, result: { failure, receipt, changes } }) => {
+    const isNamed =
+      (hash === undefined || tree.find(hash)?.results === block) && (height ?? block.height) === block.height
     // A block that lists only ids does not say which of them failed.
     const mayHaveFailed = failure !== undefined || (receipt === undefined && !changes)
-    const hasResult = succeeded === undefined || (succeeded ? failure === undefined : mayHaveFailed)
-    return isNamed && hasResult && tree.find(block.hash)!.tip.height >= reaching
+    return isNamed && (succeeded === undefined || (succeeded ? failure === undefined : mayHaveFailed))
   })
-  if (right) return right.block
-  if (!history.full.includes(node)) return 'unknown'
-  if (named) return named.results ? 'wrong' : 'unknown'
-  if (!range.isCertain || height === undefined || (range.mayHaveUnseen && height > reaching)) return 'unknown'
-  const possible = tree.at(height, reaching)
-  const isRuledOut = height > range.high + 1 || (possible.length > 0 && possible.every(({ results }) => results))
-  return isRuledOut ? 'wrong' : 'unknown'
+  return named.map(({ block }) => tree.find(block.hash)!)
 }
+
+/** Tells whether an answer is wrong that names no block which the node was seen with. */
+function isMisplaced(history: RunHistory, lookup: Lookup, named: readonly TreeBlock[]): boolean {
+  const { node, block: hash, height } = lookup
+  const tree = blockTreeOf(history)
+  const range = indexRangeOf(history, lookup)
+  const reaching = range.isCertain && !range.wasSlowed ? range.low : 0
+  const isPossible = (block: TreeBlock): boolean => block.tip.height >= reaching && mayHaveHad(history, range, block)
+  if (!history.full.includes(node) || named.some(isPossible)) return false
+  const block = hash === undefined ? undefined : tree.find(hash)
+  if (block) return block.results !== undefined
+  if (!range.isCertain || height === undefined) return false
+  if (named.length > 0 && isAboveHeads(history, range, height)) return true
+  if (range.mayHaveUnseen && height > reaching) return false
+  const possible = tree.at(height).filter(isPossible)
+  return height > range.high + 1 || (possible.length > 0 && possible.every(({ results }) => results))
+}
+
+/** Returns the answer on a lookup that describes a true execution, but in a block that is not on the node's chain. */
+function offBranch(history: RunHistory, lookup: Lookup, block: TreeBlock, crashedAt: number | undefined): Answer {
+  const { node, id, end } = lookup
+  const head = indexRangeOf(history, lookup).heads.at(-1)!
+  const place = `block ${block.height} (${shortHash(block.results!.readings[0]!.hash)})`
+  const truth =
+    block.height > head.height ? `its head was at height ${head.height}` : 'its chain had another block there'
+  const cause = crashedAt === undefined ? '' : ' after a crash'
+  return fails('proof', {
+    text: `${node} said ${moment(history, end)} that ${shortHash(id)} is in ${place}, but ${truth}${cause}`,
+    limit: `a node names only blocks of its chain, ${span(indexWithinMs(history.record.testnet))} after a change (\`promises.indexWithin\`)`,
+    at: end,
+    nodes: [node],
+    operations: withSend(history, lookup),
+    symptom: 'wrong-lookup',
+    ...(crashedAt !== undefined && { symptom: 'found-above-head-after-crash', causedAt: crashedAt }),
+  })
+}
+
+/** Returns when the node crashed, if the block is older than that and still above its head. */
+function findCrashAbove(history: RunHistory, lookup: Lookup, { height, results }: TreeBlock): number | undefined {
+  if (indexRangeOf(history, lookup).heads.some(head => head.height >= height)) return undefined
+  const madeAt = madeAfter(blocksByKey(history).get(results!.hash))
+  const own = history.record.exits?.filter(({ node, at }) => node === lookup.node && at < lookup.end) ?? []
+  return own.find(exit => isUnclean(exit) && madeAt <= exit.at + SPELL_MS)?.at
+}
+
+const isUnclean = (exit: NodeExit): boolean => isCrash(exit) || !stopSignalOf(exit)
 
 const withSend = (history: RunHistory, lookup: Lookup) => [
   ...(workloadOf(history).log.find(lookup.id)?.sends.slice(0, 1) ?? []),
@@ -188,7 +233,7 @@ function findCrashAt(history: RunHistory, node: string, { height, results }: Tre
     const exits = history.record.exits?.filter(exit => exit.node === node && isBetween(exit.at)) ?? []
     if (exits.length === 0) return stops.find(({ from }) => isBetween(from))?.from ?? before.at
     // The next process may have synced many blocks before its first answer.
-    const crash = exits.find(exit => (isCrash(exit) || !stopSignalOf(exit)) && madeAt <= exit.at + SPELL_MS)
+    const crash = exits.find(exit => isUnclean(exit) && madeAt <= exit.at + SPELL_MS)
     if (crash) return crash.at
   }
   return undefined

@@ -3,6 +3,7 @@
 import { type OperationOf, OWN_KEY_PREFIX } from '../../../api/operations.ts'
 import { plural } from '../../../foundation/format.ts'
 import { blockTreeOf, sharedBlock, type TreeBlock } from '../../history/block-tree.ts'
+import { indexRangeOf, mayHaveHad } from '../../history/branches.ts'
 import { DEEP_BLOCKS, NOTICED_WITHIN_MS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import { type HeadRange, headRangesOf } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -146,10 +147,13 @@ class ReadJudge {
     return !receiptsShowFees && this.#writes.get(key)!.movements.some(({ feeLimit }) => feeLimit !== 0n)
   }
 
-  #statesOf({ key, height }: Read, { low, high, isCertain }: HeadRange): Iterable<KeyState> {
-    if (height === undefined) return this.#replay.statesBetween(key, low, high)
+  #statesOf(read: Read, { low, high, isCertain }: HeadRange): Iterable<KeyState> {
+    const { key, height } = read
+    const recent = indexRangeOf(this.#history, read)
+    const isOnBranch = (block: TreeBlock): boolean => mayHaveHad(this.#history, recent, block)
+    if (height === undefined) return this.#replay.statesBetween(key, low, high, isOnBranch)
     const blocks = blockTreeOf(this.#history).at(height, isCertain ? low : 0)
-    return blocks.map(block => this.#replay.stateAt(key, block))
+    return blocks.filter(isOnBranch).map(block => this.#replay.stateAt(key, block))
   }
 
   #parse(key: string, value: string | null): Value {

@@ -39,6 +39,7 @@ export const unjudgedCauses = {
   unread: 'were about a block or a first value that the record lacks',
   restart: 'came while the head of the node was unknown, as around a restart',
   unseen: 'may have come from a block that nobody saw',
+  branch: 'named a block that the node had just left, or did not show yet',
   index: 'came before the node had to index the block',
 } as const
 export type UnjudgedCause = keyof typeof unjudgedCauses
