@@ -1,6 +1,6 @@
 // What a workload did and saw, in the same form for every chain: its operations, and the results of blocks.
 //
-// The state of a chain is a map from keys to texts. A key may stand for a balance, a coin, a slot of a contract or a key
+// The state of a chain is a map from keys to texts. A key may stand for a balance, a nonce, a coin, a slot of a contract or a key
 // of a store. A transaction changes some keys, and the chain publishes the order, so the judge can replay it.
 
 import { z } from 'zod'
@@ -22,10 +22,14 @@ const height = z.int().min(0)
 /** An amount in the chain's smallest unit. */
 const amount = word.regex(/^\d+$/)
 
-/** Adds a whole number to the value of a key, or replaces the value. Null means that the key does not exist. */
+/**
+ * Adds a whole number to the value of a key, replaces the value, or may change it in a way that the transaction does not
+ * show. Null means that the key does not exist.
+ */
 const changeSchema = z.union([
   z.object({ key: word, add: word.regex(/^-?\d+$/) }),
   z.object({ key: word, set: word.nullable() }),
+  z.object({ key: word, isUnknown: z.literal(true) }),
 ])
 
 /** What follows from the content of a transaction. It is never taken from the state that a node reports. */

@@ -15,13 +15,12 @@ const FINALITY_EPOCHS = 3
 
 /** Returns what the chain promises: the defaults of its protocol, what the settings of its clients imply, and what its file says. */
 export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
-  const protocol = protocolOf(spec)
   const settings = spec.groups
     .filter(group => isProducer(group) || group.nodes)
     .map(({ client }) => client ?? presetAlone)
   const implied = (own: ClientSettings): Partial<ChainPromises> | undefined => {
     const name = clientNameOf(spec.chain, own)
-    return protocol === 'trellis' || name === undefined || name === 'exec' ? undefined : clients[name].promises?.(own)
+    return name === undefined || name === 'exec' ? undefined : clients[name].promises?.(own)
   }
   const promises: ChainPromises = Object.assign(
     {},

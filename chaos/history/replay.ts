@@ -118,7 +118,8 @@ export class StateReplay {
   #apply(block: TreeBlock, change: StateChange, by: string): void {
     const versions = this.#versions.get(change.key)
     if (!versions) return
-    const { base, added } = 'set' in change ? { base: { value: change.set }, added: 0n } : this.#sum(block, change)
+    const { base, added } =
+      'add' in change ? this.#sum(block, change) : { base: 'set' in change ? { value: change.set } : {}, added: 0n }
     // No node may show the state in the middle of a block.
     if (versions.at(-1)?.block === block) versions.pop()
     versions.push({ base, added, by, block, height: block.height, stretch: this.#stretches.get(block)! })

@@ -190,6 +190,10 @@ const workloadSchema = z.object({
   skipped: count,
   /** The last reason for which a wallet did not send an order. */
   whyUnsent: message.optional(),
+  /** The accounts that stopped sending, because their last cursor showed no funds or fitted none of their transactions. */
+  strandedAccounts: count.optional(),
+  /** The nodes whose wallets have kept failing a call that is no operation, and without which they get no transactions. */
+  failingWallets: z.array(z.object({ node, from: millis, to: millis, reason: message })).optional(),
   /** When it began to send, and when it ended so that the mempools drain. */
   sending: z.object({ from: millis, to: millis.optional() }).optional(),
   /** When and why a limit ended the sending before the run did. */

@@ -32,6 +32,8 @@ export class SendingAccount {
   isBusy = false
   /** It sends nothing until its node has executed all its transactions, or they are given up. */
   isHalted = true
+  /** It is halted because a node with the newest blocks showed no funds, or a cursor that was never counted. */
+  isStranded = false
   checkedAt = Number.NEGATIVE_INFINITY
   /** How long its oldest pending transaction has waited while nothing kept it from a block. */
   stuckMs = 0
@@ -62,11 +64,15 @@ export class SendingAccount {
     this.#lastRead = cursor
     if (!isRepeated) this.stuckMs = 0
     const position = this.#sent.findLastIndex(sent => sent.cursor === cursor)
+    this.isStranded = false
     if (cursor === this.cursor) this.#resume(cursor, this.#follows)
     else if (position >= 0) this.pending = this.#sent.length - position
     // Another transaction has moved it: one of an earlier run, one that was given up, or one whose answer was lost.
     else if (cursor !== null && isCurrent && (isRepeated || this.#sent.length === 0)) this.#resume(cursor)
-    else this.isHalted = true
+    else {
+      this.isHalted = true
+      this.isStranded = isCurrent && this.#sent.length > 0
+    }
   }
 
   /** Gives up the pending transactions, so that the next ones take their cursors. */

@@ -32,7 +32,16 @@ export class OperationLog {
   }
 
   get takesQueries(): boolean {
-    return this.#items.queries < (MAX_QUERY_ITEMS * (1 + 3 * Math.min(1, this.progress))) / 4
+    return this.#items.queries < this.#allowedQueries
+  }
+
+  /** Whether there is room for queries in bulk, which must leave room for the others. */
+  get hasSpareRoom(): boolean {
+    return this.#items.queries < this.#allowedQueries / 2
+  }
+
+  get #allowedQueries(): number {
+    return (MAX_QUERY_ITEMS * (1 + 3 * Math.min(1, this.progress))) / 4
   }
 
   sent(all: readonly SentTransaction[], place: Pick<Operation, 'node' | 'start' | 'end'>, isBulk: boolean): void {

@@ -8,6 +8,7 @@ import { sample } from '../../foundation/random.ts'
 import type { NodeChain } from '../model/convergence.ts'
 import type { ReadNode } from './block-reader.ts'
 import { type NodeReaderParts, NodeVisitor } from './node-visitor.ts'
+import { KeyReadBack, type ReadBackParts } from './read-back.ts'
 
 /** The opening reads are made at so many nodes, and the closing ones at so many beside those that have restarted. */
 const OPENING_NODES = 2
@@ -41,6 +42,8 @@ const readsOf = (keys: Iterable<string>): WalletQuery[] => Array.from(keys, key 
 export class WorkloadReader {
   readonly #parts: NodeReaderParts
   readonly #visited = new Map<string, VisitedNode>()
+  readonly #readBack: KeyReadBack
+  #ownKeys: ReadonlySet<string> = new Set()
   readonly #written = new Set<string>()
   #justWritten: string[] = []
   #nodes: readonly ReadNode[] = []
@@ -48,19 +51,18 @@ export class WorkloadReader {
   /** When the opening reads were made, until they have been repeated. */
   #opening: { readonly at: number; readonly height: number } | undefined
 
-  constructor(parts: NodeReaderParts) {
+  constructor(parts: NodeReaderParts & ReadBackParts) {
     this.#parts = parts
+    this.#readBack = new KeyReadBack(parts)
   }
 
   /** Reads the wallet's keys before the first transaction. Returns whether a node has answered for all of them. */
   async open(nodes: readonly ReadNode[]): Promise<boolean> {
     this.#opening = { at: this.#parts.now(), height: Math.max(...nodes.map(({ chain }) => chain.height)) }
-    const read = async (node: ReadNode): Promise<boolean> => {
-      const keys = node.terms.queries.includes('read') ? node.terms.keys : []
-      const answers = await this.#of(node).reader.ask(node, readsOf(keys))
-      return answers.filter(({ outcome }) => outcome === 'ok').length === keys.length
-    }
-    return (await Promise.all(sample(nodes, OPENING_NODES, this.#parts.rng).map(read))).includes(true)
+    this.#ownKeys = new Set(nodes.flatMap(({ terms }) => terms.keys))
+    const keysOf = ({ terms }: ReadNode) => new Set(terms.queries.includes('read') ? terms.keys : [])
+    const chosen = sample(nodes, OPENING_NODES, this.#parts.rng)
+    return (await Promise.all(chosen.map(node => this.#read(node, keysOf(node))))).includes(true)
   }
 
   /** Begins the visits that are due, and does not wait for them. */
@@ -79,6 +81,7 @@ export class WorkloadReader {
         await reader.retryMisses(node, false)
         await reader.checkBlocks(node)
         await reader.checkWaiting(node)
+        if (this.#readsState && log.hasSpareRoom) await this.#readBack.visit(node, keys => this.#read(node, keys))
       })
     }
   }
@@ -90,6 +93,7 @@ export class WorkloadReader {
     const holder = this.#parts.log.unchecked === 0 ? this.#visited.get(source)?.reader : undefined
     for (const { id, outcome } of sent) if (outcome === 'ok' && id !== undefined) holder?.noteAccepted(id)
     const keysOf = (some: readonly SentTransaction[]) => some.flatMap(({ changes = [] }) => changes.map(it => it.key))
+    this.#readBack.noteSent(sent, this.#ownKeys)
     const keys = keysOf(sent)
     for (const key of keys) this.#written.add(key)
     dropOldest(this.#written, MAX_WRITTEN)
@@ -106,7 +110,7 @@ export class WorkloadReader {
 
   /**
    * Asks every node about its remaining blocks, and about the transactions that are in no block of this chain. Once for
-   * each process, it also reads all keys and reviews earlier blocks.
+   * each process, it also reads the wallet's keys and the newest written ones, and reviews earlier blocks.
    */
   async close(chain: NodeChain, operations: readonly Operation[]): Promise<void> {
     const missing = this.#findMissing(chain, operations)
@@ -152,6 +156,12 @@ export class WorkloadReader {
     const queries = node.terms.keys.map((key): WalletQuery => ({ kind: 'read', key, height }))
     const [first] = await reader.ask(node, queries.slice(0, 1))
     if (first?.outcome === 'ok') await reader.ask(node, queries.slice(1))
+  }
+
+  /** Reads these keys at a node. Returns whether it has answered for all of them. */
+  async #read(node: ReadNode, keys: ReadonlySet<string>): Promise<boolean> {
+    const answers = await this.#of(node).reader.ask(node, readsOf(keys))
+    return answers.filter(({ outcome }) => outcome === 'ok').length === keys.size
   }
 
   /** Returns the oldest accepted transactions that no block of the chain is known to have. */

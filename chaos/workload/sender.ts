@@ -115,6 +115,10 @@ export class LoadSender {
       if (node) void this.#check(node, accounts)
   }
 
+  get strandedAccounts(): number {
+    return this.#pool.all.filter(({ isStranded }) => isStranded).length
+  }
+
   /** Whether a mempool has been full, and no account has got a transaction from after this time executed. */
   isJammedSince(time: number): boolean {
     const { all } = this.#pool

@@ -175,6 +175,18 @@ test('sending goes on after lost answers, and after transactions of an earlier r
   expect(unexecuted(after)).toEqual([])
 })
 
+test('an account that can no longer pay counts as stranded until it can', async () => {
+  const { a, traffic, run } = startChain(['a'])
+  const { cursors } = a.wallet
+  await run(5)
+  a.wallet.cursors = async accounts => (await cursors(accounts)).map((it, at) => (accounts[at] === 0 ? null : it))
+  await run(5)
+  expect(traffic.strandedAccounts).toBe(1)
+  a.wallet.cursors = cursors
+  await run(5)
+  expect(traffic.strandedAccounts).toBe(0)
+})
+
 test('after a full mempool has left a gap in every account, the last sends go on until one is executed', async () => {
   const { a, run, traffic, unexecuted } = startChain(['a'])
   a.state = 'full'

@@ -65,6 +65,10 @@ export class WorkloadTraffic {
     })
   }
 
+  get strandedAccounts(): number {
+    return this.#streams.reduce((sum, { sender }) => sum + sender.strandedAccounts, 0)
+  }
+
   /** Begins the requests that are due, and does not wait for them. `cuts`: the partitions in force. */
   step(step: Omit<SenderStep, 'rate' | 'targets'>, cuts: readonly FaultWindow[]): void {
     const all = [...step.nodes.values()]

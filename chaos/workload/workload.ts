@@ -13,6 +13,7 @@ import { highestHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
 import { type LoadStream, maySpend, planLoad } from '../model/load.ts'
 import { reasonOf } from '../target/reason.ts'
 import { BlockReader, type ReadNode } from './block-reader.ts'
+import { FailingWallets } from './failing-wallets.ts'
 import { OperationLog } from './operation-log.ts'
 import { OrderDesk } from './orders.ts'
 import { WorkloadReader } from './reader.ts'
@@ -57,6 +58,7 @@ export class Workload {
   #streams: readonly LoadStream[]
   readonly #log: OperationLog
   readonly #desk: OrderDesk
+  readonly #failing: FailingWallets
   readonly #ended = new AbortController()
   readonly #wallets = new Map<string, { readonly wallet: Wallet; terms?: WalletTerms; dueAt: number }>()
   /** These are only asked: they have no mempool, and no results of blocks. */
@@ -79,10 +81,13 @@ export class Workload {
     this.#streams = planLoad(testnet, parts.lengthMs)
     this.#log = new OperationLog(parts.append)
     this.#desk = new OrderDesk(Math.floor(parts.now()).toString(36), testnet.load)
+    this.#failing = new FailingWallets(parts.now)
     for (const { name, role } of testnet.nodes) {
       if (role === 'light') this.#light.add(name)
       const wallet = parts.wallet(name)
-      if (wallet) this.#wallets.set(name, { wallet: endingWith(this.#ended.signal, wallet), dueAt: 0 })
+      if (!wallet) continue
+      const ending = endingWith(this.#ended.signal, wallet)
+      this.#wallets.set(name, { wallet: { ...ending, ...this.#failing.watch(name, ending) }, dueAt: 0 })
     }
   }
 
@@ -204,7 +209,8 @@ export class Workload {
     const blocks = new BlockReader(views, { log, now, heightOf })
     const lookupsPerSecond = record.testnet.indexDepth === 0 ? 0 : LOOKUPS_PER_SECOND / nodes
     const rng = fastRng(`${record.experiment.seed}/workload`)
-    return { blocks, reader: new WorkloadReader({ blocks, log, now, rng, nodes, lookupsPerSecond }) }
+    const { readLag = 1 } = record.testnet
+    return { blocks, reader: new WorkloadReader({ blocks, log, now, rng, nodes, lookupsPerSecond, readLag }) }
   }
 
   /** Returns the nodes that answer and whose terms are known, and requests the terms of the others. */
@@ -309,6 +315,8 @@ export class Workload {
   #record(): void {
     const whyNoWallet = this.#wallets.size === 0 ? 'Trellis has no wallet for these nodes' : undefined
     const whyNoSending = this.#parts.record.testnet.load.whyNoSending ?? whyNoWallet
+    const strandedAccounts = this.#traffic?.strandedAccounts ?? 0
+    const failingWallets = this.#failing.all
     this.#log.flush()
     this.#parts.setFacts({
       rate: this.#streams.reduce((sum, { rate }) => sum + rate, 0),
@@ -318,6 +326,8 @@ export class Workload {
       ...(this.#reading && { fromHeight: this.#reading.blocks.fromHeight }),
       skipped: this.#traffic?.skipped ?? 0,
       ...(this.#desk.whyUnsent && { whyUnsent: this.#desk.whyUnsent }),
+      ...(strandedAccounts > 0 && { strandedAccounts }),
+      ...(failingWallets.length > 0 && { failingWallets }),
       ...(this.#sending && { sending: this.#sending }),
       ...(this.#stopped && { stopped: this.#stopped }),
       unchecked: this.#log.unchecked,

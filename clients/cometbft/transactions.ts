@@ -47,7 +47,7 @@ export interface StateReader {
   /** Returns the parameters of `abci_query`. */
   request(read: Read): object
   /** Returns what an answer with the code 0 says. */
-  decode(response: CometbftAnswer<'abci_query'>['response']): { value: string | null; height?: number }
+  decode(response: CometbftAnswer<'abci_query'>['response'], read: Read): { value: string | null; height?: number }
 }
 
 /** Answers lookups from the node's index, and reads from its application. */
@@ -74,7 +74,7 @@ export async function answerQueries(
     if (answer instanceof Error) return { ...query, ...unknownAfter(answer) }
     if (answer.response.code !== 0) return unknown(applicationRefusal(answer.response))
     if (!answer.response.height) return unknown('the application has no state yet')
-    return { kind: 'read', key: query.key, outcome: 'ok', ...reader.decode(answer.response) }
+    return { kind: 'read', key: query.key, outcome: 'ok', ...reader.decode(answer.response, query) }
   })
 }
 

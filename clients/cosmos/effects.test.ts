@@ -29,7 +29,29 @@ test.each([
   ['follows the events of any other transaction', Buffer.from('other'), paid('c', 'b', '8coin'), 'b 8'],
 ])('%s', (_, bytes, events, expected) => {
   const { changes } = cosmosEffects(bytes, { code: 0, events }, followed)
-  expect(changes.map(change => Object.values(change).join(' ')).join()).toBe(expected)
+  expect(changes.flatMap(change => ('add' in change ? `${change.key} ${change.add}` : [])).join()).toBe(expected)
+})
+
+const unordered = Tx.encode(Tx.fromPartial({ body: { unordered: true } })).finish()
+const next = { key: 'sequence a', set: '4' }
+const unknown = (address: string) => ({ key: `sequence ${address}`, isUnknown: true })
+
+test.each([
+  ['a transfer', transfer, 0, [...fee, ...paid('a', 'b', '5coin')], [next]],
+  ['one that fails after its fee', transfer, 5, fee, [next]],
+  [
+    'one with a second signer',
+    transfer,
+    0,
+    [...fee, event('tx', { acc_seq: 'b/0' })],
+    [next, { key: 'sequence b', set: '1' }],
+  ],
+  ['an unordered one', unordered, 0, fee, [unknown('a')]],
+  ['one that was signed in another way', Buffer.from('other'), 0, paid('b', 'c', '1coin'), [unknown('b')]],
+  ['a payment of somebody else', Buffer.from('other'), 0, paid('c', 'b', '1coin'), []],
+])('the sequences after %s', (_, bytes, code, events, expected) => {
+  const { changes } = cosmosEffects(bytes, { code, events }, followed)
+  expect(changes.filter(change => !('add' in change))).toEqual(expected)
 })
 
 test('a transaction that fails before its fee uses no sequence', () => {

@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import type { BlockResults, StateChange } from '../../api/operations.ts'
 import type { CometbftTxResult } from '../cometbft/transactions.ts'
-import { decodeTransfer } from './transfer.ts'
+import { decodeTransfer, isUnordered } from './transfer.ts'
 
 /** The SDK's code for a transaction that has used up its own gas or that of its block. */
 const OUT_OF_GAS = { codespace: 'sdk', code: 11 }
@@ -17,6 +17,9 @@ export interface FollowedBalances {
   readonly addresses: ReadonlySet<string>
   readonly denom: string
 }
+
+/** Begins the key of an account's sequence. */
+export const SEQUENCE = 'sequence '
 
 const fieldOf = ({ attributes }: ChainEvent, name: string): string =>
   attributes?.find(({ key }) => key === name)?.value ?? ''
@@ -61,9 +64,10 @@ export function cosmosEffects(
   const gains = reportedGains(events, followed)
   const transfer = result.code === 0 ? decodeTransfer(transaction) : undefined
   const { fromAddress: from = '', toAddress: to = '', amount = [] } = transfer ?? {}
-  const spends = events
+  const used = events
     .map(event => (event.type === 'tx' ? fieldOf(event, 'acc_seq') : ''))
-    .find(used => addresses.has(used.split('/')[0]!))
+    .filter(each => addresses.has(each.split('/')[0]!))
+  const [spends] = used
   const paid = -(gains.get(spends?.split('/')[0] ?? from) ?? 0n)
   let contradiction: string | undefined
   if (from !== to && addresses.has(from) && addresses.has(to)) {
@@ -75,11 +79,25 @@ export function cosmosEffects(
     const fee = -(gains.get(from) ?? 0n) - (reported ? amountOf(reported, denom) : 0n)
     gains.set(from, -signed - fee).set(to, signed)
   }
+  const sequences = sequenceChanges(spends && isUnordered(transaction) ? [] : used, events, addresses)
   return {
-    changes: [...gains].map(([key, gain]) => ({ key, add: String(gain) })),
+    changes: [...gains.entries().map(([key, gain]) => ({ key, add: String(gain) })), ...sequences],
     ...(spends && { spends }),
     ...(paid > 0n && { fee: String(paid) }),
     ...(contradiction && { contradiction }),
     ...(result.codespace === OUT_OF_GAS.codespace && result.code === OUT_OF_GAS.code && { isOutOfGas: true }),
   }
+}
+
+/**
+ * Returns the sequences after a transaction that has `used` these, each as `address/sequence`. Any other account that it
+ * names as a sender may have signed in another way, as for an EVM, so its sequence is unknown.
+ */
+function sequenceChanges(used: readonly string[], events: readonly ChainEvent[], addresses: ReadonlySet<string>) {
+  const changes = new Map<string, StateChange>()
+  for (const address of events.map(event => fieldOf(event, 'sender')).filter(sender => addresses.has(sender)))
+    changes.set(address, { key: `${SEQUENCE}${address}`, isUnknown: true })
+  for (const [address, sequence] of used.map(each => each.split('/') as [string, string]))
+    changes.set(address, { key: `${SEQUENCE}${address}`, set: String(BigInt(sequence) + 1n) })
+  return changes.values()
 }

@@ -59,11 +59,23 @@ export async function transferSigner({ address, privateKey }: CosmosAccount): Pr
   return undefined
 }
 
+/** Returns whether a transaction is unordered, so that it uses no sequence (Cosmos SDK, ADR 70). */
+export function isUnordered(transaction: Uint8Array): boolean {
+  return decodeBody(transaction)?.unordered === true
+}
+
 /** Returns the message of a transaction that is one bank transfer, and undefined for any other bytes. */
 export function decodeTransfer(transaction: Uint8Array): MsgSend | undefined {
+  const [first, second] = decodeBody(transaction)?.messages ?? []
+  return first?.typeUrl === MsgSend.typeUrl && !second ? unlessMalformed(() => MsgSend.decode(first.value)) : undefined
+}
+
+const decodeBody = (transaction: Uint8Array) =>
+  unlessMalformed(() => TxBody.decode(TxRaw.decode(transaction).bodyBytes))
+
+function unlessMalformed<T>(decode: () => T): T | undefined {
   try {
-    const [first, second] = TxBody.decode(TxRaw.decode(transaction).bodyBytes).messages
-    return first?.typeUrl === MsgSend.typeUrl && !second ? MsgSend.decode(first.value) : undefined
+    return decode()
   } catch {
     // A proposer may add data that is no transaction, such as vote extensions.
     return undefined

@@ -1,5 +1,5 @@
-// The wallet of a node of a Cosmos SDK chain: bank transfers between its accounts. A key is an address, and its value is
-// the balance in the staking denomination. A cursor is `account number/sequence`.
+// The wallet of a node of a Cosmos SDK chain: bank transfers between its accounts. A key is an address, whose value is
+// the balance in the staking denomination, or it names the sequence of an address. A cursor is `account number/sequence`.
 
 import { QueryAccountInfoRequest, QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query'
 import { QueryBalanceRequest, QueryBalanceResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query'
@@ -7,13 +7,27 @@ import type { BlockRef } from '../../api/observation.ts'
 import type { SendRequest, UnsentOrder, Wallet, WalletQuery, WalletTerms } from '../../api/wallet.ts'
 import type { CometbftCalls } from '../cometbft/calls.ts'
 import { answerQueries, broadcast, cometbftExecution, readExecutedBlock } from '../cometbft/transactions.ts'
-import { changesBalances, cosmosEffects, type FollowedBalances } from './effects.ts'
+import { changesBalances, cosmosEffects, type FollowedBalances, SEQUENCE } from './effects.ts'
 import { feeAtPrice, requiredFee, withFeeAdvice } from './fee.ts'
 import type { ChainFacts } from './preset/accounts.ts'
 import { type CosmosAccount, type TransferSigner, transferSigner } from './transfer.ts'
 
 /** Amounts differ, so that two wrong executions seldom cancel each other. */
 const MAX_AMOUNT = 97
+
+const accountRequest = (address: string) => ({
+  path: '/cosmos.auth.v1beta1.Query/AccountInfo',
+  data: QueryAccountInfoRequest.encode({ address }).finish().toHex(),
+})
+
+const balanceRequest = (address: string, denom: string) => ({
+  path: '/cosmos.bank.v1beta1.Query/Balance',
+  data: QueryBalanceRequest.encode({ address, denom }).finish().toHex(),
+})
+
+const sequenceIn = (answer: Uint8Array): string => String(QueryAccountInfoResponse.decode(answer).info?.sequence ?? 0)
+
+const balanceIn = (answer: Uint8Array): string => QueryBalanceResponse.decode(answer).balance?.amount || '0'
 
 interface CosmosWalletParts {
   readonly calls: CometbftCalls
@@ -46,7 +60,7 @@ class CosmosWallet implements Wallet {
     const wrong = this.#signers.indexOf(undefined)
     return {
       accounts: this.#addresses.length,
-      keys: this.#addresses,
+      keys: [...this.#addresses, ...this.#addresses.map(address => `${SEQUENCE}${address}`)],
       queries: ['lookup', 'read'],
       batch: this.#parts.calls.batch,
       ...(wrong >= 0 && {
@@ -56,10 +70,7 @@ class CosmosWallet implements Wallet {
   }
 
   async cursors(accounts: readonly number[]): Promise<(string | null)[]> {
-    const requests = accounts.map(index => ({
-      path: '/cosmos.auth.v1beta1.Query/AccountInfo',
-      data: QueryAccountInfoRequest.encode({ address: this.#addresses[index]! }).finish().toHex(),
-    }))
+    const requests = accounts.map(index => accountRequest(this.#addresses[index]!))
     return (await this.#parts.calls.each('abci_query', requests)).map(answer => {
       if (answer instanceof Error) throw answer
       const { code, log, value } = answer.response
@@ -111,6 +122,7 @@ class CosmosWallet implements Wallet {
       const changes = [
         { key: message.fromAddress, add: String(-amount) },
         { key: message.toAddress, add: String(amount) },
+        { key: `${SEQUENCE}${message.fromAddress}`, set: String(sequence + 1n) },
       ]
       const spends = `${message.fromAddress}/${sequence}`
       signed.push({ bytes, about: { spends, changes, next, cost: String(cost) } })
@@ -121,12 +133,13 @@ class CosmosWallet implements Wallet {
   query(queries: readonly WalletQuery[]) {
     return answerQueries(this.#parts.calls, queries, {
       request: ({ key, height = 0 }) => ({
-        path: '/cosmos.bank.v1beta1.Query/Balance',
-        data: QueryBalanceRequest.encode({ address: key, denom: this.#followed.denom }).finish().toHex(),
+        ...(key.startsWith(SEQUENCE)
+          ? accountRequest(key.slice(SEQUENCE.length))
+          : balanceRequest(key, this.#followed.denom)),
         height: String(height),
       }),
-      decode: ({ value, height }) => ({
-        value: (value && QueryBalanceResponse.decode(value).balance?.amount) || '0',
+      decode: ({ value, height }, { key }) => ({
+        value: (key.startsWith(SEQUENCE) ? sequenceIn : balanceIn)(value ?? new Uint8Array()),
         height: height!,
       }),
     })

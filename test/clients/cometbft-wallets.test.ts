@@ -109,6 +109,7 @@ test.skipIf(!(await exampled()))('the wallet of a Cosmos chain accounts for tran
     changes: [
       { key: from, add: '-100007' },
       { key: to, add: '7' },
+      { key: `sequence ${from}`, set: '1' },
     ],
   })
   await expect.poll(() => wallet.cursors([0]), patiently).toEqual([sent[0]!.next])
@@ -122,7 +123,15 @@ test.skipIf(!(await exampled()))('the wallet of a Cosmos chain accounts for tran
     memo: '',
   })
   const failed = await executionOf(wallet, calls, (await broadcast(calls, [overdraft]))[0])
-  expect(failed).toMatchObject({ failure: 'code 5', spends: `${from}/1`, changes: [{ key: from, add: '-100000' }] })
+  const sequence = { kind: 'read', key: `sequence ${from}` } as const
+  const changes = [
+    { key: from, add: '-100000' },
+    { key: sequence.key, set: '2' },
+  ]
+  expect(failed).toMatchObject({ failure: 'code 5', spends: `${from}/1`, changes })
+  await expect
+    .poll(() => wallet.query([sequence, { ...sequence, height }]), patiently)
+    .toMatchObject([{ value: '2' }, { value: '1' }])
 
   const lookups = [id, failed.id, sent[1]!.id!].map(id => ({ kind: 'lookup' as const, id }))
   const reads = [height, undefined, 1e6].map(height => ({ kind: 'read' as const, key: from, height }))

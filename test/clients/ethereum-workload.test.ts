@@ -7,10 +7,11 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { keccak256, parseEther, parseTransaction, toHex, zeroAddress, zeroHash } from 'viem'
-import { generatePrivateKey, privateKeyToAddress } from 'viem/accounts'
+import { generatePrivateKey, privateKeyToAddress, signAuthorization } from 'viem/accounts'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { SentTransaction } from '../../api/wallet.ts'
+import { deriveEthereumAccounts } from '../../clients/ethereum/preset/accounts.ts'
 import { EthereumWallet } from '../../clients/ethereum/wallet/wallet.ts'
 import { commandLine } from '../local/command-line.ts'
 import { patiently } from './application.ts'
@@ -206,6 +207,25 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     await expect.poll(() => wallet.prepare({}), patiently).toEqual({ state: 'ready' })
     return wallet
   }
+
+  test('an authorization that somebody else sends leaves the nonce of its signer unknown', async () => {
+    const wallet = await fundedWallet(`http://${host}:8545`)
+    const { address, privateKey } = deriveEthereumAccounts(undefined, ['p']).senders[0]!
+    const fields = { address: zeroAddress, chainId: 0, nonce: 0 } as const
+    const { r, s, yParity } = await signAuthorization({ ...fields, privateKey: privateKey as `0x${string}` })
+    const numbers = Object.entries({ chainId: 0, nonce: 0, r, s, yParity }).map(([name, it]) => [
+      name,
+      toHex(BigInt(it!)),
+    ])
+    const authorizationList = [{ address: zeroAddress, ...Object.fromEntries(numbers) }]
+    const [from] = await call('eth_accounts')
+    const id = await call('eth_sendTransaction', { from, to: from, gas: toHex(100_000), authorizationList })
+    const key = `nonce ${address}`
+    await expect.poll(() => wallet.query([{ kind: 'read', key }]), patiently).toMatchObject([{ value: '1' }])
+    const { blockHash, blockNumber } = await call('eth_getTransactionByHash', id)
+    const results = await wallet.results({ hash: blockHash, height: Number(blockNumber) })
+    expect(results!.transactions).toMatchObject([{ id, changes: [{ key, isUnknown: true }] }])
+  })
 
   /** Sends 24 transactions a second for 7 s. Returns whether the wallet saw a full mempool. */
   async function seesOverflow(wallet: EthereumWallet): Promise<boolean> {

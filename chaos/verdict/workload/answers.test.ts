@@ -88,6 +88,7 @@ const paidMore = all(
   blockHas(30, { id: 't30', changes: [{ key: 'account', add: '-10' }] }),
   read(31, 'account', '1277', { height: 30 }),
 )
+const unknownSlot = blockHas(30, { id: 't30', changes: [{ key: 'slot', isUnknown: true }] })
 const hidesFees = testnet({ receiptsShowFees: false })
 const error = { outcome: 'unknown', reason: 'closed' } as const
 const each = (seconds: number[], change: (second: number) => RecordChange) => all(...seconds.map(change))
@@ -138,6 +139,8 @@ testFindingAfter('reads', all(chain, opened), [
   ['nor to a value that nobody wrote', 'proof', '"x"', killed(30), read(30, 'slot', 'x')],
   ['an unread block may have changed anything', 'passed', '', unread(20), read(30, 'account', '7')],
   ['but only once', 'proof', 'starts from "7"', unread(20), read(30, 'account', '7'), read(40, 'account', '108')],
+  ['a change that the block does not show', 'passed', '', unknownSlot, read(35, 'slot', 'x', { height: 30 })],
+  ['it leaves other keys alone', 'proof', 'only 1290', unknownSlot, read(35, 'account', '7', { height: 30 })],
   ['a transaction of unknown effect', 'passed', '', blockHas(30, { id: 't30' }), read(30, 'slot', 'x')],
   [
     'one that failed, as only a lookup shows',
@@ -329,6 +332,8 @@ testFindingAfter('lookups', found, [
 
 const refused = (more: Partial<OperationOf<'send'>> = {}) =>
   each(late, second => sent(second, { ...at(second), outcome: 'failed', reason: 'no', id: `r${second}`, ...more }))
+const failingWallet = (from: number, to: number) =>
+  withWorkload({ failingWallets: [{ node: 'c', from: 1_000 * from, to: 1_000 * to, reason: 'no nonce' }] })
 const accepted = each([5, 60], second => sent(second, { ...at(second), id: `t${second + 1}`, spends: `n${second}` }))
 
 testFindingAfter('transactions', all(chain, accepted), [
@@ -336,6 +341,9 @@ testFindingAfter('transactions', all(chain, accepted), [
   ['later a rival is accepted', 'promise', '', refused({ spends: 'n60' })],
   ['they are rivals of an earlier one', 'passed', '', refused({ spends: 'n5' })],
   ['its mempool is full', 'passed', '', refused({ isPoolFull: true })],
+  ['a wallet fails to the end', 'untested', 'the workload could not use c', failingWallet(45, 65)],
+  ['it was not asked again after the faults', 'passed', '', failingWallet(25, 42)],
+  ['an account stopped sending', 'passed', '1 account of the workload stopped', withWorkload({ strandedAccounts: 1 })],
   ['their predecessor is in no block', 'passed', '', refused({ follows: 'r45' })],
 ])
 
@@ -459,6 +467,21 @@ test.each([
 ])('the symptom of a block that is not on the chain of the node, if %s', (_, symptom, change) => {
   const { answers } = checkLookups(historyWith(found, change, lookup(50, 't30', { height: 30, block: 'm30' })))
   expect(answers.filter(({ holds }) => !holds)).toMatchObject([{ symptom }])
+})
+
+test.each([
+  ['every key', false, read(40, 'other', 'x')],
+  ['not every key', 'Right reads of 67 % of the written keys', all()],
+  ['a key only before its write', 'Right reads of 67 % of the written keys', read(20, 'other', null)],
+  ['a key only while its node may lag', 'Right reads of 67 % of the written keys', read(30, 'other', 'x')],
+])('the tick of a run that has read back %s', (_, title, change) => {
+  const written = all(
+    sent(9, { id: 't10', ...effectsOf(10) }),
+    sent(28, { id: 'o', changes: [{ key: 'other', set: 'x' }] }),
+    blockHas(30, { id: 't30', ...effectsOf(30) }, { id: 'o' }),
+  )
+  const reads = all(read(1, 'other', null, { height: 0 }), read(50, 'slot', 'v50'), read(50, 'account', '1500'))
+  expect(checkReads(historyWith(chain, opened, written, reads, change)).passTitle).toBe(title)
 })
 
 test('a pass says which blocks a restarted node was not asked about, and when reads ended early', () => {

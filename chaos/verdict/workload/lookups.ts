@@ -98,6 +98,7 @@ export function checkLookups(history: RunHistory): CheckResult {
   return {
     ...result,
     answers: [...result.answers, ...judgeLookupErrors(history)],
+    passTitle: made < due && `Transactions found in a sample of ${share}`,
     remarks: [...result.remarks!, ...remarks, ...unreviewedBlocks(history, byBlock)],
   }
 }

@@ -1,7 +1,7 @@
 // Finding: each read equals the replayed state at a block that its node can have had at that time (ADR 113).
 
 import { type OperationOf, OWN_KEY_PREFIX } from '../../../api/operations.ts'
-import { plural } from '../../../foundation/format.ts'
+import { percentText, plural } from '../../../foundation/format.ts'
 import { blockTreeOf, sharedBlock, type TreeBlock } from '../../history/block-tree.ts'
 import { indexRangeOf, mayHaveHad } from '../../history/branches.ts'
 import { DEEP_BLOCKS, NOTICED_WITHIN_MS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
@@ -15,6 +15,7 @@ import type { Answer, CheckResult } from '../answer.ts'
 import { judgeEventErrors, judgeReadErrors } from './errors.ts'
 import { judgeEvents } from './events.ts'
 import { type KeyWrites, type Write, writesByKey } from './key-writes.ts'
+import { countReadBack } from './read-back.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 import { type Read, readLagText, staleRead, type Value, wrongRead } from './wrong-reads.ts'
 
@@ -64,7 +65,9 @@ export function checkReads(history: RunHistory): CheckResult {
     const why = `the journal had no room for ${plural(unchecked, 'transaction')}; lower \`spec.load.rate\``
     remarks.push(`reads ended ${moment(history, all.at(-1)!.end)}: ${why}`)
   }
-  const passTitle = Boolean(unchecked) && 'Right reads until the journal was full'
+  const { written, read } = countReadBack(history, judge.shownUpTo)
+  const share = read < written && `Right reads of ${percentText(Math.min(0.99, read / written))} of the written keys`
+  const passTitle = unchecked ? 'Right reads until the journal was full' : share
   const result = tally.result('read', limit, events)
   const hasEventGaps = all.length === 0 || tally.counts.right > 0
   const errors = [...judgeReadErrors(history, all), ...judgeEventErrors(history, events)]
@@ -97,6 +100,8 @@ const unreportedFrom = oncePerHistory(history => {
 
 class ReadJudge {
   hasTestedFreshness = false
+  /** For each key, the highest block whose state a right read had to show. */
+  readonly shownUpTo = new Map<string, number>()
   readonly #history: RunHistory
   readonly #tally: AnswerTally
   readonly #replay: StateReplay
@@ -135,10 +140,15 @@ class ReadJudge {
     const missed = isWrong ? undefined : this.#findMissedWrite(read, range)
     if (isWrong) this.#tally.wrong(read, 'value', () => this.#describe(read, range))
     else if (missed) this.#tally.wrong(read, 'stale', () => staleRead(this.#history, read, missed))
-    else if (outcome === 'right') this.#tally.counts.right++
+    else if (outcome === 'right') this.#countRight(read, range)
     else if (this.#hasHiddenFees(read)) return
     else if (outcome === 'suspect') this.#tally.suspect(read, range.isCertain ? 'unseen' : 'restart')
     else this.#tally.cannotTell(read, 'unread')
+  }
+
+  #countRight({ key, height }: Read, { low }: HeadRange): void {
+    this.#tally.counts.right++
+    this.shownUpTo.set(key, Math.max(height ?? low, this.shownUpTo.get(key) ?? 0))
   }
 
   /** Tells whether the key pays fees that the chain does not promise to show. A remark says that those are not checked. */

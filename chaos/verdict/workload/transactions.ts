@@ -12,6 +12,7 @@ import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proo
 import { judgeSendErrors } from './errors.ts'
 import { forbiddenExecutions, transactionName } from './executions.ts'
 import { type Fate, findFate, isAboutToBeRead, type MissingTransaction, unreadPart } from './fates.ts'
+import { findUnusedNodes, strandedRemarks } from './unused.ts'
 import { isDraining, mayStayFull } from './waiting.ts'
 
 type Send = OperationOf<'send'>
@@ -72,6 +73,7 @@ export function checkTransactions(history: RunHistory): CheckResult {
     [refused, 'more refused'],
     [unanswered, 'more without a clear answer'],
     [record.workload?.unchecked ?? 0, 'more not recorded'],
+    [record.workload?.skipped ?? 0, 'more due and not sent'],
   ]
   const summary = [`${included} of ${sent} included`, ...parts.flatMap(part => (part[0] > 0 ? part.join(' ') : []))]
   const excused = missing.length - count(harmless)
@@ -80,8 +82,10 @@ export function checkTransactions(history: RunHistory): CheckResult {
     limit,
     checked: { count: sent - count(['recent']), unit: 'transaction' },
     passTitle: excused > 0 && `${plural(excused, 'missing transaction')} excused`,
+    gaps: findUnusedNodes(history),
     remarks: [
       ...refusals.remarks,
+      ...strandedRemarks(history),
       // Ids in another form than those of `submit` are never found.
       ...(wasAnyFound || sent === 0
         ? []

@@ -27,6 +27,16 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   program: 'geth',
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   oldest: gethExecution.oldest,
+  promises: () => ({
+    // A node reports the version of its consensus layer, so the list cannot name a release of geth.
+    knownBugs: [
+      {
+        symptom: 'found-above-head-after-crash',
+        versions: ['*'],
+        issue: 'https://github.com/ethereum/go-ethereum/issues/19842',
+      },
+    ],
+  }),
   image: `ethereum/client-go:${VERSION}`,
   ports: gethPorts,
   // The engine port is left out, because its caller chooses the chain.

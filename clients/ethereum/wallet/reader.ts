@@ -1,4 +1,4 @@
-// Reads receipts, balances, storage and logs, and works out from the transactions of a block what they must have
+// Reads receipts, balances, nonces, storage and logs, and works out from the transactions of a block what they must have
 // changed.
 
 import { hash as digest } from 'node:crypto'
@@ -12,11 +12,13 @@ import { admitsBlock } from '../../observer/commitment-budget.ts'
 import { COUNTER_SLOTS, COUNTER_TOPIC, type EthereumAccounts } from '../preset/accounts.ts'
 import { quantity } from '../preset/ethereum.ts'
 import { ethereumHash, ethereumNumber, unlessRefused } from '../rpc.ts'
+import { authoritiesOf } from './authorities.ts'
 import { ethereumAmount as amount, type BatchingRpc } from './batches.ts'
 import { ethereumCommitments } from './commitments.ts'
 import type { EthereumCall } from './sender.ts'
 
 const SLOT = 'slot '
+const NONCE = 'nonce '
 const MAX_LOG_CHARS = 300
 const ZERO = /^0x0*$/
 
@@ -57,6 +59,7 @@ const transactionSchema = z.looseObject({
   gasPrice: amount.nullish(),
   maxFeePerGas: amount.nullish(),
   maxPriorityFeePerGas: amount.nullish(),
+  authorizationList: z.array(z.unknown()).nullish(),
 })
 const headerSchema = z.object({ hash: ethereumHash, parentHash: ethereumHash, baseFeePerGas: amount.nullish() })
 const blockSchema = headerSchema
@@ -70,7 +73,7 @@ type Transaction = z.infer<typeof transactionSchema>
 type Receipt = z.infer<typeof receiptSchema>
 
 export class EthereumReader {
-  /** The addresses of the senders, and the slots of the contract. */
+  /** The addresses of the senders, which stand for their balances, their nonces, and the slots of the contract. */
   readonly keys: readonly string[]
   readonly #rpc: BatchingRpc
   readonly #contract: string
@@ -78,7 +81,8 @@ export class EthereumReader {
 
   constructor(rpc: BatchingRpc, { senders, contract }: EthereumAccounts) {
     const addresses = senders.map(({ address }) => address)
-    this.keys = [...addresses, ...Array.from({ length: COUNTER_SLOTS }, (_, slot) => `${SLOT}${slot}`)]
+    const slots = Array.from({ length: COUNTER_SLOTS }, (_, slot) => `${SLOT}${slot}`)
+    this.keys = [...addresses, ...addresses.map(address => `${NONCE}${address}`), ...slots]
     this.#rpc = rpc
     this.#contract = contract
     this.#senders = new Set(addresses)
@@ -109,6 +113,7 @@ export class EthereumReader {
   }
 
   #read(key: string, tag: string): Promise<bigint> {
+    if (key.startsWith(NONCE)) return this.#rpc.ask(amount, 'eth_getTransactionCount', key.slice(NONCE.length), tag)
     if (!key.startsWith(SLOT)) return this.#rpc.ask(amount, 'eth_getBalance', key, tag)
     return this.#rpc.ask(amount, 'eth_getStorageAt', this.#contract, quantity(Number(key.slice(SLOT.length))), tag)
   }
@@ -176,11 +181,12 @@ export class EthereumReader {
   }
 
   /** Returns what a successful call does to the workload's keys. */
-  effectsOf(from: string, { to, value = 0n, data = '' }: EthereumCall, fee = 0n) {
+  effectsOf(from: string, nonce: bigint, { to, value = 0n, data = '' }: EthereumCall, fee = 0n) {
     const words = to === this.#contract ? wordsOf(data) : undefined
     const changes: StateChange[] = []
     if (this.#senders.has(from)) changes.push({ key: from, add: String(-value - fee) })
     if (this.#senders.has(to)) changes.push({ key: to!, add: String(value) })
+    if (this.#senders.has(from)) changes.push({ key: `${NONCE}${from}`, set: String(nonce + 1n) })
     if (words) changes.push({ key: `${SLOT}${words[0]}`, add: String(words[1]) })
     return { changes, events: words ? [describeAddition(words)] : [] }
   }
@@ -196,7 +202,10 @@ export class EthereumReader {
     const fee = isOurs ? gasFee + rollupFeeOf(receipt) : 0n
     const hasEffect = succeeded && to && (hasContract || to !== this.#contract)
     const call = hasEffect ? { to, value: value ?? 0n, data: input ?? data ?? '' } : {}
-    const { changes, events } = this.effectsOf(from ?? '', call, fee)
+    const { changes, events } = this.effectsOf(from ?? '', nonce ?? 0n, call, fee)
+    // An authorization raises the nonce of its signer too, but only if it is valid in the state that it meets.
+    for (const signer of new Set(authoritiesOf(transaction.authorizationList ?? [])))
+      if (this.#senders.has(signer)) changes.push({ key: `${NONCE}${signer}`, isUnknown: true })
     // A chain may add logs of its own, for a payment or a fee.
     const logged = logs.filter(({ address }) => address === this.#contract).map(describeLog)
     const isWrong = isOurs && logged.join() !== events.join()

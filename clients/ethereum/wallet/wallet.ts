@@ -129,7 +129,7 @@ export class EthereumWallet implements Wallet {
         next = String(nonce + 1n)
         const result = await this.#sender.send(from, { ...call, nonce }, quote.offer)
         if (this.#hasOverflowed(result)) result.isPoolFull = true
-        const effects = this.#reader.effectsOf(from.address, call)
+        const effects = this.#reader.effectsOf(from.address, nonce, call)
         const limits = { cost: String(cost), price: String(quote.offer.price) }
         results[index] = { ...result, ...effects, ...limits, spends: `${from.address}/${nonce}`, next }
         if (result.outcome !== 'ok') return

@@ -1,0 +1,25 @@
+// Counts the keys that the workloads have written, and those that were read back.
+
+import { RESPONDS_WITHIN_MS } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { workloadOf } from '../../history/workload.ts'
+
+/**
+ * Returns how many keys the final chain has written, and how many of them a right read has covered. `shownUpTo` has for
+ * each key the highest block whose state such a read had to show. Writes that were too late for any read do not count.
+ */
+export function countReadBack(history: RunHistory, shownUpTo: ReadonlyMap<string, number>) {
+  const { log, chain } = workloadOf(history)
+  const highest = shownUpTo.values().reduce((a, b) => Math.max(a, b), 0)
+  const firstWrites = new Map<string, number>()
+  for (const { height, seenAt, results } of chain) {
+    if (height > highest || seenAt > history.lastRoundAt - RESPONDS_WITHIN_MS) break
+    for (const { id, failure, changes } of results?.transactions ?? []) {
+      const [send] = log.find(id)!.sends
+      if (send && failure === undefined)
+        for (const { key } of send.changes ?? changes ?? []) firstWrites.getOrInsert(key, height)
+    }
+  }
+  const read = firstWrites.entries().filter(([key, height]) => (shownUpTo.get(key) ?? 0) >= height)
+  return { written: firstWrites.size, read: read.toArray().length }
+}

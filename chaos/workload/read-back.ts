@@ -1,0 +1,91 @@
+// Chooses the written keys that a node reads back during the run. Pure.
+//
+// The wallet's own keys are read again and again anyway. Any other key is read once its write is so old that the node
+// must show it: by one node in any case, and by the others as far as their share of the reads goes.
+
+import { hashKey } from '../../api/hash.ts'
+import type { SentTransaction } from '../../api/wallet.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import { type Rng, sample } from '../../foundation/random.ts'
+import { CLOCK_MS, POLL_MS } from '../history/constants.ts'
+import { heightAtDepth } from '../model/convergence.ts'
+import type { BlockReader, FollowedBlock, ReadNode } from './block-reader.ts'
+
+/** The judge takes it as certain that a node has a head once it has shown it for so long. */
+const SHOWN_MS = POLL_MS + CLOCK_MS
+const MAX_TRANSACTIONS = 50_000
+/** One visit looks at so many blocks, and reads so many keys that no other node has read. */
+const VISIT = { blocks: 256, keys: 256 }
+/** In one visit each, all nodes together read so many keys that another node has read. */
+const REPEATED_KEYS = 64
+
+export interface ReadBackParts {
+  readonly blocks: BlockReader
+  readonly now: () => number
+  readonly rng: Rng
+  /** The number of nodes that are read. */
+  readonly nodes: number
+  /** `promises.readLag`. */
+  readonly readLag: number
+}
+
+interface NodeProgress {
+  readonly done: WeakSet<FollowedBlock>
+  /** The newest block whose state the node had to serve at an earlier visit. */
+  readonly height: number
+  readonly at: number
+}
+
+export class KeyReadBack {
+  readonly #parts: ReadBackParts
+  /** The keys that each transaction writes, by the `hashKey` of its id. */
+  readonly #keys = new Map<string, readonly string[]>()
+  /** The blocks for whose keys some node has answered. */
+  readonly #answered = new WeakSet<FollowedBlock>()
+  readonly #progress = new Map<string, NodeProgress>()
+
+  constructor(parts: ReadBackParts) {
+    this.#parts = parts
+  }
+
+  /** Notes the keys of these transactions, except for the wallet's `own`. */
+  noteSent(sent: readonly SentTransaction[], own: ReadonlySet<string>): void {
+    for (const { id, changes = [] } of sent) {
+      const keys = changes.map(({ key }) => key).filter(key => !own.has(key))
+      if (id !== undefined && keys.length > 0) this.#keys.set(hashKey(id), keys)
+    }
+    dropOldest(this.#keys, MAX_TRANSACTIONS)
+  }
+
+  /** Lets the node read the keys that are due. `read` returns whether it has answered for all of them. */
+  async visit(node: ReadNode, read: (keys: ReadonlySet<string>) => Promise<boolean>): Promise<void> {
+    const { rng, nodes } = this.#parts
+    const due = this.#takeDue(node)
+    const { first = [], repeated = [] } = Object.groupBy(due, block =>
+      this.#answered.has(block) ? 'repeated' : 'first',
+    )
+    const keys = new Set([
+      ...sample(this.#keysOf(first), VISIT.keys, rng),
+      ...sample(this.#keysOf(repeated), Math.ceil(REPEATED_KEYS / nodes), rng),
+    ])
+    if (keys.size > 0 && (await read(keys))) for (const block of first) this.#answered.add(block)
+  }
+
+  /** Returns the blocks that have become old enough at this node since its last visit. */
+  #takeDue({ name, chain }: ReadNode): FollowedBlock[] {
+    const { blocks, now, readLag } = this.#parts
+    const before = this.#progress.get(name) ?? { done: new WeakSet(), height: 0, at: Number.NEGATIVE_INFINITY }
+    if (this.#keys.size === 0 || now() - before.at < SHOWN_MS) return []
+    const { done, height } = before
+    this.#progress.set(name, { done, height: heightAtDepth(chain, readLag), at: now() })
+    const newest = blocks.blocksOf(chain).take(VISIT.blocks)
+    const due = newest.filter(block => block.height <= height && block.executions && !done.has(block)).toArray()
+    for (const block of due) done.add(block)
+    return due
+  }
+
+  #keysOf(blocks: readonly FollowedBlock[]): string[] {
+    const executions = blocks.flatMap(({ executions = [] }) => executions)
+    return [...new Set(executions.flatMap(({ id }) => this.#keys.get(hashKey(id)) ?? []))]
+  }
+}
