@@ -330,7 +330,7 @@ export interface TestnetDocument {
          */
         knownBugs?: {
           /**
-           * The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `changed-answer`: two whole answers about a block differ. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `confirmed-in-mempool`: it says that a transaction of its blocks is still in its mempool. `not-indexed`: it does not find any other transaction of its blocks. `wrong-lookup`: it names a wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve.
+           * The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `changed-answer`: two whole answers about a block differ. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `confirmed-in-mempool`: it says that a transaction of its blocks is still in its mempool. `not-indexed`: it does not find any other transaction of its blocks. `found-above-head-after-crash`: it finds one in a block that it lost in a crash, and that is still above its head. `wrong-lookup`: it names any other wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve.
            */
           symptom:
             | 'lost-transaction'
@@ -345,6 +345,7 @@ export interface TestnetDocument {
             | 'index-lost-at-crash'
             | 'confirmed-in-mempool'
             | 'not-indexed'
+            | 'found-above-head-after-crash'
             | 'wrong-lookup'
             | 'stale-read'
             | 'wrong-read'

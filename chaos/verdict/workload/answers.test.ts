@@ -368,7 +368,7 @@ const standsAt =
     run.events = run.events.filter(it => it.node !== node || it.event.at < 1_000 * second)
   }
 const polled = all(testnet({ finality: 'none' }), run => {
-  for (const { event } of run.events) if (event.kind === 'block') event.from = 'unknown'
+  for (const { event } of run.events) if (event.kind === 'block') Object.assign(event, { from: 'unknown' })
 })
 const longBranch = branch(20, 60)
 const inBranch = lookup(50, 'u25', { height: 25, block: 'r25' })
