@@ -33,8 +33,8 @@ export function isAboveHeads(history: RunHistory, range: HeadRange, height: numb
 export function mayHaveHad(history: RunHistory, range: HeadRange, block: TreeBlock): boolean {
   const { floor, heads, low, rounds, isCertain, wasSlowed, mayHaveUnseen } = range
   if (!isCertain || wasSlowed || heads.some(head => mayBuildOn(head, block))) return true
-  // A node that has gone on to a descendant of its last head would have shown that.
-  if (buildsOn(block, heads.at(-1)!)) return !isAboveHeads(history, range, block.height)
+  // A node that catches up may execute far ahead of its head, but one that stands still would have shown the block.
+  if (buildsOn(block, heads.at(-1)!)) return heads.length > 1 || !isAboveHeads(history, range, block.height)
   if (!sharedBlock(block, floor) || buildsOn(block, floor!)) return true
   // Between two polls it may have switched to a rival chain and back, but only to one that some node was on.
   const tree = blockTreeOf(history)

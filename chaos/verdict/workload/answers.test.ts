@@ -407,6 +407,14 @@ testFindingAfter('lookups', found, [
 testFindingAfter('reads', all(chain, opened), [
   ['the state of another branch', 'proof', '"w50"', longBranch, read(50, 'slot', 'w50')],
   ['that of its own', 'passed', '2 reads', longBranch, standsAt(40, 'r50', 50), read(50, 'slot', 'w50')],
+  [
+    'a node that catches up',
+    'passed',
+    '3 reads',
+    standsAt(40, 'm20', 20),
+    standsAt(49, 'm21', 21),
+    read(50, 'slot', 'v30'),
+  ],
   ['a state above its head', 'proof', '"v30"', standsAt(40, 'm20', 20), read(50, 'slot', 'v30')],
   ['the events of another branch', 'proof', 'of u25 instead of', longBranch, eventInBranch],
 ])

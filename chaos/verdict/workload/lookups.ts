@@ -3,7 +3,7 @@
 import { shortHash } from '../../../api/hash.ts'
 import { isCrash, stopSignalOf } from '../../../api/node-exit.ts'
 import type { OperationOf } from '../../../api/operations.ts'
-import { percentText, plural } from '../../../foundation/format.ts'
+import { percentText, plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { blockTreeOf, type TreeBlock } from '../../history/block-tree.ts'
 import { madeAfter } from '../../history/blocks.ts'
