@@ -13,6 +13,7 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, inde
 
 function setUp() {
   const asked = [] as WalletQuery[]
+  const failing = new Set<string>()
   const clock = { now: 100_000 }
   const parts = { log: new OperationLog(() => {}), now: () => clock.now }
   const blocks = new BlockReader([{ name: 'a', height: 0, recent: ['m0'] }], { ...parts, heightOf: () => undefined })
@@ -21,7 +22,8 @@ function setUp() {
     results: async () => null,
     async query(queries) {
       asked.push(...queries)
-      return queries.map((query): QueryResult => ({ ...query, outcome: 'ok' }))
+      const fails = (query: WalletQuery): boolean => query.kind === 'read' && failing.has(query.key)
+      return queries.map((query): QueryResult => ({ ...query, outcome: fails(query) ? 'unknown' : 'ok' }))
     },
   }
   const terms = { accounts: 0, keys: upTo(40).map(String), queries: ['lookup', 'read', 'events'], batch: 8 } as const
@@ -39,7 +41,7 @@ function setUp() {
         : ['id' in query ? query.id : query.key]
     return new Set(asked.splice(0).flatMap(subjectsOf))
   }
-  return { reader, clock, nodeOn, askedBy, node: nodeOn('m') }
+  return { reader, clock, failing, nodeOn, askedBy, node: nodeOn('m') }
 }
 
 test('the events of every block are read, and again after a deep reorg and at the end', async () => {
@@ -76,4 +78,22 @@ test('a transaction that waits is looked up less and less often', async () => {
     for (const id of await askedBy(reader.checkWaiting(node))) lookups.push(`${id} ${second}`)
   }
   expect(lookups).toEqual(['lost 6', 'lost 12', 'lost 24'])
+})
+
+test('a failed read of the newest state is repeated until it is answered', async () => {
+  const { reader, node, clock, failing, askedBy } = setUp()
+  failing.add('1').add('2')
+  await askedBy(
+    reader.ask(node, [
+      { kind: 'read', key: '1' },
+      { kind: 'read', key: '2', height: 5 },
+    ]),
+  )
+  const reads: string[] = []
+  for (const second of upTo(30)) {
+    clock.now += 1_000
+    if (second === 6) failing.clear()
+    for (const key of await askedBy(reader.retryMisses(node, false))) reads.push(`${key} at ${second}`)
+  }
+  expect(reads).toEqual(['1 at 1', '1 at 2', '1 at 4', '1 at 8'])
 })

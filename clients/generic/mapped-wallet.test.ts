@@ -1,7 +1,7 @@
 // The wallet of a file, through its observer and its route, against a server that answers as each case says.
 import type { RequestListener } from 'node:http'
 import { tmpdir } from 'node:os'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { remoteWallet } from '../../chaos/target/remote-wallet.ts'
 import { listen } from '../../foundation/http-listener.ts'
 import { startAdminServer } from '../../runtime/http/admin.ts'
@@ -140,4 +140,18 @@ test('reads the head while transactions hang on all connections of the wallet', 
   expect(await api.head()).toMatchObject({ height: 1 })
   released.resolve()
   expect(await sending).toMatchObject(Array(30).fill({ outcome: 'ok' }))
+})
+
+test('sends that wait do not keep a read waiting, and their timeouts are marked', async () => {
+  let waiting = 0
+  const wallet = await serve({ submit: post, read: { get: '/key' } }, (request, response) => {
+    if (request.url === '/key') says('v')(request, response)
+    else waiting++
+  })
+  const orders = Array.from({ length: 16 }, (_, serial) => ({ serial }))
+  const sent = wallet.send({ run: 'r', orders, payloadBytes: 0 })
+  await vi.waitFor(() => expect(waiting).toBe(8), { timeout: 2_000 })
+  expect(await wallet.query([{ kind: 'read', key: 'k' }])).toMatchObject([{ value: 'v' }])
+  expect(waiting).toBe(8)
+  expect((await sent)[0]).toMatchObject({ outcome: 'unknown', hasTimedOut: true })
 })

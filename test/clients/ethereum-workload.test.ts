@@ -124,6 +124,11 @@ const bugs: readonly (readonly [string, string, () => Rewrites])[] = [
   ],
   ['a receipt without its log', 'results', () => withOneReceipt(() => ({ logs: [] }))],
   [
+    'a receipt that always gives an error',
+    'lookups',
+    (isHit = isNth(30)) => ({ eth_getTransactionReceipt: (real, id) => (isHit(id) ? refuse('crashed') : real()) }),
+  ],
+  [
     'a log that a range leaves out',
     'reads',
     (isHit = isNth(10)) => ({
