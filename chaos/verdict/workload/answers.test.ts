@@ -141,6 +141,15 @@ testFindingAfter('reads', all(chain, opened), [
   ['but only once', 'proof', 'starts from "7"', unread(20), read(30, 'account', '7'), read(40, 'account', '108')],
   ['a change that the block does not show', 'passed', '', unknownSlot, read(35, 'slot', 'x', { height: 30 })],
   ['it leaves other keys alone', 'proof', 'only 1290', unknownSlot, read(35, 'account', '7', { height: 30 })],
+  [
+    'the last write before one of unknown effect',
+    'passed',
+    '3 reads agreed',
+    blockHas(30, { id: 't30' }),
+    blockHas(31),
+    blockHas(32),
+    read(31, 'slot', 'v29'),
+  ],
   ['a transaction of unknown effect', 'passed', '', blockHas(30, { id: 't30' }), read(30, 'slot', 'x')],
   [
     'one that failed, as only a lookup shows',

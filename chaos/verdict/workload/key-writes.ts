@@ -36,6 +36,20 @@ export class KeyWrites {
   /** When each value was first sent without an id, so that no block can show it. Undefined stands for any value. */
   readonly untraced = new Map<string | null | undefined, number>()
 
+  /** The heights of `values`, the lowest first. They are listed on demand, when all writes are known. */
+  #heights: number[] | undefined
+
+  /** Tells whether this is the last recorded value at some height of a range. Before its first write, a key has none. */
+  wasLastWritten(value: string | null, low: number, high: number): boolean {
+    if (this.movements.length > 0 || this.values.size === 0) return false
+    this.#heights ??= Array.from(this.values.values(), ({ height }) => height).sort((a, b) => a - b)
+    const heightAtLow = this.#heights[lastIndexUpTo(this.#heights, height => height, low)]
+    const writtenAt = this.values.get(value)?.height ?? Infinity
+    if (writtenAt <= high && writtenAt >= (heightAtLow ?? 0)) return true
+    // A write that no recorded block has may be in an unread one.
+    return value === null && heightAtLow === undefined && this.#heights.at(-1)! < Infinity
+  }
+
   /** Tells whether a write without an id may have given the key this value by then. */
   mayBeUntraced(value: string | null, at: number): boolean {
     const isAmount = this.movements.length > 0

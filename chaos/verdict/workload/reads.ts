@@ -14,7 +14,7 @@ import { workloadOf } from '../../history/workload.ts'
 import type { Answer, CheckResult } from '../answer.ts'
 import { judgeEventErrors, judgeReadErrors } from './errors.ts'
 import { judgeEvents } from './events.ts'
-import { type KeyWrites, type Write, writesByKey } from './key-writes.ts'
+import { type KeyWrites, writesByKey } from './key-writes.ts'
 import { countReadBack } from './read-back.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 import { type Read, readLagText, staleRead, type Value, wrongRead } from './wrong-reads.ts'
@@ -191,7 +191,10 @@ class ReadJudge {
     const isConclusive = range.isCertain && fitting.every(([it]) => it === base) && !this.#mayBeUnrecorded(read, range)
     if (!base) return hasDiffered ? (isConclusive ? 'wrong' : 'suspect') : 'cannotTell'
     if (isConclusive) this.#learn(read, base, [...new Set(fitting.map(([, value]) => value))])
-    if (fitting.some(([it]) => this.#agrees(read, it)) || this.#isUnwritten(read, range)) return 'right'
+    if (fitting.some(([it]) => this.#agrees(read, it))) return 'right'
+    // A transaction of unknown effect ends the replay, but the key may still have its last recorded value.
+    const { key, value, height } = read
+    if (this.#writes.get(key)!.wasLastWritten(value, height ?? range.low, height ?? range.high)) return 'right'
     return hasDiffered && !isConclusive ? 'suspect' : 'cannotTell'
   }
 
@@ -208,13 +211,6 @@ class ReadJudge {
     if (!learned) return base.value !== undefined
     learned.isConfirmed ||= learned.reads[0] !== read
     return learned.isConfirmed
-  }
-
-  /** Tells whether the read found no value, and the blocks show that the key's first write is not yet in the oldest state of the range. */
-  #isUnwritten({ key, value, height }: Read, { low }: HeadRange): boolean {
-    const { values, movements } = this.#writes.get(key)!
-    const isLater = (write: Write): boolean => write.height > (height ?? low) && write.height < Infinity
-    return value === null && values.size > 0 && movements.length === 0 && values.values().every(isLater)
   }
 
   /** Tells whether the value may come from a write without an id, or from a block that nobody saw. */
