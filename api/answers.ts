@@ -35,6 +35,8 @@ const questionSchema = z.object({
   kind: line,
   /** Whether a node keeps the answer for as long as the block. It may drop a state or an index earlier. */
   isKept: z.boolean(),
+  /** The file lists it, so it is a gap if no node answers it. */
+  isListed: z.literal(true).optional(),
   /** Absent if the node has answered. */
   error: line.optional(),
 })
@@ -74,6 +76,8 @@ export const answerCheckSchema = z.object({
   agreed: count,
   differed: count.optional(),
   omitted: count.optional(),
+  /** Why no call has succeeded during the whole run. */
+  problem: line.optional(),
   /** Examples of each sort of difference, also of those that are allowed. */
   differences: z
     .array(z.object({ ...subject, first: givenSchema, second: givenSchema }))

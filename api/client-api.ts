@@ -93,7 +93,7 @@ const comparedRequest = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Set `false` if a node drops this answer earlier than the block, as with a past state. Errors for old blocks then do not fail a run. Default: `true`.',
+      'Set `false` if a node drops this answer earlier than the block, as with a past state. Its errors then do not fail a run. Default: `true`.',
     ),
 })
 

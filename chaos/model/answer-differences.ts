@@ -1,6 +1,7 @@
 // Finds the differences between two whole answers, and says which of them are allowed.
 
 import type { GivenAnswer } from '../../api/answers.ts'
+import { isLargeInteger, parseExactJson } from '../../foundation/exact-json.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 
 const MAX_DIFFERENCES = 100
@@ -23,7 +24,10 @@ export function differencesOf(first: Pick<Answer, 'json'>, second: Pick<Answer, 
   const values: AnswerDifference[] = []
   const others: AnswerDifference[] = []
   // A secret that was taken out of a record may leave a text that is no JSON.
-  const parse = ({ json }: Pick<Answer, 'json'>): unknown => tryParseJson(json) ?? json
+  const parse = ({ json }: Pick<Answer, 'json'>): unknown => {
+    const value = tryParseJson(json, parseExactJson)
+    return value === undefined ? json : value
+  }
   for (const difference of compare(parse(first), parse(second), '', 0)) {
     const list = difference.sort === 'value' ? values : others
     if (list.length < MAX_DIFFERENCES) list.push(difference)
@@ -39,7 +43,7 @@ export const isAllowed = ({ sort }: AnswerDifference, first: Answer, second: Ans
 export const fieldOf = ({ path }: AnswerDifference): string => path.replaceAll(/\[\d+\]/g, '[]')
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !isLargeInteger(value)
 
 function* compare(first: unknown, second: unknown, path: string, depth: number): Generator<AnswerDifference> {
   if (first === second) return

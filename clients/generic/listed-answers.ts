@@ -11,7 +11,7 @@ export function listedAnswers(client: ApiClient): AnswerSource {
       const variables = { height, hash }
       for (const [name, { value: text, kept = true, ...request }] of Object.entries(client.speaks?.compare ?? {})) {
         const field = `api.compare.${name}`
-        const answer = await survey.ask({ kind: field, isKept: kept }, async () => {
+        const answer = await survey.ask({ kind: field, isKept: kept, isListed: true }, async () => {
           const { value: input } = await requests.send(field, request, { variables })
           // The wrapper lets an answer of null be compared like any other.
           return { value: text ? await requests.evaluate({ field: `${field}.value`, text, input, variables }) : input }

@@ -97,14 +97,14 @@ export class AnswerCollector {
     this.#open = open
     const questions: SurveyQuestion[] = []
     const survey: BlockSurvey = {
-      async ask({ kind, isKept }, send) {
+      async ask(question, send) {
         try {
           const result = await send()
-          if (result !== null) questions.push({ kind, isKept })
-          else if (isKept) throw new Error('it answered null')
+          if (result !== null) questions.push(question)
+          else if (question.isKept) throw new Error('it answered null')
           return result ?? undefined
         } catch (error) {
-          questions.push({ kind, isKept, error: (error as Error).message })
+          questions.push({ ...question, error: (error as Error).message })
           return undefined
         }
       },

@@ -37,6 +37,12 @@ spec:
           each: headers
           parent: prev_hash
           time: timestamp
+        compare:
+          block:
+            rpc: get_block
+            params: { height: $height }
+            # The depth grows with each new block.
+            value: "$ ~> |block_header|{}, 'depth'|"
       produce:
         rpc: generateblocks
         params:

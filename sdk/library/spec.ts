@@ -1348,7 +1348,7 @@ export interface TestnetDocument {
                          */
                         value?: string
                         /**
-                         * Set `false` if a node drops this answer earlier than the block, as with a past state. Errors for old blocks then do not fail a run. Default: `true`.
+                         * Set `false` if a node drops this answer earlier than the block, as with a past state. Its errors then do not fail a run. Default: `true`.
                          */
                         kept?: boolean
                       }

@@ -24,6 +24,7 @@ describe.skipIf(!(await hasClient('btcd')))('two miners of btcd', () => {
     const { cause } = record.starts!.find(({ fault }) => fault === 'nap')!
     expect(record.windows.at(-1)).toMatchObject({ fault: 'nap', targets: [cause!.node] })
     expect([passed.transactions, passed.history, passed.fork]).toEqual([true, true, undefined])
+    expect(finding('answers')).toMatchObject({ passed: true, evidence: [] })
     expect(finding('results').value).toContain('fits `hash`, `merkleroot`')
   })
 })

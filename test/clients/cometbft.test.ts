@@ -66,7 +66,7 @@ describe.skipIf(!canRun)('two validators of CometBFT', () => {
       checks: [{ name: 'arrived', command: ['sh', '-c', find] }],
     })
     expect(fidelity).toBe('kernel')
-    expect(passed).toMatchObject({ transactions: true, history: true, fork: true })
+    expect(passed).toMatchObject({ transactions: true, history: true, fork: true, answers: true })
     expect([...record.commands!, ...record.checks!]).toMatchObject([
       { name: 'send', exitCode: 0, output: expect.stringMatching(/^a-1\n.*"code":0/s) },
       { name: 'arrived', tries: 1, misses: [] },

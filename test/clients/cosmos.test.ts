@@ -42,6 +42,7 @@ exec ${program} "$@"`
     const heal = { within: '90s', lostTransactions: 0 }
     const { passed, finding } = await expectVerdict(cli, 'passed', { faults, heal })
     expect(passed).toMatchObject({ transactions: true, reads: true, lookups: true, state: true, history: true })
+    expect(finding('answers')).toMatchObject({ passed: true, evidence: [] })
     expect(finding('results').value).toContain('fits `data_hash`, `last_results_hash`')
   })
 

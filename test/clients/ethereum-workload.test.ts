@@ -113,6 +113,11 @@ const withoutEstimates: Rewrites = {
 
 const bugs: readonly (readonly [string, string, () => Rewrites])[] = [
   [
+    'a field that no check reads, in one receipt by id',
+    'answers',
+    () => ({ eth_getTransactionReceipt: withOneReceipt(() => ({ type: '0x1' })).eth_getTransactionReceipt! }),
+  ],
+  [
     'a fee that is not that of its receipt',
     'reads',
     () => withOneReceipt(it => ({ effectiveGasPrice: toHex(it.effectiveGasPrice - 1) })),
@@ -185,7 +190,7 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
   ])('pays once, within the limit, for a pass of %s', async (_, rewrites) => {
     const account = await fundedAccount()
     const { passed, finding, record } = await run('passed', account, await startProxy(rewrites, rewrites !== rollup))
-    expect(passed).toMatchObject({ transactions: true, results: true, lookups: true, reads: true })
+    expect(passed).toMatchObject({ transactions: true, results: true, answers: true, lookups: true, reads: true })
     const fitting = rewrites === rollup ? ['hash'] : ['hash', 'transactionsRoot', 'receiptsRoot', 'gasUsed']
     for (const field of [...fitting, 'transactions.hash']) expect(finding('results').value).toContain(`\`${field}\``)
     expect(record.operations!.some(it => it.kind === 'events' && it.events?.length)).toBe(rewrites === rollup)

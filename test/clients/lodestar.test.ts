@@ -42,6 +42,7 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
   test('heal after a partition, and finality returns in both layers', async () => {
     const { finding, phases } = await expectVerdict(cli, 'passed', guide.fileOf('ChaosExperiment'))
     expect(finding('finalizing').passed).toBe(true)
+    expect(finding('answers')).toMatchObject({ passed: true, evidence: [] })
     expect(finding('validators')).toMatchObject({ passed: true, value: expect.stringContaining('of the stake voted') })
     expect(phases.find(({ name }) => name === 'during')!.producers).toHaveLength(2)
 

@@ -91,6 +91,7 @@ test.skipIf(!(await hasClient('monero')))(
   async context => {
     expect(exampleOf('docs/guides/json-apis.md').quotedFile()).toBe('clients/presets/monero.yaml')
     const { passed } = await cutInHalves(context, 'monero')
-    expect([passed.fork, passed.transactions, passed.history]).toEqual([undefined, undefined, true])
+    expect([passed.fork, passed.transactions]).toEqual([undefined, undefined])
+    expect(passed).toMatchObject({ history: true, answers: true })
   },
 )

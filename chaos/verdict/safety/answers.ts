@@ -2,7 +2,7 @@
 
 import type { AnswerCheck, AnswerPair, GivenAnswer, QuestionTry } from '../../../api/answers.ts'
 import { shortHash } from '../../../api/hash.ts'
-import { MAX_EVIDENCE } from '../../../api/verdict.ts'
+import { type Gap, MAX_EVIDENCE } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { truncated } from '../../../foundation/truncated.ts'
@@ -38,12 +38,13 @@ export function checkAnswers(history: RunHistory): CheckResult {
     answers: [
       ...proofsOf(pairs.flatMap(pair => violationIn(history, pair) ?? [])),
       ...judgeErrors(history, tries),
-      passes(text, awaitsQuestions(history, checks)),
+      passes(text, agreed === 0 || awaitsQuestions(history, checks)),
     ],
     limit: 'every answer about a block is the same on all nodes, and never changes',
     checked: { count: agreed, unit: 'answer' },
     figures: { agreed, differed: sum(check => check.differed), omitted },
     evidence: unservedLines(tries),
+    gaps: gapsOf(checks, tries),
     remarks: remarksOnBuilds(pairs),
   }
 }
@@ -113,7 +114,7 @@ function remarksOnBuilds(pairs: readonly AnswerPair[]): string[] {
   if (fields.length === 0) return []
   const builds = new Set(across.flatMap(({ first, second }) => [first.build, second.build]))
   const named = firstLines([...new Set(fields)], MAX_NAMED_FIELDS).join(', ')
-  return [`the builds ${listed([...builds])} differ in additional fields or in formatting: ${named}`]
+  return [`the builds ${[...builds].join(' and ')} differ in additional fields or in formatting: ${named}`]
 }
 
 /** Judges each kind of question for each build by itself, because another build may not know it. */
@@ -133,14 +134,15 @@ function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
 /**
  * Leaves out the errors about what a node need not keep. It owes the data of a block for as long as it has the block.
  * It owes a state or an index for new blocks, down to the greatest depth at which it has shown to keep them.
+ * The file says itself whether the answer to one of its requests is kept.
  */
 function owedTries({ record: { testnet } }: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
   const deepest = new Map<string, number>()
-  return tries.filter(({ node, error, isKept, isRepeated, depth }) => {
+  return tries.filter(({ node, error, isKept, isListed, isRepeated, depth }) => {
     if (error === undefined) deepest.set(node, Math.max(depth, deepest.get(node) ?? 0))
     if (error === undefined) return true
     if (isKept) return !isRepeated || !testnet.prunes
-    return !isRepeated && !testnet.prunes && depth <= (deepest.get(node) ?? -1)
+    return !isListed && !isRepeated && !testnet.prunes && depth <= (deepest.get(node) ?? -1)
   })
 }
 
@@ -152,6 +154,20 @@ function unservedLines(tries: readonly NodeTry[]): string[] {
   return [...Map.groupBy(unserved, ({ kind }) => kind)].map(
     ([kind, same]) => `${listed(same.map(({ node }) => node))} never answered ${kind}: ${same[0]!.error}`,
   )
+}
+
+/** Returns a gap for each node that could not be asked, and for each request of the file that no node has answered. */
+function gapsOf(checks: readonly AnswerCheck[], tries: readonly NodeTry[]): Gap[] {
+  const unasked = checks.flatMap(({ node, problem }) =>
+    problem === undefined ? [] : { reason: `${node} could not be asked about blocks (${problem})`, fix: 'see its log' },
+  )
+  const unanswered = [...Map.groupBy(tries, ({ kind }) => kind)]
+    .filter(([, all]) => all.every(({ isListed, error }) => isListed && error !== undefined))
+    .map(([kind, all]) => ({
+      reason: `no node answered \`${kind}\` (${all.at(-1)!.error})`,
+      fix: 'correct the request',
+    }))
+  return [...unasked, ...unanswered]
 }
 
 /** Whether a node has only just started, and has not been asked about a block since. */

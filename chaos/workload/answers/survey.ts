@@ -11,6 +11,7 @@ import type { RunRound } from '../../history/rounds.ts'
 import type { JournalEntry } from '../../journal/entries.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { highestHead } from '../../model/convergence.ts'
+import { reasonOf } from '../../target/reason.ts'
 import { AnswerBook } from './book.ts'
 import { type SettledChain, SurveyPlan, type SurveyScope } from './plan.ts'
 
@@ -70,36 +71,48 @@ export class AnswerSurvey {
   }
 
   async #follow(node: string, ask: Ask, plan: SurveyPlan, signal: AbortSignal): Promise<void> {
-    const { now, isStopped } = this.#parts
+    const { now, isStopped, append } = this.#parts
     const over = new AbortController()
     signal.addEventListener('abort', () => void pause(LAST_CALL_MS, over.signal).then(() => over.abort()))
+    const calls = { answered: 0, failed: 0, problem: '' }
     for (let isLast = false; !isLast; ) {
       isLast = signal.aborted
       const start = now()
       const chain = isLast ? undefined : this.#settledChainOf(node)
-      if (!isStopped(node) && !(await this.#call(node, ask, plan, chain, over.signal))) break
+      try {
+        if (!isStopped(node)) {
+          if (!(await this.#call(node, request => unlessAborted(ask(request), over.signal), plan, chain))) isLast = true
+          calls.answered++
+        }
+      } catch (error) {
+        // The samples show a node that is silent, and then its calls fail too.
+        if (chain) calls.failed++
+        calls.problem = reasonOf(error)
+      }
       const restMs = Math.min(REST.mostMs, REST.factor * (now() - start))
-      await pause(Math.max(this.#everyMs, restMs), signal)
+      if (!isLast) await pause(Math.max(this.#everyMs, restMs), signal)
     }
     over.abort()
+    if (calls.answered > 0 || calls.failed === 0) return
+    const check = { node, build: '', start: now(), end: now(), blocks: 0, agreed: 0, problem: calls.problem }
+    append({ kind: 'answers', check })
   }
 
   /** Makes one call, which without a chain only collects. Returns false if the node has no answers to compare. */
-  async #call(node: string, ask: Ask, plan: SurveyPlan, chain: SettledChain | undefined, over: AbortSignal) {
+  async #call(node: string, ask: Ask, plan: SurveyPlan, chain: SettledChain | undefined): Promise<boolean> {
     const { record, append, now } = this.#parts
+    const { nodes } = record.testnet
     const { fresh, repeated } = chain ? plan.next(chain, this.#scope()) : { fresh: new Map(), repeated: [] }
-    const maxChars = Math.floor(COLLECTED_CHARS / record.testnet.nodes.length)
     const start = now()
-    const call = ask({ heights: [...fresh.keys(), ...repeated], maxChars })
-    // The samples show a node that is silent.
-    const result = await unlessAborted(call, over).catch(() => undefined)
-    if (!result) return result !== null
+    const maxChars = Math.floor(COLLECTED_CHARS / nodes.length)
+    const result = await ask({ heights: [...fresh.keys(), ...repeated], maxChars })
+    if (!result) return false
     const { build, blocks, answers, omitted } = result
     const end = now()
     const compared = this.#book.add(answers, { node, build, at: end })
     const tries = chain ? plan.note(chain, fresh, result) : []
     for (const { height } of blocks) this.#remember(height)
-    const hasRoom = (record.answerChecks?.length ?? 0) < MAX_ANSWER_CHECKS
+    const hasRoom = (record.answerChecks?.length ?? 0) < MAX_ANSWER_CHECKS - nodes.length
     if (!hasRoom || blocks.length + answers.length + omitted === 0) return true
     const rest = { ...(omitted > 0 && { omitted }), ...(tries.length > 0 && { tries }) }
     append({ kind: 'answers', check: { node, build, start, end, blocks: blocks.length, ...compared, ...rest } })

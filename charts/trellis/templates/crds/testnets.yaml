@@ -1990,7 +1990,7 @@ spec:
                                           minLength: 1
                                           maxLength: 4096
                                         kept:
-                                          description: "Set `false` if a node drops this answer earlier than the block, as with a past state. Errors for old blocks then do not fail a run. Default: `true`."
+                                          description: "Set `false` if a node drops this answer earlier than the block, as with a past state. Its errors then do not fail a run. Default: `true`."
                                           type: boolean
                                       x-kubernetes-preserve-unknown-fields: true
                                 description: "How Trellis reads the client over HTTP, instead of `status` or `watch`: the name of a standard API, or a mapping of requests and fields (docs/guides/json-apis.md). A name is short for `{ standard: NAME }`."

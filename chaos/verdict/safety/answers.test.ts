@@ -1,0 +1,188 @@
+// The answers go through the runner's book, as in a run.
+import type { QuestionTry } from '../../../api/answers.ts'
+import { type RecordChange, testnet } from '../../../test/fixtures/chaos/record-changes.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { AnswerBook } from '../../workload/answers/book.ts'
+
+interface Said {
+  readonly value: unknown
+  readonly node?: string
+  readonly kind?: string
+  readonly build?: string
+  readonly block?: string | undefined
+  readonly height?: number
+}
+
+const receipt = { gasUsed: '0x5208', logs: [{ logIndex: '0x2' }] }
+const right: Said = { node: 'a', value: receipt }
+
+/** The nodes give these answers about one receipt, a second apart. */
+const answering =
+  (...all: Said[]): RecordChange =>
+  run => {
+    const book = new AnswerBook()
+    const checks = all.map(({ value, node = 'b', kind = 'receipt', build = 'v1', ...place }, index) => {
+      const at = 10_000 + 1_000 * index
+      const subject = { name: 'the receipt of 0xaa', block: 'm5', height: 5, ...place }
+      const answer = { ...subject, kind, request: `${kind} ["0xaa"]`, json: JSON.stringify(value) }
+      return { node, build, start: at, end: at, blocks: 1, ...book.add([answer], { node, build, at }) }
+    })
+    run.answerChecks = [...(run.answerChecks ?? []), ...checks]
+  }
+const agreeing = answering(right, { value: receipt })
+
+/** The node is asked once a second in this time. */
+const asked =
+  (
+    node: string,
+    from: number,
+    to: number,
+    fields: (second: number) => Partial<QuestionTry>,
+    build = 'v1',
+  ): RecordChange =>
+  run => {
+    for (let at = from; at < to; at += 1_000) {
+      const question = { kind: 'results', isKept: true, isRepeated: false, height: at / 1_000, depth: 5 }
+      const tries = [{ ...question, ...fields(at / 1_000) }]
+      run.answerChecks!.push({ node, build, start: at, end: at + 10, blocks: 1, agreed: 0, tries })
+    }
+  }
+const servedEarly = (fields: Partial<QuestionTry> = {}) => asked('a', 8_000, 10_000, () => fields)
+const failsLate = (fields: Partial<QuestionTry> = {}, build = 'v1') =>
+  asked('a', 47_000, 59_000, () => ({ error: 'handler crashed', ...fields }), build)
+const state = { isKept: false }
+const changedAnswer = (requests: string[]): RecordChange =>
+  testnet({ knownBugs: [{ symptom: 'changed-answer', versions: ['*'], requests, issue: 'https://example.org/1' }] })
+const otherGas: Said = { value: { ...receipt, gasUsed: '0x0' } }
+
+testFinding('answers', [
+  ['a chain without questions has no finding', 'absent', ''],
+  ['equal answers', 'passed', '1 answer agreed', agreeing],
+  ['a single answer tests nothing', 'untested', 'the run had no answer to check', answering(right)],
+  [
+    'another value at another node',
+    'proof',
+    'two answers about the receipt of 0xaa in block 5 differ in `logs[0].logIndex`: a answered receipt with "0x2", and b with "0x34"',
+    answering(right, { value: { ...receipt, logs: [{ logIndex: '0x34' }] } }),
+  ],
+  [
+    'another value later',
+    'proof',
+    'a answered receipt with "0x5208", and later with "0x0"',
+    answering(right, { ...otherGas, node: 'a' }),
+  ],
+  [
+    'another value in another kind of request',
+    'proof',
+    'a answered receipt with a list of 1, and receipts with a list of 0',
+    answering(right, { node: 'a', kind: 'receipts', value: { ...receipt, logs: [] } }),
+  ],
+  ['another value in another build', 'proof', '`gasUsed`', answering(right, { ...otherGas, build: 'v2' })],
+  ['a missing field', 'proof', '"0x5208", and b with missing', answering(right, { value: { logs: receipt.logs } })],
+  ['another notation', 'proof', '21000', answering(right, { value: { ...receipt, gasUsed: 21_000 } })],
+  [
+    'a long value is shown where it differs',
+    'proof',
+    /with …0+1", and b with …0+2"/,
+    answering({ node: 'a', value: `${'0'.repeat(500)}1` }, { value: `${'0'.repeat(500)}2` }),
+  ],
+  [
+    'further fields and other notations of another build are one remark',
+    'passed',
+    'the builds v1 and v2 differ in additional fields or in formatting: `gasUsed` of receipt, `root` of receipt',
+    answering(right, { build: 'v2', value: { ...receipt, gasUsed: 21_000, root: null } }),
+  ],
+  [
+    'the nodes of the second build must agree in their further fields',
+    'proof',
+    'differ in `root`: b answered',
+    answering(
+      right,
+      { build: 'v2', value: { ...receipt, root: '0x1' } },
+      { node: 'c', build: 'v2', value: { ...receipt, root: '0x2' } },
+    ),
+  ],
+  [
+    'further fields in another kind of request',
+    'passed',
+    /^1 answer agreed[^\n]*$/,
+    answering(right, { kind: 'receipts', value: { ...receipt, root: null } }),
+  ],
+  ['another block has other answers', 'passed', '1 answer', agreeing, answering(right, { ...otherGas, block: 'r5' })],
+  [
+    'a height stands for its only block',
+    'proof',
+    'in block 5',
+    answering({ ...right, block: undefined }, { ...otherGas, block: undefined }),
+  ],
+  [
+    'a height with two blocks stands for neither',
+    'passed',
+    '1 answer',
+    agreeing,
+    answering({ ...right, block: undefined, height: 22 }, { ...otherGas, block: undefined, height: 22 }),
+  ],
+  ['a known bug of this request', 'absent', '', answering(right, otherGas), changedAnswer(['receipt'])],
+  ['a known bug of another request', 'proof', '`gasUsed`', answering(right, otherGas), changedAnswer(['logs'])],
+
+  [
+    'a question that keeps failing',
+    'promise',
+    'a failed every results for 11.0 s',
+    agreeing,
+    servedEarly(),
+    failsLate(),
+  ],
+  [
+    'one old block that keeps failing',
+    'promise',
+    'a failed results about block 3 for',
+    agreeing,
+    asked('a', 46_500, 59_000, () => ({})),
+    failsLate({ height: 3, isRepeated: true }),
+  ],
+  [
+    'an old block that a pruning chain has dropped',
+    'passed',
+    '1 answer',
+    agreeing,
+    testnet({ prunes: true }),
+    servedEarly(),
+    failsLate({ height: 3, isRepeated: true }),
+  ],
+  ['a question that the client does not know', 'passed', '1 answer', agreeing, failsLate()],
+  ['a question that its next build does not know', 'passed', '1 answer', agreeing, servedEarly(), failsLate({}, 'v2')],
+  ['the state of new blocks', 'promise', 'handler crashed', agreeing, servedEarly(state), failsLate(state)],
+  ['a deeper state than ever', 'passed', '1 answer', agreeing, servedEarly(state), failsLate({ ...state, depth: 6 })],
+  [
+    'the state of an old block',
+    'passed',
+    '1 answer',
+    agreeing,
+    servedEarly(state),
+    failsLate({ ...state, isRepeated: true }),
+  ],
+  [
+    'a request of the file that no node answers',
+    'untested',
+    'no node answered `results` (handler crashed); correct the request',
+    agreeing,
+    failsLate({ isListed: true }),
+  ],
+  [
+    'a node that cannot be asked',
+    'untested',
+    'c could not be asked about blocks (HTTP 502)',
+    agreeing,
+    run =>
+      void run.answerChecks!.push({
+        node: 'c',
+        build: '',
+        start: 0,
+        end: 0,
+        blocks: 0,
+        agreed: 0,
+        problem: 'HTTP 502',
+      }),
+  ],
+])
