@@ -44,7 +44,7 @@ const questionSchema = z.object({
 export const surveyRequestSchema = z.object({
   /** The blocks to ask about, by their heights on the node's chain. */
   heights: z.array(count).max(MAX_SURVEYED_BLOCKS),
-  /** The most text that the node keeps for the next call. The answers about `heights` may take as much again. */
+  /** The text that each call allows the node to collect. */
   maxChars: count,
 })
 

@@ -21,6 +21,8 @@ import { servedBlocks } from './served-blocks.ts'
 const WANTED_MS = 60_000
 /** A call begins no further block after this time, so that it ends within the runner's limit. */
 const SURVEY_MS = 2_000
+/** Room that was not needed is saved up to this size, for the many lookups after a heal. Two calls' worth must fit into one response. */
+const SAVED_CHARS = 3 * 1_024 * 1_024
 
 export interface AnswerCollectorParts {
   readonly client: Pick<ObservedClient, 'finality' | 'command'>
@@ -75,7 +77,7 @@ export class AnswerCollector {
     if (!this.#parts.api().answerSources?.length) return null
     const start = Date.now()
     this.#wantedUntil = start + WANTED_MS
-    this.#roomChars = maxChars
+    this.#roomChars = Math.min(SAVED_CHARS, Math.max(0, this.#roomChars) + maxChars)
     const blocks: SurveyResult['blocks'] = []
     for (const height of heights) {
       if (this.#open || Date.now() - start > SURVEY_MS) break
@@ -85,7 +87,6 @@ export class AnswerCollector {
     const result = { build: this.#build(), blocks, answers: this.#answers, omitted: this.#omitted }
     this.#answers = []
     this.#omitted = 0
-    this.#roomChars = maxChars
     return result
   }
 
