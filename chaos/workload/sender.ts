@@ -21,6 +21,12 @@ const PATIENCE = { accepted: { blocks: 30, ms: 90_000 }, doubtful: { blocks: 5, 
  */
 const USED_SHARE = { usually: 1 / 2, inFaults: 1 / 8 }
 
+/**
+ * An unclear answer ties up an account for the time of PATIENCE. So a node that gives only such answers gets single transactions,
+ * with pauses that double within these limits. Otherwise it would soon have no account left, and nothing would show that its errors last.
+ */
+const PROBE_MS = { least: 500, most: 4_000 }
+
 /** A node that answers. */
 export interface SendingNode {
   readonly name: string
@@ -73,6 +79,8 @@ export class LoadSender {
   readonly #exhausted = new Set<string>()
   /** When each node last showed a full mempool. */
   readonly #fullAt = new Map<string, number>()
+  /** The nodes whose last call was unclear: since when that is so, and when their next transaction is due. */
+  readonly #unclear = new Map<string, { readonly since: number; readonly dueAt: number }>()
   #step!: SenderStep
   #steppedAt: number
   /** The first transaction does not wait, however low the rate is. */
@@ -127,14 +135,19 @@ export class LoadSender {
 
   #sendDue(): void {
     const { targets, rate, stepMs, blockIntervalMs, isWorking } = this.#step
-    const isFree = ({ name }: SendingNode) =>
-      !this.#exhausted.has(name) && (this.#open.get(name) ?? 0) < MAX_OPEN_REQUESTS
+    const isFree = ({ name }: SendingNode): boolean => {
+      const open = this.#open.get(name) ?? 0
+      const unclear = this.#unclear.get(name)
+      if (this.#exhausted.has(name)) return false
+      return unclear ? open === 0 && unclear.dueAt <= this.#parts.now() : open < MAX_OPEN_REQUESTS
+    }
     if (rate === 0 || this.#due < 1) return
     const steps = isWorking ? Math.min(ROUND_STEPS, Math.ceil(blockIntervalMs / stepMs)) : 1
     const part = Math.ceil(Math.floor(this.#due) / Math.ceil(targets.filter(isFree).length / steps))
     while (this.#due >= 1 && targets.some(isFree)) {
       const node = targets[this.#turn++ % targets.length]!
-      if (isFree(node)) void this.#request(node, Math.min(part, node.terms.batch, Math.floor(this.#due)))
+      const most = this.#unclear.has(node.name) ? 1 : node.terms.batch
+      if (isFree(node)) void this.#request(node, Math.min(part, most, Math.floor(this.#due)))
     }
   }
 
@@ -176,8 +189,18 @@ export class LoadSender {
       return account.sent(own, { node: node.name, startedAt: node.startedAt, sentAt: start })
     })
     if (sent.some(({ isPoolFull }) => isPoolFull)) this.#fullAt.set(node.name, now())
-    if (sent.length > 0) onSent(sent, node.name, start)
+    if (sent.length === 0) return 0
+    if (hasAccounts) this.#noteClarity(node.name, sent)
+    onSent(sent, node.name, start)
     return sent.length
+  }
+
+  #noteClarity(node: string, sent: readonly SentTransaction[]): void {
+    if (sent.some(({ outcome, isPoolFull }) => outcome !== 'unknown' || isPoolFull))
+      return void this.#unclear.delete(node)
+    const now = this.#parts.now()
+    const { since = now } = this.#unclear.get(node) ?? {}
+    this.#unclear.set(node, { since, dueAt: now + Math.min(PROBE_MS.most, Math.max(PROBE_MS.least, now - since)) })
   }
 
   #needsCheck({ isBusy, isHalted, pending, checkedAt }: SendingAccount): boolean {

@@ -33,6 +33,7 @@ function startChain(names: readonly string[] = [...'abcd'], limit?: LoadFacts['l
       send: async ({ orders, budget = 'Infinity' }) => {
         node.calls++
         if (node.state === 'hung') await new Promise(() => {})
+        if (node.state === 'failing') throw new Error('internal error')
         const next = new Map<number | undefined, number>()
         const answers = orders.map(({ account, cursor, serial }, position) => {
           if (10 * (position + 1) > Number(budget)) return { kind: 'unsent', reason: 'too costly' } as const
@@ -92,6 +93,18 @@ test('the rate holds while a node hangs, and its open requests are bounded', asy
   await run(5)
   expect((await run(20)).length).toBe(20 * RATE)
   expect(a.calls).toBeLessThanOrEqual(4)
+  expect(traffic.skipped).toBe(0)
+})
+
+test('a node that gives only errors gets single transactions, so that its accounts last', async () => {
+  const { a, run, traffic } = startChain()
+  a.state = 'failing'
+  const counts = []
+  for (let turn = 0; turn < 3; turn++) counts.push((await run(5)).filter(({ node }) => node === 'a').length)
+  expect(counts[1]! + counts[2]!).toBe(3)
+  a.state = 'sound'
+  await run(5)
+  expect((await run(2)).filter(({ node }) => node === 'a').length).toBeGreaterThan(RATE / 4)
   expect(traffic.skipped).toBe(0)
 })
 

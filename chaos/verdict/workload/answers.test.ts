@@ -182,7 +182,7 @@ testFindingAfter('reads', all(chain, opened), [
   ['only for one key', 'promise', 'b failed the read of slot for 10.0 s', errs, accountIsRead],
   ['it recovers too late', 'promise', 'respondsWithin', errs, read(60, 'slot', 'v60')],
   ['it does so before the faults', 'promise', '', readErrors([8, 12, 16])],
-  ['it answers in between', 'passed', '', errs, read(52, 'slot', 'v52')],
+  ['it answers in between', 'passed', /cannot tell for 2$/, errs, read(52, 'slot', 'v52')],
   ['its errors are brief', 'passed', '', readErrors([45, 46, 47, 48])],
   ['they are about a past height', 'passed', '', readErrors(late, { height: 40 })],
   ['or about a key that never existed', 'passed', '', readErrors(late, { key: 'other' })],

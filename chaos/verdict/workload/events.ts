@@ -51,10 +51,11 @@ function firstDifference(expected: Events, seen: Events): number {
   return place < 0 && seen.length > expected.length ? expected.length : place
 }
 
+export const hasEvents = ({ outcome, events }: Query): boolean => outcome === 'ok' && events !== undefined
+
 /** Judges each height by itself, because a reorg may come in the middle of an answer. */
 export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTally): void {
-  const { node, fromHeight, toHeight, outcome, events } = query
-  if (outcome !== 'ok' || !events) return void tally.cannotTell(query, 'error')
+  const { node, fromHeight, toHeight, events = [] } = query
   if (!history.full.includes(node)) return void tally.cannotTell(query, 'restart')
   const tree = blockTreeOf(history)
   const expectedAt = expectedEventsOf(history)

@@ -32,6 +32,8 @@ interface BlockAnswers {
   readonly misses: Lookup[]
 }
 
+const isAnswer = ({ outcome, found }: Lookup): boolean => outcome === 'ok' && found !== undefined
+
 export function checkLookups(history: RunHistory): CheckResult {
   const { lookup: single = [], lookups: batches = [] } = operationsByKind(history)
   const { testnet, workload } = history.record
@@ -62,11 +64,10 @@ export function checkLookups(history: RunHistory): CheckResult {
       countFound(batch, block.results, batch.count)
     else tally.cannotTell(batch, block?.results ? 'branch' : 'unread', batch.count)
   }
-  for (const lookup of single) {
+  tally.countErrors(single, isAnswer)
+  for (const lookup of single.filter(isAnswer)) {
     const executions = log.find(lookup.id)?.executions ?? []
-    if (lookup.outcome !== 'ok' || !lookup.found) tally.cannotTell(lookup, 'error')
-    else if (lookup.found !== 'block')
-      for (const { block } of executions) answersOf(lookup.node, block).misses.push(lookup)
+    if (lookup.found !== 'block') for (const { block } of executions) answersOf(lookup.node, block).misses.push(lookup)
     else {
       const named = findNamedBlocks(history, lookup, executions)
       const right = named.find(block => wasOnBranch(history, lookup, block))

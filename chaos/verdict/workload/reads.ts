@@ -13,7 +13,7 @@ import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import type { Answer, CheckResult } from '../answer.ts'
 import { judgeEventErrors, judgeReadErrors } from './errors.ts'
-import { judgeEvents } from './events.ts'
+import { hasEvents, judgeEvents } from './events.ts'
 import { type KeyWrites, writesByKey } from './key-writes.ts'
 import { countReadBack } from './read-back.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
@@ -37,13 +37,14 @@ export function checkReads(history: RunHistory): CheckResult {
   if (all.length + events.length === 0)
     return withoutQueries(history, 'read', freshReads || history.record.workload?.queries.includes('read'))
   const tally = new AnswerTally(history)
-  const reads: Read[] = []
+  tally.countErrors(all, hasValue)
+  tally.countErrors(events, hasEvents)
   const full = new Set(history.full)
-  for (const read of all)
-    if (!hasValue(read)) tally.cannotTell(read, 'error')
-    // The head of a light node is unknown, so only a read that names its height can be compared.
-    else if (full.has(read.node) || read.height !== undefined) reads.push(read)
-    else tally.cannotTell(read, 'restart')
+  // The head of a light node is unknown, so only a read that names its height can be compared.
+  const { reads = [], blind = [] } = Object.groupBy(all.filter(hasValue), ({ node, height }) =>
+    full.has(node) || height !== undefined ? 'reads' : 'blind',
+  )
+  for (const read of blind) tally.cannotTell(read, 'restart')
   const judge = new ReadJudge(history, new Set(reads.map(({ key }) => key)), tally)
   judge.judgeAll(reads.filter(isOwn))
   const isOwnUntested = tally.counts.right === 0 && all.some(isOwn)
@@ -56,7 +57,7 @@ export function checkReads(history: RunHistory): CheckResult {
       reason: 'no read of your workload could be judged',
       fix: 'let it print the `id` and the effects of each send',
     })
-  for (const query of events) judgeEvents(history, query, tally)
+  for (const query of events.filter(hasEvents)) judgeEvents(history, query, tally)
   if (freshReads && !judge.hasTestedFreshness)
     gaps.push({ reason: 'no read followed an acknowledged write', fix: 'report the `height` of each executed write' })
   const remarks = receiptsShowFees ? [] : ['what senders paid was not checked (`promises.receiptsShowFees`)']

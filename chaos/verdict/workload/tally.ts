@@ -44,6 +44,11 @@ export const unjudgedCauses = {
 } as const
 export type UnjudgedCause = keyof typeof unjudgedCauses
 
+function subjectOf(query: OperationOf<'read' | 'lookup' | 'events'>): string {
+  if (query.kind === 'events') return `${query.fromHeight} to ${query.toHeight}`
+  return query.kind === 'read' ? query.key : query.id
+}
+
 export class AnswerTally {
   readonly counts = { right: 0, wrong: 0, cannotTell: 0 }
   readonly #history: RunHistory
@@ -62,6 +67,21 @@ export class AnswerTally {
     if (!this.#judged.has(node)) return
     this.counts.cannotTell += count
     this.#unjudged.set(cause, (this.#unjudged.get(cause) ?? 0) + count)
+  }
+
+  /** Counts the queries that got an error. If the node has answered a repetition, that answer is judged in its place. */
+  countErrors<Query extends OperationOf<'read' | 'lookup' | 'events'>>(
+    queries: readonly Query[],
+    isAnswer: (query: Query) => boolean,
+  ): void {
+    if (queries.every(isAnswer)) return
+    const answered = new Set<string>()
+    for (const query of queries.toSorted((a, b) => b.start - a.start)) {
+      const request = `${query.node} ${subjectOf(query)}`
+      const isPastRead = query.kind === 'read' && query.height !== undefined
+      if (isAnswer(query)) answered.add(request)
+      else if (!answered.has(request) || isPastRead) this.cannotTell(query, 'error')
+    }
   }
 
   /** Counts an answer that looks wrong but proves nothing yet. The run goes on for the samples that can decide it. */
