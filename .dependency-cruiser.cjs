@@ -17,7 +17,7 @@ const layers = {
   'runtime/supervisor': [
     'foundation',
     'runtime/(config|host|node-child|node-process|readiness|http/(app|authorization|errors|upgrade)|observe/(events|log))',
-    'api/(node-action|node-exit|host-faults|maintenance|wipe|json-log|log-line)',
+    'api/(node-action|node-exit|host-faults|host-folder|maintenance|wipe|json-log|log-line)',
     'api/(pod-supervisor|pod-layout|out-of-memory|quantity|scripts)',
   ],
   node: [...base, 'runtime', 'chaos/workload/standing-load'],

@@ -1,10 +1,9 @@
 // A failpoint is a call to the disk or a line of the log at which a client is held, so that a fault hits it exactly there (ADR 121).
 import { z } from 'zod'
+import { lifePhases } from './life-phases.ts'
 
-/** These two are in the order of native/failpoints.c. */
+/** They are in the order of native/failpoints.c. */
 export const diskCalls = ['write', 'sync', 'rename'] as const
-export const lifePhases = ['start', 'catch-up', 'run', 'stop'] as const
-export type LifePhase = (typeof lifePhases)[number]
 
 /** A held client continues by itself after this time. A fault that is injected later has missed its point. */
 export const MAX_HOLD_MS = 5_000

@@ -9,10 +9,6 @@ const MAX_SKEW_MS = 24 * 3_600_000
 export const MAX_NAMED_FILES = 8
 /** The most files with lost writes that the record of a power loss has, and the most with a lost name. */
 export const MAX_UNSYNCED_FILES = 32
-/** The folder in a node's data with the faults in force and the files of the tracer. No fault acts on it, and a wipe keeps it. */
-export const HOST_FOLDER = '.trellis-host'
-/** The entries of that folder which stay true in a saved copy of a container's data. */
-export const PORTABLE_HOST_FILES = { initialData: 'initial', initialNote: 'initial-saved', finishedTask: 'finished' }
 
 const lease = {
   id: z.string().min(1).max(253),

@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { mergeLayers } from '../../api/config-layers.ts'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
 import type { Maintenance } from '../../api/maintenance.ts'
 import type { ClientStart } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'

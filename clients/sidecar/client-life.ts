@@ -1,8 +1,8 @@
 // One start of a client: its processes, connections and faults, and what the node's ports serve until it ends.
 
 import { Router } from 'express'
-import type { LifePhase } from '../../api/failpoints.ts'
 import { type HostFault, mayProduce } from '../../api/host-faults.ts'
+import type { LifePhase } from '../../api/life-phases.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'

@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import express, { Router } from 'express'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
 import { ConfigError } from '../../runtime/config.ts'

@@ -3,7 +3,7 @@
 import { constants, existsSync } from 'node:fs'
 import { cp, lstat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
 import { followsChain, isService } from '../../api/roles.ts'
 import { OUTPUTS_FILE } from '../../api/service.ts'
 import { LocalError } from '../errors.ts'

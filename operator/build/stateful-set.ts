@@ -1,6 +1,6 @@
 // A group of nodes as a StatefulSet. Its pods start all at once and keep their names and data.
 
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
 import type { PodOptions } from '../../api/pod-options.ts'
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { runsClients } from '../../api/testnet.ts'

@@ -15,7 +15,7 @@ import {
   symlinkSync,
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-faults.ts'
+import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-folder.ts'
 import { processTree } from '../../foundation/process-usage.ts'
 import {
   allowsAccess,

@@ -4,8 +4,9 @@ import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
-import { type LifePhase, lifePhases } from '../../api/failpoints.ts'
-import { HOST_FOLDER, type HostCounters } from '../../api/host-faults.ts'
+import type { HostCounters } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
+import { type LifePhase, lifePhases } from '../../api/life-phases.ts'
 import {
   type FoundTracer,
   NATIVE_PROBLEM_VARIABLE,

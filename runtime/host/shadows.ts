@@ -14,7 +14,8 @@ import {
   writeSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { HOST_FOLDER, type LostData } from '../../api/host-faults.ts'
+import type { LostData } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
 import type { Rng } from '../../foundation/random.ts'
 import { chooseTornSize, tearPage } from './crash-model.ts'
 

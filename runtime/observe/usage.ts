@@ -2,7 +2,7 @@
 
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
 import type { MetricsQuery, NodeUsage } from '../../api/usage.ts'
 import { readDescriptors } from '../../foundation/descriptors.ts'
 import { CpuWaits, countedProcesses, readProcessUsage } from '../../foundation/process-usage.ts'

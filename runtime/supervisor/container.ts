@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
-import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-faults.ts'
+import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-folder.ts'
 import { asWritten } from '../../api/log-line.ts'
 import { clientReportSchema, exitSchema, LAST_WORDS_LINES } from '../../api/node-exit.ts'
 import { MACHINE_SHORT, MEMORY_EXIT_CODES } from '../../api/out-of-memory.ts'

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
 import { type MaintenanceReport, maintenanceOrderSchema, maintenanceReportSchema } from '../../api/maintenance.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 

@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
 import { ownNode } from '../../foundation/own-node.ts'
 import { withOtherBuild, writeClientCommand } from './command-line.ts'
 import { passOutputOn } from './container.ts'

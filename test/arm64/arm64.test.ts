@@ -12,7 +12,6 @@ import { crossCompiler } from '../../tools/native-compiler.ts'
 import { writeCachedPackage } from '../../tools/package.ts'
 import { writePlatformPackage } from '../../tools/platform-package.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
-import { constantsWithoutSchemas } from './constants-without-schemas.ts'
 import { runOnArm } from './machine.ts'
 
 const PLATFORM = '/node_modules/trellis-linux-arm64'
@@ -33,7 +32,6 @@ async function addTracerTests(): Promise<void> {
     platform: 'node',
     format: 'esm',
     minify: true,
-    plugins: [constantsWithoutSchemas],
     banner: { js: "const require = process.getBuiltinModule('module').createRequire('/node_modules/trellis/');" },
   })
   for (const path of fixtures) symlinkSync(`/${path}.mjs`, join(root, `${path}.ts`))

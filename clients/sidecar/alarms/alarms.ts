@@ -13,7 +13,7 @@ import {
   MAX_ASSERTIONS,
   placeOfAlarm,
 } from '../../../api/alarm.ts'
-import { HOST_FOLDER } from '../../../api/host-faults.ts'
+import { HOST_FOLDER } from '../../../api/host-folder.ts'
 import { IMAGE_ENV_VARIABLE } from '../../../api/pod-layout.ts'
 import { tryParseJson } from '../../../foundation/json.ts'
 import { truncated } from '../../../foundation/truncated.ts'
