@@ -36,20 +36,21 @@ export const findObstacles = (run: IntendedRun): RunObstacle[] => [
   ...impossibleDemands(run).map(text => ({ text })),
 ]
 
+/** Returns the reasons for which the run cannot inject this fault. */
+export const whyImpossible = (compiled: CompiledFault, run: IntendedRun): string[] =>
+  [
+    ...refusalsOfFault(compiled, run).map(refusalText),
+    whyNeverBegins(compiled.fault, run.testnet),
+    faultTypeOf(compiled.fault.action).whyNotOnChain?.(compiled, run.testnet),
+    whyNoPartition(compiled, run.testnet),
+    // A script may lift its earlier faults at any time.
+    run.isScripted ? undefined : whyCertainlyDown(compiled, run.compiled),
+  ].filter(text => text !== undefined)
+
 /** Returns the obstacles of its faults. Of the repetitions of a fault, the first that has any stands for all. */
 export function findFaultObstacles(run: IntendedRun): RunObstacle[] {
-  const { testnet } = run
-  const textsOf = (compiled: CompiledFault): string[] =>
-    [
-      ...refusalsOfFault(compiled, run).map(refusalText),
-      whyNeverBegins(compiled.fault, testnet),
-      faultTypeOf(compiled.fault.action).whyNotOnChain?.(compiled, testnet),
-      whyNoPartition(compiled, testnet),
-      // A script may lift its earlier faults at any time.
-      run.isScripted ? undefined : whyCertainlyDown(compiled, run.compiled),
-    ].filter(text => text !== undefined)
   return [...repetitionsByName(run)].flatMap(([fault, repetitions], index) => {
-    const texts = repetitions.map(textsOf).find(({ length }) => length > 0) ?? []
+    const texts = repetitions.map(each => whyImpossible(each, run)).find(({ length }) => length > 0) ?? []
     return texts.map(text => ({ fault, path: ['spec', 'faults', index], text }))
   })
 }

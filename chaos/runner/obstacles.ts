@@ -2,7 +2,7 @@
 
 import type { Lacks } from '../../api/abilities.ts'
 import { hostAbilities, lacksOfHost } from '../../api/host-faults.ts'
-import { findFaultObstacles, findObstacles, nodesInvolved, obstacleText } from '../experiment/obstacles.ts'
+import { findObstacles, nodesInvolved, obstacleText, whyImpossible } from '../experiment/obstacles.ts'
 import { testnetLinkOf } from '../faults/link.ts'
 import { needsOf } from '../faults/needs.ts'
 import type { RunHistory } from '../history/history.ts'
@@ -69,7 +69,7 @@ export async function runProblems(session: Session): Promise<string[]> {
 /** Returns the same for a fault that a script has added. What the earlier faults have done counts too. */
 export async function faultProblems(session: Session, added: CompiledFault): Promise<string[]> {
   const run = await withLiveLacks(session, [added])
-  const own = findFaultObstacles(run).filter(({ fault }) => fault === writtenName(added.fault))
+  const own = whyImpossible(added, run).map(text => ({ fault: writtenName(added.fault), text }))
   return [...withoutTargets([added]), ...own.map(obstacleText)]
 }
 
