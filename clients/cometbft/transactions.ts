@@ -3,7 +3,13 @@
 import { hash } from 'node:crypto'
 import { hashKey } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
-import { type BlockResults, type Commitments, type QueryResult, type SendResult, unknownAfter } from '../../api/operations.ts'
+import {
+  type BlockResults,
+  type Commitments,
+  type QueryResult,
+  type SendResult,
+  unknownAfter,
+} from '../../api/operations.ts'
 import type { WalletQuery } from '../../api/wallet.ts'
 import { admitsBlock } from '../observer/commitment-budget.ts'
 import { RpcError } from '../observer/json-rpc.ts'
