@@ -89,7 +89,7 @@ export interface PreparationRequest extends Pick<SendRequest, 'budget'> {
 
 /** Returns why a workload that these accounts would pay for is not sent, with the fix. */
 export const whyNotPermitted = (payers: string): string =>
-  `it would spend from ${payers}; allow that with \`spec.load\`, as in \`load: { rate: 5 }\``
+  `only \`spec.load\` lets it spend from ${payers}; allow that with \`load: { rate: 5 }\` in the Testnet`
 
 export const withoutPermission = (payers: readonly string[]): WalletPreparation => ({
   state: 'unable',

@@ -193,7 +193,7 @@ test('a limit that cannot be judged for sides that stay apart is refused', () =>
   ))
 
 test.each([
-  ['', /^workload: none if it needs funds: it would spend from 0xf39f; allow that with `spec.load`/m],
+  ['', /^workload: none if it needs funds: only `spec.load` lets it spend from 0xf39f; allow that/m],
   ['load: { rate: 5 }', /^spends from: 0xf39f, for the workload$/m],
   ['', /^heal: within 32.0 s to 7.5 min, depending on how long the cut lasts; Trellis raises `heal.within` of 30.0 s/m],
 ])('with %j, the plan shows what Trellis does by itself: %s', (more, line) => {

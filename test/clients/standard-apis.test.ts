@@ -85,7 +85,7 @@ test.skipIf(!(await hasClient('geth')))(
     })
     await expect.poll(() => call('eth_getBalance', address, 'latest'), patiently).not.toBe('0x0')
     const spared = await walletOf(cli).prepare!({ sparesUser: true })
-    expect(spared).toEqual({ state: 'unable', reason: expect.stringContaining(`it would spend from ${address}`) })
+    expect(spared).toEqual({ state: 'unable', reason: expect.stringContaining(`lets it spend from ${address}`) })
     await expectInclusion(cli)
     await expect
       .poll(async () => {
