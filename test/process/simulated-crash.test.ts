@@ -48,7 +48,8 @@ const looping = (pidFile: string): string =>
   )
 const loopingPid = (pidFile: string): Promise<number> =>
   eventually(
-    () => existsSync(join(cli.folder, pidFile)) && Number(cli.read(pidFile)),
+    // The file is empty for a moment after it has been created.
+    () => existsSync(join(cli.folder, pidFile)) && (Number(cli.read(pidFile)) || undefined),
     () => pidFile,
     WAIT_MS,
   )
