@@ -9,7 +9,9 @@ import { createInterface } from 'node:readline'
 import { $ } from 'zx'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { type Bench, inParts, type Row } from './row.ts'
-import { OLDER_COMMIT } from './run-cost.ts'
+
+/** The build in which each client had a sidecar that ended with it. */
+const OLDER_COMMIT = 'ee3a2048'
 
 interface FirstRun {
   readonly seconds: number

@@ -12,8 +12,8 @@ import { memory } from './process-usage.ts'
 import { against, type Bench, type BenchOptions, median, type Row } from './row.ts'
 import { checkoutOf } from './versus/builds.ts'
 
-/** The build in which each client had a sidecar that ended with it. */
-export const OLDER_COMMIT = 'ee3a2048'
+/** The last build that did not compare whole answers. */
+const OLDER_COMMIT = 'c404069c'
 const FAULTS = 60
 /** As many faults and repetitions as a run may have, over more than half an hour. */
 const LONG_RUN = { faults: 64, timing: { repeat: { times: 4, every: '18s' } } }
@@ -108,7 +108,7 @@ export const runCost: Bench = async options => {
   const rows = [...older, ...now]
   if (older[0] && now[0]) {
     const { name, value, unit } = now[0]
-    rows.push(against(older[0].value, { name, value, unit, aim: '<= 0.5' }))
+    rows.push(against(older[0].value, { name, value, unit, aim: '<= 1.15' }))
   }
   if (long && only.test('memory')) rows.push(await memoryRow(options))
   return rows

@@ -1,9 +1,10 @@
-// How often the verdict is right. `--only` selects among the `parts` below. `--trials` is the
+// How often the verdict is right. `--only` selects among the `parts` below and `answers` (answers/index.ts). `--trials` is the
 // number of live runs in each half, of seeds, or of timed runs of each build. live.ts describes the variables of the live runs.
 import { runSeeds } from '../../adversary/parallel.ts'
 import { disagrees } from '../../adversary/trial.ts'
 import type { Bench } from '../row.ts'
 import { inParts } from '../row.ts'
+import { changedAnswers } from './answers/index.ts'
 import { soundClients } from './live.ts'
 import { presetsAsShipped, withoutSyncs } from './no-sync.ts'
 import { overhead } from './overhead.ts'
@@ -34,4 +35,4 @@ const parts: Readonly<Record<string, Bench>> = {
   overhead,
 }
 
-export const verdicts = inParts(parts)
+export const verdicts: Bench = async options => [...(await inParts(parts)(options)), ...(await changedAnswers(options))]

@@ -2,6 +2,7 @@
 //   RECORDS=FOLDER  keeps each run there: NAME.json.gz, NAME.outcome.json and NAME.logs. A run with an outcome is not run again,
 //                   and the table judges all records of the folder with the judge of this checkout.
 //                   To repeat a run, delete its outcome.
+//   CLIENTS=A,B     runs only these of the clients in schedule.ts.
 //   JOBS=N          runs so many testnets at a time.
 //   BURN=idle       says that other work loads the machine, so that the burners only use the time that it leaves.
 
@@ -25,13 +26,17 @@ import { runUntil, untilInterrupted, upUntil } from './commands.ts'
 import { type CountedAs, countsOf } from './counts.ts'
 import { findOwnFailure } from './own-failures.ts'
 import { type Half, libraryFile, type ScheduledRun, scheduleOf } from './schedule.ts'
+import { type AnswerCount, countAnswers, unjudgedRows } from './unjudged.ts'
 
 const RUN_LIMIT_MS = 10 * 60_000
 /** Between the first runs of two jobs, because the start of a testnet takes the most CPU time. */
 const STAGGER_MS = 5_000
 const defaultJobs = { quiet: 3, busy: 6 }
 
-type LiveRun = Omit<ScheduledRun, 'number' | 'half'>
+interface LiveRun extends Omit<ScheduledRun, 'number' | 'half'> {
+  /** For an experiment that is not in the library. */
+  readonly experimentFile?: string
+}
 
 /** What is kept of a run beside its record. */
 interface LiveOutcome extends Pick<ScheduledRun, 'client' | 'experiment'>, CpuUse {
@@ -123,7 +128,8 @@ export async function runLive(run: LiveRun, stem: string, commit: string, stop: 
 /** @throws Error with the output of the command when there is no verdict */
 async function verdictOf(cli: CommandLine, run: LiveRun, stop: AbortSignal): Promise<Verdict> {
   await upUntil(cli, run.testnet, stop)
-  const args = ['chaos', 'run', libraryFile(run.experiment), '--on', run.testnetName, '--record', 'run.json']
+  const file = run.experimentFile ?? libraryFile(run.experiment)
+  const args = ['chaos', 'run', file, '--on', run.testnetName, '--record', 'run.json']
   const { stdout, stderr } = await runUntil(cli, [...args, '-o', 'json'], stop)
   if (stdout === '') throw new Error(`trellis chaos run printed no verdict:\n${stderr}`)
   return JSON.parse(stdout)
@@ -146,6 +152,7 @@ const hardships: Readonly<Record<string, (record: RunRecord) => boolean>> = {
 function rowsOf(half: Half, folder: string, { say }: BenchOptions): Row[] {
   const files = globSync(`*.${half}.outcome.json`, { cwd: folder }).sort()
   const seen: string[] = []
+  const answers: AnswerCount[] = []
   const results = files.map((file): CountedAs => {
     const name = file.replace('.outcome.json', '')
     const { client, experiment, verdict }: LiveOutcome = JSON.parse(readFileSync(join(folder, file), 'utf8'))
@@ -154,6 +161,7 @@ function rowsOf(half: Half, folder: string, { say }: BenchOptions): Row[] {
     const record = parseRunRecord(text)
     seen.push(...Object.keys(hardships).filter(what => hardships[what]!(record)))
     const { result, reason, findings } = judge(record)
+    answers.push(...countAnswers(name, findings))
     const own = findOwnFailure({ client, experiment }, { findings })
     if (result !== 'passed') say(`${name}, judged again: ${result}: ${own?.what ?? reason}`)
     return own ? "the client's own failures" : result
@@ -164,5 +172,11 @@ function rowsOf(half: Half, folder: string, { say }: BenchOptions): Row[] {
     value: seen.filter(each => each === what).length,
     unit: 'runs',
   }))
-  return [...countsOf(title, results, ["the client's own failures", 'without a verdict']), ...had]
+  const counts = countsOf(title, results, ["the client's own failures", 'without a verdict'])
+  const target = (result: CountedAs, aim: string): Row => {
+    const value = results.filter(each => each === result).length
+    return { name: `${title}: ${result}`, value, unit: 'runs', aim }
+  }
+  const targets = half === 'quiet' ? [target('failed', '0'), target('inconclusive', '<= 2 in 60')] : []
+  return [...counts, ...targets, ...had, ...unjudgedRows(title, answers, say)]
 }

@@ -9,8 +9,9 @@ import { filesInFolder, readExperimentFile, readTestnetFile } from '../../../sdk
 import { UnfitError } from '../../../sdk/errors.ts'
 import { planRuns } from '../../../sdk/experiment-plan.ts'
 import { debianClient } from '../../clients/debian.ts'
-import { hasClient } from '../../clients/testnet.ts'
+import { hasClient, NEWEST_COMETBFT } from '../../clients/testnet.ts'
 import { temporaryRoot } from '../../local/testnet-folder.ts'
+import { type DevNode, devNodeClient } from './dev-nodes.ts'
 
 export type Half = 'quiet' | 'busy'
 
@@ -22,11 +23,15 @@ export interface MoreSettings {
 
 interface SoundClient {
   /** Absent for the built-in node. */
-  readonly program?: 'cometbft' | 'cosmos' | 'btcd' | 'geth' | Parameters<typeof debianClient>[0]
+  readonly program?: 'cometbft' | 'cosmos' | 'btcd' | 'geth' | DevNode | Parameters<typeof debianClient>[0]
   /** Its runs among a hundred. Clients that need less CPU time get more. */
   readonly share: number
   readonly nodes: number
+  /** The release that half of the nodes run instead of the preset's. */
+  readonly otherVersion?: string
   readonly chain?: object
+  /** Without one, Trellis spends nothing from the accounts of a client that has no preset. */
+  readonly load?: object
   readonly settings?: MoreSettings
   /** Settings with which FILLING_LOAD fills its mempool. */
   readonly smallPool?: MoreSettings
@@ -37,20 +42,26 @@ const FILLING_LOAD = { rate: 60 }
 /** Every client begins with those that fit it, so that few runs have reorgs and restarts of all. */
 const FIRST_EXPERIMENTS = ['halves', 'rolling-kills', 'reorg-of-six', 'restart-all']
 const smallPool = { files: { 'config/config.toml': { mempool: { size: 20 } } } }
+const cometbft = {
+  program: 'cometbft',
+  nodes: 4,
+  chain: { protocol: 'cometbft', blockInterval },
+  settings: { args: ['--proxy_app', 'persistent_kvstore'] },
+} as const
+const devNode = {
+  share: 5,
+  nodes: 1,
+  chain: { protocol: 'exec', blockInterval, promises: { finality: 'none' } },
+  load: { rate: 10 },
+}
 const soundClients: Readonly<Record<string, SoundClient>> = {
-  cometbft: {
-    program: 'cometbft',
-    share: 16,
-    nodes: 4,
-    chain: { protocol: 'cometbft', blockInterval },
-    settings: { args: ['--proxy_app', 'persistent_kvstore'] },
-    smallPool,
-  },
-  cosmos: { program: 'cosmos', share: 14, nodes: 4, chain: { protocol: 'cosmos', blockInterval }, smallPool },
-  btcd: { program: 'btcd', share: 15, nodes: 4, chain: { protocol: 'bitcoin', blockInterval } },
-  litecoin: { program: 'bitcoind', share: 15, nodes: 4, chain: { blockInterval } },
-  monero: { program: 'monero', share: 8, nodes: 3 },
-  etcd: { program: 'etcd', share: 14, nodes: 3 },
+  cometbft: { ...cometbft, share: 12, smallPool },
+  'cometbft-mixed': { ...cometbft, share: 10, otherVersion: NEWEST_COMETBFT },
+  cosmos: { program: 'cosmos', share: 12, nodes: 4, chain: { protocol: 'cosmos', blockInterval }, smallPool },
+  btcd: { program: 'btcd', share: 12, nodes: 4, chain: { protocol: 'bitcoin', blockInterval } },
+  litecoin: { program: 'bitcoind', share: 11, nodes: 4, chain: { blockInterval } },
+  monero: { program: 'monero', share: 7, nodes: 3 },
+  etcd: { program: 'etcd', share: 10, nodes: 3 },
   geth: {
     program: 'geth',
     share: 8,
@@ -58,7 +69,9 @@ const soundClients: Readonly<Record<string, SoundClient>> = {
     chain: { execution: 'geth', blockInterval },
     smallPool: { args: ['--txpool.globalslots=16', '--txpool.globalqueue=4', '--txpool.accountslots=1'] },
   },
-  trellis: { share: 10, nodes: 4, chain: { blockInterval } },
+  trellis: { share: 8, nodes: 4, chain: { blockInterval } },
+  anvil: { ...devNode, program: 'anvil' },
+  hardhat: { ...devNode, program: 'hardhat' },
 }
 
 export interface ScheduledRun {
@@ -83,6 +96,7 @@ export async function scheduleOf(wanted: Half, count: number, say: (line: string
   const library = shuffled(names, new Chance('verdicts').rng)
   const clients = []
   for (const [name, client] of Object.entries(soundClients)) {
+    if (process.env.CLIENTS?.split(',').includes(name) === false) continue
     const spec = await specOf(client, say)
     const fitting = fittingExperiments(library, testnetText(name, spec))
     say(`${name} fits ${fitting.toSorted().join(', ')}`)
@@ -122,26 +136,27 @@ export const writeClientTestnet = async (
 ) => testnetText(name, { ...(await specOf(soundClients[client]!, say, more)), chaos: { watchWrites: true } })
 
 async function specOf(
-  { program, nodes, chain, settings }: SoundClient,
+  { program, nodes, otherVersion, chain, load, settings }: SoundClient,
   say: (line: string) => void,
   { args, env, files }: MoreSettings = {},
 ): Promise<object> {
-  const specWith = (client: SoundClient['settings']) => ({
-    chain,
-    network: program ? undefined : { topology: { shape: 'full' } },
-    groups: [
-      {
-        name: 'validator',
-        role: 'validator',
-        count: nodes,
-        client: args
-          ? { ...client, args: [...(client?.args ?? []), ...args], env: { ...client?.env, ...env } }
-          : files
-            ? { ...client, files }
-            : client,
-      },
-    ],
-  })
+  const specWith = (base: SoundClient['settings']) => {
+    const client = args
+      ? { ...base, args: [...(base?.args ?? []), ...args], env: { ...base?.env, ...env } }
+      : files
+        ? { ...base, files }
+        : base
+    const group = { name: 'validator', role: 'validator', count: otherVersion ? nodes / 2 : nodes, client }
+    return {
+      chain,
+      load,
+      network: program ? undefined : { topology: { shape: 'full' } },
+      groups: otherVersion
+        ? [group, { ...group, name: 'other', client: { ...client, version: otherVersion } }]
+        : [group],
+    }
+  }
+  if (program === 'anvil' || program === 'hardhat') return specWith(await devNodeClient(program, say))
   if (program === 'bitcoind' || program === 'etcd' || program === 'monero') {
     const found = await debianClient(program, say)
     if ('missing' in found) throw new Error(found.missing)
@@ -151,7 +166,7 @@ async function specOf(
   return specWith(settings)
 }
 
-const testnetText = (name: string, spec: object): string =>
+export const testnetText = (name: string, spec: object): string =>
   JSON.stringify({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec })
 
 /** Returns those that `trellis chaos run` would accept, without starting a node. */

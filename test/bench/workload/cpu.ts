@@ -10,9 +10,11 @@ import { commandLine, realNodes } from '../../local/command-line.ts'
 import { measureOwnCost } from '../own-cost.ts'
 import { figure } from '../report.ts'
 import { against, type Bench, type BenchOptions } from '../row.ts'
-import { OLDER_COMMIT, runArguments } from '../run-cost.ts'
+import { runArguments } from '../run-cost.ts'
 import { checkoutOf } from '../versus/builds.ts'
 
+/** The build in which each client had a sidecar that ended with it. */
+const OLDER_COMMIT = 'ee3a2048'
 const RATE = 200
 const testnet = {
   chain: { protocol: 'cometbft', blockInterval: '1s' },
