@@ -56,17 +56,24 @@ export function judgeLastingErrors(history: RunHistory, tries: readonly Try[], k
   const counted = tries.filter(({ reason = '' }) => !isRateLimit(reason)).sort((a, b) => a.start - b.start)
   return [...Map.groupBy(counted, ({ node }) => node)].flatMap(([node, own]) => {
     if (!history.full.includes(node) || !offering.has(groupOf(node))) return []
-    const { processes } = timelineOf(history, node)
-    const byProcess = Map.groupBy(own, ({ start }) => lastIndexUpTo(processes, it => it.answers[0]!.at, start))
+    const starts = startsOf(history, node)
+    const byProcess = Map.groupBy(own, ({ start }) => lastIndexUpTo(starts, at => at, start))
     return [...byProcess].flatMap(([index, ofProcess]) => {
       if (index < 0) return []
       // A process may build its index after its start. It has as long for that as for any recovery.
-      const readyAt = processes[index]!.startedAt + history.record.experiment.heal.withinMs
+      const readyAt = starts[index]! + history.record.experiment.heal.withinMs
       const streaks = findStreaks(ofProcess, kind.name, readyAt, index > 0)
       const answers = streaks.flatMap(streak => judgeStreak(history, streak, kind) ?? [])
       return [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? []).slice(0, 1)
     })
   })
+}
+
+/** Returns when the node, or one of its processes, started. The samples of an attached node do not show its restarts. */
+function startsOf(history: RunHistory, node: string): number[] {
+  const { processes, stops, partlyEnded } = timelineOf(history, node)
+  const ends = [...stops.filter(({ how }) => how !== 'pause'), ...partlyEnded]
+  return [...processes.map(({ startedAt }) => startedAt), ...ends.map(({ to }) => to)].sort((a, b) => a - b)
 }
 
 /** Returns the streaks of the whole kind and of each request in the tries of one process, the earliest first. */
@@ -98,7 +105,8 @@ function judgeStreak(history: RunHistory, streak: Streak, { within }: RequestKin
   const { node } = streak.tries[0]!
   const serving = servingTimes(history, node)
   const owed = inTurn(streak.tries.filter(({ start, end }) => serving.some(it => it.from <= start && end <= it.to)))
-  const mayGoOn = !streak.hasEnded && streak.tries.at(-1)!.end > lastRoundAt - limitMs
+  const isRecent = streak.tries.at(-1)!.end > lastRoundAt - limitMs
+  const mayGoOn = !streak.hasEnded && isRecent && timelineOf(history, node).damagedAt > lastRoundAt
   if (owed.length < REPEATS) return mayGoOn ? passes('no request kept failing', true) : undefined
 
   const first = owed[0]!

@@ -35,7 +35,8 @@ function judgeErrors<O extends Operation>(history: RunHistory, all: readonly O[]
   if (all.every(isAnswered)) return []
   const tries = all.flatMap(operation => {
     const { node, start, end, reason } = operation
-    const failed = !isAnswered(operation)
+    // A node that says that its mempool is full has served the send.
+    const failed = !isAnswered(operation) && !(operation.kind === 'send' && operation.isPoolFull)
     if ('isReported' in operation || (failed && !kind.isOwed(operation))) return []
     return { node, start, end, request: kind.requestOf(operation), failed, reason, operation }
   })
@@ -100,8 +101,8 @@ export function judgeEventErrors(history: RunHistory, queries: readonly Operatio
 }
 
 /**
- * Judges the sends. A node rightly refuses a transaction for which it has no room, one that it may have already, the rival of an
- * earlier one, and one whose predecessor is not in its blocks. Where sends wait for a block, a late error may end that wait.
+ * Judges the sends. A node rightly refuses a transaction that it may have already, the rival of an earlier one, and one
+ * whose predecessor is not in its blocks. Where sends wait for a block, a late error may end that wait.
  */
 export function judgeSendErrors(history: RunHistory): Answer[] {
   const { log } = workloadOf(history)
@@ -112,8 +113,8 @@ export function judgeSendErrors(history: RunHistory): Answer[] {
     name: 'every send',
     requestOf: () => 'every send',
     isOwed: send => {
-      const { id, spends, follows, isPoolFull, outcome, start, end } = send
-      if (isPoolFull || (mayWait && outcome === 'unknown' && end - start >= POLL_MS)) return false
+      const { id, spends, follows, outcome, start, end } = send
+      if (mayWait && outcome === 'unknown' && end - start >= POLL_MS) return false
       const own = id === undefined ? undefined : log.find(id)
       const rivals = spends === undefined ? undefined : log.conflicts.get(spends)
       if ([own, ...(rivals ?? [])].some(it => it && mayBeTaken(it, end))) return false
