@@ -222,7 +222,7 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     const wallet = await fundedWallet(`http://${host}:8545`)
     const { address, privateKey } = deriveEthereumAccounts(undefined, ['p']).senders[0]!
     const fields = { address: zeroAddress, chainId: 0, nonce: 0 } as const
-    const { r, s, yParity } = await signAuthorization({ ...fields, privateKey: privateKey as `0x${string}` })
+    const { r, s, yParity } = await signAuthorization({ ...fields, privateKey: `0x${privateKey}` })
     const numbers = Object.entries({ chainId: 0, nonce: 0, r, s, yParity }).map(([name, it]) => [
       name,
       toHex(BigInt(it!)),
