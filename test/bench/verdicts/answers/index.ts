@@ -56,8 +56,11 @@ function describe({ request, change }: Hit): string {
   return `${abridged(request, MAX_SHOWN_CHARS)}: ${effect}`
 }
 
-/** Repeats a bug as the only one of its run, and returns why it counts as a miss, if it does. */
-async function whyMissedAlone(setting: RunSetting, bug: PlannedBug, hit: Hit, places: readonly number[]) {
+/** Returns why a bug of the run counts as a miss, if it does. Where the run cannot tell, it repeats the bug alone. */
+async function whyMissed(setting: RunSetting, first: ProxiedRun, bug: PlannedBug, places: readonly number[]) {
+  const hit = hitOf(first, bug)!
+  if (first.verdict.result === 'passed') return `${first.name} passed with ${describe(hit)}`
+  if (isAttributed(first, hit)) return undefined
   const chance = new Chance(bug.id)
   const field = hit.change && fieldAt(hit.change.path)
   for (let attempt = 1; attempt <= TRIES_ALONE; attempt++) {
@@ -93,9 +96,8 @@ async function plant(setting: RunSetting, control: ProxiedRun, sort: Sort, count
     const made = bugs.filter(bug => hitOf(run, bug)).slice(0, missing)
     if (made.length === 0) throw new Error(`${name}: no bug had an effect`)
     for (const bug of made) {
-      const hit = hitOf(run, bug)!
-      const miss = isAttributed(run, hit) ? undefined : await whyMissedAlone(setting, bug, hit, places.get(bug.kind)!)
-      say(miss ? `MISSED: ${miss}` : `caught: ${describe(hit)}`)
+      const miss = await whyMissed(setting, run, bug, places.get(bug.kind)!)
+      say(miss ? `MISSED: ${miss}` : `caught: ${describe(hitOf(run, bug)!)}`)
       trials.push({ sort, isCaught: !miss })
     }
   }
