@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto'
 import { ExecTxResult } from 'cosmjs-types/tendermint/abci/types'
-import type { CometbftTxResult } from './transactions.ts'
+import type { CometbftTxResult } from './rpc.ts'
 
 const LEAF = Uint8Array.of(0)
 const INNER = Uint8Array.of(1)

@@ -150,6 +150,7 @@ export type CometbftAnswer<M extends CometbftMethod> = z.infer<(typeof schemas)[
 
 const compiled = new Map<CometbftMethod, z.ZodType>()
 
+export type CometbftTxResult = NonNullable<CometbftAnswer<'block_results'>['txs_results']>[number]
 export type CometbftRoundState = CometbftAnswer<'consensus_state'>['round_state']
 
 /** @throws RpcError, or Error when the node does not answer or answers something else */

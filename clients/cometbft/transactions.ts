@@ -15,7 +15,7 @@ import { admitsBlock } from '../observer/commitment-budget.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import type { CometbftCalls } from './calls.ts'
 import { dataHash, resultsHash } from './commitments.ts'
-import type { CometbftAnswer } from './rpc.ts'
+import type { CometbftAnswer, CometbftTxResult } from './rpc.ts'
 
 const POOL_FULL = /mempool is full|considered as full|pool reached max tx capacity/
 const NOT_TAKEN = /closed while node is catching up|tx too large|tx size is too big/i
@@ -119,8 +119,6 @@ function commitmentsOf(
     },
   }
 }
-
-export type CometbftTxResult = NonNullable<CometbftAnswer<'block_results'>['txs_results']>[number]
 
 /** Returns the parts of a result that consensus covers. Its log may differ between sound nodes. */
 export function cometbftExecution(

@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import type { BlockResults, StateChange } from '../../api/operations.ts'
-import type { CometbftTxResult } from '../cometbft/transactions.ts'
+import type { CometbftTxResult } from '../cometbft/rpc.ts'
 import { decodeTransfer, isUnordered } from './transfer.ts'
 
 /** The SDK's code for a transaction that has used up its own gas or that of its block. */
