@@ -16,14 +16,14 @@ interface TimedRun {
   readonly record: { readonly experiment: Pick<Experiment, 'faults'> }
 }
 
-const periods = {
+const timePhrases = {
   withFaults: { before: 'before the faults', after: 'after the faults', afterLast: 'after the last fault' },
   withoutFaults: { before: 'in the baseline', after: 'after the baseline', afterLast: 'after the baseline' },
 }
 
 /** Returns the phrases for the two parts of a run that findings compare. */
-export const periodsOf = ({ record }: Pick<TimedRun, 'record'>) =>
-  periods[record.experiment.faults.length > 0 ? 'withFaults' : 'withoutFaults']
+export const timePhrasesOf = ({ record }: Pick<TimedRun, 'record'>) =>
+  timePhrases[record.experiment.faults.length > 0 ? 'withFaults' : 'withoutFaults']
 
 /** Returns the time limit of the heal, and says so if Trellis has raised it. */
 export const healLimitText = ({ heal: { withinMs, askedMs = withinMs } }: Pick<Experiment, 'heal'>): string =>

@@ -11,7 +11,7 @@ import { commandEndText, commandRunOf } from '../history/command-runs.ts'
 import type { RunHistory } from '../history/history.ts'
 import { interruptionText, isAddressChange, platformReasonText } from '../history/interruptions.ts'
 import { processEntries } from '../history/process-lines.ts'
-import { periodsOf, sentenceOf } from '../history/wording.ts'
+import { sentenceOf, timePhrasesOf } from '../history/wording.ts'
 import type { FaultWindow, Interruption, PhaseName, RouteRecord } from '../journal/record.ts'
 import { healSteps } from '../verdict/liveness/heal-steps.ts'
 import { eventTexts } from './event-text.ts'
@@ -142,7 +142,7 @@ function healEntries(history: RunHistory, verdict: Verdict): RunEntry[] {
   const healed = { ms: figureOf(verdict, 'healed', 'tookMs'), what: 'one stable head on all nodes' }
   return [...healSteps(history), healed].flatMap(({ ms, what }) =>
     faults && ms !== undefined
-      ? { at: faults.to + ms, kind: 'phase', text: `${what}, ${span(ms)} ${periodsOf(history).afterLast}` }
+      ? { at: faults.to + ms, kind: 'phase', text: `${what}, ${span(ms)} ${timePhrasesOf(history).afterLast}` }
       : [],
   )
 }

@@ -7,7 +7,7 @@ import { chainContains } from '../../history/chains.ts'
 import { DEEP_BLOCKS, REPEATS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { moment, periodsOf } from '../../history/wording.ts'
+import { moment, timePhrasesOf } from '../../history/wording.ts'
 import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../journal/record.ts'
 import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
@@ -125,7 +125,7 @@ function changeFinder({ finalChain, blocks, events, record }: RunHistory): (read
   for (const [height, hash] of finalChain) contradicted(`hash ${height}`, hash, 'the chain')
   for (const { node, event } of events('block'))
     contradicted(`producer ${event.hash}`, event.producer || undefined, `the events of ${node}`)
-  const source = `${record.historyBefore?.node} ${periodsOf({ record }).before}`
+  const source = `${record.historyBefore?.node} ${timePhrasesOf({ record }).before}`
   for (const block of record.historyBefore?.blocks ?? []) {
     contradicted(`hash ${block.height}`, block.hash, source)
     contradicted(`count ${block.hash}`, block.transactionCount, source)

@@ -5,7 +5,7 @@ import { poissonAtLeast, poissonAtMost } from '../../../foundation/significance.
 import { FAILS_BELOW } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { wasDown } from '../../history/timeline.ts'
-import { periodsOf } from '../../history/wording.ts'
+import { timePhrasesOf } from '../../history/wording.ts'
 import { type Figure, figures, isLowerBound, type Limit, titleOf } from '../../model/limits.ts'
 import { matchingNodes } from '../../model/select.ts'
 import { type Answer, doubts, fails, missedLimit, passes } from '../answer.ts'
@@ -68,7 +68,7 @@ function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
   const of = (answer: Answer) => ({ answer: { ...answer, nodes: node ? [node] : [] }, value, format, expected })
   if (value === null)
     return of(doubts('missing-data', `${subject}: not measured${detail ? ` (${detail})` : ''}`, !detail))
-  if (!bounds) return of(doubts('missing-data', `${subject}: not measured ${periodsOf(judged.history).before}`))
+  if (!bounds) return of(doubts('missing-data', `${subject}: not measured ${timePhrasesOf(judged.history).before}`))
   const text = `${subject}: ${format(value)}, expected ${expected}${detail ? ` (${detail})` : ''}`
   return of(judgeValue({ ...measure, value }, bounds, limit, judged, selected, text))
 }
@@ -85,7 +85,7 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
   const words = (what: string, value: number | undefined, times: number | undefined) =>
     value === undefined
       ? []
-      : `${what} ${format(value)}${times === undefined ? '' : `, which is ${times} times as much as ${periodsOf(history).before}`}`
+      : `${what} ${format(value)}${times === undefined ? '' : `, which is ${times} times as much as ${timePhrasesOf(history).before}`}`
   const expected = [words('at least', bounds.atLeast, atLeastTimes), words('at most', bounds.atMost, atMostTimes)]
   return {
     bounds: before?.value === null || before?.isPending ? undefined : bounds,

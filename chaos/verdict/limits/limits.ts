@@ -9,7 +9,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { findLeaks } from '../../history/leaks.ts'
 import { inFlightMs } from '../../history/spans.ts'
 import { wasDown } from '../../history/timeline.ts'
-import { periodsOf } from '../../history/wording.ts'
+import { timePhrasesOf } from '../../history/wording.ts'
 import type { Reachability, TimeSpan } from '../../model/connectivity.ts'
 import { blocksToFinalize, highestHead } from '../../model/convergence.ts'
 import { isLowerBound, type Limit } from '../../model/limits.ts'
@@ -35,7 +35,7 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
       const { name } = judged.phase
       const during =
         name === 'after'
-          ? periodsOf(history).after
+          ? timePhrasesOf(history).after
           : name.replace(/^(?!during\b)/, 'during ').replace(/^\w+$/, '$& the faults')
       return (limit.is ? [judgeFinality(limit, judged)] : judgeBounds(limit, judged)).map(answer => ({
         ...(!answer.holds && judged.spans[0] && { at: judged.spans[0].from }),

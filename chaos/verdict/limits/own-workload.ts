@@ -1,7 +1,7 @@
 // Finding: the team's own workload ran throughout. The checks of chaos/verdict/workload/ judge its operations.
 import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { periodsOf } from '../../history/wording.ts'
+import { timePhrasesOf } from '../../history/wording.ts'
 import { doubts, type NamedResult, passes } from '../answer.ts'
 
 export function checkOwnWorkload(history: RunHistory): NamedResult[] {
@@ -11,7 +11,7 @@ export function checkOwnWorkload(history: RunHistory): NamedResult[] {
   const answer = problem
     ? doubts('failed-command', `your workload ${problem}`)
     : passes(`it reported ${plural(operations, 'operation')}`)
-  const limit = `it reports operations before and ${periodsOf(history).after}`
+  const limit = `it reports operations before and ${timePhrasesOf(history).after}`
   return [
     {
       id: 'workload',

@@ -9,7 +9,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import { distance, distanceText } from '../../history/slots.ts'
 import { timelineOf } from '../../history/timeline.ts'
-import { moment, periodsOf } from '../../history/wording.ts'
+import { moment, timePhrasesOf } from '../../history/wording.ts'
 import { blocksToFinalize, highestHead, highestOf, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { findLimit } from '../../model/limits.ts'
 import { votingPower } from '../../model/quorum.ts'
@@ -69,6 +69,6 @@ export function checkFinalizing(history: RunHistory): CheckResult {
   return {
     answers: orPasses(answers, `every node has finalized new blocks, up to height ${highestFinalized([last])}`),
     checked: { count: [...last.digests.values()].filter(({ finalized }) => finalized.height > 0).length, unit: 'node' },
-    limit: `blocks from ${periodsOf(history).after} become final, and fewer than ${distanceText(testnet, limit)} wait for that`,
+    limit: `blocks from ${timePhrasesOf(history).after} become final, and fewer than ${distanceText(testnet, limit)} wait for that`,
   }
 }

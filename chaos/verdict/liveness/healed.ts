@@ -13,7 +13,7 @@ import { JOIN_MS } from '../../history/newcomers.ts'
 import { deepestReorgs } from '../../history/reorgs.ts'
 import { heightAt, problemTexts, type RunRound } from '../../history/rounds.ts'
 import { mayAddUp, overruns } from '../../history/spans.ts'
-import { healLimitText, moment, periodsOf, withoutUpgradeText } from '../../history/wording.ts'
+import { healLimitText, moment, timePhrasesOf, withoutUpgradeText } from '../../history/wording.ts'
 import { highestHead, isOneHead } from '../../model/convergence.ts'
 import { observeMs, settleMs } from '../../model/run-length.ts'
 import {
@@ -35,7 +35,8 @@ export function checkHealed(history: RunHistory): CheckResult {
   if (!faults) return { answers: [] }
   const limit = `one head on all nodes within ${healLimitText(record.experiment)}, and from then on`
   const last = after.at(-1)
-  if (!last) return { answers: [doubts('too-short', `there are no samples from ${periodsOf(history).after}`)], limit }
+  if (!last)
+    return { answers: [doubts('too-short', `there are no samples from ${timePhrasesOf(history).after}`)], limit }
   const heal = healOf(history)
   const steps = healSteps(history)
   const deepest = deepestReorgs(history, { from: faults.from, to: Infinity })
@@ -55,7 +56,7 @@ export function checkHealed(history: RunHistory): CheckResult {
       ...Object.fromEntries(steps.map(({ figure, ms }) => [figure, ms])),
       deepestBlocks,
     },
-    evidence: steps.map(({ ms, what }) => `${span(ms)} ${periodsOf(history).afterLast}: ${what}`),
+    evidence: steps.map(({ ms, what }) => `${span(ms)} ${timePhrasesOf(history).afterLast}: ${what}`),
     remarks: [...(deepestBlocks > 0 ? [reorg] : []), ...raisedLimitRemark(history, heal)],
   }
 }
@@ -72,7 +73,7 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
   const height = haltedHeight(history)
   const what =
     height === undefined ? 'all nodes were on one chain' : `the chain stood still at height ${height}, and resumed`
-  const text = `${what} ${span(at - faults!.to)} ${periodsOf(history).afterLast}`
+  const text = `${what} ${span(at - faults!.to)} ${timePhrasesOf(history).afterLast}`
   if (at <= deadline) return passes(text + withoutUpgradeText(history))
   const before = after.findLast(round => round.at < last.at)
   if (!before || before.at + POLL_MS <= deadline)

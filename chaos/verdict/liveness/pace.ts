@@ -17,7 +17,7 @@ import {
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateMs, latenessText, lateTimersMs } from '../../history/lateness.ts'
-import { periodsOf } from '../../history/wording.ts'
+import { timePhrasesOf } from '../../history/wording.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { findLimit } from '../../model/limits.ts'
@@ -52,12 +52,12 @@ export function checkPace(history: RunHistory): CheckResult {
   const afterMs = Math.round(meanOf(pace.after) || watchedMs / Math.max(1, pace.made))
   const usual =
     pace.before.length > 0
-      ? `every ${span(meanOf(pace.before))} ${periodsOf(history).before}`
+      ? `every ${span(meanOf(pace.before))} ${timePhrasesOf(history).before}`
       : `\`chain.blockInterval\` is ${span(blockIntervalMs)}`
   const usualMs = Math.round(usualIntervalMs(history, pace, blockIntervalMs, 1))
   return {
     answers: [judgePace(history, pace, `a block every ${span(afterMs)} from height ${from} to ${to}, and ${usual}`)],
-    limit: `at least ${percentText(USUAL_PACE)} of the rate ${periodsOf(history).before}, unless you set a limit on \`blockRate\``,
+    limit: `at least ${percentText(USUAL_PACE)} of the rate ${timePhrasesOf(history).before}, unless you set a limit on \`blockRate\``,
     checked: { count: Math.max(pace.made, pace.after.length), unit: 'block' },
     figures: { blocks: pace.made, watchedMs: Math.round(watchedMs), afterMs, usualMs },
   }

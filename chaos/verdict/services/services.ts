@@ -9,7 +9,7 @@ import { SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { whyBehind } from '../../history/services.ts'
-import { moment, periodsOf } from '../../history/wording.ts'
+import { moment, timePhrasesOf } from '../../history/wording.ts'
 import type { RecordedReading } from '../../journal/record.ts'
 import type { RunService } from '../../model/testnet-facts.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes, unlessExcused } from '../answer.ts'
@@ -29,7 +29,7 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
       .map(answer => unlessExcused(own, answer, ['start']))
       // Whatever disturbs a node also disturbs the services that use it.
       .map(answer => ({ ...answer, premises: ['calm'], suspects: uses })),
-    limit: `no crash${demands && `; within ${within} ${periodsOf(history).afterLast} ${demands}`}`,
+    limit: `no crash${demands && `; within ${within} ${timePhrasesOf(history).afterLast} ${demands}`}`,
     checked: { count: own.rounds.filter(({ digests }) => digests.has(name)).length, unit: 'sample' },
     gaps: [...untestedByReorgs(history, service), ...unseenWrites(own, name).slice(0, 1)],
     remarks: remark ? [`the data of ${name} was not checked: ${remark}`] : [],

@@ -6,7 +6,7 @@ import { plural, span } from '../../../foundation/format.ts'
 import { REPEATS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { moment, periodsOf } from '../../history/wording.ts'
+import { moment, timePhrasesOf } from '../../history/wording.ts'
 import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proofsOf } from '../answer.ts'
 import { judgeSendErrors } from './errors.ts'
@@ -159,7 +159,7 @@ function findGap(history: RunHistory, counts: Counts): Gap | undefined {
   // Without faults there is nothing that a workload could have stopped too early for.
   const isComplete = stopped && history.windows.length === 0
   if (hasTried && !isComplete && lastSuccessSentAt < history.faults!.to) {
-    const reason = `no transaction from ${periodsOf(history).after} succeeded${because(stopped?.reason ?? (failure || whyUnsent))}`
+    const reason = `no transaction from ${timePhrasesOf(history).after} succeeded${because(stopped?.reason ?? (failure || whyUnsent))}`
     return { reason, fix: 'see `spec.load`, and the errors in the report' }
   }
   const { holes } = unreadPart(history)
@@ -224,7 +224,7 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
     symptom: isPooled ? ('stuck-transaction' as const) : ('lost-transaction' as const),
     suspects: record.testnet.offersTransactionsOnce ? [] : [send.node],
   }
-  const said = say(fate === 'lost' ? state : `${state}, ${span(to - faults!.to)} ${periodsOf(history).after}`)
+  const said = say(fate === 'lost' ? state : `${state}, ${span(to - faults!.to)} ${timePhrasesOf(history).after}`)
   // A node may bring back what it no longer shows, so the run goes on until enough of the losses are certain.
   const certain = group.filter(it => it.isSettled || ((it.replacement || it.isFinal) && lastRoundAt >= deadline))
   return fails('promise', { ...said, ...causes }, certain.length <= (record.experiment.heal.lostTransactions ?? 0))
