@@ -325,7 +325,7 @@ testFindingAfter('lookups', found, [
   ['its index gives only errors', 'promise', 'b failed every lookup', errs],
   ['for one transaction', 'promise', 'b failed the lookup of t30', errs, lookup(52, 't31', { height: 31 })],
   ['for one beyond its depth', 'passed', '', errs, testnet({ indexDepth: 10 })],
-  ['while it builds the index after a start', 'passed', '', errs, killed(42), healWithin(20_000)],
+  ['while it builds the index after a start', 'passed', '', errs, killed(42), lookup(44, 'other'), healWithin(20_000)],
   ['for longer than a recovery may take', 'promise', '', errs, killed(42), healWithin(10_000)],
   ['its block is unread', 'passed', '', missed, inUnread],
   ['but a successor was executed', 'promise', 'its block 31 has a transaction that follows it', missed, followed],

@@ -71,7 +71,9 @@ export function judgeLookupErrors(history: RunHistory): Answer[] {
   const { lookup = [], lookups = [] } = operationsByKind(history)
   const { log } = workloadOf(history)
   const tree = blockTreeOf(history)
-  return judgeErrors(history, [...lookup, ...lookups], {
+  // An answer that finds no block does not show that the index is ready.
+  const telling = lookup.filter(it => !isAnswered(it) || it.found === 'block')
+  return judgeErrors(history, [...telling, ...lookups], {
     name: 'every lookup',
     ...indexLimitOf(history),
     requestOf: it => (it.kind === 'lookup' ? `the lookup of ${shortHash(it.id)}` : `the lookups in ${it.block}`),

@@ -34,7 +34,7 @@ export function withoutQueries(
 }
 
 /** Why an answer proves nothing. Each text follows the number of such answers. */
-export const unjudgedCauses = {
+const unjudgedCauses = {
   error: 'got an error',
   unread: 'were about a block or a first value that the record lacks',
   restart: 'came while the head of the node was unknown, as around a restart',
@@ -42,7 +42,7 @@ export const unjudgedCauses = {
   branch: 'named a block that the node had just left, or did not show yet',
   index: 'came before the node had to index the block',
 } as const
-export type UnjudgedCause = keyof typeof unjudgedCauses
+type UnjudgedCause = keyof typeof unjudgedCauses
 
 function subjectOf(query: OperationOf<'read' | 'lookup' | 'events'>): string {
   if (query.kind === 'events') return `${query.fromHeight} to ${query.toHeight}`
