@@ -61,6 +61,14 @@ test('the end of a short run looks up all transactions again', async () => {
   expect((await askedBy(reader.checkBlocks(node))).size).toBe(HEIGHT)
 })
 
+test('a node is asked about the blocks that it has left', async () => {
+  const { reader, node, nodeOn, askedBy } = setUp()
+  await askedBy(reader.checkBlocks(node))
+  expect(await askedBy(reader.checkLeftBlocks(node))).toEqual(new Set())
+  const old = expect.stringMatching(/^tm\d+$/)
+  expect([...(await askedBy(reader.checkLeftBlocks(nodeOn('r'))))]).toEqual([old, old])
+})
+
 test('all keys are read after a restart', async () => {
   const { reader, node, askedBy } = setUp()
   await askedBy(reader.checkBlocks(node))

@@ -16,6 +16,8 @@ const VISIT = { blocks: 64, calls: 512, retries: 64 }
 const SAVED_SECONDS = 20
 /** A crash endangers the newest blocks, so these are checked again as soon as the node is back. */
 const ENDANGERED_BLOCKS = 8
+/** Each visit asks about so many of the last checked blocks that the node no longer has. */
+const LEFT = { perVisit: 2, among: 256 }
 /** So many blocks from before a restart are checked again at the end, and others up to both limits. */
 const REVIEW = { blocks: 256, executions: 2_000 }
 /** A query that fails, or a lookup that disagrees with the block, is repeated after this time, which doubles with each try. */
@@ -104,6 +106,17 @@ export class NodeVisitor {
     const queries = due.map(({ id }): WalletQuery => ({ kind: 'lookup', id }))
     for (const answer of await this.ask(node, queries))
       if (answer.kind === 'lookup' && answer.found === 'block') this.#waiting.delete(hashKey(answer.id))
+  }
+
+  /** Looks up transactions of blocks that the node has lost or left. Only an answer that names a block is evidence. */
+  async checkLeftBlocks(node: ReadNode): Promise<void> {
+    const { log, rng, lookupsPerSecond } = this.#parts
+    if (lookupsPerSecond === 0) return
+    const left = [...this.#checked.keys()].slice(-LEFT.among).filter(block => !hasBlock(node, block))
+    const executions = sample(left, LEFT.perVisit, rng).flatMap(block => sample(block.executions!, 1, rng))
+    const queries = executions.map(({ id }): WalletQuery => ({ kind: 'lookup', id }))
+    for await (const answers of this.#answersTo(node, queries))
+      for (const answer of answers) if (answer.kind === 'lookup' && answer.found === 'block') log.asked(answer)
   }
 
   /** Sends the queries that the node's wallet can make, and records the answers. */

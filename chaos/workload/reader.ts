@@ -81,6 +81,7 @@ export class WorkloadReader {
         await reader.retryMisses(node, false)
         await reader.checkBlocks(node)
         await reader.checkWaiting(node)
+        await reader.checkLeftBlocks(node)
         if (this.#readsState && log.hasSpareRoom) await this.#readBack.visit(node, keys => this.#read(node, keys))
       })
     }
