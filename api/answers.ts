@@ -4,7 +4,7 @@
 import { z } from 'zod'
 import { truncated } from '../foundation/truncated.ts'
 
-/** A larger part of an answer is not compared. Blocks and receipts are split into their transactions, so that is rare. */
+/** A larger part of an answer is compared by its digest. */
 export const MAX_ANSWER_CHARS = 256 * 1_024
 export const MAX_SURVEYED_BLOCKS = 16
 export const MAX_ANSWER_CHECKS = 100_000
@@ -56,7 +56,14 @@ export const surveyResultSchema = z.object({
     .array(z.object({ height: count, questions: z.array(questionSchema).max(MAX_LISTED) }))
     .max(MAX_SURVEYED_BLOCKS),
   /** All that the node has said about blocks since the last call, to any part of Trellis. */
-  answers: z.array(z.object({ ...subject, ...content })),
+  answers: z.array(
+    z.object({
+      ...subject,
+      ...content,
+      /** If present, it is compared only with answers of the same scope. */
+      scope: line.optional(),
+    }),
+  ),
   /** The number of answers for which there was no room. */
   omitted: count,
 })
@@ -76,7 +83,7 @@ export const answerCheckSchema = z.object({
   agreed: count,
   differed: count.optional(),
   omitted: count.optional(),
-  /** Why no call has succeeded during the whole run. */
+  /** Why the node could not be asked about any block in the whole run. */
   problem: line.optional(),
   /** Examples of each sort of difference, also of those that are allowed. */
   differences: z

@@ -21,6 +21,7 @@ test.each<[string, unknown, unknown, string[]]>([
   ['large numbers are exact', '0xde0b6b3a7640001', '0xde0b6b3a7640000', ['value ']],
   ['nothing has several notations', [null, null], [[], ''], ['format [0]', 'format [1]']],
   ['nothing is not zero or false', [null, null], ['0x0', false], ['value [0]', 'value [1]']],
+  ['a text may be in base64', 'a2V5', 'key', ['format ']],
   ['the case of a word counts', 'Hello', 'hello', ['value ']],
   ['values come first', { a: 1, z: 1 }, { z: 2 }, ['value z', 'field a']],
 ])('%s', (_, first, second, expected) => {

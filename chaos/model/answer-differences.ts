@@ -56,12 +56,23 @@ function* compare(first: unknown, second: unknown, path: string, depth: number):
   } else if (first === undefined || second === undefined) {
     yield { path, sort: 'field', first, second }
   } else {
-    yield { path, sort: meaningOf(first) === meaningOf(second) ? 'format' : 'value', first, second }
+    yield { path, sort: isSameValue(first, second) ? 'format' : 'value', first, second }
   }
 }
 
 const fieldIn = (record: Record<string, unknown>, name: string): unknown =>
   Object.hasOwn(record, name) ? record[name] : undefined
+
+/** CometBFT wrote the attributes of events in base64 until v0.34. */
+const isSameValue = (first: unknown, second: unknown): boolean =>
+  meaningOf(first) === meaningOf(second) || isBase64Of(first, second) || isBase64Of(second, first)
+
+const isBase64Of = (encoded: unknown, text: unknown): boolean =>
+  typeof text === 'string' && encoded === new TextEncoder().encode(text).toBase64()
+
+/** Whether the whole later answer is empty or zero, as a client may answer about what it has pruned. */
+export const isEmptied = ({ path, second }: AnswerDifference): boolean =>
+  path === '' && ['', '0'].includes(meaningOf(second))
 
 /** Returns a text that is the same for the usual notations of a number, of hex digits, and of nothing. */
 function meaningOf(value: unknown): string {

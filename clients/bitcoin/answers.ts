@@ -24,8 +24,18 @@ export function bitcoinAnswers(rpc: Pick<BitcoinDialect, 'ask'>): AnswerSource {
         ask(true, 'getblock', hash, 2),
         ask(true, 'getblockheader', hash, true),
       ])
-      for (const id of itemsToAsk((block as { tx?: string[] } | undefined)?.tx ?? [], height))
-        await Promise.all([ask(false, 'getrawtransaction', id, 1), ask(false, 'gettxout', id, 0, false)])
+      for (const id of itemsToAsk((block as { tx?: string[] } | undefined)?.tx ?? [], height)) {
+        // An output that is spent gives null, which is an answer.
+        const askOutput = async () => ({ output: await rpc.ask(z.unknown(), 'gettxout', id, 0, false) })
+        const [found] = await Promise.all([
+          ask(false, 'getrawtransaction', id, 1),
+          survey.ask({ kind: 'gettxout', isKept: false }, askOutput),
+        ])
+        // The answer belongs to the block that it names, so that name is compared by itself. Without one, it is from the pool.
+        const { blockhash: value } = Object(found)
+        const part = { name: `the block of transaction ${id}`, value, height }
+        if (value) survey.add('getrawtransaction', `getrawtransaction ["${id}",1]`, part)
+      }
     },
     partsOf({ method, params }, result): AnswerPart[] {
       const [id, form = 1] = params as [string, unknown]

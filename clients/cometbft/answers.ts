@@ -1,7 +1,13 @@
 // What users ask a CometBFT node about a block (docs.cometbft.com, "RPC").
 
 import { hash as digest } from 'node:crypto'
-import { type AnswerPart, type AnswerSource, type BlockSurvey, itemsToAsk } from '../observer/answer-source.ts'
+import {
+  type AnswerPart,
+  type AnswerSource,
+  type BlockSurvey,
+  itemsToAsk,
+  withoutFields,
+} from '../observer/answer-source.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import { callTogether } from '../observer/json-rpc.ts'
 import { limits } from './rpc.ts'
@@ -17,12 +23,20 @@ interface BlockMeta {
 }
 type Params = Partial<Record<'height' | 'maxHeight' | 'hash' | 'page' | 'per_page', string>>
 
+const varying = { index: 'each node has its own setting for the attributes of events that it indexes' }
+
+/** Returns something with events as two parts, of which the one with the node's own settings is compared only at that node. */
+function partsWithEvents(name: string, value: object, height: number): AnswerPart[] {
+  const indexed = JSON.stringify(value).match(/(?<="index":)(true|false)/g) ?? []
+  return [
+    { name, value: withoutFields(value, varying), height },
+    { name: `the \`index\` of each attribute in ${name}`, value: indexed, height, isPerNode: true },
+  ]
+}
+
 /** The log of a failure may have paths of source files and addresses in memory, so ABCI leaves it out of consensus. */
-const resultPart = (index: unknown, result: Result, height: number): AnswerPart => ({
-  name: `the result of transaction ${index}`,
-  value: result.code === 0 ? result : { ...result, log: undefined },
-  height,
-})
+const partsOfExecution = (index: number, result: Result, height: number): AnswerPart[] =>
+  partsWithEvents(`the result of transaction ${index}`, result.code === 0 ? result : { ...result, log: '' }, height)
 
 export function cometbftAnswers(target: ApiTarget): AnswerSource {
   return {
@@ -67,8 +81,11 @@ function partsOfResult(method: string, params: Params, result: unknown): AnswerP
       }))
     case 'block_results': {
       const { txs_results: results } = result as { txs_results: Result[] | null }
-      const each = height > 0 ? (results ?? []).map((it, index) => resultPart(index, it, height)) : []
-      return [...named('the results', { ...(result as object), txs_results: results?.length ?? 0 }), ...each]
+      if (!(height > 0)) return []
+      return [
+        ...partsWithEvents('the results', { ...(result as object), txs_results: results?.length ?? 0 }, height),
+        ...(results ?? []).flatMap((each, index) => partsOfExecution(index, each, height)),
+      ]
     }
     case 'commit': {
       const { canonical, signed_header: signed } = result as { canonical: boolean; signed_header: BlockMeta }
@@ -82,7 +99,10 @@ function partsOfResult(method: string, params: Params, result: unknown): AnswerP
     case 'tx': {
       const { tx_result: executed, ...rest } = result as { tx_result: Result; height: string; index: number }
       const name = `transaction ${Buffer.from(params.hash!, 'base64').toHex().toUpperCase()}`
-      return [{ name, value: rest, height: Number(rest.height) }, resultPart(rest.index, executed, Number(rest.height))]
+      return [
+        { name, value: rest, height: Number(rest.height) },
+        ...partsOfExecution(rest.index, executed, Number(rest.height)),
+      ]
     }
     default:
       return []

@@ -12,6 +12,7 @@ interface Transaction {
   readonly hash: string
   readonly from?: string | null
   readonly to?: string | null
+  readonly r?: string | null
   readonly blockHash?: string | null
 }
 interface Block {
@@ -34,6 +35,28 @@ const stateNames: Readonly<Record<string, (params: unknown[]) => string>> = {
   eth_getStorageAt: ([address, slot]) => `slot ${slot} of ${address}`,
   eth_call: ([call]) => `the result of the call ${Object(call).data}`,
 }
+
+/** Every client has these in every kind of answer, so one that lacks them has lost a value, and is not just brief. */
+const required = {
+  receipt: nulls('transactionHash', 'transactionIndex', 'blockHash', 'blockNumber', 'gasUsed', 'logs', 'status'),
+  transaction: nulls('hash', 'from', 'to', 'nonce', 'value'),
+  header: nulls('hash', 'parentHash', 'number', 'timestamp', 'stateRoot'),
+}
+
+function nulls(...names: string[]): Record<string, null> {
+  return Object.fromEntries(names.map(name => [name, null]))
+}
+
+const transactionPart = (id: string, transaction: Transaction, hash: string): AnswerPart => ({
+  name: `transaction ${id}`,
+  value: { ...required.transaction, ...transaction },
+  hash,
+})
+
+const receiptPart = (id: string, receipt: Receipt): AnswerPart => ({
+  name: `the receipt of ${id}`,
+  value: { ...required.receipt, ...receipt },
+})
 
 const isHash = (value: unknown): value is string => typeof value === 'string' && /^0x(?!0*$)[0-9a-f]{64}$/i.test(value)
 /** Returns undefined for a tag, such as `latest`. */
@@ -60,7 +83,7 @@ export function ethereumAnswers(target: ApiTarget): AnswerSource {
         case 'eth_getTransactionByHash':
           return partsOfTransaction(`${first}`, result as Transaction)
         case 'eth_getTransactionByBlockHashAndIndex':
-          return [{ name: `transaction ${(result as Transaction).hash}`, value: result, hash: `${first}` }]
+          return partsAtIndex(`${first}`, Number(all[1]), result as Transaction)
         case 'eth_getTransactionReceipt':
           return partsOfReceipt(`${first}`, result as Receipt)
         case 'eth_getBlockReceipts':
@@ -80,26 +103,39 @@ function partsOfBlock(asked: unknown, block: Block, headHeight: number, isFull: 
   // A client may show its newest block before it has the body, and the genesis is no block of the chain's making.
   if (height >= headHeight || height === 0) return []
   const variant = isFull ? ' with transactions' : ''
-  const bodies = block.transactions.filter(each => typeof each !== 'string')
+  const { transactions, ...header } = block
+  const bodies = transactions.filter(each => typeof each !== 'string')
+  const parts = [
+    { name: 'the header', value: { ...required.header, ...header }, hash },
+    { name: 'the list of transactions', value: transactions.map(idOf), hash },
+    ...bodies.map(each => transactionPart(each.hash, each, hash)),
+  ]
   return [
     ...(heightIn(asked) === undefined ? [] : [{ name: 'the hash', value: block.hash, height }]),
-    { name: 'the header', value: { ...block, transactions: block.transactions.map(idOf) }, hash, height, variant },
-    ...bodies.map(each => ({ name: `transaction ${each.hash}`, value: each, hash, height, variant })),
+    ...parts.map(part => ({ ...part, height, variant })),
   ]
 }
 
 /** One that waits in the pool has no block. */
 const partsOfTransaction = (id: string, transaction: Transaction): AnswerPart[] =>
-  isHash(transaction.blockHash) ? [{ name: `transaction ${id}`, value: transaction, hash: transaction.blockHash }] : []
+  isHash(transaction.blockHash) ? [transactionPart(id, transaction, transaction.blockHash)] : []
+
+const partsAtIndex = (hash: string, index: number, transaction: Transaction): AnswerPart[] => [
+  { name: `the id of transaction ${index}`, value: transaction.hash, hash },
+  transactionPart(transaction.hash, transaction, hash),
+]
 
 const partsOfReceipt = (id: string, receipt: Receipt, hash = receipt.blockHash): AnswerPart[] =>
-  isHash(hash) ? [{ name: `the receipt of ${id}`, value: receipt, hash, height: Number(receipt.blockNumber) }] : []
+  isHash(hash) ? [{ ...receiptPart(id, receipt), hash, height: Number(receipt.blockNumber) }] : []
 
 function partsOfReceipts(asked: unknown, receipts: readonly Receipt[]): AnswerPart[] {
-  const each = receipts.flatMap(it => partsOfReceipt(it.transactionHash, it, isHash(asked) ? asked : it.blockHash))
+  if (isHash(asked)) return receipts.flatMap(each => partsOfReceipt(each.transactionHash, each, asked))
   const height = heightIn(asked)
-  if (height === undefined) return each
-  return [{ name: 'the list of receipts', value: receipts.map(it => it.transactionHash), height }, ...each]
+  if (height === undefined) return []
+  return [
+    { name: 'the list of receipts', value: receipts.map(each => each.transactionHash), height },
+    ...receipts.map(each => ({ ...receiptPart(each.transactionHash, each), height })),
+  ]
 }
 
 type LogFilter = Partial<Record<'address' | 'fromBlock' | 'toBlock' | 'blockHash', string>>
@@ -136,12 +172,19 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Ba
     askRecent('eth_getLogs', { blockHash: hash }),
   ])
   const { miner, transactions = [] } = (block ?? {}) as Partial<Block>
-  const asked = itemsToAsk([...transactions.entries()], height).flatMap(([index, transaction]) => {
-    const { from, to } = transaction as Transaction
+  /** An answer by id belongs to the block that it names, so that name is compared by itself. */
+  async function askById(kind: string, id: string): Promise<void> {
+    const answer = await askRecent(kind, id)
+    const part = { name: `the block of transaction ${id}`, value: Object(answer).blockHash ?? null, height }
+    if (answer) survey.add(kind, `${kind} ["${id}"]`, part)
+  }
+  // A transaction that the chain has added by itself may have no receipt, and its id may recur.
+  const signed = [...(transactions as Transaction[]).entries()].filter(([, { r }]) => /^0x0*[^0]/.test(r ?? ''))
+  const asked = itemsToAsk(signed, height).flatMap(([index, { hash: id, from, to }]) => {
     return [
       askBlock('eth_getTransactionByBlockHashAndIndex', hash, quantity(index)),
-      askRecent('eth_getTransactionByHash', idOf(transaction)),
-      askRecent('eth_getTransactionReceipt', idOf(transaction)),
+      askById('eth_getTransactionByHash', id),
+      askById('eth_getTransactionReceipt', id),
       from && askRecent('eth_getTransactionCount', from, tag),
       from && askRecent('eth_getBalance', from, tag),
       to && askRecent('eth_getCode', to, tag),

@@ -1,5 +1,6 @@
 // Collects what one process of a client says about blocks, for as long as a runner asks for it (ADR 142).
 
+import { hash as digest, randomUUID } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import {
@@ -21,8 +22,9 @@ import { servedBlocks } from './served-blocks.ts'
 const WANTED_MS = 60_000
 /** A call begins no further block after this time, so that it ends within the runner's limit. */
 const SURVEY_MS = 2_000
-/** Room that was not needed is saved up to this size, for the many lookups after a heal. Two calls' worth must fit into one response. */
+/** Room that was not needed is saved up to this size, for the many lookups after a heal. A response must hold three times as much. */
 const SAVED_CHARS = 3 * 1_024 * 1_024
+const SCRIPT = /\.([cm]?[jt]s|py|rb|sh)$/
 
 export interface AnswerCollectorParts {
   readonly client: Pick<ObservedClient, 'finality' | 'command'>
@@ -43,6 +45,7 @@ interface Moment {
 
 export class AnswerCollector {
   readonly #parts: AnswerCollectorParts
+  readonly #id = randomUUID()
   #answers: WholeAnswer[] = []
   #omitted = 0
   #roomChars = 0
@@ -101,9 +104,9 @@ export class AnswerCollector {
       async ask(question, send) {
         try {
           const result = await send()
-          if (result !== null) questions.push(question)
-          else if (question.isKept) throw new Error('it answered null')
-          return result ?? undefined
+          if (result === null || result === undefined) throw new Error('it answered null')
+          questions.push(question)
+          return result
         } catch (error) {
           questions.push({ ...question, error: (error as Error).message })
           return undefined
@@ -136,23 +139,46 @@ export class AnswerCollector {
     return { open: this.#open, finalHeight: this.#parts.watch().finalized?.height ?? 0 }
   }
 
-  #add(kind: string, request: () => string, { name, value, hash, height }: AnswerPart, moment: Moment): void {
-    const needsBlock = hash === undefined && height !== undefined && this.#parts.client.finality !== 'instant'
-    const open = needsBlock && moment.open?.height === height ? moment.open : undefined
-    const block = needsBlock ? (open?.hash ?? this.#finalHashAt(height, moment)) : hash
-    if ((needsBlock && block === undefined) || (open && open !== this.#open)) return
-    const json = this.#roomChars > 0 ? (JSON.stringify(value) ?? 'null') : undefined
-    if (json === undefined || json.length > MAX_ANSWER_CHARS) return void this.#omitted++
-    const subject = { name, ...(block !== undefined && { block: hashKey(block) }), ...(height && { height }) }
-    const answer = { ...subject, kind, request: request(), json }
-    this.#roomChars -= name.length + answer.request.length + json.length
-    ;(open?.answers ?? this.#answers).push(answer)
+  #add(kind: string, request: () => string, part: AnswerPart, moment: Moment): void {
+    const place = this.#placeOf(part, moment)
+    if (!place) return
+    // What is said about the block in question may overdraw the room, so that a flood of lookups cannot displace it.
+    if (this.#roomChars <= (moment.open ? -SAVED_CHARS : 0)) return void this.#omitted++
+    const whole = JSON.stringify(part.value) ?? 'null'
+    const isLarge = whole.length > MAX_ANSWER_CHARS
+    const json = isLarge ? JSON.stringify({ sha256: digest('sha256', whole) }) : whole
+    // A digest hides whether a difference is only one of notation.
+    const named = isLarge ? `${part.name}, as ${this.#build()} gives it for ${kind}` : part.name
+    const { open, ...subject } = place
+    const answer = {
+      name: named,
+      ...subject,
+      ...(part.isPerNode && { scope: this.#id }),
+      kind,
+      request: request(),
+      json,
+    }
+    this.#roomChars -= answer.name.length + answer.request.length + json.length
+    const list = open?.answers ?? this.#answers
+    list.push(answer)
+  }
+
+  /** Returns the block that a part is about; undefined if it names only a height whose block may have changed. */
+  #placeOf({ hash, height: named }: AnswerPart, moment: Moment) {
+    // A faulty node may give any number.
+    const height = Number.isSafeInteger(named) && named! > 0 ? named : undefined
+    if (hash !== undefined) return { block: hashKey(`${hash}`), height, open: undefined }
+    if (named === undefined || this.#parts.client.finality === 'instant') return { height, open: undefined }
+    const open = moment.open === this.#open && moment.open?.height === height ? moment.open : undefined
+    const block = open?.hash ?? (height && this.#finalHashAt(height, moment))
+    return block ? { block: hashKey(block), height, open } : undefined
   }
 
   /** Builds may report the same version, so the sizes of the program and of its script tell them apart too. */
   #build(): string {
     const { client, watch } = this.#parts
-    this.#programs ??= (client.command ?? []).slice(0, 2).flatMap(sizeOfFile).join('+')
+    const [program = '', argument = ''] = client.command ?? []
+    this.#programs ??= [program, SCRIPT.test(argument) ? argument : ''].flatMap(sizeOfFile).join('+')
     return [watch().version, this.#programs && `(${this.#programs} bytes)`].filter(Boolean).join(' ')
   }
 }

@@ -23,11 +23,13 @@ export interface AnswerPart {
   readonly height?: number
   /** Tells apart requests of one method that may write the part differently. */
   readonly variant?: string
+  /** It depends on the settings of a node, and is compared only with the answers of the same process. */
+  readonly isPerNode?: true
 }
 
 /** The questions about one block. */
 export interface BlockSurvey {
-  /** Sends a request, and notes whether the node has answered. Returns undefined after an error. */
+  /** Sends a request, and notes whether the node has answered. Returns undefined after an error, and null is one. */
   ask(question: Omit<SurveyQuestion, 'error'>, send: () => Promise<unknown>): Promise<unknown>
   /** Adds an answer that did not come by JSON-RPC. */
   add(kind: string, request: string, part: AnswerPart): void

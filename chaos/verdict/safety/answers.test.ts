@@ -51,6 +51,8 @@ const servedEarly = (fields: Partial<QuestionTry> = {}) => asked('a', 8_000, 10_
 const failsLate = (fields: Partial<QuestionTry> = {}, build = 'v1') =>
   asked('a', 47_000, 59_000, () => ({ error: 'handler crashed', ...fields }), build)
 const state = { isKept: false }
+const peerServes = asked('b', 8_000, 10_000, () => state)
+const pruning = testnet({ prunes: true })
 const changedAnswer = (requests: string[]): RecordChange =>
   testnet({ knownBugs: [{ symptom: 'changed-answer', versions: ['*'], requests, issue: 'https://example.org/1' }] })
 const otherGas: Said = { value: { ...receipt, gasUsed: '0x0' } }
@@ -108,6 +110,25 @@ testFinding('answers', [
     /^1 answer agreed[^\n]*$/,
     answering(right, { kind: 'receipts', value: { ...receipt, root: null } }),
   ],
+  [
+    'the further fields of two other builds must agree too',
+    'proof',
+    'differ in `root`: b answered',
+    answering(
+      right,
+      { build: 'v2', value: { ...receipt, root: '0x1' } },
+      { node: 'c', build: 'v3', value: { ...receipt, root: '0x2' } },
+    ),
+  ],
+  ['an answer that has become empty', 'proof', 'a list of 0', answering({ node: 'a', value: [1] }, { value: [] })],
+  [
+    'the same on a chain that prunes',
+    'passed',
+    '1 answer',
+    agreeing,
+    testnet({ prunes: true }),
+    answering({ node: 'a', value: [1] }, { value: [] }),
+  ],
   ['another block has other answers', 'passed', '1 answer', agreeing, answering(right, { ...otherGas, block: 'r5' })],
   [
     'a height stands for its only block',
@@ -152,6 +173,27 @@ testFinding('answers', [
   ],
   ['a question that the client does not know', 'passed', '1 answer', agreeing, failsLate()],
   ['a question that its next build does not know', 'passed', '1 answer', agreeing, servedEarly(), failsLate({}, 'v2')],
+  ['a state that only its group serves', 'promise', 'handler crashed', agreeing, peerServes, failsLate(state)],
+  [
+    'a state that a pruning group serves',
+    'promise',
+    'handler crashed',
+    agreeing,
+    pruning,
+    peerServes,
+    failsLate(state),
+  ],
+  [
+    'a state that the whole group has pruned',
+    'passed',
+    '1 answer',
+    agreeing,
+    pruning,
+    peerServes,
+    servedEarly(state),
+    failsLate(state),
+    asked('b', 47_000, 59_000, () => ({ ...state, error: 'pruned' })),
+  ],
   ['the state of new blocks', 'promise', 'handler crashed', agreeing, servedEarly(state), failsLate(state)],
   ['a deeper state than ever', 'passed', '1 answer', agreeing, servedEarly(state), failsLate({ ...state, depth: 6 })],
   [

@@ -10,7 +10,7 @@ import { indexWithinMs } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import { firstLines, moment } from '../../history/wording.ts'
-import { type AnswerDifference, differencesOf, fieldOf, isAllowed } from '../../model/answer-differences.ts'
+import { type AnswerDifference, differencesOf, fieldOf, isAllowed, isEmptied } from '../../model/answer-differences.ts'
 import { type Answer, type CheckResult, passes, proofsOf, type Violation } from '../answer.ts'
 import { judgeLastingErrors } from '../lasting-errors.ts'
 
@@ -38,7 +38,7 @@ export function checkAnswers(history: RunHistory): CheckResult {
     answers: [
       ...proofsOf(pairs.flatMap(pair => violationIn(history, pair) ?? [])),
       ...judgeErrors(history, tries),
-      passes(text, agreed === 0 || awaitsQuestions(history, checks)),
+      passes(text, (agreed === 0 && history.lastRoundAt < history.deadline) || awaitsQuestions(history, checks)),
     ],
     limit: 'every answer about a block is the same on all nodes, and never changes',
     checked: { count: agreed, unit: 'answer' },
@@ -64,7 +64,7 @@ function isAboutOneBlock({ blocks }: RunHistory, { block, height }: AnswerPair):
 function violationIn(history: RunHistory, pair: AnswerPair): Violation | undefined {
   const { name, block, height, first, second } = pair
   const wrong = differencesOf(first, second).filter(difference => !isAllowed(difference, first, second))
-  if (!wrong[0]) return undefined
+  if (!wrong[0] || (history.record.testnet.prunes && isEmptied(wrong[0]))) return undefined
   const place = height ?? (block && shortHash(block))
   const subject = `${withShortHashes(name)}${place === undefined ? '' : ` in block ${place}`}`
   const field = wrong[0].path && ` in \`${wrong[0].path}\``
@@ -133,16 +133,27 @@ function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
 
 /**
  * Leaves out the errors about what a node need not keep. It owes the data of a block for as long as it has the block.
- * It owes a state or an index for new blocks, down to the greatest depth at which it has shown to keep them.
+ * It owes a state or an index for new blocks, down to the greatest depth at which its group has shown to keep them.
  * The file says itself whether the answer to one of its requests is kept.
  */
-function owedTries({ record: { testnet } }: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
-  const deepest = new Map<string, number>()
-  return tries.filter(({ node, error, isKept, isListed, isRepeated, depth }) => {
-    if (error === undefined) deepest.set(node, Math.max(depth, deepest.get(node) ?? 0))
+function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
+  const { prunes } = history.record.testnet
+  const groupOf = (node: string) => history.nodeOf(node)?.group
+  const failures = new Set(tries.flatMap(({ node, height, error }) => (error === undefined ? [] : `${node} ${height}`)))
+  const serving = new Set(tries.flatMap(({ node, error }) => (error === undefined ? node : [])))
+  /** A chain may prune in batches, so that no depth is safe. But the nodes of a group prune alike. */
+  const isAlone = ({ node, height }: NodeTry): boolean => {
+    const peers = [...serving].filter(other => other !== node && groupOf(other) === groupOf(node))
+    return peers.length > 0 && peers.every(peer => !failures.has(`${peer} ${height}`))
+  }
+  const deepest = new Map<string | undefined, number>()
+  return tries.filter(each => {
+    const { node, error, isKept, isListed, isRepeated, depth } = each
+    const known = deepest.get(groupOf(node)) ?? -1
+    if (error === undefined) deepest.set(groupOf(node), Math.max(depth, known))
     if (error === undefined) return true
-    if (isKept) return !isRepeated || !testnet.prunes
-    return !isListed && !isRepeated && !testnet.prunes && depth <= (deepest.get(node) ?? -1)
+    if (isKept) return !isRepeated || !prunes
+    return !isListed && !isRepeated && depth <= known && (!prunes || isAlone(each))
   })
 }
 

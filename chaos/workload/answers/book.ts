@@ -24,29 +24,30 @@ export class AnswerBook {
     const differences: AnswerPair[] = []
     let agreed = 0
     let differed = 0
-    for (const { kind, request, json, ...subject } of answers) {
+    for (const { kind, request, json, scope = '', ...subject } of answers) {
       const second = { kind, request, json, ...giver }
-      const first = this.#findEarlier(`${subject.block ?? subject.height} ${subject.name}`, second)
-      if (!first) continue
-      const found = differencesOf(first, second)
-      const wrong = found.filter(difference => !isAllowed(difference, first, second))
-      if (wrong.length > 0) differed++
-      else agreed++
-      const isTelling = wrong.length > 0 || first.build !== second.build
-      const fields = (wrong.length > 0 ? wrong : found).map(fieldOf)
-      if (isTelling && this.#takesExample(first, second, fields, wrong.length > 0 ? 'wrong' : 'allowed'))
-        differences.push({ ...subject, first, second })
+      const earlier = this.#findEarlier(`${scope} ${subject.block ?? subject.height} ${subject.name}`, second)
+      const comparisons = earlier.map(first => {
+        const found = differencesOf(first, second)
+        return { first, found, wrong: found.filter(difference => !isAllowed(difference, first, second)) }
+      })
+      const failed = comparisons.find(({ wrong }) => wrong.length > 0)
+      if (failed) differed++
+      else if (earlier.length > 0) agreed++
+      const telling = failed ?? comparisons.find(({ first }) => first.build !== giver.build && first.kind === kind)
+      if (!telling) continue
+      const fields = (failed?.wrong ?? telling.found).map(fieldOf)
+      if (this.#takesExample(telling.first, second, fields, failed ? 'wrong' : 'allowed'))
+        differences.push({ ...subject, first: telling.first, second })
     }
     return { agreed, ...(differed > 0 && { differed }), ...(differences.length > 0 && { differences }) }
   }
 
-  /** Returns the earlier answer that is most like this one in its origin, and keeps this one if it is the first of its sort. */
-  #findEarlier(subject: string, given: GivenAnswer): GivenAnswer | undefined {
+  /** Returns the earlier answer of the same build to the same kind of request. Without one, it keeps this answer and returns all others. */
+  #findEarlier(subject: string, given: GivenAnswer): readonly GivenAnswer[] {
     const known = this.#earliest.get(subject) ?? this.#latest.get(subject) ?? []
-    const ofKind = known.filter(({ kind }) => kind === given.kind)
-    const twin = ofKind.find(({ build }) => build === given.build)
-    if (twin) return twin
-    const earlier = ofKind[0] ?? known.find(({ build }) => build === given.build) ?? known[0]
+    const alike = known.filter(({ kind, build }) => kind === given.kind && build === given.build)
+    if (alike.length > 0) return alike
     const isEarly = this.#earliest.has(subject) || (known.length === 0 && this.#chars.earliest < MAX_CHARS.earliest)
     const shelf = isEarly ? this.#earliest : this.#latest
     shelf.set(subject, [...known, given])
@@ -56,7 +57,7 @@ export class AnswerBook {
       this.#latest.delete(oldest)
       for (const dropped of all) this.#chars.latest -= sizeOf(dropped)
     }
-    return earlier
+    return known
   }
 
   /** Allowed differences have room of their own, so that they cannot crowd out a wrong one. */

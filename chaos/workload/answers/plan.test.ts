@@ -15,7 +15,7 @@ const chainUpTo = (top: number, forkAt = Infinity) =>
   )
 
 function askedNode(stride = 1) {
-  const plan = new SurveyPlan(new Set())
+  const plan = new SurveyPlan(new Set(), 10)
   const scope = { stride, fromHeight: 7, heights: [] as number[], rng: fastRng('plan') }
   /** Makes one call to a node that has had these blocks for long enough. */
   return (top: number, { forkAt = Infinity, settledFork = forkAt, startedAt = 1, failing = -1 } = {} as Options) => {

@@ -11,8 +11,8 @@ const NEW_BLOCKS = 4
 const AFTER_RESTART = 4
 /** Every few calls repeat the questions about one older block. */
 const REPEATS_EVERY = 8
-/** A block with a failed question is asked about in so many more calls, of which there are few at a time. */
-const RETRIES = { calls: 24, blocks: 2 }
+/** So many blocks with a failed question are asked about again at a time. */
+const RETRIED_BLOCKS = 2
 const MAX_REMEMBERED = 1_024
 
 /** What all nodes share. */
@@ -37,15 +37,21 @@ export class SurveyPlan {
   /** The hash that each height had when the node was asked about it. */
   readonly #asked = new Map<number, string>()
   readonly #retries = new Map<number, number>()
-  /** For each build and kind of question, the greatest depth at which the node has answered it. */
+  /** For each build and kind of question, the greatest depth at which the present process has answered it. */
   readonly #deepest = new Map<string, number>()
   readonly #offered: Set<string>
-  readonly #failed = new Set<string>()
+  /** The same keys, if the last try has failed. */
+  readonly #failing = new Set<string>()
+  readonly #retryCalls: number
   #startedAt: number | undefined
   #calls = 0
 
-  /** `offered`: the builds and kinds that any node of its group has answered. All plans of the group add to it. */
-  constructor(offered: Set<string>) {
+  /**
+   * `offered`: the builds and kinds that any node of its group has answered. All plans of the group add to it.
+   * `retryCalls`: the number of calls that repeat a failed question.
+   */
+  constructor(offered: Set<string>, retryCalls: number) {
+    this.#retryCalls = retryCalls
     this.#offered = offered
   }
 
@@ -76,12 +82,15 @@ export class SurveyPlan {
 
   /** Notes the outcome of a call. Returns the tries that show something new about what the node serves. */
   note(chain: SettledChain, fresh: ReadonlyMap<number, string>, { build, blocks }: SurveyResult): QuestionTry[] {
-    if (blocks.length > 0) this.#startedAt = chain.startedAt
+    if (blocks.length > 0 && this.#startedAt !== chain.startedAt) {
+      this.#startedAt = chain.startedAt
+      this.#deepest.clear()
+    }
     for (const { height } of blocks) if (fresh.has(height)) this.#asked.set(height, fresh.get(height)!)
     dropOldest(this.#asked, MAX_REMEMBERED)
     const retried = new Set(this.#retries.keys())
     for (const [height, calls] of this.#retries)
-      if (calls < RETRIES.calls) this.#retries.set(height, calls + 1)
+      if (calls < this.#retryCalls) this.#retries.set(height, calls + 1)
       else this.#retries.delete(height)
     return blocks.flatMap(({ height, questions }) => {
       const depth = blocksAbove(chain.now, height)
@@ -89,22 +98,24 @@ export class SurveyPlan {
         ({ kind, isKept, error }) => error && isKept && this.#offered.has(`${build} ${kind}`),
       )
       if (!hasFailed) this.#retries.delete(height)
-      else if (!retried.has(height) && this.#retries.size < RETRIES.blocks) this.#retries.set(height, 0)
+      else if (!retried.has(height) && this.#retries.size < RETRIED_BLOCKS) this.#retries.set(height, 0)
       const tries = questions.map(question => ({ ...question, height, depth, isRepeated: !fresh.has(height) }))
-      return tries.filter(each => this.#isNews(`${build} ${each.kind}`, each))
+      return tries.filter(
+        each => this.#isNews(`${build} ${each.kind}`, each) || (retried.has(height) && !hasFailed && !each.error),
+      )
     })
   }
 
-  /** An error for a kind that the group does not offer is recorded once. An answer is, until the first error, if it is the deepest. */
+  /** An answer is news if it follows an error, or is the deepest of its process. Errors are, but only one for a kind that the group does not offer. */
   #isNews(key: string, { depth, error }: QuestionTry): boolean {
     if (error !== undefined) {
-      const isNews = this.#offered.has(key) || !this.#failed.has(key)
-      this.#failed.add(key)
+      const isNews = this.#offered.has(key) || !this.#failing.has(key)
+      this.#failing.add(key)
       return isNews
     }
     const deepest = this.#deepest.get(key) ?? -1
     this.#deepest.set(key, Math.max(depth, deepest))
     this.#offered.add(key)
-    return this.#failed.has(key) || depth > deepest
+    return this.#failing.delete(key) || depth > deepest
   }
 }

@@ -63,9 +63,12 @@ export class AnswerSurvey {
   async run(signal: AbortSignal): Promise<void> {
     const { record, wallet } = this.#parts
     const servedByGroup = new Map<string, Set<string>>()
+    // A process that has just started may fail for as long as any recovery may take (lasting-errors.ts).
+    const retryCalls = Math.ceil((record.experiment.heal.withinMs + indexWithinMs(record.testnet)) / this.#everyMs)
     const surveys = record.testnet.nodes.map(({ name, group }) => {
       const ask = wallet(name)?.survey
-      return ask && this.#follow(name, ask, new SurveyPlan(servedByGroup.getOrInsert(group, new Set())), signal)
+      const plan = new SurveyPlan(servedByGroup.getOrInsert(group, new Set()), retryCalls)
+      return ask && this.#follow(name, ask, plan, signal)
     })
     await Promise.all(surveys)
   }
@@ -74,49 +77,47 @@ export class AnswerSurvey {
     const { now, isStopped, append } = this.#parts
     const over = new AbortController()
     signal.addEventListener('abort', () => void pause(LAST_CALL_MS, over.signal).then(() => over.abort()))
-    const calls = { answered: 0, failed: 0, problem: '' }
+    /** The error of the last call about blocks, unless one has ever succeeded. The samples show a node that is silent. */
+    let problem: string | null | undefined
     for (let isLast = false; !isLast; ) {
       isLast = signal.aborted
       const start = now()
       const chain = isLast ? undefined : this.#settledChainOf(node)
+      const call = () => this.#call(node, request => unlessAborted(ask(request), over.signal), plan, chain)
       try {
-        if (!isStopped(node)) {
-          if (!(await this.#call(node, request => unlessAborted(ask(request), over.signal), plan, chain))) isLast = true
-          calls.answered++
-        }
+        const blocks = isStopped(node) ? 0 : await call()
+        if (blocks !== 0) problem = null
+        if (blocks === undefined) isLast = true
       } catch (error) {
-        // The samples show a node that is silent, and then its calls fail too.
-        if (chain) calls.failed++
-        calls.problem = reasonOf(error)
+        if (chain && problem !== null) problem = reasonOf(error)
       }
       const restMs = Math.min(REST.mostMs, REST.factor * (now() - start))
       if (!isLast) await pause(Math.max(this.#everyMs, restMs), signal)
     }
     over.abort()
-    if (calls.answered > 0 || calls.failed === 0) return
-    const check = { node, build: '', start: now(), end: now(), blocks: 0, agreed: 0, problem: calls.problem }
-    append({ kind: 'answers', check })
+    if (problem)
+      append({ kind: 'answers', check: { node, build: '', start: now(), end: now(), blocks: 0, agreed: 0, problem } })
   }
 
-  /** Makes one call, which without a chain only collects. Returns false if the node has no answers to compare. */
-  async #call(node: string, ask: Ask, plan: SurveyPlan, chain: SettledChain | undefined): Promise<boolean> {
+  /** Makes one call, which without a chain only collects. Returns the number of blocks that the node was asked about; undefined if its API has no questions. */
+  async #call(node: string, ask: Ask, plan: SurveyPlan, chain: SettledChain | undefined) {
     const { record, append, now } = this.#parts
     const { nodes } = record.testnet
     const { fresh, repeated } = chain ? plan.next(chain, this.#scope()) : { fresh: new Map(), repeated: [] }
     const start = now()
     const maxChars = Math.floor(COLLECTED_CHARS / nodes.length)
     const result = await ask({ heights: [...fresh.keys(), ...repeated], maxChars })
-    if (!result) return false
+    if (!result) return undefined
     const { build, blocks, answers, omitted } = result
     const end = now()
     const compared = this.#book.add(answers, { node, build, at: end })
     const tries = chain ? plan.note(chain, fresh, result) : []
     for (const { height } of blocks) this.#remember(height)
     const hasRoom = (record.answerChecks?.length ?? 0) < MAX_ANSWER_CHECKS - nodes.length
-    if (!hasRoom || blocks.length + answers.length + omitted === 0) return true
+    if (!hasRoom || blocks.length + answers.length + omitted === 0) return blocks.length
     const rest = { ...(omitted > 0 && { omitted }), ...(tries.length > 0 && { tries }) }
     append({ kind: 'answers', check: { node, build, start, end, blocks: blocks.length, ...compared, ...rest } })
-    return true
+    return blocks.length
   }
 
   #scope(): SurveyScope {
