@@ -2,14 +2,16 @@
 import { writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { API_VERSION } from '../../../api/metadata.ts'
+import { clients as presets } from '../../../clients/families/presets.ts'
 import { Chance } from '../../../foundation/chance.ts'
+import { goProgram } from '../../../foundation/go-tool.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { shuffled } from '../../../foundation/random.ts'
 import { filesInFolder, readExperimentFile, readTestnetFile } from '../../../sdk/documents.ts'
 import { UnfitError } from '../../../sdk/errors.ts'
 import { planRuns } from '../../../sdk/experiment-plan.ts'
 import { debianClient } from '../../clients/debian.ts'
-import { hasClient, NEWEST_COMETBFT } from '../../clients/testnet.ts'
+import { hasClient } from '../../clients/testnet.ts'
 import { temporaryRoot } from '../../local/testnet-folder.ts'
 import { type DevNode, devNodeClient } from './dev-nodes.ts'
 
@@ -56,7 +58,8 @@ const devNode = {
 }
 const soundClients: Readonly<Record<string, SoundClient>> = {
   cometbft: { ...cometbft, share: 12, smallPool },
-  'cometbft-mixed': { ...cometbft, share: 10, otherVersion: NEWEST_COMETBFT },
+  // v0.40.1 would not be sound here. It computes the time of a block in another way, so v0.38 rejects its proposals.
+  'cometbft-mixed': { ...cometbft, share: 10, otherVersion: 'v0.38.21' },
   cosmos: { program: 'cosmos', share: 12, nodes: 4, chain: { protocol: 'cosmos', blockInterval }, smallPool },
   btcd: { program: 'btcd', share: 12, nodes: 4, chain: { protocol: 'bitcoin', blockInterval } },
   litecoin: { program: 'bitcoind', share: 11, nodes: 4, chain: { blockInterval } },
@@ -163,6 +166,10 @@ async function specOf(
     return specWith(found.client)
   }
   if (program && !(await hasClient(program))) throw new Error(`${program} is not installed`)
+  if (program && otherVersion) {
+    const found = await goProgram(presets[program].program, { ...presets[program].module, version: otherVersion }, say)
+    if ('missing' in found) throw new Error(found.missing)
+  }
   return specWith(settings)
 }
 

@@ -25,7 +25,7 @@ const CHANGES_PER_ERROR = 8
 /** A kind that is asked less often in a run may never be asked again after its first error. */
 const MIN_REQUESTS = 8
 /** A run may not reach the answer that was drawn, or that answer may lack the field. */
-const TRIES_ALONE = 3
+const TRIES = 3
 const MAX_SHOWN_CHARS = 160
 
 interface Trial {
@@ -40,7 +40,7 @@ function placesIn(control: ProxiedRun, sort: Sort): Map<string, number[]> {
   for (const [kind, same] of Map.groupBy(entries, entry => entry.kind)) {
     const inRun = [...same.keys()].filter(index => same[index]!.isInRun)
     if (sort === 'change' && inRun.length > 0) places.set(kind, inRun)
-    // Errors begin in the second quarter, so that they last for half of the run.
+    // Errors begin in the second quarter, so that they last for about half of the run or longer.
     if (sort === 'error' && inRun.length >= MIN_REQUESTS)
       places.set(kind, inRun.slice(inRun.length / 4, inRun.length / 2))
   }
@@ -63,7 +63,7 @@ async function whyMissed(setting: RunSetting, first: ProxiedRun, bug: PlannedBug
   if (isAttributed(first, hit)) return undefined
   const chance = new Chance(bug.id)
   const field = hit.change && fieldAt(hit.change.path)
-  for (let attempt = 1; attempt <= TRIES_ALONE; attempt++) {
+  for (let attempt = 1; attempt <= TRIES; attempt++) {
     const after = attempt === 1 ? bug.after : chance.pick(places)
     const run = await runProxied(setting, `${bug.id}.alone-${attempt}`, [{ ...bug, field, after }])
     const repeated = hitOf(run, bug)
@@ -79,6 +79,7 @@ async function plant(setting: RunSetting, control: ProxiedRun, sort: Sort, count
   const places = placesIn(control, sort)
   say(`${client}: ${sort}s can hit ${[...places.keys()].sort().join(', ')}`)
   const trials: Trial[] = []
+  let idleRuns = 0
   for (let round = 1; trials.length < count; round++) {
     const name = `${client}.${process.env.SEED ?? 'answers'}.${sort}-${round}`
     const chance = new Chance(name)
@@ -94,7 +95,8 @@ async function plant(setting: RunSetting, control: ProxiedRun, sort: Sort, count
       .map((kind, index) => ({ sort, kind, after: chance.pick(places.get(kind)!), id: `${name}.${index + 1}` }))
     const run = await runProxied(setting, name, bugs)
     const made = bugs.filter(bug => hitOf(run, bug)).slice(0, missing)
-    if (made.length === 0) throw new Error(`${name}: no bug had an effect`)
+    idleRuns = made.length === 0 ? idleRuns + 1 : 0
+    if (idleRuns === TRIES) throw new Error(`${name}: no bug had an effect in ${TRIES} runs`)
     for (const bug of made) {
       const miss = await whyMissed(setting, run, bug, places.get(bug.kind)!)
       say(miss ? `MISSED: ${miss}` : `caught: ${describe(hitOf(run, bug)!)}`)
