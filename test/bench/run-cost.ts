@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { parseRunRecord } from '../../chaos/journal/record-file.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 import { measureOwnCost } from './own-cost.ts'
@@ -61,7 +61,8 @@ async function cpuRows(checkout: string, column: string, { say, trials = FAULTS 
     if (cost.stdout === '') throw new Error(`${column}: the run has no verdict:\n${cost.stderr}`)
     const { result, reason } = JSON.parse(cost.stdout) as Verdict
     say(`${column}: ${result}: ${reason}`)
-    const { windows, samples, phases } = parseRunRecord(cli.read('run'))
+    // The older build writes a version of the record that this one refuses to parse, but these fields are the same.
+    const { windows, samples, phases }: RunRecord = JSON.parse(cli.read('run'))
     const seconds = (phases.at(-1)!.at - phases[0]!.at) / 1_000
     return [
       { name: "Trellis' CPU time for each fault", value: cost.ownSeconds / windows.length, unit: 's' },
