@@ -12,8 +12,6 @@ export const POLL_MS = 1_000
 export const SPELL_MS = 2_000
 /** A process needs time to end after the call that failed: it may close its files, or write a panic. */
 export const ENDING_MS = 3_000
-/** A node may need this long to stop and to start, so outages that are planned so close together may overlap. */
-export const RESTART_MS = 5_000
 /** The runner notices that a pod is lost only after a sample has timed out, so its node may fall silent this much earlier. */
 export const NOTICED_WITHIN_MS = 10_000
 /** Processes lose up to this share of the time on a quiet machine too, so it excuses nothing. */
@@ -43,11 +41,10 @@ export const RETURNS_WITHIN_MS = 90_000
 export const STALLED_CHECKPOINTS = 4
 /** A node that starts or is busy gives a wrong answer once or twice. This many in a row are no accident. */
 export const REPEATS = 3
-/**
- * A check that cannot judge more than `share` of its answers has a gap, and above `usualShare` a remark says why. Restarts and forks leave a
- * few percent open, and a node that keeps no past states refuses up to a fifth of its reads. Fewer answers say nothing about a share.
- */
-export const UNJUDGED = { share: 1 / 3, usualShare: 0.05, fewest: 20 }
+/** A check that cannot judge more than this share of its answers has a gap. A node that keeps no past states refuses up to a fifth of its reads. */
+export const UNJUDGED_SHARE = 1 / 4
+/** Fewer deliveries or answers say nothing about a share. */
+export const FEWEST_FOR_SHARE = 20
 
 // Statistical tests.
 
@@ -73,8 +70,6 @@ export const SHARED_BLOCKS = 1 / 5
 
 // Attacks.
 
-/** Fewer deliveries say nothing about a share. */
-export const FEWEST_DELIVERIES = 20
 /** A delivery that takes more than this many medians is a stall. One before an attack must not excuse late blocks during it. */
 export const STALL_MEDIANS = 10
 

@@ -3,9 +3,11 @@
 import type { GivenAnswer } from '../../api/answers.ts'
 import { isLargeInteger, parseExactJson } from '../../foundation/exact-json.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import { truncated } from '../../foundation/truncated.ts'
 
 const MAX_DIFFERENCES = 100
 const MAX_DEPTH = 64
+const MAX_SHOWN_CHARS = 72
 
 export interface AnswerDifference {
   /** Such as `logs[0].logIndex`; empty for the whole answer. */
@@ -16,15 +18,15 @@ export interface AnswerDifference {
   readonly second: unknown
 }
 
-type Answer = Pick<GivenAnswer, 'kind' | 'build' | 'json'>
+type Compared = Pick<GivenAnswer, 'kind' | 'build' | 'json'>
 
 /** Returns the first differences between two answers, those of values first. The order of fields means nothing. */
-export function differencesOf(first: Pick<Answer, 'json'>, second: Pick<Answer, 'json'>): AnswerDifference[] {
+export function differencesOf(first: Pick<Compared, 'json'>, second: Pick<Compared, 'json'>): AnswerDifference[] {
   if (first.json === second.json) return []
   const values: AnswerDifference[] = []
   const others: AnswerDifference[] = []
   // A secret that was taken out of a record may leave a text that is no JSON.
-  const parse = ({ json }: Pick<Answer, 'json'>): unknown => {
+  const parse = ({ json }: Pick<Compared, 'json'>): unknown => {
     const value = tryParseJson(json, parseExactJson)
     return value === undefined ? json : value
   }
@@ -36,11 +38,22 @@ export function differencesOf(first: Pick<Answer, 'json'>, second: Pick<Answer, 
 }
 
 /** Whether two answers may differ in this way. One program must always answer one kind of request alike. */
-export const isAllowed = ({ sort }: AnswerDifference, first: Answer, second: Answer): boolean =>
+export const isAllowed = ({ sort }: AnswerDifference, first: Compared, second: Compared): boolean =>
   sort !== 'value' && (first.build !== second.build || first.kind !== second.kind)
 
 /** Returns the path without positions, as in `logs[].logIndex`. */
 export const fieldOf = ({ path }: AnswerDifference): string => path.replaceAll(/\[\d+\]/g, '[]')
+
+/** Returns both values as text. Long ones begin shortly before their first difference. */
+export function shownValues({ first, second }: AnswerDifference): string[] {
+  if (Array.isArray(first) && Array.isArray(second)) return [first, second].map(it => `a list of ${it.length}`)
+  const one = JSON.stringify(first) ?? 'missing'
+  const other = JSON.stringify(second) ?? 'missing'
+  let alike = 0
+  while (alike < one.length && one[alike] === other[alike]) alike++
+  const from = alike < MAX_SHOWN_CHARS - 4 ? 0 : alike - MAX_SHOWN_CHARS / 4
+  return [one, other].map(text => `${from > 0 ? '…' : ''}${truncated(text.slice(from), MAX_SHOWN_CHARS)}`)
+}
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !isLargeInteger(value)

@@ -2,7 +2,7 @@
 
 import { type Finding, type FindingId, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
-import { UNJUDGED } from '../history/constants.ts'
+import { FEWEST_FOR_SHARE, UNJUDGED_SHARE } from '../history/constants.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { type FaultTraits, restartPromises } from '../model/traits.ts'
 import { doubts, type NamedResult } from './answer.ts'
@@ -75,7 +75,7 @@ function findEmptyPass({ answers, checked }: NamedResult): Gap[] {
 /** Returns the gap of a check that could not judge too many of its answers. */
 function findThinPass({ checked }: NamedResult): Gap[] {
   const { count = 0, unjudged = 0, unit = '' } = checked ?? {}
-  if (count === 0 || unjudged < UNJUDGED.fewest || unjudged <= UNJUDGED.share * (count + unjudged)) return []
+  if (count === 0 || unjudged < FEWEST_FOR_SHARE || unjudged <= UNJUDGED_SHARE * (count + unjudged)) return []
   const reason = `${unjudged} of ${plural(count + unjudged, unit)} could not be judged`
   return [{ reason, fix: 'remove the causes that the remarks name, or lengthen `heal.observe`' }]
 }

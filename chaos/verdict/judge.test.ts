@@ -38,7 +38,9 @@ const damagedOperation = sending('x', { follows: 1 as never })
 test('a run that healed passes with all findings that apply', () => {
   const verdict = judgeWith()
   expect(verdict.findings.map(({ id, passed }) => [id, passed])).toEqual(
-    findingIds.filter(id => !['attack', 'alarms', 'results', 'reads', 'lookups'].includes(id)).map(id => [id, true]),
+    findingIds
+      .filter(id => !['attack', 'alarms', 'results', 'answers', 'reads', 'lookups'].includes(id))
+      .map(id => [id, true]),
   )
   expect(verdict).toMatchObject({ result: 'passed', fidelity: 'userspace', experiment: 'halves', testnet: 'quick' })
   expect([verdict.reason, verdict.cause]).toEqual([

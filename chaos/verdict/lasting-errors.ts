@@ -104,7 +104,9 @@ function judgeStreak(history: RunHistory, streak: Streak, { within }: RequestKin
   const { ms: limitMs, field } = within ?? { ms: respondsWithinMs(record.testnet), field: 'promises.respondsWithin' }
   const { node } = streak.tries[0]!
   const serving = servingTimes(history, node)
-  const owed = inTurn(streak.tries.filter(({ start, end }) => serving.some(it => it.from <= start && end <= it.to)))
+  const owed = oneAfterAnother(
+    streak.tries.filter(({ start, end }) => serving.some(it => it.from <= start && end <= it.to)),
+  )
   const isRecent = streak.tries.at(-1)!.end > lastRoundAt - limitMs
   const mayGoOn = !streak.hasEnded && isRecent && timelineOf(history, node).damagedAt > lastRoundAt
   if (owed.length < REPEATS) return mayGoOn ? passes('no request kept failing', true) : undefined
@@ -132,7 +134,7 @@ function judgeStreak(history: RunHistory, streak: Streak, { within }: RequestKin
 }
 
 /** Returns the tries that came one after the other. Those that were open together count once. */
-export function inTurn<T extends Pick<Try, 'start' | 'end'>>(tries: readonly T[]): T[] {
+export function oneAfterAnother<T extends Pick<Try, 'start' | 'end'>>(tries: readonly T[]): T[] {
   const turns: T[] = []
   for (const attempt of tries) if (attempt.start >= (turns.at(-1)?.end ?? -Infinity)) turns.push(attempt)
   return turns

@@ -1,7 +1,7 @@
 // What users ask a Bitcoin node about a block and its outputs (developer.bitcoin.org, "RPC API Reference").
 
 import { z } from 'zod'
-import { type AnswerPart, type AnswerSource, itemsToAsk, withoutFields } from '../observer/answer-source.ts'
+import { type ApiSurvey, type ComparedPart, itemsToAsk, withoutFields } from '../observer/api-survey.ts'
 import type { BitcoinDialect } from './dialect.ts'
 
 const varying = {
@@ -10,7 +10,7 @@ const varying = {
   bestblock: 'it names the head',
 }
 
-export function bitcoinAnswers(rpc: Pick<BitcoinDialect, 'ask'>): AnswerSource {
+export function bitcoinAnswers(rpc: Pick<BitcoinDialect, 'ask'>): ApiSurvey {
   return {
     async survey({ hash, height }, survey) {
       const ask = (isKept: boolean, method: string, ...params: unknown[]) => {
@@ -37,10 +37,10 @@ export function bitcoinAnswers(rpc: Pick<BitcoinDialect, 'ask'>): AnswerSource {
         if (value) survey.add('getrawtransaction', `getrawtransaction ["${id}",1]`, part)
       }
     },
-    partsOf({ method, params }, result): AnswerPart[] {
+    partsOf({ method, params }, result): ComparedPart[] {
       const [id, form = 1] = params as [string, unknown]
       const { blockhash, confirmations, height } = Object(result)
-      const part = (name: string, hash?: string): AnswerPart[] =>
+      const part = (name: string, hash?: string): ComparedPart[] =>
         // A node knows less about a block that is not in its chain.
         confirmations < 1 ? [] : [{ name, value: withoutFields(result, varying), ...(hash && { hash, height }) }]
       switch (method) {

@@ -118,7 +118,7 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
       const { timemillis: time } = await rpc.ask(totalsSchema, 'getnettotals')
       return { time, stepMs: 1, from, to: Date.now() }
     },
-    answerSources: [bitcoinAnswers(rpc)],
+    surveys: [bitcoinAnswers(rpc)],
     wallet: load => bitcoinWallet(rpc, hasStartingBlocks ? coinsOf(load) : undefined, config.client.isReadOnly),
     async start(onBlock, signal) {
       rpc.follow(onBlock, signal)

@@ -2,12 +2,12 @@
 
 import { hash as digest } from 'node:crypto'
 import {
-  type AnswerPart,
-  type AnswerSource,
+  type ApiSurvey,
   type BlockSurvey,
+  type ComparedPart,
   itemsToAsk,
   withoutFields,
-} from '../observer/answer-source.ts'
+} from '../observer/api-survey.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import { callTogether } from '../observer/json-rpc.ts'
 import { limits } from './rpc.ts'
@@ -26,7 +26,7 @@ type Params = Partial<Record<'height' | 'maxHeight' | 'hash' | 'page' | 'per_pag
 const varying = { index: 'each node has its own setting for the attributes of events that it indexes' }
 
 /** Returns something with events as two parts, of which the one with the node's own settings is compared only at that node. */
-function partsWithEvents(name: string, value: object, height: number): AnswerPart[] {
+function partsWithEvents(name: string, value: object, height: number): ComparedPart[] {
   const indexed = JSON.stringify(value).match(/(?<="index":)(true|false)/g) ?? []
   return [
     { name, value: withoutFields(value, varying), height },
@@ -35,10 +35,10 @@ function partsWithEvents(name: string, value: object, height: number): AnswerPar
 }
 
 /** The log of a failure may have paths of source files and addresses in memory, so ABCI leaves it out of consensus. */
-const partsOfExecution = (index: number, result: Result, height: number): AnswerPart[] =>
+const partsOfExecution = (index: number, result: Result, height: number): ComparedPart[] =>
   partsWithEvents(`the result of transaction ${index}`, result.code === 0 ? result : { ...result, log: '' }, height)
 
-export function cometbftAnswers(target: ApiTarget): AnswerSource {
+export function cometbftAnswers(target: ApiTarget): ApiSurvey {
   return {
     async survey({ hash, height }, survey) {
       const at = { height: String(height) }
@@ -64,9 +64,9 @@ export function cometbftAnswers(target: ApiTarget): AnswerSource {
   }
 }
 
-function partsOfResult(method: string, params: Params, result: unknown): AnswerPart[] {
+function partsOfResult(method: string, params: Params, result: unknown): ComparedPart[] {
   const height = Number(params.height)
-  const named = (name: string, value: unknown): AnswerPart[] => (height > 0 ? [{ name, value, height }] : [])
+  const named = (name: string, value: unknown): ComparedPart[] => (height > 0 ? [{ name, value, height }] : [])
   switch (method) {
     case 'block':
       return named('the block', result)

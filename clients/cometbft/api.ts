@@ -200,7 +200,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { total, total_bytes } = await ask('num_unconfirmed_txs')
       return { count: total, bytes: total_bytes }
     },
-    answerSources: [cometbftAnswers(target)],
+    surveys: [cometbftAnswers(target)],
     wallet: load =>
       keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key', load !== undefined),
     time: () => askDateHeader(config.client),

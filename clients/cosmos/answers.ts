@@ -2,7 +2,7 @@
 
 import { BinaryReader, WireType } from 'cosmjs-types/binary'
 import { limits } from '../cometbft/rpc.ts'
-import type { AnswerSource } from '../observer/answer-source.ts'
+import type { ApiSurvey } from '../observer/api-survey.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import { callTogether } from '../observer/json-rpc.ts'
 
@@ -21,7 +21,7 @@ interface QueryAnswer {
   readonly response: { readonly code: number; readonly log: string; readonly value: string | null }
 }
 
-export function cosmosAnswers(target: ApiTarget): AnswerSource {
+export function cosmosAnswers(target: ApiTarget): ApiSurvey {
   return {
     async survey({ height }, survey) {
       const calls = paths.map(path => ({ method: 'abci_query', params: { path, height: String(height) } }))

@@ -48,7 +48,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     ...comet,
     withAdvice: withStakeAdvice,
     governance,
-    answerSources: [...comet.answerSources!, cosmosAnswers(target)],
+    surveys: [...comet.surveys!, cosmosAnswers(target)],
     async head() {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()
       const { prefix, denoms, gasPrice = `0${denoms[0]}`, evmDenom } = readFacts()

@@ -22,7 +22,7 @@ export function cometbftApiWithAccounts(parts: ChainApiParts): ChainApi {
   const given = client.accounts!
   return {
     ...comet,
-    answerSources: [...comet.answerSources!, cosmosAnswers(target)],
+    surveys: [...comet.surveys!, cosmosAnswers(target)],
     wallet: load =>
       deferredWallet(async () => {
         const { last_block_height: height } = (await askCometbft(target, 'abci_info')).response

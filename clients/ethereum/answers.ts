@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import type { BlockRef } from '../../api/observation.ts'
-import { type AnswerPart, type AnswerSource, type BlockSurvey, itemsToAsk } from '../observer/answer-source.ts'
+import { type ApiSurvey, type BlockSurvey, type ComparedPart, itemsToAsk } from '../observer/api-survey.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import { COUNTER_SLOTS } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
@@ -47,13 +47,13 @@ function nulls(...names: string[]): Record<string, null> {
   return Object.fromEntries(names.map(name => [name, null]))
 }
 
-const transactionPart = (id: string, transaction: Transaction, hash: string): AnswerPart => ({
+const transactionPart = (id: string, transaction: Transaction, hash: string): ComparedPart => ({
   name: `transaction ${id}`,
   value: { ...required.transaction, ...transaction },
   hash,
 })
 
-const receiptPart = (id: string, receipt: Receipt): AnswerPart => ({
+const receiptPart = (id: string, receipt: Receipt): ComparedPart => ({
   name: `the receipt of ${id}`,
   value: { ...required.receipt, ...receipt },
 })
@@ -64,7 +64,7 @@ const heightIn = (tag: unknown): number | undefined => (/^0x[0-9a-f]{1,13}$/.tes
 const idOf = (transaction: Transaction | string): string =>
   typeof transaction === 'string' ? transaction : transaction.hash
 
-export function ethereumAnswers(target: ApiTarget): AnswerSource {
+export function ethereumAnswers(target: ApiTarget): ApiSurvey {
   const rpc = new BatchingRpc(target)
   return {
     survey: (block, survey) => askAbout(block, survey, rpc),
@@ -97,7 +97,7 @@ export function ethereumAnswers(target: ApiTarget): AnswerSource {
   }
 }
 
-function partsOfBlock(asked: unknown, block: Block, headHeight: number, isFull: boolean): AnswerPart[] {
+function partsOfBlock(asked: unknown, block: Block, headHeight: number, isFull: boolean): ComparedPart[] {
   const height = heightIn(asked) ?? Number(block.number)
   const hash = isHash(asked) ? asked : block.hash
   // A client may show its newest block before it has the body, and the genesis is no block of the chain's making.
@@ -117,18 +117,18 @@ function partsOfBlock(asked: unknown, block: Block, headHeight: number, isFull: 
 }
 
 /** One that waits in the pool has no block. */
-const partsOfTransaction = (id: string, transaction: Transaction): AnswerPart[] =>
+const partsOfTransaction = (id: string, transaction: Transaction): ComparedPart[] =>
   isHash(transaction.blockHash) ? [transactionPart(id, transaction, transaction.blockHash)] : []
 
-const partsAtIndex = (hash: string, index: number, transaction: Transaction): AnswerPart[] => [
+const partsAtIndex = (hash: string, index: number, transaction: Transaction): ComparedPart[] => [
   { name: `the id of transaction ${index}`, value: transaction.hash, hash },
   transactionPart(transaction.hash, transaction, hash),
 ]
 
-const partsOfReceipt = (id: string, receipt: Receipt, hash = receipt.blockHash): AnswerPart[] =>
+const partsOfReceipt = (id: string, receipt: Receipt, hash = receipt.blockHash): ComparedPart[] =>
   isHash(hash) ? [{ ...receiptPart(id, receipt), hash, height: Number(receipt.blockNumber) }] : []
 
-function partsOfReceipts(asked: unknown, receipts: readonly Receipt[]): AnswerPart[] {
+function partsOfReceipts(asked: unknown, receipts: readonly Receipt[]): ComparedPart[] {
   if (isHash(asked)) return receipts.flatMap(each => partsOfReceipt(each.transactionHash, each, asked))
   const height = heightIn(asked)
   if (height === undefined) return []
@@ -141,7 +141,7 @@ function partsOfReceipts(asked: unknown, receipts: readonly Receipt[]): AnswerPa
 type LogFilter = Partial<Record<'address' | 'fromBlock' | 'toBlock' | 'blockHash', string>>
 
 /** A filter by address comes from the workload, whose newest blocks the node may not have indexed yet. */
-function partsOfLogs({ address, fromBlock, blockHash }: LogFilter, logs: readonly Receipt[]): AnswerPart[] {
+function partsOfLogs({ address, fromBlock, blockHash }: LogFilter, logs: readonly Receipt[]): ComparedPart[] {
   if (blockHash) return [{ name: 'the logs of its hash', value: logs, hash: blockHash }]
   const ranges = address ? Map.groupBy(logs, log => Number(log.blockNumber)) : new Map([[Number(fromBlock), logs]])
   return [...ranges].map(([height, value]) => ({

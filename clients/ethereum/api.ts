@@ -83,7 +83,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
       showsPool = pool !== undefined
       return { count: pool ? pool.pending + pool.queued : 0, bytes: 0 }
     },
-    answerSources: [ethereumAnswers(apiTargetOf(client))],
+    surveys: [ethereumAnswers(apiTargetOf(client))],
     wallet: load => new EthereumWallet(config, load?.accounts),
     time: () => askDateHeader(client),
     async start() {},

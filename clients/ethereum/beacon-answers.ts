@@ -1,7 +1,7 @@
 // What users ask a beacon node about a block (github.com/ethereum/beacon-APIs).
 
 import { z } from 'zod'
-import { type AnswerSource, withoutFields } from '../observer/answer-source.ts'
+import { type ApiSurvey, withoutFields } from '../observer/api-survey.ts'
 import type { AskBeacon } from './beacon-requests.ts'
 
 const varying = {
@@ -13,7 +13,7 @@ const varying = {
 const paths = { 'the block': 'v2/beacon/blocks', 'the header': 'v1/beacon/headers' }
 const answerSchema = z.looseObject({ data: z.looseObject({}) })
 
-export const beaconAnswers = (ask: AskBeacon): AnswerSource => ({
+export const beaconAnswers = (ask: AskBeacon): ApiSurvey => ({
   async survey({ hash, height }, survey) {
     for (const [name, path] of Object.entries(paths)) {
       const kind = `GET /eth/${path}`

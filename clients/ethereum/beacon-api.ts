@@ -97,7 +97,7 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
 
   return {
     reportsBlocks: false,
-    answerSources: [beaconAnswers(ask)],
+    surveys: [beaconAnswers(ask)],
     transactions: async () => [],
     pool: async () => ({ count: 0, bytes: 0 }),
     start: async () => {},

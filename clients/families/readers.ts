@@ -64,7 +64,7 @@ export async function loadApi({
         untilProducing: built.untilProducing!,
       }),
       ...(mapping && { wallet: load => mapping.mappedWallet(parts, load !== undefined, api.wallet?.(load)) }),
-      ...(listing && { answerSources: [...(api.answerSources ?? []), listing.listedAnswers(parts.config.client)] }),
+      ...(listing && { surveys: [...(api.surveys ?? []), listing.listedAnswers(parts.config.client)] }),
       ...(producing && { produce: producing.execProduce(parts) }),
     }
   }

@@ -1,10 +1,10 @@
 // Sends the requests of `api.compare`, whose answers about a block must be the same everywhere (docs/guides/json-apis.md).
 
-import type { AnswerSource } from '../observer/answer-source.ts'
+import type { ApiSurvey } from '../observer/api-survey.ts'
 import type { ApiClient } from '../observer/api-target.ts'
 import { ApiRequests } from './api-requests.ts'
 
-export function listedAnswers(client: ApiClient): AnswerSource {
+export function listedAnswers(client: ApiClient): ApiSurvey {
   const requests = new ApiRequests(client)
   return {
     async survey({ hash, height }, survey) {

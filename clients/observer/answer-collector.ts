@@ -4,15 +4,15 @@ import { hash as digest, randomUUID } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import {
+  type CollectedAnswer,
   MAX_ANSWER_CHARS,
   type SurveyQuestion,
   type SurveyRequest,
   type SurveyResult,
-  type WholeAnswer,
 } from '../../api/answers.ts'
 import { hashKey } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
-import type { AnswerPart, BlockSurvey, CallListener, RpcCall } from './answer-source.ts'
+import type { BlockSurvey, CallListener, ComparedPart, RpcCall } from './api-survey.ts'
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
 import type { ObservedClient } from './observed-node.ts'
@@ -28,13 +28,13 @@ const SCRIPT = /\.([cm]?[jt]s|py|rb|sh)$/
 
 export interface AnswerCollectorParts {
   readonly client: Pick<ObservedClient, 'finality' | 'command'>
-  readonly api: () => Pick<ChainApi, 'answerSources' | 'blocks' | 'reread'>
+  readonly api: () => Pick<ChainApi, 'surveys' | 'blocks' | 'reread'>
   readonly watch: () => Pick<ClientWatch, 'head' | 'finalized' | 'recent' | 'version'>
 }
 
 /** A block that is being asked about. What is said about its height counts if the node still has it afterwards. */
 interface OpenBlock extends BlockRef {
-  readonly answers: WholeAnswer[]
+  readonly answers: CollectedAnswer[]
 }
 
 /** What was known when a request began. */
@@ -46,7 +46,7 @@ interface Moment {
 export class AnswerCollector {
   readonly #parts: AnswerCollectorParts
   readonly #id = randomUUID()
-  #answers: WholeAnswer[] = []
+  #answers: CollectedAnswer[] = []
   #omitted = 0
   #roomChars = 0
   #wantedUntil = 0
@@ -66,7 +66,7 @@ export class AnswerCollector {
     return result => {
       if (result === null || result === undefined) return
       try {
-        for (const source of api().answerSources ?? [])
+        for (const source of api().surveys ?? [])
           for (const part of source.partsOf?.(call, result, headHeight) ?? [])
             this.#add(`${call.method}${part.variant ?? ''}`, () => requestText(call), part, moment)
       } catch {
@@ -77,7 +77,7 @@ export class AnswerCollector {
 
   /** Asks about the blocks of these heights, and returns all answers since the last call; null if the API has none. */
   async survey({ heights, maxChars }: SurveyRequest): Promise<SurveyResult | null> {
-    if (!this.#parts.api().answerSources?.length) return null
+    if (!this.#parts.api().surveys?.length) return null
     const start = Date.now()
     this.#wantedUntil = start + WANTED_MS
     this.#roomChars = Math.min(SAVED_CHARS, Math.max(0, this.#roomChars) + maxChars)
@@ -114,7 +114,7 @@ export class AnswerCollector {
       },
       add: (kind, request, part) => this.#add(kind, () => request, part, { open, finalHeight: 0 }),
     }
-    const sources = this.#parts.api().answerSources ?? []
+    const sources = this.#parts.api().surveys ?? []
     // A question that builds on an answer which is not standard is left out.
     await Promise.allSettled(sources.map(source => source.survey({ hash, height }, survey)))
     this.#open = undefined
@@ -139,7 +139,7 @@ export class AnswerCollector {
     return { open: this.#open, finalHeight: this.#parts.watch().finalized?.height ?? 0 }
   }
 
-  #add(kind: string, request: () => string, part: AnswerPart, moment: Moment): void {
+  #add(kind: string, request: () => string, part: ComparedPart, moment: Moment): void {
     const place = this.#placeOf(part, moment)
     if (!place) return
     // What is said about the block in question may overdraw the room, so that a flood of lookups cannot displace it.
@@ -164,7 +164,7 @@ export class AnswerCollector {
   }
 
   /** Returns the block that a part is about; undefined if it names only a height whose block may have changed. */
-  #placeOf({ hash, height: named }: AnswerPart, moment: Moment) {
+  #placeOf({ hash, height: named }: ComparedPart, moment: Moment) {
     // A faulty node may give any number.
     const height = Number.isSafeInteger(named) && named! > 0 ? named : undefined
     if (hash !== undefined) return { block: hashKey(`${hash}`), height, open: undefined }

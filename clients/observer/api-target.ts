@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import type { ConnectionOptions } from 'node:tls'
 import { pathPrefixOf } from '../../api/attached.ts'
 import { type ApiSettings, mappedUrl } from '../../api/client-api.ts'
-import type { CallListener } from './answer-source.ts'
+import type { CallListener } from './api-survey.ts'
 import type { ObservedClient } from './observed-node.ts'
 
 export type ApiClient = Pick<

@@ -8,7 +8,7 @@ import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { Wallet } from '../../api/wallet.ts'
 import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { Log } from '../../runtime/observe/log.ts'
-import type { AnswerSource } from './answer-source.ts'
+import type { ApiSurvey } from './api-survey.ts'
 import type { ClientTime } from './client-times.ts'
 import type { ValidatorFinder } from './known-nodes.ts'
 import type { ObservedNode } from './observed-node.ts'
@@ -90,7 +90,7 @@ export interface ChainApi {
   peers(): Promise<readonly ClientPeer[] | undefined>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   /** What to ask about blocks, and how to read the answers as a whole. */
-  readonly answerSources?: readonly AnswerSource[]
+  readonly surveys?: readonly ApiSurvey[]
   /** Returns a wallet with the accounts of the runs, or with those of this node's share of `spec.load`. */
   wallet?(load?: ClientLoad): Wallet
   /**

@@ -1,7 +1,7 @@
 // JSON-RPC calls to a client.
 
 import { z } from 'zod'
-import type { RpcCall } from './answer-source.ts'
+import type { RpcCall } from './api-survey.ts'
 import type { ApiTarget } from './api-target.ts'
 import { ContractError } from './contract-error.ts'
 import { type JsonRequestOptions, postJson, shownJson } from './json-request.ts'

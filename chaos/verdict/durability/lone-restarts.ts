@@ -1,6 +1,6 @@
 // Predicts which faults start a node again while a peer still has its blocks in memory.
 
-import { RESTART_MS } from '../../history/constants.ts'
+import { ENDING_MS, SPELL_MS } from '../../history/constants.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../../model/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { endsProcess, keepsNodesDown, losesData } from '../../model/traits.ts'
@@ -20,7 +20,8 @@ function plannedEnds(compiled: CompiledFault): PlannedEnd[] {
   const downMs = keepsNodesDown(traits) ? (fault.durationMs ?? Infinity) : 0
   return targets.map((node, turn) => {
     const from = fault.atMs + turn * staggerOf(compiled)
-    return { compiled, node, from, to: from + downMs + RESTART_MS }
+    // A node needs time to end, and then to answer again, so outages that are planned close together may overlap.
+    return { compiled, node, from, to: from + downMs + ENDING_MS + SPELL_MS }
   })
 }
 

@@ -6,7 +6,7 @@ import { listed } from '../../../foundation/listed.ts'
 import { median, quantile } from '../../../foundation/statistics.ts'
 import type { AttackAction } from '../../faults/attack.ts'
 import { USUAL_TIMELY_SHARE } from '../../faults/attack.ts'
-import { CLOCK_MS, FEWEST_DELIVERIES, STALL_MEDIANS } from '../../history/constants.ts'
+import { CLOCK_MS, FEWEST_FOR_SHARE, STALL_MEDIANS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { lateMs } from '../../history/lateness.ts'
 import { isWithin } from '../../history/spans.ts'
@@ -36,7 +36,7 @@ export function honestDelivery(history: RunHistory, attack: AttackWindow): Check
   if (unheard.length > 0)
     return { answers: [doubts('missing-data', `events of ${listed(unheard)} may be missing`)], limit }
   const all = deliveriesOf(history, nodes, attack)
-  if (all.length < FEWEST_DELIVERIES)
+  if (all.length < FEWEST_FOR_SHARE)
     return { answers: [doubts('too-short', 'too few blocks came during the attack: make it longer', false)], limit }
   const judged = (deliveries: readonly Delivery[], which: string): Answer => {
     const late = deliveries.filter(({ ms }) => ms > withinMs)

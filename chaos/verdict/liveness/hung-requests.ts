@@ -8,7 +8,7 @@ import { oncePerHistory } from '../../history/once.ts'
 import type { Spell } from '../../history/spans.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { servingTimes } from '../health.ts'
-import { inTurn } from '../lasting-errors.ts'
+import { oneAfterAnother } from '../lasting-errors.ts'
 import { isUsuallyPrompt } from '../workload/errors.ts'
 
 const requestNames: Readonly<Record<Operation['kind'], string>> = {
@@ -66,7 +66,8 @@ function unansweredTimes(operations: readonly Operation[], time: TimeSpan): Time
   let hung: Operation[] = []
   const close = (answeredAt: number): void => {
     const lastEnd = hung.reduce((last, { end }) => Math.max(last, end), -Infinity)
-    if (inTurn(hung).length >= REPEATS) stretches.push({ from: hung[0]!.start, to: Math.min(lastEnd, answeredAt) })
+    if (oneAfterAnother(hung).length >= REPEATS)
+      stretches.push({ from: hung[0]!.start, to: Math.min(lastEnd, answeredAt) })
     hung = []
   }
   for (const operation of inside.sort((a, b) => a.start - b.start))

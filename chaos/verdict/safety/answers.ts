@@ -5,19 +5,20 @@ import { shortHash } from '../../../api/hash.ts'
 import { type Gap, MAX_EVIDENCE } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { truncated } from '../../../foundation/truncated.ts'
 import { indexWithinMs } from '../../history/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import { firstLines, moment } from '../../history/wording.ts'
-import { type AnswerDifference, differencesOf, fieldOf, isAllowed, isEmptied } from '../../model/answer-differences.ts'
+import {
+  type AnswerDifference,
+  differencesOf,
+  fieldOf,
+  isAllowed,
+  isEmptied,
+  shownValues,
+} from '../../model/answer-differences.ts'
 import { type Answer, type CheckResult, passes, proofsOf, type Violation } from '../answer.ts'
 import { judgeLastingErrors } from '../lasting-errors.ts'
-
-const MAX_SHOWN_CHARS = 72
-const MAX_NAMED_FIELDS = 6
-/** A run waits for the questions to a new process for so many times `indexWithin`, after which they begin. */
-const AWAITED_TIMES = 2
 
 type NodeTry = QuestionTry & Pick<AnswerCheck, 'node' | 'build' | 'start' | 'end'>
 
@@ -92,17 +93,6 @@ function differenceLine(difference: AnswerDifference): string {
   return `also \`${difference.path}\`: ${first} and ${second}`
 }
 
-/** Returns both values as text. Long ones begin shortly before their first difference. */
-function shownValues({ first, second }: AnswerDifference): string[] {
-  if (Array.isArray(first) && Array.isArray(second)) return [first, second].map(it => `a list of ${it.length}`)
-  const one = JSON.stringify(first) ?? 'missing'
-  const other = JSON.stringify(second) ?? 'missing'
-  let alike = 0
-  while (alike < one.length && one[alike] === other[alike]) alike++
-  const from = alike < MAX_SHOWN_CHARS - 4 ? 0 : alike - MAX_SHOWN_CHARS / 4
-  return [one, other].map(text => `${from > 0 ? '…' : ''}${truncated(text.slice(from), MAX_SHOWN_CHARS)}`)
-}
-
 /** Returns the one remark on the fields and notations in which different builds differ. */
 function remarksOnBuilds(pairs: readonly AnswerPair[]): string[] {
   const across = pairs.filter(({ first, second }) => first.build !== second.build)
@@ -113,7 +103,7 @@ function remarksOnBuilds(pairs: readonly AnswerPair[]): string[] {
   )
   if (fields.length === 0) return []
   const builds = new Set(across.flatMap(({ first, second }) => [first.build, second.build]))
-  const named = firstLines([...new Set(fields)], MAX_NAMED_FIELDS).join(', ')
+  const named = firstLines([...new Set(fields)], MAX_EVIDENCE / 2).join(', ')
   return [`the builds ${[...builds].join(' and ')} differ in additional fields or in formatting: ${named}`]
 }
 
@@ -183,7 +173,8 @@ function gapsOf(checks: readonly AnswerCheck[], tries: readonly NodeTry[]): Gap[
 
 /** Whether a node has only just started, and has not been asked about a block since. */
 function awaitsQuestions(history: RunHistory, checks: readonly AnswerCheck[]): boolean {
-  const since = history.lastRoundAt - AWAITED_TIMES * indexWithinMs(history.record.testnet)
+  // The questions begin after `indexWithin`, and get as long again.
+  const since = history.lastRoundAt - 2 * indexWithinMs(history.record.testnet)
   return history.expected.some(node => {
     const startedAt = timelineOf(history, node).processes.at(-1)?.answers[0]?.at ?? -Infinity
     const own = checks.filter(check => check.node === node)

@@ -232,7 +232,7 @@ const beforeFirstValue = (value: string) =>
     read(50, 'account', '1400', { height: 40 }),
   )
 const refusedPast = (count: number) => all(...Array(count).fill(readErrors([30], { height: 3 })))
-const rightReads = all(...Array(38).fill(read(30, 'slot', 'v30')))
+const rightReads = all(...Array(58).fill(read(30, 'slot', 'v30')))
 
 testFindingAfter('reads', chain, [
   ['a later read shows that an earlier one was right', 'passed', /^2 reads agreed/, beforeFirstValue('1300')],
@@ -245,7 +245,7 @@ testFindingAfter('reads', chain, [
     rightReads,
     refusedPast(19),
   ],
-  ['too many are not', 'untested', '21 of 61 reads could not be judged', opened, rightReads, refusedPast(20)],
+  ['too many are not', 'untested', '21 of 81 reads could not be judged', opened, rightReads, refusedPast(20)],
 ])
 
 test('the summary shows beside the tick how many answers were not judged', () => {

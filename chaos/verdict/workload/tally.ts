@@ -3,7 +3,7 @@
 import type { Operation, OperationOf } from '../../../api/operations.ts'
 import { MAX_EVIDENCE } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
-import { RESPONDS_WITHIN_MS, UNJUDGED } from '../../history/constants.ts'
+import { FEWEST_FOR_SHARE, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { lastIndexUpTo } from '../../history/spans.ts'
@@ -111,7 +111,8 @@ export class AnswerTally {
           fix: 'report the `transactions` of each block, and the id and the effects of each transaction',
         }
       : { reason: `no ${unit} was answered (${queries.at(-1)?.reason ?? 'no reason'})`, fix: 'enable that query' }
-    const isNotable = cannotTell >= UNJUDGED.fewest && cannotTell > UNJUDGED.usualShare * (right + cannotTell)
+    // Restarts and forks leave a few percent open.
+    const isNotable = cannotTell >= FEWEST_FOR_SHARE && cannotTell > (right + cannotTell) / 20
     const causes = [...this.#unjudged]
       .sort(([, a], [, b]) => b - a)
       .map(([cause, count]) => `${count} ${unjudgedCauses[cause]}`)

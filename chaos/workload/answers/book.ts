@@ -1,6 +1,6 @@
 // Compares each whole answer with an earlier one about the same subject, and picks what the record needs to know. Pure.
 
-import type { AnswerCheck, AnswerPair, GivenAnswer, WholeAnswer } from '../../../api/answers.ts'
+import type { AnswerCheck, AnswerPair, CollectedAnswer, GivenAnswer } from '../../../api/answers.ts'
 import { differencesOf, fieldOf, isAllowed } from '../../model/answer-differences.ts'
 
 /** The answers from the start of a run are kept to its end, so that a late change of an old block shows. */
@@ -20,7 +20,7 @@ export class AnswerBook {
   readonly #examples = new Map<string, number>()
 
   /** Adds the answers of a node, and returns how they compare with the earlier ones. */
-  add(answers: readonly WholeAnswer[], giver: Giver): Pick<AnswerCheck, 'agreed' | 'differed' | 'differences'> {
+  add(answers: readonly CollectedAnswer[], giver: Giver): Pick<AnswerCheck, 'agreed' | 'differed' | 'differences'> {
     const differences: AnswerPair[] = []
     let agreed = 0
     let differed = 0

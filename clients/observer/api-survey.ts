@@ -13,7 +13,7 @@ export interface RpcCall {
 export type CallListener = (call: RpcCall) => ((result: unknown) => void) | undefined
 
 /** A part of an answer that must be the same on all nodes and at all times. */
-export interface AnswerPart {
+export interface ComparedPart {
   /** Says what it is within its block, such as `the receipt of 0x12ab…`. */
   readonly name: string
   readonly value: unknown
@@ -32,17 +32,17 @@ export interface BlockSurvey {
   /** Sends a request, and notes whether the node has answered. Returns undefined after an error, and null is one. */
   ask(question: Omit<SurveyQuestion, 'error'>, send: () => Promise<unknown>): Promise<unknown>
   /** Adds an answer that did not come by JSON-RPC. */
-  add(kind: string, request: string, part: AnswerPart): void
+  add(kind: string, request: string, part: ComparedPart): void
 }
 
-export interface AnswerSource {
+export interface ApiSurvey {
   /** Asks what users ask about a block of the node's chain. The questions must depend only on the block. */
   survey(block: BlockRef, survey: BlockSurvey): Promise<void>
   /**
    * Returns the parts of a result that are about blocks. It gets every call that any part of Trellis makes, and the
    * height of the head when the call began. It may throw for a result that is not standard.
    */
-  partsOf?(call: RpcCall, result: unknown, headHeight: number): readonly AnswerPart[]
+  partsOf?(call: RpcCall, result: unknown, headHeight: number): readonly ComparedPart[]
 }
 
 /** Returns a value without these fields at any depth. Each has the reason why sound nodes differ in it. */
