@@ -141,6 +141,8 @@ const executionSchema = z.object({
   fee: amount.optional(),
   /** What its sender paid for a unit of gas. */
   price: amount.optional(),
+  /** The gas that it used. Only Ethereum's wallet gives it, for its own transactions. */
+  gas: z.number().min(0).optional(),
   /** It failed because it, or its block, had no gas left. */
   isOutOfGas: z.literal(true).optional(),
   /** How its receipt contradicts its content, such as a log that the call cannot have emitted. */

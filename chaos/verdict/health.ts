@@ -4,7 +4,7 @@ import { can } from '../../api/abilities.ts'
 import { LONGEST_LATENCY_MS } from '../../api/geography.ts'
 import { composeLinks, type Link, linkValue, openLink } from '../../api/link.ts'
 import { mayHaveLeader } from '../../api/promises.ts'
-import { DEEP_BLOCKS } from '../history/constants.ts'
+import { DEEP_BLOCKS, RESPONDS_WITHIN_MS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
 import { oncePerHistory } from '../history/once.ts'
@@ -83,27 +83,53 @@ export const answersOwed = oncePerHistory(history =>
     : undisturbed(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
 )
 
-/**
- * Returns when a node owes the requests of its users: while it is healthy, keeps up with the chain, and takes blocks at the usual pace.
- * While the chain waits, as in an election, a request may wait with it. After damage to its files, an error is the right answer.
- */
-export const servingTimes = (history: RunHistory, node: string): TimeSpan[] =>
-  knownServingTimes(history).getOrInsertComputed(node, () => {
-    const { answers, incomplete, damagedAt } = timelineOf(history, node)
-    const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
-    const changes = answers.filter(({ status }, index) => status.head.hash !== answers[index - 1]?.status.head.hash)
-    const steps = changes.flatMap((answer, index) => {
-      const from = changes[index - 1]?.at ?? answer.at
-      const keepsUp = blocksAbove(leadFinder(history)(answer), answer.chain.height) <= DEEP_BLOCKS
-      return keepsUp && answer.at - from <= usualMs ? { from, to: answer.at } : []
-    })
-    const following = unionOf(steps)
-    return (healthOf(history).get(node) ?? [])
-      .flatMap(healthy => partsInside(following, healthy))
-      .flatMap(time => partsOutside([...incomplete, { from: damagedAt, to: Infinity }], time))
-  })
+/** A request that a node has answered. */
+interface AnsweredRequest {
+  readonly node: string
+  readonly start: number
+}
 
-const knownServingTimes = oncePerHistory(() => new Map<string, TimeSpan[]>())
+/**
+ * Returns when a node owes a kind of request: while it is healthy and keeps up with the chain. While the chain waits, as in an election,
+ * a request may wait with it. So that time counts only if the node is alone, or if others have `answered` such requests throughout.
+ * After damage to its files, an error is the right answer.
+ */
+export function servingTimes(history: RunHistory, node: string, answered: readonly AnsweredRequest[]): TimeSpan[] {
+  const { incomplete, damagedAt } = timelineOf(history, node)
+  const { following, waiting } = paceOf(history)(node)
+  const others = new Set(history.full.filter(name => name !== node))
+  const starts = answered.flatMap(it => (others.has(it.node) ? it.start : [])).sort((a, b) => a - b)
+  const served = unionOf(
+    starts.flatMap((to, index) => {
+      const from = starts[index - 1] ?? -Infinity
+      return to - from <= RESPONDS_WITHIN_MS ? { from, to } : []
+    }),
+  )
+  const owed = unionOf([...following, ...(others.size > 0 ? served.flatMap(it => partsInside(waiting, it)) : waiting)])
+  return (healthOf(history).get(node) ?? [])
+    .flatMap(healthy => partsInside(owed, healthy))
+    .flatMap(time => partsOutside([...incomplete, { from: damagedAt, to: Infinity }], time))
+}
+
+/** Returns a function that gives when a node was `following` the chain at the usual pace, and when it was `waiting` at its head. */
+const paceOf = oncePerHistory(history => {
+  const known = new Map<string, Record<'following' | 'waiting', TimeSpan[]>>()
+  const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
+  const stepsOf = (answers: readonly NodeAnswer[], mostBehind: number): TimeSpan[] =>
+    unionOf(
+      answers.flatMap((answer, index) => {
+        const from = answers[index - 1]?.at ?? answer.at
+        const keepsUp = blocksAbove(leadFinder(history)(answer), answer.chain.height) <= mostBehind
+        return keepsUp && answer.at - from <= usualMs ? { from, to: answer.at } : []
+      }),
+    )
+  return (node: string) =>
+    known.getOrInsertComputed(node, () => {
+      const { answers } = timelineOf(history, node)
+      const changes = answers.filter(({ status }, index) => status.head.hash !== answers[index - 1]?.status.head.hash)
+      return { following: stepsOf(changes, DEEP_BLOCKS), waiting: stepsOf(answers, 0) }
+    })
+})
 
 /** `disturbing`: returns the disturbances of a node that is cut off in these times. `harmless`: faults that disturb no node. */
 function undisturbed(

@@ -9,8 +9,9 @@ import type { RunHistory } from '../history/history.ts'
 import { lastIndexUpTo, partsInside, totalMs } from '../history/spans.ts'
 import { timelineOf } from '../history/timeline.ts'
 import { moment } from '../history/wording.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
 import { type Answer, doubts, missedLimit, passes } from './answer.ts'
-import { servingTimes } from './health.ts'
+import { healthOf, servingTimes } from './health.ts'
 
 /** One request to a node. */
 export interface Try {
@@ -28,6 +29,10 @@ export interface Try {
 export interface RequestKind {
   /** Names all requests of the kind, such as "every read". */
   readonly name: string
+  /** Names most of them, such as "almost every read". With this name, a rare answer does not make up for the errors around it. */
+  readonly nameOfMost?: string
+  /** One answer shows that a restarted process is ready for all such requests. */
+  readonly needsNoIndex?: boolean
   /** The longest time for which a request may fail, and the field that sets it. By default that is `respondsWithin`. */
   readonly within?: { readonly ms: number; readonly field: string }
 }
@@ -38,7 +43,8 @@ interface Streak {
   readonly tries: Try[]
   /** The errors before this time are those of a start. */
   readonly owedFrom: number
-  hasEnded: boolean
+  /** How many answers have followed its last try, up to the next streak of its request. */
+  answers: number
 }
 
 /**
@@ -51,65 +57,94 @@ interface Streak {
  */
 export function judgeLastingErrors(history: RunHistory, tries: readonly Try[], kind: RequestKind): Answer[] {
   if (!tries.some(({ failed }) => failed)) return []
+  const answered = tries.filter(({ failed }) => !failed)
   const groupOf = (node: string) => history.nodeOf(node)?.group
-  const offering = new Set(tries.flatMap(({ node, failed }) => (failed ? [] : groupOf(node))))
+  const offering = new Set(answered.map(({ node }) => groupOf(node)))
   const counted = tries.filter(({ reason = '' }) => !isRateLimit(reason)).sort((a, b) => a.start - b.start)
   return [...Map.groupBy(counted, ({ node }) => node)].flatMap(([node, own]) => {
-    if (!history.full.includes(node) || !offering.has(groupOf(node))) return []
+    if (!history.full.includes(node) || !offering.has(groupOf(node)) || !own.some(({ failed }) => failed)) return []
+    const serving = servingTimes(history, node, answered)
     const starts = startsOf(history, node)
     const byProcess = Map.groupBy(own, ({ start }) => lastIndexUpTo(starts, at => at, start))
     return [...byProcess].flatMap(([index, ofProcess]) => {
       if (index < 0) return []
       // A process may build its index after its start. It has as long for that as for any recovery.
       const readyAt = starts[index]! + history.record.experiment.heal.withinMs
-      const streaks = findStreaks(ofProcess, kind.name, readyAt, index > 0)
-      const answers = streaks.flatMap(streak => judgeStreak(history, streak, kind) ?? [])
+      const streaks = findStreaks(ofProcess, kind, readyAt, index > 0)
+      const answers = [...streaks, ...joinStreaks(streaks, kind)].flatMap(
+        streak => judgeStreak(history, streak, kind, serving) ?? [],
+      )
       return [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? []).slice(0, 1)
     })
   })
 }
 
 /** Returns when the node, or one of its processes, started. The samples of an attached node do not show its restarts. */
-function startsOf(history: RunHistory, node: string): number[] {
+export function startsOf(history: RunHistory, node: string): number[] {
   const { processes, stops, partlyEnded } = timelineOf(history, node)
   const ends = [...stops.filter(({ how }) => how !== 'pause'), ...partlyEnded]
   return [...processes.map(({ startedAt }) => startedAt), ...ends.map(({ to }) => to)].sort((a, b) => a - b)
 }
 
 /** Returns the streaks of the whole kind and of each request in the tries of one process, the earliest first. */
-function findStreaks(tries: readonly Try[], kindName: string, readyAt: number, isRestart: boolean): Streak[] {
+function findStreaks(tries: readonly Try[], kind: RequestKind, readyAt: number, isRestart: boolean): Streak[] {
   const streaks: Streak[] = []
-  const open = new Map<string, Streak>()
+  const newest = new Map<string, Streak>()
   const answered = new Set<string>()
   for (const attempt of tries)
-    for (const request of new Set([kindName, attempt.request])) {
-      if (attempt.failed) {
+    for (const request of new Set([kind.name, attempt.request])) {
+      const streak = newest.get(request)
+      if (!attempt.failed) {
+        answered.add(request)
+        if (streak) streak.answers++
+      } else if (streak?.answers === 0) streak.tries.push(attempt)
+      else {
         // After a restart, an index may have its newest blocks long before the old ones.
-        const owedFrom = answered.has(isRestart ? request : kindName) ? -Infinity : readyAt
-        const streak = open.getOrInsert(request, { request, tries: [], owedFrom, hasEnded: false })
-        if (streak.tries.length === 0) streaks.push(streak)
-        streak.tries.push(attempt)
-        continue
+        const proof = !isRestart ? kind.name : kind.needsNoIndex ? request : attempt.request
+        streaks.push({ request, tries: [attempt], owedFrom: answered.has(proof) ? -Infinity : readyAt, answers: 0 })
+        newest.set(request, streaks.at(-1)!)
       }
-      answered.add(request)
-      const ended = open.get(request)
-      if (ended) ended.hasEnded = true
-      open.delete(request)
     }
   return streaks
 }
 
-function judgeStreak(history: RunHistory, streak: Streak, { within }: RequestKind): Answer | undefined {
+/** Returns the series of long streaks of the whole kind that only one or two answers separate, each as one streak. */
+function joinStreaks(streaks: readonly Streak[], { name, nameOfMost }: RequestKind): Streak[] {
+  if (nameOfMost === undefined) return []
+  const series: Streak[][] = [[]]
+  for (const streak of streaks.filter(({ request }) => request === name)) {
+    const isLong = oneAfterAnother(streak.tries).length >= REPEATS
+    if (isLong) series.at(-1)!.push(streak)
+    if (!isLong || streak.answers >= REPEATS) series.push([])
+  }
+  return series
+    .filter(parts => parts.length > 1)
+    .map(parts => ({
+      request: nameOfMost,
+      tries: parts.flatMap(({ tries }) => tries),
+      owedFrom: parts[0]!.owedFrom,
+      answers: parts.at(-1)!.answers,
+    }))
+}
+
+function judgeStreak(
+  history: RunHistory,
+  streak: Streak,
+  { within }: RequestKind,
+  serving: readonly TimeSpan[],
+): Answer | undefined {
   const { record, lastRoundAt, injecting } = history
   const { ms: limitMs, field } = within ?? { ms: respondsWithinMs(record.testnet), field: 'promises.respondsWithin' }
-  const { node } = streak.tries[0]!
-  const serving = servingTimes(history, node)
+  const { node, start: beganAt } = streak.tries[0]!
   const owed = oneAfterAnother(
     streak.tries.filter(({ start, end }) => serving.some(it => it.from <= start && end <= it.to)),
   )
   const isRecent = streak.tries.at(-1)!.end > lastRoundAt - limitMs
-  const mayGoOn = !streak.hasEnded && isRecent && timelineOf(history, node).damagedAt > lastRoundAt
-  if (owed.length < REPEATS) return mayGoOn ? passes('no request kept failing', true) : undefined
+  const mayGoOn = streak.answers === 0 && isRecent && timelineOf(history, node).damagedAt > lastRoundAt
+  // The runner repeats a failed request as long as the run lasts, also where no try can count.
+  const healthyAt = healthOf(history).get(node)?.at(-1)?.from ?? beganAt
+  const isOpen = mayGoOn && lastRoundAt < Math.max(beganAt, healthyAt, streak.owedFrom) + REPEATS * limitMs
+  if (owed.length < REPEATS) return isOpen ? passes('no request kept failing', true) : undefined
 
   const first = owed[0]!
   const last = owed.at(-1)!
@@ -125,7 +160,7 @@ function judgeStreak(history: RunHistory, streak: Streak, { within }: RequestKin
     symptom: 'lasting-error',
   } as const
   const missedMs = Math.min(totalMs(partsInside(serving, time)) - limitMs, last.start - streak.owedFrom)
-  if (missedMs <= 0) return mayGoOn ? doubts('too-short', said) : undefined
+  if (missedMs <= 0) return mayGoOn ? doubts('too-short', said, isOpen) : undefined
   const answer = missedLimit(history, { ...time, node, missedMs }, said)
   if (answer.holds === false) return answer
   // A young testnet keeps any machine busy (ADR 141).

@@ -22,7 +22,7 @@ function setUp() {
     results: async () => null,
     async query(queries) {
       asked.push(...queries)
-      const fails = (query: WalletQuery): boolean => query.kind === 'read' && failing.has(query.key)
+      const fails = (query: WalletQuery): boolean => failing.has(query.kind === 'read' ? query.key : query.kind)
       return queries.map((query): QueryResult => ({ ...query, outcome: fails(query) ? 'unknown' : 'ok' }))
     },
   }
@@ -41,7 +41,7 @@ function setUp() {
         : ['id' in query ? query.id : query.key]
     return new Set(asked.splice(0).flatMap(subjectsOf))
   }
-  return { reader, clock, failing, nodeOn, askedBy, node: nodeOn('m') }
+  return { reader, asked, clock, failing, nodeOn, askedBy, node: nodeOn('m') }
 }
 
 test('the events of every block are read, and again after a deep reorg and at the end', async () => {
@@ -104,4 +104,13 @@ test('a failed read of the newest state is repeated until it is answered', async
     for (const key of await askedBy(reader.retryMisses(node, false))) reads.push(`${key} at ${second}`)
   }
   expect(reads).toEqual(['1 at 1', '1 at 2', '1 at 4', '1 at 8'])
+})
+
+test('a failed range of events is repeated, also with only its last block', async () => {
+  const { reader, node, asked, clock, failing, askedBy } = setUp()
+  failing.add('events')
+  await askedBy(reader.readEvents(node))
+  clock.now += 1_000
+  await reader.retryMisses(node, false)
+  expect(asked).toEqual([45, HEIGHT].map(fromHeight => ({ kind: 'events', fromHeight, toHeight: HEIGHT })))
 })

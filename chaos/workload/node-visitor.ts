@@ -125,8 +125,7 @@ export class NodeVisitor {
     for await (const batch of this.#answersTo(node, queries))
       for (const answer of batch) {
         this.#parts.log.asked(answer)
-        const query = repetitionOf(answer)
-        if (query) this.#noteMiss(query, answer)
+        for (const query of repetitionsOf(answer)) this.#noteMiss(query, answer)
         answers.push(answer)
       }
     return answers
@@ -321,11 +320,12 @@ function* groupsOf(blocks: Iterable<FollowedBlock>, limits: Record<'blocks' | 'e
 
 const queryFor = ({ execution: { id } }: BlockLookup): WalletQuery => ({ kind: 'lookup', id })
 
-/** Returns the query that repeats a failed read of events or of the newest state. */
-function repetitionOf(answer: Answer): WalletQuery | undefined {
-  if (answer.outcome === 'ok' || answer.kind === 'lookup') return undefined
-  if (answer.kind === 'events') return { kind: 'events', fromHeight: answer.fromHeight, toHeight: answer.toHeight }
-  return answer.height === undefined ? { kind: 'read', key: answer.key } : undefined
+/** Returns the queries that repeat a failed read of events or of the newest state. A node may limit a range, but not to less than a block. */
+function repetitionsOf(answer: Answer): WalletQuery[] {
+  if (answer.outcome === 'ok' || answer.kind === 'lookup') return []
+  if (answer.kind === 'read') return answer.height === undefined ? [{ kind: 'read', key: answer.key }] : []
+  const { fromHeight, toHeight } = answer
+  return [fromHeight, toHeight].map(from => ({ kind: 'events', fromHeight: from, toHeight }))
 }
 
 /** Whether an answer says what the results of the block say, as far as it says anything. */

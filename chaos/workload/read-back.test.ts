@@ -52,3 +52,10 @@ test('other nodes read a sample, unless the first gave no answer', async () => {
   expect(await visit(0, 'b', 10)).toEqual(keysUpTo(9))
   expect((await visit(0, 'c', 10)).size).toBe(16)
 })
+
+test('every node reads all keys while they are few', async () => {
+  const visit = setUp()
+  for (const node of 'ab') await visit(0, node, 6)
+  await visit(2_000, 'a', 6)
+  expect(await visit(0, 'b', 6)).toEqual(keysUpTo(5))
+})

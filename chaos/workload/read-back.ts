@@ -16,7 +16,7 @@ const SHOWN_MS = POLL_MS + CLOCK_MS
 const MAX_TRANSACTIONS = 50_000
 /** One visit looks at so many blocks, and reads so many keys that no other node has read. */
 const VISIT = { blocks: 256, keys: 256 }
-/** In one visit each, all nodes together read so many keys that another node has read. */
+/** In one visit each, all nodes together read so many keys that another node has read, if there are too many to read all. */
 const REPEATED_KEYS = 64
 
 export interface ReadBackParts {
@@ -64,9 +64,11 @@ export class KeyReadBack {
     const { first = [], repeated = [] } = Object.groupBy(due, block =>
       this.#answered.has(block) ? 'repeated' : 'first',
     )
+    const again = this.#keysOf(repeated)
+    const isAffordable = again.length * nodes <= VISIT.keys
     const keys = new Set([
       ...sample(this.#keysOf(first), VISIT.keys, rng),
-      ...sample(this.#keysOf(repeated), Math.ceil(REPEATED_KEYS / nodes), rng),
+      ...(isAffordable ? again : sample(again, Math.ceil(REPEATED_KEYS / nodes), rng)),
     ])
     if (keys.size > 0 && (await read(keys))) for (const block of first) this.#answered.add(block)
   }

@@ -65,9 +65,9 @@ export class Workload {
   readonly #light = new Set<string>()
   #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
   #traffic: WorkloadTraffic | undefined
-  /** Why sending has not begun, by node. */
   /** The user's accounts from which it has spent. */
   #payers: string[] = []
+  /** Why sending has not begun, by node. */
   readonly #obstacles = new Map<string, Pick<WorkloadFacts, 'whyNoSending' | 'whyUnsent'>>()
   #sending: WorkloadFacts['sending']
   #stopped: WorkloadFacts['stopped']

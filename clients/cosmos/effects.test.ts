@@ -59,9 +59,22 @@ test('a transaction that fails before its fee uses no sequence', () => {
 })
 
 test.each([
+  ['a tax', [...paid('a', 'b', '4coin'), ...paid('a', 'c', '1coin')], '4'],
+  ['another recipient', paid('a', 'c', '5coin'), '0'],
+])('shows that the recipient got less than the signed amount, for %s', (_, events, add) => {
+  const { changes } = cosmosEffects(transfer, { code: 0, events: [...fee, ...events] }, followed)
+  expect(changes).toEqual(
+    expect.arrayContaining([
+      { key: 'a', add: '-105' },
+      { key: 'b', add },
+    ]),
+  )
+})
+
+test.each([
   ['the signed amount', paid('a', 'b', '5coin'), '105', undefined],
   ['another amount', paid('a', 'b', '6coin'), '106', 'its events add 6 to b instead of the signed 5'],
-  ['another recipient', paid('a', 'c', '5coin'), '105', 'its events add 0 to b instead of the signed 5'],
+  ['another recipient', paid('a', 'c', '5coin'), '105', undefined],
 ])('tells what the sender paid, and whether the events contradict a transfer, for %s', (_, events, cost, expected) => {
   const effects = cosmosEffects(transfer, { code: 0, events: [...fee, ...events] }, followed)
   expect([effects.fee, effects.contradiction]).toEqual([cost, expected])

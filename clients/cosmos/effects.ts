@@ -73,11 +73,13 @@ export function cosmosEffects(
   if (from !== to && addresses.has(from) && addresses.has(to)) {
     const signed = BigInt(amount.find(coin => coin.denom === denom)?.amount ?? 0)
     const received = gains.get(to) ?? 0n
-    if (gains.size > 0 && received !== signed)
-      contradiction = `its events add ${received} to ${to} instead of the signed ${signed}`
+    const isShort = gains.size > 0 && received < signed
+    if (received > signed) contradiction = `its events add ${received} to ${to} instead of the signed ${signed}`
     const reported = events.find(event => event.type === 'transfer' && fieldOf(event, 'recipient') === to)
     const fee = -(gains.get(from) ?? 0n) - (reported ? amountOf(reported, denom) : 0n)
-    gains.set(from, -signed - fee).set(to, signed)
+    // A chain may keep a tax. The judge knows whether this one does, and compares the amount with the send.
+    if (isShort) gains.set(to, received)
+    else gains.set(from, -signed - fee).set(to, signed)
   }
   const sequences = sequenceChanges(spends && isUnordered(transaction) ? [] : used, events, addresses)
   return {

@@ -9,7 +9,7 @@ import type { Spell } from '../../history/spans.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { servingTimes } from '../health.ts'
 import { oneAfterAnother } from '../lasting-errors.ts'
-import { isUsuallyPrompt } from '../workload/errors.ts'
+import { isAnswered, isUsuallyPrompt } from '../workload/errors.ts'
 
 const requestNames: Readonly<Record<Operation['kind'], string>> = {
   send: 'send',
@@ -41,7 +41,7 @@ export function findHungRequests(history: RunHistory, node: string): Map<string,
   for (const { name, alike, isPrompt } of requestsOf(history)) {
     const own = alike.filter(operation => operation.node === node)
     if (!own.some(hasHung)) continue
-    const times = servingTimes(history, node)
+    const times = servingTimes(history, node, alike.filter(isAnswered))
       .flatMap(time => unansweredTimes(own, time))
       .filter(time => isPrompt || isAloneIn(node, alike, time))
     if (times.length > 0) spells.set(name, times.map(toSpell))
@@ -50,13 +50,14 @@ export function findHungRequests(history: RunHistory, node: string): Map<string,
 }
 
 /**
- * Tells whether the node had answered such requests before this time, and the other nodes answered all of theirs in it.
+ * Tells whether the node had answered such requests before this time, and some other nodes answered all of theirs in it.
  * A request that waits for a block takes as long as the backlog needs, but then it does so everywhere.
  */
 function isAloneIn(node: string, operations: readonly Operation[], { from, to }: TimeSpan): boolean {
   const others = operations.filter(it => it.node !== node && from <= it.start && it.start < to)
-  const hasAnswered = operations.some(it => it.node === node && it.outcome === 'ok' && it.end <= from)
-  return hasAnswered && others.length >= REPEATS && others.every(({ outcome }) => outcome === 'ok')
+  const hasAnswered = operations.some(it => it.node === node && isAnswered(it) && it.end <= from)
+  const failing = new Set(others.flatMap(it => (isAnswered(it) ? [] : it.node)))
+  return hasAnswered && others.filter(it => !failing.has(it.node)).length >= REPEATS
 }
 
 /** Returns the stretches of a time in which the node answered none of these requests, and let several time out one after the other. */

@@ -3,7 +3,15 @@
 import { expect, test } from 'vitest'
 import type { BugSymptom } from '../../../api/known-bugs.ts'
 import type { BlockResults, Commitments, Operation, OperationOf } from '../../../api/operations.ts'
-import { faultOn, grows, hung, lateBy, staysOpen, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
+import {
+  faultOn,
+  grows,
+  hung,
+  lateBy,
+  pausing,
+  staysOpen,
+  testFindingAfter,
+} from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   historyWith,
@@ -20,6 +28,7 @@ import { summaryLines } from '../../report/summary.ts'
 import { judge } from '../judge.ts'
 import { checkLookups } from './lookups.ts'
 import { checkReads } from './reads.ts'
+import { checkTransactions } from './transactions.ts'
 
 type Result = BlockResults['transactions'][number]
 
@@ -34,7 +43,7 @@ const at = (second: number, node = 'b') => ({ node, start: 1_000 * second + 900,
 const did =
   (operation: Operation): RecordChange =>
   run =>
-    void run.operations!.push(operation)
+    void run.operations!.push({ ...operation })
 const read = (second: number, key: string, value: string | null, more: Partial<OperationOf<'read'>> = {}) =>
   did({ kind: 'read', outcome: 'ok', ...at(second), key, value, ...more })
 const sent = (second: number, more: Partial<OperationOf<'send'>>) =>
@@ -182,7 +191,7 @@ testFindingAfter('reads', all(chain, opened), [
   ['only for one key', 'promise', 'b failed the read of slot for 10.0 s', errs, accountIsRead],
   ['it recovers too late', 'promise', 'respondsWithin', errs, read(60, 'slot', 'v60')],
   ['it does so before the faults', 'promise', '', readErrors([8, 12, 16])],
-  ['it answers in between', 'passed', /cannot tell for 2$/, errs, read(52, 'slot', 'v52')],
+  ['it answers in between', 'passed', /cannot tell for 4$/, errs, read(52, 'slot', 'v52')],
   ['its errors are brief', 'passed', '', readErrors([45, 46, 47, 48])],
   ['they are about a past height', 'passed', '', readErrors(late, { height: 40 })],
   ['or about a key that never existed', 'passed', '', readErrors(late, { key: 'other' })],
@@ -301,6 +310,15 @@ testFindingAfter('responsive', all(chain, opened), [
     slowSends,
     each([46, 49, 52], second => sent(second, { ...at(second), height: second })),
   ],
+  [
+    'only one of them does',
+    'promise',
+    'a hung: it answered no send',
+    sent(5, { height: 5 }),
+    slowSends,
+    sent(47, { ...timeout, ...at(47, 'c') }),
+    each([46, 49, 52], second => sent(second, { ...at(second), height: second })),
+  ],
 ])
 
 const found = all(chain, lookup(6, 't5', { height: 5 }))
@@ -341,6 +359,11 @@ testFindingAfter('lookups', found, [
 
 const refused = (more: Partial<OperationOf<'send'>> = {}) =>
   each(late, second => sent(second, { ...at(second), outcome: 'failed', reason: 'no', id: `r${second}`, ...more }))
+const refusedForFee = each([62, 64, 66], second =>
+  sent(second, { ...at(second, 'c'), outcome: 'failed', reason: 'insufficient fee', id: `r${second}` }),
+)
+const refusedAccount = refused({ spends: 'n6', follows: 't6' })
+const othersAreTaken = each([47, 52], second => sent(second, { ...at(second), id: `t${second + 1}` }))
 const failingWallet = (from: number, to: number) =>
   withWorkload({ failingWallets: [{ node: 'c', from: 1_000 * from, to: 1_000 * to, reason: 'no nonce' }] })
 const accepted = each([5, 60], second => sent(second, { ...at(second), id: `t${second + 1}`, spends: `n${second}` }))
@@ -350,6 +373,10 @@ testFindingAfter('transactions', all(chain, accepted), [
   ['later a rival is accepted', 'promise', '', refused({ spends: 'n60' })],
   ['they are rivals of an earlier one', 'passed', '', refused({ spends: 'n5' })],
   ['its mempool is full', 'passed', '', refused({ isPoolFull: true })],
+  ['the fee is too low for a while', 'passed', '', refused({ reason: 'insufficient fee' })],
+  ['or to the end', 'missing-data', 'gasPrice', refusedForFee, healWithin(10_000)],
+  ['it refuses one account', 'promise', 'b failed the send that spends n6', refusedAccount, othersAreTaken],
+  ['until it takes it', 'passed', '', refusedAccount, othersAreTaken, sent(58, { ...at(58), id: 't59', spends: 'n6' })],
   ['a wallet fails to the end', 'untested', 'the workload could not use c', failingWallet(45, 65)],
   ['it was not asked again after the faults', 'passed', '', failingWallet(25, 42)],
   ['an account stopped sending', 'passed', '1 account of the workload stopped', withWorkload({ strandedAccounts: 1 })],
@@ -486,6 +513,80 @@ test.each([
   expect(answers.filter(({ holds }) => !holds)).toMatchObject([{ symptom }])
 })
 
+const range = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, index) => from + index)
+const slotIsRead = (seconds: number[], node = 'b', value?: string) =>
+  each(seconds, second => read(second, 'slot', value ?? `v${second}`, at(second, node)))
+const flaky = all(readErrors(range(44, 58).filter(second => second % 4 !== 3)), slotIsRead([47, 51, 55, 59]))
+/** The last block comes at 44 s. */
+const standstill = (nodes?: string[]) =>
+  all(
+    grows({ gapAfter: pausing(44_000, 99_000), ...(nodes && { nodes }) }),
+    testnet({ finality: 'instant' }),
+    unread(45, 99),
+  )
+const eventErrorsAtC = each(late, second =>
+  did({ kind: 'events', ...error, ...at(second, 'c'), fromHeight: 10, toHeight: 12 }),
+)
+
+testFindingAfter('reads', all(chain, opened), [
+  ['a rare answer between errors', 'promise', 'b failed almost every read', flaky],
+  ['errors of a request that was served before', 'passed', 'cannot tell for 3', readErrors([45, 46]), slotIsRead([47])],
+  ['errors while the chain waits', 'passed', '', standstill(), readErrors([48, 52, 56])],
+  [
+    'but another node answers',
+    'promise',
+    'b failed',
+    standstill(),
+    readErrors([48, 52, 56]),
+    slotIsRead(range(46, 58), 'a', 'v44'),
+  ],
+  ['or there is no other', 'promise', 'b failed', standstill(['b']), readErrors([48, 52, 56])],
+  [
+    'a node never serves the events that its group does',
+    'promise',
+    'c failed',
+    events(30, 10, 12, [10, 11, 12]),
+    eventErrorsAtC,
+  ],
+])
+
+testFindingAfter('lookups', found, [
+  [
+    'a restarted node finds new transactions before old ones',
+    'passed',
+    '',
+    killed(41),
+    healWithin(60_000),
+    lookup(45, 't44', { height: 44 }),
+    each(range(46, 55), second => lookup(second, 't30', error)),
+    lookup(56, 't30', { height: 30 }),
+  ],
+])
+
+test('errors that cannot count keep the run open only for a while', () => {
+  const failingFrom = (second: number) => all(chain, opened, standstill(), readErrors(range(second, 68)))
+  const isOpen = (second: number) => checkReads(historyWith(failingFrom(second))).answers.some(it => it.isOpen)
+  expect([isOpen(60), isOpen(48)]).toEqual([true, false])
+})
+
+test('a recent refusal does not hide that no transaction was sent after the faults', () => {
+  const refusal = all(
+    sent(67, { ...at(67), id: 'p' }),
+    sent(68, { ...at(68), outcome: 'failed', reason: 'no', id: 'r' }),
+  )
+  const { gaps } = checkTransactions(historyWith(chain, withWorkload({ rate: 1 }), sent(5, { id: 't6' }), refusal))
+  expect(gaps).toMatchObject([{ reason: expect.stringContaining('no transaction from after the faults succeeded') }])
+})
+
+test('a key that was written after the last right read lowers the share', () => {
+  const written = all(
+    sent(9, { id: 't10', ...effectsOf(10) }),
+    sent(58, { id: 't60', changes: [{ key: 'new', set: 'x' }] }),
+  )
+  const history = historyWith(chain, opened, written, slotIsRead([50]), read(50, 'account', '1500'))
+  expect(checkReads(history).passTitle).toBe('Right reads of 67 % of the written keys')
+})
+
 test.each([
   ['every key', false, read(40, 'other', 'x')],
   ['not every key', 'Right reads of 67 % of the written keys', all()],
@@ -582,6 +683,8 @@ const executed = (fields: Partial<Result>) =>
 
 testFindingAfter('results', chain, [
   ['a fee on a chain whose receipts do not show it', 'passed', '', executed({ fee: '50' }), hidesFees],
+  ['a tax', 'proof', /added 99 to bob .*receiptsShowFees/, executed({ changes: transfer('-105', '99') })],
+  ['a tax that the chain declares', 'passed', '', executed({ changes: transfer('-105', '99') }), hidesFees],
   ['a transfer as it was signed', 'passed', '', executed({})],
   ['a rollup charges more than the fee', 'passed', '', executed({ changes: transfer('-900', '100') })],
   ['another amount', 'proof', 'added 200 to bob instead of 100', executed({ changes: transfer('-205', '200') })],
@@ -637,10 +740,13 @@ const changeSend =
   run =>
     void Object.assign(run.operations!.find(it => it.kind === 'send' && it.id === id)!, fields)
 /** Another transfer of the same account succeeds in this block. */
-const paysIn = (height: number) => {
+const paysIn = (height: number, gas?: number) => {
   const effects = { id: 'other', spends: 'alice/0', changes: transfer('-1', '1') }
-  return all(sent(18, { ...effects, cost: '5' }), blockHas(height, effects))
+  return all(sent(18, { ...effects, cost: '5' }), blockHas(height, { ...effects, gas }))
 }
+const outOfGas = rejected({ isOutOfGas: true, gas: 26_250 })
+const failsIn = (height: number) =>
+  all(sent(height - 2, { id: `t${height}`, cost: '5' }), blockHas(height, { id: `t${height}`, failure: 'code 5' }))
 const funds = (value: string, second = 2) => read(second, 'alice', value)
 const follows = changeSend('t30', { follows: 'other' })
 const rival = sent(28, { id: 'rival', spends: 'alice/1' })
@@ -669,6 +775,9 @@ testFindingAfter('results', chain, [
   ],
   ['a failure of an account that may lack the funds', 'passed', '', rejected(), paysIn(20), funds('110')],
   ['a failure of an account that got its funds later', 'passed', '', rejected(), paysIn(20), funds('900', 40)],
+  ['a transfer that had plenty of gas', 'proof', 'valid transfer', outOfGas, couldPay, paysIn(20, 21_000)],
+  ['one that had no more than another used', 'passed', '', outOfGas, couldPay, paysIn(20, 26_250)],
+  ['all transfers fail', 'untested', 'all 3 transfers failed', rejected(), each([10, 11], failsIn)],
   ['a failure without gas', 'passed', '', rejected({ isOutOfGas: true }), couldPay, paysIn(20)],
   ['a failure that does not use its nonce', 'passed', '', rejected({ spends: undefined }), couldPay, paysIn(20)],
   ['a failure ahead of its turn', 'passed', '', rejected(), couldPay, paysIn(31), follows],

@@ -1,7 +1,8 @@
 // Compares what the headers of the final chain commit to with what the wallets have computed from the blocks.
 //
 // Many chains have the API of a standard and hash in their own way. So a field is demanded only if it was right in
-// some block of the same format, which no chain with other rules achieves by chance.
+// some block of the same format. A chain with other rules cannot achieve that for a hash. It can for `gasUsed` and
+// `logsBloom`, so the wallet restricts these two further (ADR 145).
 
 import type { BlockReading } from '../../../api/operations.ts'
 import { plural } from '../../../foundation/format.ts'

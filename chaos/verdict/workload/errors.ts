@@ -21,7 +21,13 @@ interface Requests<O extends Operation> extends RequestKind {
   readonly isOwed: (operation: O) => boolean
 }
 
-const isAnswered = ({ outcome }: Operation): boolean => outcome === 'ok'
+export const isAnswered = ({ outcome }: Operation): boolean => outcome === 'ok'
+
+const ABOUT_FEE = /\bfees?\b|(?<!replacement.*)underpriced|gas ?price|FeeTooLow/i
+
+/** Tells whether a node has refused a send for its fee. Trellis chooses that, so the node is not at fault. */
+export const offersTooLittle = ({ reason = '', isPoolFull }: OperationOf<'send'>): boolean =>
+  !isPoolFull && ABOUT_FEE.test(reason)
 
 /** Tells whether the chain answers such requests immediately, and not only when it has a block for them. */
 export function isUsuallyPrompt(operations: readonly Operation[]): boolean {
@@ -55,6 +61,8 @@ export function judgeReadErrors(history: RunHistory, reads: readonly OperationOf
         note(key, readings[0]!.end)
   return judgeErrors(history, reads, {
     name: 'every read',
+    nameOfMost: 'almost every read',
+    needsNoIndex: true,
     requestOf: ({ key }) => `the read of ${key}`,
     isOwed: ({ key, height, start }) => height === undefined && start >= (knownSince.get(key) ?? Infinity),
   })
@@ -84,12 +92,13 @@ export function judgeLookupErrors(history: RunHistory): Answer[] {
   })
 }
 
-/** Judges the queries of events in the blocks that a node must index. A node may limit the width of a range. */
+/** Judges the queries of events in the blocks that a node must index. A group of nodes may limit the width of a range. */
 export function judgeEventErrors(history: RunHistory, queries: readonly OperationOf<'events'>[]): Answer[] {
   const tree = blockTreeOf(history)
-  const widest = new Map<string, number>()
+  const groupOf = (node: string) => history.nodeOf(node)?.group
+  const widest = new Map<string | undefined, number>()
   for (const { node, fromHeight, toHeight } of queries.filter(isAnswered))
-    widest.set(node, Math.max(toHeight - fromHeight, widest.get(node) ?? 0))
+    widest.set(groupOf(node), Math.max(toHeight - fromHeight, widest.get(groupOf(node)) ?? 0))
   return judgeErrors(history, queries, {
     name: 'every query of events',
     ...indexLimitOf(history),
@@ -97,7 +106,7 @@ export function judgeEventErrors(history: RunHistory, queries: readonly Operatio
     isOwed: query => {
       const { node, fromHeight, toHeight } = query
       const owes = (height: number) => tree.at(height).some(block => owesIndex(history, query, block, 0))
-      return toHeight - fromHeight <= (widest.get(node) ?? 0) && owes(fromHeight) && owes(toHeight)
+      return toHeight - fromHeight <= (widest.get(groupOf(node)) ?? 0) && owes(fromHeight) && owes(toHeight)
     },
   })
 }
@@ -113,9 +122,11 @@ export function judgeSendErrors(history: RunHistory): Answer[] {
   const mayWait = !sends.every(isAnswered) && !isUsuallyPrompt(sends)
   return judgeErrors(history, sends, {
     name: 'every send',
-    requestOf: () => 'every send',
+    needsNoIndex: true,
+    requestOf: send => (blocksItsAccount(history, send) ? `the send that spends ${send.spends}` : 'every send'),
     isOwed: send => {
       const { id, spends, follows, outcome, start, end } = send
+      if (offersTooLittle(send)) return false
       if (mayWait && outcome === 'unknown' && end - start >= POLL_MS) return false
       const own = id === undefined ? undefined : log.find(id)
       const rivals = spends === undefined ? undefined : log.conflicts.get(spends)
@@ -124,6 +135,16 @@ export function judgeSendErrors(history: RunHistory): Answer[] {
       return before?.some(({ block }) => owesIndex(history, send, tree.find(block.hash)!, 0)) ?? true
     },
   })
+}
+
+/** Tells whether the node has refused the next transaction of an account that had worked, and never took one in its place. */
+function blocksItsAccount(history: RunHistory, send: OperationOf<'send'>): boolean {
+  const { node, outcome, spends, follows, isReplacement } = send
+  if (outcome !== 'failed' || spends === undefined || follows === undefined || isReplacement) return false
+  const { log, successes } = workloadOf(history)
+  const before = log.find(follows)
+  const attempts = [...(log.conflicts.get(spends) ?? [])].flatMap(({ sends }) => sends)
+  return !!before && successes(before).length > 0 && !attempts.some(it => it.node === node && isAnswered(it))
 }
 
 /** Tells whether some node may have taken the transaction by this time. */

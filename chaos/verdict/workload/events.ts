@@ -56,7 +56,7 @@ export const hasEvents = ({ outcome, events }: Query): boolean => outcome === 'o
 /** Judges each height by itself, because a reorg may come in the middle of an answer. */
 export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTally): void {
   const { node, fromHeight, toHeight, events = [] } = query
-  if (!history.full.includes(node)) return void tally.cannotTell(query, 'restart')
+  if (!history.full.includes(node)) return void tally.cannotTell(query, 'light')
   const tree = blockTreeOf(history)
   const expectedAt = expectedEventsOf(history)
   const range = indexRangeOf(history, query)

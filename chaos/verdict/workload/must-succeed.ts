@@ -2,6 +2,8 @@
 
 import { shortHash } from '../../../api/hash.ts'
 import type { OperationOf } from '../../../api/operations.ts'
+import type { Gap } from '../../../api/verdict.ts'
+import { REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { amountIn, sumByKey } from '../../history/replay.ts'
@@ -12,19 +14,49 @@ import { operationsByKind } from './tally.ts'
 
 type Send = OperationOf<'send'>
 
-/** Returns a violation for each failed transaction that had its turn, its gas and its funds, on a chain that allows its like. */
-export function findNeedlessFailures(history: RunHistory): Violation[] {
+/** Returns the executed transactions of Trellis' own wallets, which alone give a cost. */
+const signedOf = oncePerHistory(history => {
   const { log, keptExecutions, successes } = workloadOf(history)
-  // Only Trellis' own wallets give a cost.
   const signed = log.sent.filter(it => it.sends[0]!.cost !== undefined && keptExecutions(it).length > 0)
   const { succeeded = [], failed = [] } = Object.groupBy(signed, it => (successes(it)[0] ? 'succeeded' : 'failed'))
+  return { succeeded, failed }
+})
+
+const isTransfer = ({ sends }: TransactionFacts): boolean => kindOf(sends[0]!) === 'transfer'
+
+/** Returns a gap if all transfers failed. The chain may forbid them, or its execution may be broken. */
+export function findUntestedTransfers(history: RunHistory): Gap[] {
+  const { succeeded, failed } = signedOf(history)
+  const transfers = failed.filter(isTransfer)
+  if (transfers.length < REPEATS || succeeded.some(isTransfer)) return []
+  const { failure } = workloadOf(history).keptExecutions(transfers.at(-1)!)[0]!.result
+  const reason = `all ${transfers.length} transfers failed in their blocks: ${failure}`
+  return [{ reason, fix: 'let the chain allow transfers between the accounts of the workload' }]
+}
+
+/** Returns the most gas that a transfer can plausibly need: the most that one has used, plus the spread among them. */
+const mostTransferGas = oncePerHistory(history => {
+  const transfers = signedOf(history).succeeded.filter(isTransfer)
+  const used = transfers.flatMap(it => workloadOf(history).successes(it)[0]!.result.gas ?? []).sort((a, b) => a - b)
+  return used.length > 0 ? 2 * used.at(-1)! - used[0]! : Infinity
+})
+
+/** Whether it may really have run out of gas. Most failures in an EVM use up all gas, also those of a transfer that had plenty. */
+const mayLackGas = (history: RunHistory, send: Send, { isOutOfGas, gas = 0 }: RecordedExecution['result']): boolean =>
+  isOutOfGas === true && (kindOf(send) === 'call' || gas <= mostTransferGas(history))
+
+/** Returns a violation for each failed transaction that had its turn, its gas and its funds, on a chain that allows its like. */
+export function findNeedlessFailures(history: RunHistory): Violation[] {
+  const { keptExecutions } = workloadOf(history)
+  const { succeeded, failed } = signedOf(history)
   // A chain may forbid all transfers, or all calls.
   const allowed = new Set(succeeded.map(({ sends }) => kindOf(sends[0]!)))
   return failed.flatMap(transaction => {
     const send = transaction.sends[0]!
     const execution = keptExecutions(transaction)[0]!
     const { block, result } = execution
-    if (!allowed.has(kindOf(send)) || result.isOutOfGas || !hadItsTurn(history, send, execution)) return []
+    if (!allowed.has(kindOf(send)) || mayLackGas(history, send, result) || !hadItsTurn(history, send, execution))
+      return []
     const funds = findFunds(history, send)
     if (!funds) return []
     const { node, end } = block.readings[0]!

@@ -10,10 +10,11 @@ import { workloadOf } from '../../history/workload.ts'
  */
 export function countReadBack(history: RunHistory, shownUpTo: ReadonlyMap<string, number>) {
   const { log, chain } = workloadOf(history)
-  const highest = shownUpTo.values().reduce((a, b) => Math.max(a, b), 0)
+  const { readLag = 1 } = history.record.testnet
+  const last = chain.findLast(({ seenAt }) => seenAt <= history.lastRoundAt - RESPONDS_WITHIN_MS)
   const firstWrites = new Map<string, number>()
-  for (const { height, seenAt, results } of chain) {
-    if (height > highest || seenAt > history.lastRoundAt - RESPONDS_WITHIN_MS) break
+  for (const { height, results } of chain) {
+    if (!last || height > last.height - readLag) break
     for (const { id, failure, changes } of results?.transactions ?? []) {
       const [send] = log.find(id)!.sends
       if (send && failure === undefined)

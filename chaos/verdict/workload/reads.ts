@@ -44,7 +44,7 @@ export function checkReads(history: RunHistory): CheckResult {
   const { reads = [], blind = [] } = Object.groupBy(all.filter(hasValue), ({ node, height }) =>
     full.has(node) || height !== undefined ? 'reads' : 'blind',
   )
-  for (const read of blind) tally.cannotTell(read, 'restart')
+  for (const read of blind) tally.cannotTell(read, 'light')
   const judge = new ReadJudge(history, new Set(reads.map(({ key }) => key)), tally)
   judge.judgeAll(reads.filter(isOwn))
   const isOwnUntested = tally.counts.right === 0 && all.some(isOwn)
@@ -68,7 +68,7 @@ export function checkReads(history: RunHistory): CheckResult {
   }
   const { written, read } = countReadBack(history, judge.shownUpTo)
   const share = read < written && `Right reads of ${percentText(Math.min(0.99, read / written))} of the written keys`
-  const passTitle = unchecked ? 'Right reads until the journal was full' : share
+  const passTitle = unchecked ? `${share || 'Right reads'} until the journal was full` : share
   const result = tally.result('read', limit, events)
   const hasEventGaps = all.length === 0 || tally.counts.right > 0
   const errors = [...judgeReadErrors(history, all), ...judgeEventErrors(history, events)]

@@ -10,7 +10,7 @@ import { workloadOf } from '../../history/workload.ts'
 import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts'
 import { type CheckResult, orPasses, proofsOf, type Violation } from '../answer.ts'
 import { judgeCommitments } from './commitments.ts'
-import { findNeedlessFailures } from './must-succeed.ts'
+import { findNeedlessFailures, findUntestedTransfers } from './must-succeed.ts'
 import { findDeparture } from './signed.ts'
 
 export function checkResults(history: RunHistory): CheckResult {
@@ -36,7 +36,7 @@ export function checkResults(history: RunHistory): CheckResult {
     limit: 'the results of a block are the same on all nodes, and never change',
     checked: { count, unit: 'block' },
     figures: { blocks: count, hashed: headers.blocks, changed: violations.length },
-    gaps: count > 0 ? [] : [gap],
+    gaps: [...(count > 0 ? [] : [gap]), ...findUntestedTransfers(history)],
   }
 }
 

@@ -6,6 +6,8 @@ import { sumByKey } from '../../history/replay.ts'
 type Send = OperationOf<'send'>
 type Execution = BlockResults['transactions'][number]
 
+const TAX = 'if the chain takes a tax, set `promises.receiptsShowFees: false`'
+
 /** Returns how the execution differs from the send, as the end of a sentence; undefined if it does not. */
 export function findDeparture(send: Send, execution: Execution, showsFees = true): string | undefined {
   const { cost, spends } = send
@@ -15,8 +17,8 @@ export function findDeparture(send: Send, execution: Execution, showsFees = true
     return `it spent ${execution.spends} instead of ${spends}`
   const excess =
     findExcess('its price of gas', execution.price, send.price) ?? findExcess('its cost', execution.fee, cost)
-  if (showsFees && excess) return excess
-  return execution.failure === undefined ? findOtherAmount(send, execution) : undefined
+  if (showsFees && excess) return `${excess}; ${TAX}`
+  return execution.failure === undefined ? findOtherAmount(send, execution, showsFees) : undefined
 }
 
 function findExcess(what: string, paid: string | undefined, limit: string | undefined): string | undefined {
@@ -24,7 +26,7 @@ function findExcess(what: string, paid: string | undefined, limit: string | unde
   return `${what} is ${paid}, which is ${BigInt(paid) - BigInt(limit)} above the signed limit of ${limit}`
 }
 
-function findOtherAmount(send: Send, execution: Execution): string | undefined {
+function findOtherAmount(send: Send, execution: Execution, showsFees: boolean): string | undefined {
   if (!send.changes || !execution.changes) return undefined
   const signed = sumByKey(send.changes)
   const executed = sumByKey(execution.changes)
@@ -35,7 +37,9 @@ function findOtherAmount(send: Send, execution: Execution): string | undefined {
     const seen = executed.get(key) ?? 0n
     // The sender also pays the fee.
     const isRight = expected > 0n ? seen === expected : seen <= expected
-    if (!isRight) return `it added ${seen} to ${key} instead of ${expected}`
+    const mayBeTaxed = executed.has(key) && seen >= 0n && seen < expected
+    if (isRight || (mayBeTaxed && !showsFees)) continue
+    return `it added ${seen} to ${key} instead of ${expected}${mayBeTaxed ? `; ${TAX}` : ''}`
   }
   return undefined
 }

@@ -1,5 +1,6 @@
 // Counts the answers of one kind of query, and turns them into the result of a check.
 
+import { isRateLimit } from '../../../api/observation.ts'
 import type { Operation, OperationOf } from '../../../api/operations.ts'
 import { MAX_EVIDENCE } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
@@ -10,6 +11,8 @@ import { lastIndexUpTo } from '../../history/spans.ts'
 import { timelinesOf } from '../../history/timeline.ts'
 import { workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, passes } from '../answer.ts'
+import { servingTimes } from '../health.ts'
+import { startsOf } from '../lasting-errors.ts'
 
 type ByKind = { readonly [Kind in Operation['kind']]?: OperationOf<Kind>[] }
 
@@ -38,6 +41,7 @@ const unjudgedCauses = {
   error: 'got an error',
   unread: 'were about a block or a first value that the record lacks',
   restart: 'came while the head of the node was unknown, as around a restart',
+  light: 'came from a light node, whose head is unknown',
   unseen: 'may have come from a block that nobody saw',
   branch: 'named a block that the node had just left, or did not show yet',
   index: 'came before the node had to index the block',
@@ -69,18 +73,32 @@ export class AnswerTally {
     this.#unjudged.set(cause, (this.#unjudged.get(cause) ?? 0) + count)
   }
 
-  /** Counts the queries that got an error. If the node has answered a repetition, that answer is judged in its place. */
+  /**
+   * Counts the queries that got an error. If the node has answered a repetition, that answer is judged in its place,
+   * unless the process was at work and had served the same request before.
+   */
   countErrors<Query extends OperationOf<'read' | 'lookup' | 'events'>>(
     queries: readonly Query[],
     isAnswer: (query: Query) => boolean,
   ): void {
     if (queries.every(isAnswer)) return
-    const answered = new Set<string>()
-    for (const query of queries.toSorted((a, b) => b.start - a.start)) {
-      const request = `${query.node} ${subjectOf(query)}`
-      const isPastRead = query.kind === 'read' && query.height !== undefined
-      if (isAnswer(query)) answered.add(request)
-      else if (!answered.has(request) || isPastRead) this.cannotTell(query, 'error')
+    const answered = queries.filter(isAnswer)
+    for (const [node, own] of Map.groupBy(queries, ({ node }) => node)) {
+      if (own.every(isAnswer)) continue
+      const isFull = this.#history.full.includes(node)
+      const serving = isFull ? servingTimes(this.#history, node, answered) : []
+      const starts = isFull ? startsOf(this.#history, node) : []
+      for (const alike of Map.groupBy(own, subjectOf).values()) {
+        const answers = alike.filter(isAnswer).sort((a, b) => a.start - b.start)
+        for (const query of alike.filter(it => !isAnswer(it))) {
+          const { start, end, reason = '' } = query
+          const before = lastIndexUpTo(answers, it => it.start, start)
+          const hadServed = before >= 0 && !starts.some(at => answers[before]!.start < at && at <= end)
+          const wasOwed = hadServed && !isRateLimit(reason) && serving.some(it => it.from <= start && end <= it.to)
+          const isPastRead = query.kind === 'read' && query.height !== undefined
+          if (wasOwed || isPastRead || before === answers.length - 1) this.cannotTell(query, 'error')
+        }
+      }
     }
   }
 

@@ -123,7 +123,7 @@ testFinding('transactions', [
   ['none succeeds after the faults', 'untested', 'from after the faults', withWorkload({}), unlimited],
   ['a limit stopped them before', 'untested', 'the fees are spent', spent, unlimited],
   ['it did, in a run without faults', 'passed', '4 of 4', spent, unlimited, withoutFaults],
-  ['all fail after the faults', 'promise', /all 3 transactions since the faults failed .*code 5/, allFail],
+  ['all fail after the faults', 'promise', /all 3 transactions from after the faults failed .*code 5/, allFail],
   ['some failed before too', 'untested', 'code 5', allFail, failsAt(500, 'm10')],
   ["they are the team's own", 'untested', 'code 5', allFail, withWorkload({ rate: 0 })],
   ['one succeeds again', 'passed', '3 of them failed', allFail, sending('x', { start: 48_000 }), executing('x', 'm46')],

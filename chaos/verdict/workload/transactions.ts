@@ -9,7 +9,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { moment, timePhrasesOf } from '../../history/wording.ts'
 import { blocksByKey, workloadOf } from '../../history/workload.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proofsOf } from '../answer.ts'
-import { judgeSendErrors } from './errors.ts'
+import { judgeSendErrors, offersTooLittle } from './errors.ts'
 import { forbiddenExecutions, transactionName } from './executions.ts'
 import { type Fate, findFate, isAboutToBeRead, type MissingTransaction, unreadPart } from './fates.ts'
 import { findUnusedNodes, strandedRemarks } from './unused.ts'
@@ -32,6 +32,7 @@ const fateTexts: Readonly<Record<Fate, string>> = {
   blocked: 'behind one that was not executed',
   recent: 'sent too late to judge',
 }
+const RAISE_FEE = 'let the workload offer a higher fee, for example with `spec.chain.cosmos.gasPrice`'
 const harmless: readonly Fate[] = ['outbid', 'blocked', 'recent']
 const failing: readonly Fate[] = ['lost', 'overdue']
 const undecided: readonly Fate[] = ['waiting', 'unclear']
@@ -56,15 +57,15 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const losses = isUseless ? [] : [...judgeLosses(history, missing), ...failuresSinceFaults(history, counts)]
   const refusals = refusalsSinceHeal(history)
   const answers = [...proofs, ...losses, ...lateInclusions(history), ...refusals.answers, ...judgeSendErrors(history)]
-  const gap = answers.length === 0 && (isUseless ? uselessTransactions : findGap(history, counts))
+  const gap = answers.every(({ holds }) => holds) && (isUseless ? uselessTransactions : findGap(history, counts))
   if (gap) {
     const isOpen = count(undecided) > 0
     // The workload replaces what a full mempool has lost, and then gets through.
     const isJammed = byFate.has('full-mempool') && counts.lastSuccessSentAt < faults.to && !record.workload?.stopped
     // For a pass, a limit of the user must be measured, and a load that the file asks for must have begun.
     const isOwed = lostTransactions !== undefined || (sent === 0 && record.testnet.load.rate && record.workload?.rate)
-    if (!isOwed && !isOpen) return { answers: [passes(gap.reason, isJammed)], gaps: [gap] }
-    return { answers: [doubts('missing-data', gap.reason, isOpen)], limit }
+    if (!isOwed && !isOpen) return { answers: [...answers, passes(gap.reason, isJammed)], gaps: [gap] }
+    return { answers: [...answers, doubts('missing-data', gap.reason, isOpen)], limit }
   }
   const parts: (readonly [number, string])[] = [
     [failed, 'of them failed'],
@@ -127,10 +128,11 @@ function failuresSinceFaults(history: RunHistory, { failures, lastSuccessSentAt,
   // The team's own transactions may be meant to fail, so for them this is only a gap.
   if (!record.workload?.rate || !didWork || lastSuccessSentAt >= faults!.to || since.length < REPEATS) return []
   const { at, reason } = since[0]!
-  const text = `all ${since.length} transactions since the faults failed in their blocks, and none before: ${reason}`
+  const { after } = timePhrasesOf(history)
+  const text = `all ${since.length} transactions from ${after} failed in their blocks, and none before: ${reason}`
   const operations = since.slice(0, REPEATS).map(({ send }) => send)
   const isOpen = lastRoundAt < deadline || missing.some(({ fate }) => fate === 'waiting')
-  return [fails('promise', { text, at, operations, limit: 'transactions succeed again after the faults' }, isOpen)]
+  return [fails('promise', { text, at, operations, limit: `transactions still succeed ${after}` }, isOpen)]
 }
 
 const uselessTransactions: Gap = {
@@ -281,7 +283,7 @@ function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: s
     if (!expected.includes(node) || (tookAt.get(node) ?? -Infinity) >= observedAt) return []
     const { start: from } = own[0]!
     const { start: to, reason = 'no reason', isPoolFull } = own.at(-1)!
-    const all = `all ${plural(own.length, 'transaction')} since the heal`
+    const all = `all ${plural(own.length, 'transaction')} ${record.experiment.faults.length > 0 ? 'since the heal' : timePhrasesOf(history).after}`
     const text = `${node} refused ${all}, the last ${moment(history, to)}: ${reason}`
     if (isPoolFull && mayStayFull(history, node)) {
       remarks.push(
@@ -293,6 +295,7 @@ function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: s
     const mustTake = taking.has(nodeOf(node)?.group)
     if (own.length < REPEATS || to < deadline || (isPoolFull && isDraining(history, to)))
       return { ...doubts('too-short', said), delaysStage: mustTake }
+    if (offersTooLittle(own.at(-1)!)) return doubts('missing-data', { ...said, text: `${text}; ${RAISE_FEE}` })
     if (!mustTake) return doubts('missing-data', said)
     return missedLimit(history, { from, to, node, missedMs: (to - from) / 2 }, said)
   })

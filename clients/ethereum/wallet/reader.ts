@@ -88,7 +88,7 @@ export class EthereumReader {
     this.#senders = new Set(addresses)
   }
 
-  /** Answers a query. Every error means "cannot tell", as for a pruned state or an index that is being built. */
+  /** Answers a query. An error gives the outcome `unknown`, and the judge decides whether the node owed an answer. */
   async answer(query: WalletQuery): Promise<QueryResult> {
     try {
       if (query.kind === 'lookup') return { ...query, outcome: 'ok', ...(await this.#find(`0x${hashKey(query.id)}`)) }
@@ -215,7 +215,12 @@ export class EthereumReader {
       changes,
       events,
       receipt: [`gas ${receipt.gasUsed}`, fee && `fee ${fee}`, logsDigest].filter(Boolean).join(', '),
-      ...(isOurs && { spends: `${from}/${nonce}`, fee: String(gasFee), price: String(price) }),
+      ...(isOurs && {
+        spends: `${from}/${nonce}`,
+        fee: String(gasFee),
+        price: String(price),
+        gas: Number(receipt.gasUsed),
+      }),
       ...(!succeeded && { failure: 'its receipt has the status 0' }),
       ...(!succeeded && receipt.gasUsed === gas && { isOutOfGas: true as const }),
       ...(isWrong && { contradiction: `its receipt has the logs [${logged}] instead of [${events}]` }),
