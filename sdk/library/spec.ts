@@ -308,7 +308,7 @@ export interface TestnetDocument {
          */
         freshReads?: boolean
         /**
-         * Set `false` if a sender pays another fee than its receipt shows. An account's balance after each of its payments is then learned from reads, which must still agree with each other and with what it receives. Default: `true`.
+         * Set `false` if a sender pays another fee than its receipt shows, or if the chain takes a tax. A transfer may then cost more than its signed limit, and deliver less than its amount. An account's balance after each of its payments is then learned from reads, which must still agree with each other and with what it receives. Default: `true`.
          */
         receiptsShowFees?: boolean
         /**

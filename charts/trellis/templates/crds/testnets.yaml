@@ -359,7 +359,7 @@ spec:
                           description: "Set `true` if a read at any node sees every write that was acknowledged as executed before the read began. Default: `false`."
                           type: boolean
                         receiptsShowFees:
-                          description: "Set `false` if a sender pays another fee than its receipt shows. An account's balance after each of its payments is then learned from reads, which must still agree with each other and with what it receives. Default: `true`."
+                          description: "Set `false` if a sender pays another fee than its receipt shows, or if the chain takes a tax. A transfer may then cost more than its signed limit, and deliver less than its amount. An account's balance after each of its payments is then learned from reads, which must still agree with each other and with what it receives. Default: `true`."
                           type: boolean
                         indexWithin:
                           description: "Longest time that a running node may need, once it has a block, until it finds the transactions of that block by their ids and serves their events. Default: `respondsWithin`. A duration, from `100ms` to `168h`."
