@@ -17,7 +17,14 @@ function setUp() {
   const clock = { now: 100_000 }
   const parts = { log: new OperationLog(() => {}), now: () => clock.now }
   const blocks = new BlockReader([{ name: 'a', height: 0, recent: ['m0'] }], { ...parts, heightOf: () => undefined })
-  const reader = new NodeVisitor({ ...parts, blocks, rng: fastRng('test'), nodes: 1, lookupsPerSecond: 1_000 })
+  const reader = new NodeVisitor({
+    ...parts,
+    blocks,
+    rng: fastRng('test'),
+    nodes: 1,
+    lookupsPerSecond: 1_000,
+    pastReads: new Map(),
+  })
   const wallet: Pick<Wallet, 'query' | 'results'> = {
     results: async () => null,
     async query(queries) {

@@ -57,6 +57,8 @@ export interface NodeReaderParts {
   readonly log: OperationLog
   readonly now: () => number
   readonly rng: Rng
+  /** For each node, its last read at a past height, until another node has got it too. */
+  readonly pastReads: Map<string, { readonly kind: 'read'; readonly key: string; readonly height: number }>
   /** The number of nodes that are read. */
   readonly nodes: number
   readonly lookupsPerSecond: number
@@ -148,10 +150,24 @@ export class NodeVisitor {
     const others = sample([...own], hasRestarted ? AFTER_RESTART.keys : 1, rng)
     const keys = [...new Set([...fresh.flatMap(some => sample(some, WRITTEN_KEYS, rng)), ...others])]
     const queries = keys.map((key): WalletQuery => ({ kind: 'read', key }))
-    const height = heightAtDepth(node.chain, 1 + Math.floor(rng() * ENDANGERED_BLOCKS))
-    if (keys[0] !== undefined && height >= blocks.fromHeight) queries.push({ kind: 'read', key: keys[0], height })
+    queries.push(...this.#pastRead(node, keys[0]))
     await this.ask(node, queries)
     if (++this.#visits % EVENTS.everyVisits === 0) await this.readEvents(node)
+  }
+
+  /** Returns the read at a past height that another node has just got, so that their whole answers can be compared, or else a new one. */
+  #pastRead({ name, chain }: ReadNode, key: string | undefined): WalletQuery[] {
+    const { rng, blocks, pastReads } = this.#parts
+    for (const [other, read] of pastReads) {
+      if (other === name || read.height >= chain.height) continue
+      pastReads.delete(other)
+      if (read.height >= heightAtDepth(chain, ENDANGERED_BLOCKS)) return [read]
+    }
+    const height = heightAtDepth(chain, 1 + Math.floor(rng() * ENDANGERED_BLOCKS))
+    if (key === undefined || height < blocks.fromHeight) return []
+    const read = { kind: 'read', key, height } as const
+    pastReads.set(name, read)
+    return [read]
   }
 
   /** Reads the events of the node's newest blocks, and of all others that it was not asked about, as after a reorg. */

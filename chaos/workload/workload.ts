@@ -210,7 +210,10 @@ export class Workload {
     const lookupsPerSecond = record.testnet.indexDepth === 0 ? 0 : LOOKUPS_PER_SECOND / nodes
     const rng = fastRng(`${record.experiment.seed}/workload`)
     const { readLag = 1 } = record.testnet
-    return { blocks, reader: new WorkloadReader({ blocks, log, now, rng, nodes, lookupsPerSecond, readLag }) }
+    return {
+      blocks,
+      reader: new WorkloadReader({ blocks, log, now, rng, nodes, lookupsPerSecond, readLag, pastReads: new Map() }),
+    }
   }
 
   /** Returns the nodes that answer and whose terms are known, and requests the terms of the others. */

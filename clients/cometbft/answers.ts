@@ -18,9 +18,6 @@ interface Result {
 interface StoredBlock {
   readonly block: { readonly header: { readonly height: string }; readonly data: { readonly txs: string[] | null } }
 }
-interface BlockMeta {
-  readonly header: { readonly height: string }
-}
 type Params = Partial<Record<'height' | 'maxHeight' | 'hash' | 'page' | 'per_page', string>>
 
 const varying = { index: 'each node has its own setting for the attributes of events that it indexes' }
@@ -72,13 +69,11 @@ function partsOfResult(method: string, params: Params, result: unknown): Compare
       return named('the block', result)
     case 'block_by_hash':
       return [{ name: 'the block', value: result, height: Number((result as StoredBlock).block.header.height) }]
-    case 'blockchain':
-      // Its other field, `last_height`, is about the head.
-      return (result as { block_metas: BlockMeta[] }).block_metas.map(value => ({
-        name: 'the summary',
-        value,
-        height: Number(value.header.height),
-      }))
+    case 'blockchain': {
+      const { last_height: head, block_metas: newestFirst } = result as { last_height: string; block_metas: unknown[] }
+      const top = Math.min(Number(params.maxHeight), Number(head))
+      return newestFirst.map((value, index) => ({ name: 'the summary', value, height: top - index }))
+    }
     case 'block_results': {
       const { txs_results: results } = result as { txs_results: Result[] | null }
       if (!(height > 0)) return []
@@ -88,7 +83,7 @@ function partsOfResult(method: string, params: Params, result: unknown): Compare
       ]
     }
     case 'commit': {
-      const { canonical, signed_header: signed } = result as { canonical: boolean; signed_header: BlockMeta }
+      const { canonical, signed_header: signed } = result as { canonical: boolean; signed_header: { header: unknown } }
       // Until the next block, each node shows the votes that it has seen itself.
       return [...named('the header', signed.header), ...(canonical ? named('the commit', result) : [])]
     }

@@ -21,6 +21,8 @@ interface QueryAnswer {
   readonly response: { readonly code: number; readonly log: string; readonly value: string | null }
 }
 
+const isError = ({ code, value }: QueryAnswer['response']): boolean => code !== 0 && !value
+
 export function cosmosAnswers(target: ApiTarget): ApiSurvey {
   return {
     async survey({ height }, survey) {
@@ -28,7 +30,7 @@ export function cosmosAnswers(target: ApiTarget): ApiSurvey {
       const results = callTogether(target, calls, limits)
       const answered = async (index: number): Promise<QueryAnswer> => {
         const { response } = (await results[index]) as QueryAnswer
-        if (response.code !== 0) throw new Error(`the application answered code ${response.code}: ${response.log}`)
+        if (isError(response)) throw new Error(`the application answered code ${response.code}: ${response.log}`)
         return { response }
       }
       await Promise.all(paths.map((kind, index) => survey.ask({ kind, isKept: false }, () => answered(index))))
@@ -37,7 +39,7 @@ export function cosmosAnswers(target: ApiTarget): ApiSurvey {
       if (method !== 'abci_query') return []
       const { path, data, height } = params as Partial<Record<'path' | 'data' | 'height', string>>
       const { response } = result as QueryAnswer
-      if (!path?.startsWith('/cosmos.') || !(Number(height) > 0) || response.code !== 0) return []
+      if (!path?.startsWith('/cosmos.') || !(Number(height) > 0) || isError(response)) return []
       const value = { ...response, value: decodeField(Buffer.from(response.value ?? '', 'base64'), 0) }
       return [{ name: `the answer to ${path}${data ? ` for ${data}` : ''}`, value, height: Number(height) }]
     },

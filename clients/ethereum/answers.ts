@@ -175,7 +175,7 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Ba
   /** An answer by id belongs to the block that it names, so that name is compared by itself. */
   async function askById(kind: string, id: string): Promise<void> {
     const answer = await askRecent(kind, id)
-    const part = { name: `the block of transaction ${id}`, value: Object(answer).blockHash ?? null, height }
+    const part = { name: `the block that ${kind} names for ${id}`, value: Object(answer).blockHash ?? null, height }
     if (answer) survey.add(kind, `${kind} ["${id}"]`, part)
   }
   // A transaction that the chain has added by itself may have no receipt, and its id may recur.

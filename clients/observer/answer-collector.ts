@@ -12,6 +12,7 @@ import {
 } from '../../api/answers.ts'
 import { hashKey } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
+import { DEEP_BLOCKS } from '../../chaos/history/constants.ts'
 import type { BlockSurvey, CallListener, ComparedPart, RpcCall } from './api-survey.ts'
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
@@ -41,6 +42,7 @@ interface OpenBlock extends BlockRef {
 interface Moment {
   readonly open: OpenBlock | undefined
   readonly finalHeight: number
+  readonly headHeight: number
 }
 
 export class AnswerCollector {
@@ -60,14 +62,13 @@ export class AnswerCollector {
   /** Gets every JSON-RPC call to the client. */
   readonly onCall: CallListener = call => {
     if (Date.now() > this.#wantedUntil) return undefined
-    const { api, watch } = this.#parts
+    const { api } = this.#parts
     const moment = this.#moment()
-    const headHeight = watch().head?.height ?? 0
     return result => {
       if (result === null || result === undefined) return
       try {
         for (const source of api().surveys ?? [])
-          for (const part of source.partsOf?.(call, result, headHeight) ?? [])
+          for (const part of source.partsOf?.(call, result, moment.headHeight) ?? [])
             this.#add(`${call.method}${part.variant ?? ''}`, () => requestText(call), part, moment)
       } catch {
         // The reader that made the call reports a result that is not standard.
@@ -112,7 +113,7 @@ export class AnswerCollector {
           return undefined
         }
       },
-      add: (kind, request, part) => this.#add(kind, () => request, part, { open, finalHeight: 0 }),
+      add: (kind, request, part) => this.#add(kind, () => request, part, { ...this.#moment(), open }),
     }
     const sources = this.#parts.api().surveys ?? []
     // A question that builds on an answer which is not standard is left out.
@@ -136,7 +137,8 @@ export class AnswerCollector {
   }
 
   #moment(): Moment {
-    return { open: this.#open, finalHeight: this.#parts.watch().finalized?.height ?? 0 }
+    const { finalized, head } = this.#parts.watch()
+    return { open: this.#open, finalHeight: finalized?.height ?? 0, headHeight: head?.height ?? 0 }
   }
 
   #add(kind: string, request: () => string, part: ComparedPart, moment: Moment): void {
@@ -168,10 +170,13 @@ export class AnswerCollector {
     // A faulty node may give any number.
     const height = Number.isSafeInteger(named) && named! > 0 ? named : undefined
     if (hash !== undefined) return { block: hashKey(`${hash}`), height, open: undefined }
-    if (named === undefined || this.#parts.client.finality === 'instant') return { height, open: undefined }
+    if (named === undefined) return { height, open: undefined }
+    if (this.#parts.client.finality === 'instant') return height ? { height, open: undefined } : undefined
     const open = moment.open === this.#open && moment.open?.height === height ? moment.open : undefined
     const block = open?.hash ?? (height && this.#finalHashAt(height, moment))
-    return block ? { block: hashKey(block), height, open } : undefined
+    if (block) return { block: hashKey(block), height, open }
+    // A reorg of this depth does not go unseen, and the judge compares nothing at a height that had two blocks.
+    return height && height + DEEP_BLOCKS <= moment.headHeight ? { height, open: undefined } : undefined
   }
 
   /** Builds may report the same version, so the sizes of the program and of its script tell them apart too. */

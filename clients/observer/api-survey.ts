@@ -19,7 +19,7 @@ export interface ComparedPart {
   readonly value: unknown
   /** The hash of its block, where the request or the answer names it. */
   readonly hash?: string
-  /** Without a hash, the part counts only while the block of this height is final, or is being asked about. */
+  /** Without a hash, the part counts only if the block of this height is final, deep or being asked about. */
   readonly height?: number
   /** Tells apart requests of one method that may write the part differently. */
   readonly variant?: string

@@ -1,6 +1,6 @@
 // The answers go through the runner's book, as in a run.
 import type { QuestionTry } from '../../../api/answers.ts'
-import { type RecordChange, testnet } from '../../../test/fixtures/chaos/record-changes.ts'
+import { type RecordChange, restarted, testnet } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { AnswerBook } from '../../workload/answers/book.ts'
 
@@ -142,6 +142,15 @@ testFinding('answers', [
     '1 answer',
     agreeing,
     answering({ ...right, block: undefined, height: 22 }, { ...otherGas, block: undefined, height: 22 }),
+  ],
+  [
+    'nor does a height that the run never saw, after a restart that may keep nothing',
+    'passed',
+    '1 answer',
+    agreeing,
+    answering({ ...right, block: undefined, height: 900 }, { ...otherGas, block: undefined, height: 900 }),
+    testnet({ survivesCrash: 'nothing' }),
+    restarted(['b'], 10_500),
   ],
   ['a known bug of this request', 'absent', '', answering(right, otherGas), changedAnswer(['receipt'])],
   ['a known bug of another request', 'proof', '`gasUsed`', answering(right, otherGas), changedAnswer(['logs'])],

@@ -50,15 +50,16 @@ export function checkAnswers(history: RunHistory): CheckResult {
   }
 }
 
-/** A height stands for a block only if the run had no other block there. That is a fork or a loss, which other checks judge. */
-function isAboutOneBlock({ blocks }: RunHistory, { block, height }: AnswerPair): boolean {
-  return (
-    block !== undefined ||
-    blocks.heights
-      .values()
-      .filter(each => each === height)
-      .toArray().length <= 1
-  )
+/**
+ * Whether both answers are about the same block. A height stands for one unless the run had another block there, or a
+ * node that promises to keep nothing has restarted, and may have made another chain than the one that the run never saw. Other checks judge forks and losses.
+ */
+function isAboutOneBlock(history: RunHistory, { block, height, first, second }: AnswerPair): boolean {
+  if (block !== undefined || height === undefined) return true
+  const known = [...history.blocks.heights.values()].filter(each => each === height).length
+  if (known > 0 || history.record.testnet.survivesCrash !== 'nothing') return known <= 1
+  const restarts = [first, second].flatMap(({ node }) => timelineOf(history, node).processes.slice(1))
+  return restarts.every(({ startedAt }) => startedAt > second.at)
 }
 
 /** Two answers do not show which of them is right, so the sentence blames neither. */

@@ -37,7 +37,9 @@ export class AnswerBook {
       const telling = failed ?? comparisons.find(({ first }) => first.build !== giver.build && first.kind === kind)
       if (!telling) continue
       const fields = (failed?.wrong ?? telling.found).map(fieldOf)
-      if (this.#takesExample(telling.first, second, fields, failed ? 'wrong' : 'allowed'))
+      // The judge may dismiss a difference that names no block, so those must not use up the examples of the others.
+      const sorts = fields.map(field => `${subject.block === undefined} ${field}`)
+      if (this.#takesExample(telling.first, second, sorts, failed ? 'wrong' : 'allowed'))
         differences.push({ ...subject, first: telling.first, second })
     }
     return { agreed, ...(differed > 0 && { differed }), ...(differences.length > 0 && { differences }) }

@@ -33,6 +33,12 @@ export function executionWallet(
       }
       return await Promise.all(answers.map(renamed))
     },
+    async survey(request) {
+      const { detour } = engine
+      const result = await client.survey!(request)
+      // On a detour the client has other blocks at some heights for a moment, which its observer does not see.
+      return result && (detour.isOpen || detour !== engine.detour) ? { ...result, blocks: [], answers: [] } : result
+    },
     async results({ hash, height }) {
       const block = await findBlock(hash)
       const results = block && (await client.results({ hash: block.payloadHash, height }))
