@@ -25,7 +25,7 @@ export const usageSchema = z.object({
   /** All file descriptors, and the sockets among them. Absent where the kernel does not show them to this user. */
   openFiles: count.optional(),
   sockets: count.optional(),
-  /** The metrics that were asked for, each as the sum of its series. */
+  /** The metrics that were asked for, each as the sum of its series. Absent if the endpoint has served nothing. */
   metrics: z
     .record(z.string().max(MAX_SELECTOR_CHARS), z.number())
     .refine(all => Object.keys(all).length <= MAX_METRICS)

@@ -50,6 +50,18 @@ const lostPart = ({ from, to }: TimeSpan, lostMs: number): TimeSpan[] =>
 export const runnerShare = ({ contention = [] }: RunRecord, { from, to }: TimeSpan): number =>
   median(contention.flatMap(({ at, share }) => (at > from && at < to + SPELL_MS ? share : []))) ?? 0
 
+/** Returns how many times longer than usual the work of a node took, by its own waits for a CPU or by those of the runner. */
+export function slowdownOf({ record }: RunHistory, time: TimeSpan, node: string): number {
+  const own = record.usage.filter(sample => sample.node === node)
+  const first = own.findLast(({ at }) => at <= time.from + SPELL_MS)
+  const last = own.findLast(({ at }) => at <= time.to)
+  const waitMs = (last?.waitMs ?? 0) - (first?.waitMs ?? 0)
+  const cpuMs = (last?.cpuMs ?? 0) - (first?.cpuMs ?? 0)
+  const ownShare = first && waitMs > 0 && cpuMs > 0 ? waitMs / (waitMs + cpuMs) : 0
+  // The record has the runner's share in hundredths, so 1 is only rounded.
+  return 1 / (1 - Math.min(Math.max(ownShare, runnerShare(record, time)), 0.99))
+}
+
 /** A node reports its latest timer of the last seconds, and all its timers may have been so late. A single late node has a problem of its own. */
 function lateTimers(history: RunHistory): TimeSpan[] {
   const { rounds } = history

@@ -25,7 +25,8 @@ export function createUsageMeter(
   const waits = new CpuWaits()
   return async query => {
     // These take longest, so they come first: the times are then those of the moment of the answer.
-    const metrics = (query.withGauges || query.selectors.length > 0) && selectMetrics(await scrape(), query)
+    const scraped = (query.withGauges || query.selectors.length > 0) && (await scrape())
+    const metrics = scraped && selectMetrics(scraped, query)
     const diskBytes = await bytesBelow([data].flat())
     const pids = countedProcesses(pidsOf())
     const used = readProcessUsage(pids)

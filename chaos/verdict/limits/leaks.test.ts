@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import type { NodeUsage } from '../../../api/usage.ts'
+import { hung, paused } from '../../../test/fixtures/chaos/growing-runs.ts'
 import { anotherFault, type RecordChange, runWith, slightDelay } from '../../../test/fixtures/chaos/record-changes.ts'
+import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { Limit } from '../../model/limits.ts'
 import { judge } from '../judge.ts'
@@ -58,7 +60,6 @@ testFinding('limits', [
   ],
   ['a figure that no node reports', 'missing-data', 'not measured', files, limit({ figure: 'sockets', atMost: 9 })],
   ['a metric that is too high', 'promise', 'c of a: 6, expected at most 5', manyGauges, onMetric('c')],
-  ['a negative one', 'passed', 'queue of a: -4', queue, onMetric('queue')],
   ['a misspelled one', 'missing-data', 'no series quue', queue, onMetric('quue')],
   [
     'the memory of a wrapper',
@@ -69,17 +70,23 @@ testFinding('limits', [
   ],
 ])
 
-/** The nodes a and b serve these metrics every two seconds. The recovery begins at 40 s. */
+/** All nodes serve these metrics every two seconds. The recovery begins at 40 s. */
 const serving =
   (metricsAt: (seconds: number, node: string) => NodeUsage['metrics']): RecordChange =>
   run => {
     for (let seconds = 3; seconds < 60; seconds += 2)
-      for (const node of ['a', 'b']) {
+      for (const node of names) {
         const metrics = metricsAt(seconds, node)
         run.usage.push({ node, at: seconds * 1_000, memoryBytes: 1, cpuMs: 1, diskBytes: 1, metrics })
       }
   }
 const onM = (fields: Partial<Limit>) => limit({ figure: 'metric', metric: 'm', ...fields })
+const noUsageOf =
+  (name: string): RecordChange =>
+  run => {
+    run.usage = run.usage.filter(({ node }) => node !== name)
+  }
+const firstError = serving((seconds, node) => ({ all: seconds, ...(node === 'b' && seconds > 50 && { m: 1 }) }))
 const dipOfB = serving((seconds, node) => ({ m: node === 'b' && seconds === 45 ? 1 : 3 }))
 const backToZero = serving(seconds => ({ m: seconds < 45 ? 1 : 0 }))
 /** The counter m gains 2 in a second, and begins again at zero after 49 s. */
@@ -118,6 +125,40 @@ testFinding('limits', [
     serving((_, node) => (node === 'b' ? undefined : { m: 0 })),
     onM({ atMost: 0 }),
   ],
+  [
+    'a node whose usage was never read',
+    'missing-data',
+    'c served no value',
+    backToZero,
+    noUsageOf('c'),
+    onM({ atMost: 1 }),
+  ],
+  [
+    'a node with one sample, which gives no rate',
+    'missing-data',
+    'b served no value',
+    serving((seconds, node) => (node === 'b' && seconds !== 45 ? undefined : { m: 0 })),
+    onM({ atMost: 1, measure: 'rate' }),
+  ],
+  [
+    'a node that is back too briefly for a sample',
+    'passed',
+    '',
+    serving((seconds, node) => (node === 'b' && seconds > 20 ? undefined : { m: 0 })),
+    paused(['b']),
+    hung(20_000, 57_000, ['b']),
+    onM({ atMost: 0 }),
+  ],
+  [
+    'a counter that appears on one node',
+    'passed',
+    'm / all of b: 0',
+    firstError,
+    onM({ atMost: 1, measure: 'rate', dividedBy: 'all' }),
+  ],
+  ['the same as a ratio of values', 'passed', 'm / all of b: 0', firstError, onM({ atMost: 1, dividedBy: 'all' })],
+  ['its first event counts', 'promise', 'the rate of m of b', firstError, onM({ atMost: 0, measure: 'rate' })],
+  ['a negative value', 'passed', 'm of a: -4', serving(() => ({ m: -4 })), onM({ atMost: 5 })],
   ['a rate across a restart', 'passed', 'the rate of m of a: 2', counters, onM({ atLeast: 2, measure: 'rate' })],
   ['a rate that is too high', 'promise', 'the rate of m of a: 2,', counters, onM({ atMost: 1, measure: 'rate' })],
   [

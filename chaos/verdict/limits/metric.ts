@@ -1,11 +1,15 @@
 // Measures a Prometheus metric of the nodes in the way that a limit asks for.
 
+import { median } from '../../../foundation/statistics.ts'
+import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { isWithin } from '../../history/spans.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { isWithin, partsInside } from '../../history/spans.ts'
 import { wasDown } from '../../history/timeline.ts'
 import type { UsageSample } from '../../history/usage-figures.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { isLowerBound, type Limit } from '../../model/limits.ts'
+import { healthOf } from '../health.ts'
 import type { JudgedPhase, Measure } from './judged-phase.ts'
 
 /** The samples of one node, with a list for each stretch of the phase. */
@@ -18,25 +22,45 @@ export function measureMetric({ history, spans }: JudgedPhase, node: string | un
   const unserved = [metric, dividedBy ?? metric].find(name => usage.every(sample => read(sample, name) === undefined))
   if (unserved) return { value: null, detail: `the endpoint \`metrics\` served no series ${unserved}` }
 
-  const hasMetric = (sample: UsageSample): boolean => read(sample, metric) !== undefined
   const groupOf = (name: string): string | undefined => history.nodeOf(name)?.group
   // Other groups may run another client, which does not have the series.
-  const groups = new Set(usage.filter(hasMetric).map(sample => groupOf(sample.node)))
-  const owing = [...Map.groupBy(usage, sample => sample.node)].filter(
-    ([name]) => groups.has(groupOf(name)) && !wasDown(history, name, spans),
-  )
-  const measured = owing.map(([name, own]) => {
+  const groups = new Set(usage.flatMap(sample => (read(sample, metric) === undefined ? [] : [groupOf(sample.node)])))
+  const byNode = Map.groupBy(usage, sample => sample.node)
+  const names = node ? [node] : [...new Set([...byNode.keys(), ...history.names])]
+  const running = names.filter(name => groups.has(groupOf(name)) && !wasDown(history, name, spans))
+  const measured = running.map(name => {
+    const own = byNode.get(name) ?? []
     const stretches = spans.map(span => own.filter(({ at }) => isWithin([span], at)))
-    const value = valueIn(stretches, limit)
-    // A ratio may also have no value because its divisor is zero.
-    const isMissing = limit.measure === 'end' ? value === undefined : !stretches.flat().some(hasMetric)
-    return { node: name, value, isMissing }
+    const isMissing = !hasServed(stretches, limit) && owesValue(history, name, spans, limit)
+    return { node: name, value: valueIn(stretches, limit), isMissing }
   })
   const values = measured.flatMap(({ node, value }) => (value === undefined ? [] : { node, value }))
   const [worst] = values.sort((a, b) => (isLowerBound(limit) ? a.value - b.value : b.value - a.value))
   if (!worst) return { value: null }
   return { ...worst, ...certaintyOf(limit, history, spans, measured.find(({ isMissing }) => isMissing)?.node) }
 }
+
+/** Tells whether the samples suffice. A ratio may still have no value, because its divisor is zero. */
+function hasServed(stretches: Stretches, { metric = '', dividedBy, measure }: Limit): boolean {
+  if (measure === 'rate') return increaseIn(stretches, metric).seconds > 0
+  const samples = measure === 'end' ? stretches.flat().slice(-1) : stretches.flat()
+  return samples.some(sample => (dividedBy ? sample.metrics : read(sample, metric)) !== undefined)
+}
+
+/** Tells whether the node was healthy for long enough to be sampled twice. For the last value, that must be so at the end. */
+function owesValue(history: RunHistory, node: string, spans: readonly TimeSpan[], { measure }: Limit): boolean {
+  const health = healthOf(history).get(node) ?? []
+  const end = Math.min(history.lastRoundAt, Math.max(...spans.map(({ to }) => to)))
+  return spans
+    .flatMap(span => partsInside(health, span))
+    .some(({ from, to }) => to - from > 2 * usageIntervalMs(history) + POLL_MS && (measure !== 'end' || to >= end))
+}
+
+/** Returns the usual time between two samples of a node's usage. */
+const usageIntervalMs = oncePerHistory(({ record }) => {
+  const byNode = [...Map.groupBy(record.usage, ({ node }) => node).values()]
+  return median(byNode.flatMap(own => own.slice(1).map(({ at }, before) => at - own[before]!.at))) ?? 0
+})
 
 /** Says whether a longer phase can change the value. The node that served none may have the worst one. */
 function certaintyOf(
@@ -63,14 +87,16 @@ function valueIn(stretches: Stretches, limit: Limit): number | undefined {
     const own = increaseIn(stretches, metric)
     return quotient(own.increase, dividedBy ? increaseIn(stretches, dividedBy).increase : own.seconds)
   }
-  const values = stretches.flat().map(sample => quotient(read(sample, metric), dividedBy ? read(sample, dividedBy) : 1))
+  const values = stretches
+    .flat()
+    .map(sample => (dividedBy ? quotient(read(sample, metric) ?? 0, read(sample, dividedBy)) : read(sample, metric)))
   if (measure === 'end') return values.at(-1)
   const known = values.filter(value => value !== undefined).sort((a, b) => a - b)
   return isLowerBound(limit) ? known[0] : known.at(-1)
 }
 
-const quotient = (dividend: number | undefined, divisor: number | undefined): number | undefined =>
-  dividend === undefined || !divisor ? undefined : dividend / divisor
+const quotient = (dividend: number, divisor: number | undefined): number | undefined =>
+  divisor ? dividend / divisor : undefined
 
 /** Adds up the steps of a counter. As in Prometheus, a counter that has fallen began again at zero. */
 function increaseIn(stretches: Stretches, name: string): { increase: number; seconds: number } {
@@ -78,8 +104,9 @@ function increaseIn(stretches: Stretches, name: string): { increase: number; sec
   for (const samples of stretches) {
     let before: { at: number; value: number } | undefined
     for (const sample of samples) {
-      const value = read(sample, name)
-      if (value === undefined) continue
+      if (!sample.metrics) continue
+      // A counter with labels is absent until its first event.
+      const value: number = read(sample, name) ?? before?.value ?? 0
       if (before) {
         sum.increase += value >= before.value ? value - before.value : value
         sum.seconds += (sample.at - before.at) / 1_000

@@ -5,6 +5,7 @@ import { shutdownOf } from '../../../api/node-exit.ts'
 import type { AssertionState } from '../../../api/verdict.ts'
 import { PANIC_FRAME } from '../../../foundation/alarm-patterns.ts'
 import { listed } from '../../../foundation/listed.ts'
+import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment } from '../../history/wording.ts'
 
@@ -29,7 +30,11 @@ export function alarmText(history: RunHistory, node: string, { name, process, at
       at <= exit.at &&
       at >= shutdownOf(exit).from - EXIT_SEEN_MS,
   )
-  const when = at < history.began ? 'before the run' : isInShutdown ? 'during its shutdown' : moment(history, at)
+  // An upgrade counts as a fault only from its swap, which follows the halt.
+  const isInHalt = history.halts.some(halt => halt.node === node && halt.from - POLL_MS <= at && at <= halt.to)
+  const isBeforeSwap = isInHalt && at < (history.faults?.from ?? 0)
+  const inRun = isBeforeSwap ? 'when it halted for the upgrade' : moment(history, at)
+  const when = at < history.began ? 'before the run' : isInShutdown ? 'during its shutdown' : inRun
   return `${node} ${deed}${process ? ` in its process ${process}` : ''} ${when}: ${text}`
 }
 

@@ -171,6 +171,13 @@ describe('a node that joins later', () => {
     const counts = findings.flatMap(({ checked }) => (checked?.unit === 'node' ? checked.count : []))
     expect(new Set(counts)).toEqual(new Set([4]))
   })
+  test('is not said to join after a run that had no steady state', () => {
+    const unsteady: RecordChange = run => {
+      run.windows = []
+      run.phases = run.phases.filter(({ phase }) => !['inject', 'heal', 'observe'].includes(phase))
+    }
+    expect(judgeWith(joining({ height: 1_000 }), unsteady).untestedNodes).toBeUndefined()
+  })
   testFinding('healed', [
     ['joins during the partition', 'passed', 'e joined, and had caught up after 2.0 s', inTheCut],
     ['had joined before the run', 'passed', '', joining({ height: 1 }, 0, 0)],

@@ -186,10 +186,10 @@ function isWorthWaiting({ rounds, lastRoundAt, faults, record }: RunHistory, { h
   )
 }
 
-/** Names the nodes that join too late for this run. */
+/** Names the nodes that join too late for this run. Without a steady state, nobody knows how long it would have lasted. */
 export const untestedNewcomers = (history: RunHistory): NonNullable<Verdict['untestedNodes']> =>
   [...history.newcomers].flatMap(([node, { joins, dueAt, answeredAt }]) =>
-    (dueAt ?? answeredAt) !== undefined || isWorthWaiting(history, joins)
+    !history.faults || (dueAt ?? answeredAt) !== undefined || isWorthWaiting(history, joins)
       ? []
       : {
           node,

@@ -38,6 +38,19 @@ const runnerWaits =
       [45_000, 60_000].map(at => ({ node, at, cpuMs: at, memoryBytes: 1, diskBytes: 1, waitMs: at / 5 })),
     )
   }
+/** The runner is on another machine. The nodes work for 100 ms, and wait 3 s for a CPU. */
+const onlyNodesWait: RecordChange = run => {
+  run.usage = names.flatMap(node =>
+    [45_000, 59_000].map((at, turn) => ({
+      node,
+      at,
+      cpuMs: 100 * turn,
+      memoryBytes: 1,
+      diskBytes: 1,
+      waitMs: 3_000 * turn,
+    })),
+  )
+}
 const sidecarsReport: RecordChange = run => {
   run.statusErrors = names.map(node => ({ node, at: 48_000, message: 'no answer in 3 s' }))
 }
@@ -125,6 +138,7 @@ describe('a node that gives no answer', () =>
     ['with all others, as their sidecars report', 'promise', 'no answer in 3 s', allHang, sidecarsReport],
     ['with all others, on a slightly late machine', 'promise', '', allFreeze, sidecarsReport, runnerWaits(0.2)],
     ['with all others, on a very late one', 'late-machine', '', allFreeze, sidecarsReport, runnerWaits(0.95)],
+    ['with all others, far from the runner', 'late-machine', '', allFreeze, sidecarsReport, onlyNodesWait],
     ['with all others, or the runner lost its network', 'late-machine', 'or the runner', allHang],
     ['with all others for longer than `heal.within`', 'promise', 'a hung', hung(50_000, Infinity, names)],
     ['while nobody asks', 'passed', '', hangs(45, 53), noRounds(45_000, 53_000)],

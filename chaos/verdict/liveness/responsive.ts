@@ -7,7 +7,7 @@ import { keptBlocks } from '../../history/blocks.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { forgivenMs, lateMs, runnerShare } from '../../history/lateness.ts'
+import { forgivenMs, lateMs, slowdownOf } from '../../history/lateness.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { whySilent } from '../../history/process-lines.ts'
 import { type RunRound, usualRoundMs } from '../../history/rounds.ts'
@@ -120,7 +120,7 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Spell[]
       const ms = time.to - time.from - usualMs
       const lostMs = lateMs(history, time, name)
       // A busy machine also delays the queries of all nodes alike, but only by the share of the CPU that it withholds.
-      const slowestMs = usualMs / (1 - runnerShare(history.record, time))
+      const slowestMs = usualMs * slowdownOf(history, time, name)
       const queryMs = lostMs > 0 ? Math.min(slowestMs, othersGapMs(history, name, time)) - usualMs : 0
       return { ...time, ms, certainMs: isWitnessed(history, time) ? Math.max(0, ms - Math.max(lostMs, queryMs)) : 0 }
     })
