@@ -30,7 +30,7 @@ export const bridgeSchema = z.strictObject({
   within: duration({ min: '1s', max: '2h' })
     .optional()
     .describe(
-      'Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault.',
+      'Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault, or the time that the cut of a `reorg` has lasted.',
     ),
   ibc: z
     .strictObject({
@@ -132,9 +132,18 @@ export interface BridgeRoute {
   readonly from: string
   readonly to: string
   readonly hasTotals: boolean
+  /** Returns the user's account that pays for a transfer, where Trellis chooses it. */
+  payer?(ends: RouteEnds): string
   /** Sends one transfer. With `isUrgent` it gets a timeout of a few blocks, if the bridge has timeouts. */
   send(order: { readonly amount: number; readonly isUrgent: boolean }, ends: RouteEnds): Promise<void>
   read(ends: RouteEnds): Promise<BridgeState>
+}
+
+/** The time limit of a transfer. */
+export interface TransferLimit {
+  readonly withinMs: number
+  /** Present if only the run shows how long a cut lasts. The limit then grows to `usualMs` plus that time, and stays below `mostMs`. */
+  readonly afterCut?: { readonly usualMs: number; readonly mostMs: number } | undefined
 }
 
 export interface RouteEnds {

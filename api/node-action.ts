@@ -17,7 +17,7 @@ export type NodeAction =
   /** Gives a node that runs another build its own again, and does nothing to another. */
   | 'restore'
   /** Moves the end of another build to `until`, and does nothing to a node that runs its own. */
-  | 'prolong'
+  | 'extend-build'
 
 /** Tells whether the action only ends what another one has begun. */
 export const undoesAction = (action: NodeAction): boolean =>

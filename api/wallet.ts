@@ -78,7 +78,7 @@ export interface WalletPreparation {
   readonly reason?: string | undefined
   /** What this call has taken from the user's account, in the chain's smallest unit. */
   readonly cost?: string | undefined
-  /** The user's accounts that this call has spent from, or that the orders will. */
+  /** The accounts with the user's funds that this call has spent from, or that the orders will. */
   readonly payers?: readonly string[] | undefined
 }
 

@@ -202,7 +202,9 @@ function joinPlans(parts: readonly (ExperimentPart & { readonly plan: Experiment
   )
   const longestMs = Math.max(...plans.map(plan => plan.longestMs))
   const payers = plans.flatMap(plan => plan.payers.map(payer => `${payer} (${plan.testnet})`))
-  return { ...first.plan, testnet: plans.map(plan => plan.testnet).join(', '), faults, payers, warnings, longestMs }
+  const heal = plans.flatMap(plan => (plan.heal ? `on ${plan.testnet}, ${plan.heal}` : [])).join('; ')
+  const testnet = plans.map(plan => plan.testnet).join(', ')
+  return { ...first.plan, testnet, faults, payers, warnings, longestMs, ...(heal && { heal }) }
 }
 
 /** When its ttl is over, milliseconds since the epoch; undefined when it has none. */

@@ -1,5 +1,6 @@
 // Divides an experiment among the Testnets of one file. Each gets all faults, so that it knows their times. Pure.
 
+import type { TransferLimit } from '../api/bridge.ts'
 import type { RuleViolation } from '../api/errors.ts'
 import { bridgesOf, foreignUses, testnetsIn } from '../api/several-testnets.ts'
 import { blockIntervalOf, type Testnet } from '../api/testnet.ts'
@@ -14,7 +15,7 @@ import type { WorldName } from './abilities.ts'
 import { checkClientArguments } from './client-arguments.ts'
 import { expand, placements } from './expand.ts'
 import { plannedFacts } from './facts.ts'
-import { experimentOn } from './heal-time.ts'
+import { experimentOn, longestOpenMs } from './heal-time.ts'
 import { checkLossLimit } from './load.ts'
 
 /** A transfer takes a few rounds of its relayer, or must wait for finality. */
@@ -102,8 +103,10 @@ export function bridgesIn(experiment: ChaosExperiment, testnet: Testnet) {
   const timed = experiment.spec.faults.filter(fault => !typesIn(fault)[0]?.timeLimit)
   // A relayer that doubles its wait after each failure tries again at most as late again, and has a backlog.
   const backoffMs = Math.max(0, ...timed.map(({ duration = '0s' }) => milliseconds(duration)))
-  return bridgesOf(testnet).map(bridge => ({
-    ...bridge,
-    withinMs: bridge.within ? milliseconds(bridge.within) : Math.max(TRANSFER.leastMs, ...blocksMs) + backoffMs,
-  }))
+  const usualMs = Math.max(TRANSFER.leastMs, ...blocksMs)
+  return bridgesOf(testnet).map((bridge): typeof bridge & TransferLimit => {
+    if (bridge.within) return { ...bridge, withinMs: milliseconds(bridge.within) }
+    const mostMs = usualMs + longestOpenMs(experimentOn(experiment, testnet))
+    return { ...bridge, withinMs: usualMs + backoffMs, ...(mostMs > usualMs && { afterCut: { usualMs, mostMs } }) }
+  })
 }

@@ -49,6 +49,18 @@ test('after a reorg, the limit follows from how long its cut lasted, and not fro
   expect([reorg.withinMs, limitAfterFaultsMs(reorg)]).toEqual([30_000, afterCut(300)])
 })
 
+test('a written limit follows the cut of a reorg only with `mayGrow`', () => {
+  const faults = [{ name: 'fork', reorg: { depth: 6 } }]
+  const grown = healOf(cometbft, { faults, heal: { within: '60s', mayGrow: true } })
+  expect([limitAfterFaultsMs(grown, 1_000), limitAfterFaultsMs(grown) > 300_000]).toEqual([60_000, true])
+  expect(limitAfterFaultsMs(healOf(cometbft, { faults, heal: { within: '60s' } }))).toBe(60_000)
+})
+
+test('the cut of twins has a known length, so its limit is fixed', () => {
+  const { steps, withinMs } = healOf(cometbft, { faults: [{ name: 'both', duration: '60s', twins: {} }] })
+  expect([steps, withinMs]).toEqual([undefined, healOf(cometbft, { faults: [cut('60s')] }).withinMs])
+})
+
 function healOf(testnet: string, spec: object) {
   const experiment = JSON.stringify({
     apiVersion: 'trellis.dev/v1alpha1',

@@ -6,7 +6,7 @@ import { blockIntervalOf, type Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { resolveExperiment } from '../chaos/experiment/resolve.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
-import { traitsOf } from '../chaos/faults/table.ts'
+import { hasOpenLength, traitsOf } from '../chaos/faults/table.ts'
 import type { FaultTraits } from '../chaos/model/traits.ts'
 import { stopsNodes } from '../chaos/model/traits.ts'
 import type { Experiment, ExperimentFault } from '../chaos/model/values.ts'
@@ -26,12 +26,12 @@ const LENGTH_STEP = 1.2
 
 /**
  * The values of the experiment on this testnet. Where no votes make blocks final, it waits for that only if it says so. An experiment that
- * is portable, or does not set `heal.within`, gives clients of other projects the time that they need by their own timers.
+ * is portable, or does not fix `heal.within`, gives clients of other projects the time that they need by their own timers.
  */
 export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
   const written = resolveExperiment(document, isFinalByVotes(chainPromises(testnet).finality))
   const { portable, heal } = document.spec
-  if (heal.within !== undefined && !portable) return written
+  if (heal.within !== undefined && !portable && !heal.mayGrow) return written
   const values = portable ? fitToChain(written, testnet) : written
   const limitAfter = (lastsMs: number): number =>
     Math.max(values.heal.withinMs, neededMs(endingAfter(values, lastsMs), testnet))
@@ -49,20 +49,21 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   }
 }
 
-/** The `duration` of such a fault is only the most that it takes. */
-const endsWhenDone = ({ action }: ExperimentFault): boolean => traitsOf(action).ends === 'when-done'
-
 /** Returns the experiment as it goes if each fault that ends when it is done takes this long. */
 const endingAfter = (values: Experiment, lastsMs: number): Experiment => ({
   ...values,
   faults: values.faults.map(fault =>
-    endsWhenDone(fault) ? { ...fault, durationMs: Math.min(fault.durationMs ?? lastsMs, lastsMs) } : fault,
+    hasOpenLength(fault) ? { ...fault, durationMs: Math.min(fault.durationMs ?? lastsMs, lastsMs) } : fault,
   ),
 })
 
+/** Returns the longest time that a fault of open length may take; 0 without one. */
+export const longestOpenMs = ({ faults }: Experiment): number =>
+  Math.max(0, ...faults.filter(hasOpenLength).map(({ durationMs }) => durationMs ?? 0))
+
 /** Returns growing lengths up to the longest that such a fault can take. The runner, which knows no client, picks among them. */
-function possibleLengths({ faults }: Experiment): number[] {
-  const mostMs = Math.max(0, ...faults.filter(endsWhenDone).map(({ durationMs }) => durationMs ?? 0))
+function possibleLengths(values: Experiment): number[] {
+  const mostMs = longestOpenMs(values)
   const lengths: number[] = []
   for (let ms = 1_000; ms < mostMs; ms = Math.ceil((ms * LENGTH_STEP) / 1_000) * 1_000) lengths.push(ms)
   return mostMs > 0 ? [...lengths, mostMs] : []

@@ -25,7 +25,7 @@ export const healWithinMs = ({ heal }: Pick<ChaosExperiment['spec'], 'heal'>): n
  */
 export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes = true): Experiment {
   const { within: steadyWithin, samples: steadySamples, finalizing = finalizes, ...unreadSteady } = spec.steadyState
-  const { within: _, samples, lostBlocks, lostTransactions, observe, ...more } = spec.heal
+  const { within: _, mayGrow: _mayGrow, samples, lostBlocks, lostTransactions, observe, ...more } = spec.heal
   const { includedWithin, validators, ...unreadHeal } = more
   void ([unreadSteady, unreadHeal] satisfies Record<string, never>[])
   return {

@@ -250,6 +250,12 @@ export const experimentSpecSchema = z.strictObject({
         .describe(
           `Time limit from the end of the last fault, and of each stage, until all nodes have the same head. Default: \`${USUAL_HEAL_MS / 1_000}s\`, or longer if clients of other projects need more time to reconnect after these faults.`,
         ),
+      mayGrow: z
+        .boolean()
+        .optional()
+        .describe(
+          'With `true`, Trellis raises a written `within` as it raises the default. A search writes this for a `reorg`, whose length only the run shows. Default: `false`.',
+        ),
       samples: z
         .int()
         .min(2)

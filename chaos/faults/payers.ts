@@ -1,6 +1,6 @@
 // Names the accounts of the user from which a run spends, for its plan and its verdict. There is a text for each purpose.
 
-import type { RunRecord } from '../journal/record.ts'
+import type { RouteRecord, RunRecord } from '../journal/record.ts'
 import { maySpend } from '../model/load.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { ExperimentFault } from '../model/values.ts'
@@ -9,24 +9,21 @@ import { faultTypeOf } from './table.ts'
 /** Returns the payers that the files show. */
 export function plannedPayers(faults: readonly ExperimentFault[], testnet: TestnetFacts): string[] {
   const { load } = testnet
-  return withOtherPayers(maySpend(load) && !load.whyNoSending ? load.payers : undefined, faults, testnet)
+  const ofWorkload = maySpend(load) && !load.whyNoSending ? load.payers : undefined
+  return [...forWorkload(ofWorkload), ...(load.bridgePayers ?? []), ...forFaults(faults, testnet)]
 }
 
-/** Returns the payers of what the run has done. */
-export function recordedPayers({ experiment, testnet, workload, starts = [] }: RunRecord): string[] {
+/** Returns the payers of what the run has done on one chain. `routes` are those of the whole run. */
+export function recordedPayers(record: RunRecord, routes: readonly RouteRecord[]): string[] {
+  const { experiment, testnet, workload, starts = [] } = record
   const begun = experiment.faults.filter(({ name }) => starts.some(({ fault }) => fault === name))
-  // A wallet reports nobody if it only uses what the load between runs has taken.
-  const ofWorkload =
-    workload?.payers?.join(', ') ?? (workload?.sending && maySpend(testnet.load) ? testnet.load.payers : undefined)
-  return withOtherPayers(ofWorkload, begun, testnet)
+  const ofBridges = routes
+    .filter(({ from }) => from === testnet.name)
+    .flatMap(({ bridge, sends }) => sends.flatMap(({ payer }) => (payer ? `${payer}, for the bridge ${bridge}` : [])))
+  return [...forWorkload(workload?.payers?.join(', ')), ...new Set(ofBridges), ...forFaults(begun, testnet)]
 }
 
-const withOtherPayers = (
-  ofWorkload: string | undefined,
-  faults: readonly ExperimentFault[],
-  testnet: TestnetFacts,
-): string[] => [
-  ...(ofWorkload ? [`${ofWorkload}, for the workload`] : []),
-  ...(testnet.load.bridgePayers ?? []),
-  ...faults.flatMap(({ action }) => faultTypeOf(action).payers?.(action, testnet) ?? []),
-]
+const forWorkload = (payers: string | undefined): string[] => (payers ? [`${payers}, for the workload`] : [])
+
+const forFaults = (faults: readonly ExperimentFault[], testnet: TestnetFacts): string[] =>
+  faults.flatMap(({ action }) => faultTypeOf(action).payers?.(action, testnet) ?? [])

@@ -69,7 +69,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
     const { action } = compiled.fault
     return holdProcesses(compiled, run, {
       inject: (node, until) => run.processes.replace(node, until, action),
-      prolong: action.keep ? undefined : (node, until) => run.processes.prolongBuild(node, until),
+      prolong: action.keep ? undefined : (node, until) => run.processes.extendBuild(node, until),
       lift: async node => (action.keep ? undefined : await run.processes.restore(node)),
     })
   },

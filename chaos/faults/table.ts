@@ -103,6 +103,10 @@ export function writtenTraits(fault: ActionFields): FaultTraits {
   return type && fields?.success ? traitsOf(withAim(type.resolve(fields.data), fault)) : {}
 }
 
+/** Tells whether the `duration` of the fault is only the most that it takes. The cut of `twins` lasts for all of it. */
+export const hasOpenLength = ({ action }: { readonly action: ActionValues }): boolean =>
+  traitsOf(action).ends === 'when-done' && faultTypeOf(action).timeLimit !== undefined
+
 /** The kinds that may last until the end of the run. */
 export const lastingKinds = allFaultTypes.flatMap(({ kind, mayLast }) => (mayLast ? [kind] : []))
 

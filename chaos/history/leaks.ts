@@ -78,7 +78,7 @@ export function usageSeries(record: RunRecord): UsageSeries[] {
 export function findLeaks(history: RunHistory): { title: string; text: string }[] {
   const repeated = [...Map.groupBy(history.windows, ({ compiled }) => writtenName(compiled.fault))]
     .filter(([, windows]) => windows.length >= MIN_LEAK_REPETITIONS)
-    .map(([fault, windows]) => ({ fault, periods: timePhrasesOf(windows) }))
+    .map(([fault, windows]) => ({ fault, periods: periodsOf(windows) }))
   if (repeated.length === 0) return []
   const leaks = usageSeries(history.record).flatMap(({ title, kind, points }) => {
     const isMetric = kind === 'metric'
@@ -103,7 +103,7 @@ export function findLeaks(history: RunHistory): { title: string; text: string }[
 }
 
 /** Returns the time before the first repetition, and from each to the next. The last is as long as the one before. */
-function timePhrasesOf(windows: readonly Window[]): TimeSpan[] {
+function periodsOf(windows: readonly Window[]): TimeSpan[] {
   const ends = [...windows.map(({ from }) => from), 2 * windows.at(-1)!.from - windows.at(-2)!.from]
   return ends.map((to, index) => ({ from: ends[index - 1] ?? Number.NEGATIVE_INFINITY, to }))
 }

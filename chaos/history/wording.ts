@@ -17,8 +17,18 @@ interface TimedRun {
 }
 
 const timePhrases = {
-  withFaults: { before: 'before the faults', after: 'after the faults', afterLast: 'after the last fault' },
-  withoutFaults: { before: 'in the baseline', after: 'after the baseline', afterLast: 'after the baseline' },
+  withFaults: {
+    before: 'before the faults',
+    after: 'after the faults',
+    afterLast: 'after the last fault',
+    start: 'the first fault',
+  },
+  withoutFaults: {
+    before: 'in the baseline',
+    after: 'after the baseline',
+    afterLast: 'after the baseline',
+    start: 'the end of the baseline',
+  },
 }
 
 /** Returns the phrases for the two parts of a run that findings compare. */

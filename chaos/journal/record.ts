@@ -365,8 +365,10 @@ export const routeRecordSchema = z.object({
   to: node,
   withinMs: millis,
   hasTotals: z.boolean(),
-  /** `at`: when it began. */
-  sends: z.array(z.object({ at: millis, amount: z.int().optional(), failure: message.optional() })).max(MAX_TRANSFERS),
+  /** `at`: when it began. `payer`: the user's account that it has spent from. */
+  sends: z
+    .array(z.object({ at: millis, amount: z.int().optional(), payer: message.optional(), failure: message.optional() }))
+    .max(MAX_TRANSFERS),
   /** `at`: when it was requested. `source` and `destination`: the nodes that were read. `transfers` has only those that have changed. */
   readings: z
     .array(

@@ -1,5 +1,6 @@
 // The maximum length of an experiment's run. Pure.
 
+import type { TransferLimit } from '../../api/bridge.ts'
 import { hasRotation } from '../../api/promises.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
 import { type CompiledFault, endOf, untilHealOf } from './link-rules.ts'
@@ -167,12 +168,12 @@ export function sampleIntervalMs(
 /** Returns the experiments of a run's chains with `othersMs`. Each may heal only after the one before it, and a transfer that is sent then has its own time. */
 export function withWaitForOthers(
   parts: readonly Experiment[],
-  bridges: readonly { readonly withinMs: number }[],
+  bridges: readonly TransferLimit[],
 ): readonly Experiment[] {
   const [first, second] = parts
   if (!first || !second) return parts
   const healsMs = parts.reduce((sum, { heal }) => sum + limitAfterFaultsMs(heal), 0)
-  const transferMs = Math.max(0, ...bridges.map(({ withinMs }) => withinMs))
+  const transferMs = Math.max(0, ...bridges.map(({ withinMs, afterCut }) => Math.max(withinMs, afterCut?.mostMs ?? 0)))
   const othersMs = healsMs + 2 * transferMs + (first.heal.observeMs ?? 0)
   return parts.map(part => ({ ...part, othersMs }))
 }

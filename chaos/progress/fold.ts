@@ -24,6 +24,13 @@ const phaseNews: Readonly<Record<PhaseName, string>> = {
   done: 'judging the record',
 }
 
+const newsWithoutFaults: typeof phaseNews = {
+  ...phaseNews,
+  inject: 'the baseline is over',
+  heal: 'waiting for all nodes to agree',
+  observe: 'observing until the evidence suffices',
+}
+
 export class ProgressFold {
   readonly #record: RunRecord
   /** A script replaces its plan as it goes, but the plan still bounds the run. */
@@ -118,7 +125,8 @@ export class ProgressFold {
         ? { at: endedAt ?? injectedAt ?? plannedStart, text: `${fault} failed` }
         : { at: endedAt, text: `${fault} ends` },
     ])
-    const ofPhases = phases.map(({ phase, at }) => ({ at, text: phaseNews[phase] }))
+    const news = this.#planned.faults.length > 0 ? phaseNews : newsWithoutFaults
+    const ofPhases = phases.map(({ phase, at }) => ({ at, text: news[phase] }))
     // A fault often begins or ends in the same millisecond as its phase.
     return ofPhases
       .toSpliced(

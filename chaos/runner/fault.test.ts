@@ -86,7 +86,7 @@ async function runLasting(action: FaultAction, act: ActOnNodes) {
 test.each([
   [{ kind: 'kill' }, ['kill', 'kill', 'revive']],
   [{ kind: 'pause' }, ['pause', 'pause', 'resume']],
-  [{ kind: 'replace', args: [] }, ['restart', 'prolong', 'restore']],
+  [{ kind: 'replace', args: [] }, ['restart', 'extend-build', 'restore']],
 ] as const)('a lasting %j outlives its planned end, and always has an end of its own', async (action, expected) => {
   const calls: { action: string; until: number | undefined }[] = []
   const { window, end } = await runLasting(action, async (_, action, { until } = {}) => {
@@ -104,11 +104,25 @@ test.each([
 test('a renewal that fails leaves the end in the record, so that the judge sees the lapse', async () => {
   let refusals = 0
   const { window, end } = await runLasting({ kind: 'replace', args: [] }, async (_, action) => {
-    if (action === 'prolong') throw new Error(`refusal ${++refusals}`)
+    if (action === 'extend-build') throw new Error(`refusal ${++refusals}`)
     return { pid: 1 }
   })
   const firstEnd = window.plannedEnd
   await expect.poll(() => refusals, { timeout: 5_000 }).toBeGreaterThan(1)
+  await end()
+  expect(window.plannedEnd).toBe(firstEnd)
+})
+
+test('a renewal that arrives after the end of the lease is not recorded', async () => {
+  const renewed = Promise.withResolvers<void>()
+  const { window, end } = await runLasting({ kind: 'replace', args: [] }, async (_, action) => {
+    if (action !== 'extend-build') return { pid: 1 }
+    await expect.poll(() => Date.now(), { timeout: 5_000 }).toBeGreaterThan(window.plannedEnd + 100)
+    setImmediate(renewed.resolve)
+    return { pid: null }
+  })
+  const firstEnd = window.plannedEnd
+  await renewed.promise
   await end()
   expect(window.plannedEnd).toBe(firstEnd)
 })

@@ -59,6 +59,8 @@ export class LastingLeases {
       const next = now() + lastsMs
       try {
         await prolong(node, next + ALLOWANCE_MS)
+        // The old lease may have ended before the new one arrived.
+        if (now() > end) return
         end = next
       } catch {
         await pause(renewMs, signal)

@@ -4,6 +4,7 @@ import { mergeRanImages } from '../../api/ran-images.ts'
 import { compile } from '../faults/compile.ts'
 import type { LiveTestnet } from '../faults/fault-run.ts'
 import { historyOf } from '../faults/history-of.ts'
+import { hasOpenLength } from '../faults/table.ts'
 import { type Halt, haltsOf } from '../history/halts.ts'
 import { neverUpgraded, type RunHistory } from '../history/history.ts'
 import type { RunRound } from '../history/rounds.ts'
@@ -152,12 +153,17 @@ export class Session implements LiveTestnet {
     if (this.experiment.heal.steps) this.#setHealLimit(this.experiment)
   }
 
-  #setHealLimit(experiment: Experiment): void {
+  /** The longest time that a fault of open length has lasted so far. */
+  get measuredCutMs(): number {
     const lengths = this.record.windows.flatMap(({ fault, injectedAt, liftedAt }) => {
-      const isOpenEnded = this.compiled.some(each => each.fault.name === fault && each.traits.ends === 'when-done')
+      const isOpenEnded = this.compiled.some(each => each.fault.name === fault && hasOpenLength(each.fault))
       return isOpenEnded && injectedAt !== null && liftedAt !== null ? liftedAt - injectedAt : []
     })
-    const withinMs = healLimitMs(experiment, this.testnet, Math.max(0, ...lengths))
+    return Math.max(0, ...lengths)
+  }
+
+  #setHealLimit(experiment: Experiment): void {
+    const withinMs = healLimitMs(experiment, this.testnet, this.measuredCutMs)
     this.experiment = { ...experiment, heal: { ...experiment.heal, withinMs } }
     this.recorder.set({ experiment: this.experiment })
   }

@@ -85,9 +85,9 @@ export class Processes {
   }
 
   /** Moves the end of the node's other build. */
-  prolongBuild(node: string, until: number): Promise<void> {
+  extendBuild(node: string, until: number): Promise<void> {
     const end = this.#delayed(until)
-    return this.#next(node, async () => void (await this.#act(node, 'prolong', { until: end() })))
+    return this.#next(node, async () => void (await this.#act(node, 'extend-build', { until: end() })))
   }
 
   restore(node: string): Promise<void> {

@@ -187,13 +187,19 @@ export function openFindings(history: RunHistory): Finding['id'][] {
 export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict {
   const { name } = record.testnet
   const chains = chainHistories(record)
-  const verdicts = [...chains].map(([testnet, history]) => judgeChain(history, testnet === name ? own : []))
+  const verdicts = [...chains].map(([testnet, history]) =>
+    judgeChain(history, testnet === name ? own : [], record.routes),
+  )
   const bridges = checkBridges(record.routes ?? [], chains).flatMap(result => findingOf(result) ?? [])
   return combineVerdicts(name, verdicts, bridges)
 }
 
 /** Returns the verdict on one chain of a run. */
-export function judgeChain(history: RunHistory, own: readonly Finding[] = []): Verdict {
+export function judgeChain(
+  history: RunHistory,
+  own: readonly Finding[] = [],
+  routes: RunRecord['routes'] = [],
+): Verdict {
   const { record } = history
   const results = [
     ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),
@@ -218,7 +224,7 @@ export function judgeChain(history: RunHistory, own: readonly Finding[] = []): V
   const known = results.flatMap(knownFinds)
   const untestedNodes = untestedNewcomers(history)
   const caveats = caveatsOf({ known, gaps, untestedNodes })
-  const payers = recordedPayers(record)
+  const payers = recordedPayers(record, routes)
   const findings = [
     ...judged.flatMap(result => findingOf(result) ?? []),
     ...own.map((finding): Finding => {

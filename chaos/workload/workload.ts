@@ -2,6 +2,7 @@
 
 import type { Operation } from '../../api/operations.ts'
 import type { Wallet, WalletPreparation, WalletTerms } from '../../api/wallet.ts'
+import { whyNotPermitted } from '../../api/wallet.ts'
 import { MAX_PAYERS } from '../../api/wallet-calls.ts'
 import { pause } from '../../foundation/pause.ts'
 import { fastRng } from '../../foundation/random.ts'
@@ -238,7 +239,11 @@ export class Workload {
       known.terms = await known.wallet.terms()
       this.#obstacles.delete(node)
       if (known.terms.whyNoSending === undefined || this.#light.has(node)) return
-      if (!this.#findNodes().some(canSend)) this.#obstacles.set(node, { whyNoSending: known.terms.whyNoSending })
+      const { load } = this.#parts.record.testnet
+      // The user would otherwise learn of the permission only after the first fix.
+      const permission = load.payers && !maySpend(load) ? `. Also, ${whyNotPermitted(load.payers)}` : ''
+      const whyNoSending = known.terms.whyNoSending + permission
+      if (!this.#findNodes().some(canSend)) this.#obstacles.set(node, { whyNoSending })
     } catch (error) {
       const whyUnsent = `the wallet of ${node} does not answer: ${reasonOf(error)}`
       this.#obstacles.getOrInsert(node, { whyUnsent })

@@ -1,8 +1,8 @@
-import type { BridgeRoute, BridgeSettings } from '../../api/bridge.ts'
+import type { BridgeRoute, BridgeSettings, TransferLimit } from '../../api/bridge.ts'
 import type { Exec } from '../../foundation/exec.ts'
 import { describedRoute } from '../checks/bridge.ts'
 
-type Bridge = BridgeSettings & Pick<BridgeRoute, 'from' | 'to'> & { readonly withinMs: number }
+type Bridge = BridgeSettings & Pick<BridgeRoute, 'from' | 'to'> & TransferLimit
 
 /** Returns the directions of all bridges. `commandsOf` gets the name of one. CosmJS is large, so it is loaded only for `ibc`. */
 export async function openRoutes(bridges: readonly Bridge[], commandsOf: (bridge: string) => Exec) {
@@ -14,6 +14,7 @@ export async function openRoutes(bridges: readonly Bridge[], commandsOf: (bridge
       route,
       bridge: bridge.name,
       withinMs: bridge.withinMs,
+      afterCut: bridge.afterCut,
     })),
   )
 }

@@ -146,7 +146,7 @@ export class SupervisedContainer implements SupervisedHandle {
   act(action: NodeAction, { build, ...options }: ActionOptions = {}): Promise<ProcessAct> {
     return this.#inTurn(async () => {
       if (build || action === 'restore') return await this.#swap(build, options.until)
-      if (action === 'prolong') {
+      if (action === 'extend-build') {
         if (this.#builds.other) this.#leases.keep('build', undefined, options.until)
         return { pid: null }
       }

@@ -130,7 +130,7 @@ export function podNode(
       if (action === 'revive' || action === 'resume') return await undo(action)
       if (action === 'restore') return await restore()
       // In a pod, another build lasts until `endsBy` from the start.
-      if (action === 'prolong') return noProcess
+      if (action === 'extend-build') return noProcess
       if (how === 'pod') return await replacePod(options.wipe)
       if (build) return await replace(build)
       await untilStarted()

@@ -30,7 +30,7 @@ export interface HoldMoves {
   /** Makes the next start run the node's own build, and returns whether it had another. */
   dropOtherBuild?(): boolean
   /** Moves the end of another build, if the node has one. */
-  prolongOtherBuild?(until: number | undefined): void
+  extendOtherBuild?(until: number | undefined): void
   /** True if something that outlives this process ends each hold, so that no timer runs here. */
   readonly endsElsewhere?: boolean
 }
@@ -107,8 +107,8 @@ export class NodeHold {
       case 'restore':
         if (!this.#moves.dropOtherBuild?.() || was === 'down') return noProcess
         return await this.#act('restart', { was })
-      case 'prolong':
-        this.#moves.prolongOtherBuild?.(until)
+      case 'extend-build':
+        this.#moves.extendOtherBuild?.(until)
         return noProcess
       default:
         throw new Error(`there is no action ${JSON.stringify(action satisfies never)}`)

@@ -170,6 +170,8 @@ async function supervise(
     stop: force => node.stop(force),
     user: () => `${process.getuid!()}:${process.getgid!()}`,
     async act(action, options) {
+      // Both callers keep that end outside the container.
+      if (action === 'extend-build') throw new Error('the supervisor of a container cannot move the end of a build')
       const missed = options?.wipe && whyWipeMisses({ dataDir, dataPaths, sharedPaths }, node.life?.roots ?? [])
       if (missed) throw new Error(missed)
       const other = options?.build && otherCommandSchema.parse(options)

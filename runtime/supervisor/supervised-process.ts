@@ -95,7 +95,7 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
     freeze: ({ until }) => this.#freeze(until),
     thaw: () => this.#thaw(),
     dropOtherBuild: () => this.#dropOtherBuild(),
-    prolongOtherBuild: until => this.setBuild(this.#otherBuild, until),
+    extendOtherBuild: until => this.setBuild(this.#otherBuild, until),
   })
   /** Ends another build, unless an action that is under way replaces it. */
   readonly #leases = new LeaseKeeper({

@@ -19,10 +19,10 @@ import { whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
 import type { StoragePromises } from '../../chaos/faults/choices.ts'
 import { tenthsText } from '../../chaos/faults/choices.ts'
 import { compile } from '../../chaos/faults/compile.ts'
-import { faultTypeOf } from '../../chaos/faults/table.ts'
+import { faultTypeOf, hasOpenLength } from '../../chaos/faults/table.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
 import { type CompiledFault, endOf } from '../../chaos/model/link-rules.ts'
-import { limitAfterFaultsMs, usualSteadyMs } from '../../chaos/model/run-length.ts'
+import { usualSteadyMs } from '../../chaos/model/run-length.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { findGapObstacles } from '../../chaos/verdict/foresight.ts'
@@ -174,18 +174,22 @@ export const whyNotPromised = ({ chains }: PlannedCandidate): string | undefined
 export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefined =>
   whyNotPromised(planned) ?? planned.warnings[0]?.text
 
+const longestStageMs = (faults: readonly CompiledFault[]): number =>
+  Math.max(0, ...stagesOf(faults).map(stage => endOf(stage) - Math.min(...stage.map(({ fault }) => fault.atMs))))
+
 /** Returns the candidate with time limits in which a healthy network recovers from its faults. `given`: the user's, which win. */
 export function withPromisedLimits(planned: PlannedCandidate, given: Partial<WrittenExperiment['spec']>): Candidate {
   const { candidate, documents, faults, testnet: facts } = planned
   const stages = stagesOf(faults)
-  const spanMs = Math.max(0, ...stages.map(stage => endOf(stage) - Math.min(...stage.map(({ fault }) => fault.atMs))))
+  // The run raises the limit for these, when it has measured them.
+  const fixed = faults.filter(({ fault }) => !hasOpenLength(fault))
   const neededMs = (changes: Partial<ChaosExperiment['spec']>): number => {
     const { spec } = documents.experiment
     const unlimited = { ...spec, heal: { ...spec.heal, within: undefined }, ...changes }
-    return limitAfterFaultsMs(experimentOn({ ...documents.experiment, spec: unlimited }, documents.testnet).heal)
+    return experimentOn({ ...documents.experiment, spec: unlimited }, documents.testnet).heal.withinMs
   }
   // A node may not have reached its peers between the faults either, and its backoff has then grown all the time.
-  const silence = { name: 'all', duration: tenthsText(spanMs), pause: { stagger: '0s' } }
+  const silence = { name: 'all', duration: tenthsText(longestStageMs(fixed)), pause: { stagger: '0s' } }
   const extraMs = Math.max(
     0,
     ...stages.map(stage =>
@@ -198,13 +202,14 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
   const healMs = Math.max(
     neededMs({}),
     neededMs({ faults: [silence] }),
-    USUAL_HEAL_MS + Math.min(spanMs, USUAL_HEAL_MS),
+    USUAL_HEAL_MS + Math.min(longestStageMs(faults), USUAL_HEAL_MS),
     HEAL_BLOCKS * longestIntervalMs(facts, USUAL_STEADY_MS),
   )
   const steadyMs = usualSteadyMs(facts)
   const inFives = (ms: number, mostMs: number): string => tenthsText(Math.min(mostMs, Math.ceil(ms / 5_000) * 5_000))
   const heal = {
     within: inFives(healMs + extraMs, 7_200_000),
+    ...(fixed.length < faults.length && given.heal?.within === undefined && { mayGrow: true }),
     ...given.heal,
     // Such a chain does not say for how long a validator may be away.
     ...(facts.validators === 'changing' && { validators: { leave: 'allowed' as const, ...given.heal?.validators } }),

@@ -381,6 +381,13 @@ test.each<[string, Parameters<typeof searchOf>[1], string[]]>([
   expect(all.map(({ isReduced }) => isReduced)).toEqual(sizes.map(size => size !== '11 50'))
 })
 
+test('the limit after a drawn reorg is left to grow with its cut, unless the user has set one', () => {
+  const healOf = (limits = {}) =>
+    searchOf(miners(4), { faults: ['reorg'], limits }).plan.draw(0)!.candidate.experiment.spec.heal
+  expect(healOf()).toMatchObject({ mayGrow: true })
+  expect(healOf({ heal: { within: '7s' } })).toEqual({ within: '7s' })
+})
+
 test("the user's limits win over those that follow from the faults", () => {
   const limits = { heal: { within: '7s', lostBlocks: 3 } }
   const { spec } = searchOf(miners(4), { limits }).plan.draw(0)!.candidate.experiment

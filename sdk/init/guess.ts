@@ -154,7 +154,9 @@ function testnetLines(
       ([field, value]) => `  ${field}: ${inline(value)} # guessed: from the API`,
     ),
     ...(payers
-      ? [`  load: { rate: 5 } # guessed: Trellis may spend from ${payers}; without this line it sends nothing`]
+      ? [
+          `  load: { rate: 5 } # guessed: Trellis may spend from ${payers}; without this line it takes nothing from there`,
+        ]
       : []),
     ...(groups.some(line => line.endsWith('# client:'))
       ? [

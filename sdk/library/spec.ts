@@ -1921,7 +1921,7 @@ export interface TestnetDocument {
        */
       to?: string
       /**
-       * Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault. A duration, from `1s` to `2h`.
+       * Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault, or the time that the cut of a `reorg` has lasted. A duration, from `1s` to `2h`.
        */
       within?: string
       /**
@@ -3419,6 +3419,10 @@ export interface ExperimentDocument {
        * Time limit from the end of the last fault, and of each stage, until all nodes have the same head. Default: `30s`, or longer if clients of other projects need more time to reconnect after these faults. A duration, from `1s` to `2h`.
        */
       within?: string
+      /**
+       * With `true`, Trellis raises a written `within` as it raises the default. A search writes this for a `reorg`, whose length only the run shows. Default: `false`.
+       */
+      mayGrow?: boolean
       /**
        * Number of consecutive samples in which all nodes must agree before the network counts as healed. Default: `4`. From 2 to 100.
        */

@@ -214,7 +214,7 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     const wallet = new EthereumWallet({ client: { speaks: { url } }, genesisHash: zeroHash } as never, [
       ...'abcdefghijklmnop',
     ])
-    await expect.poll(() => wallet.prepare({}), patiently).toEqual({ state: 'ready' })
+    await expect.poll(() => wallet.prepare({}), patiently).toMatchObject({ state: 'ready' })
     return wallet
   }
 

@@ -44,7 +44,7 @@ async function expectInclusion(cli: CommandLine): Promise<void> {
   const url = sidecarUrl(cli, 'node-0')
   const wallet = walletOf(cli)
   await expect.poll(async () => (await getJson(`${url}/status`)).head.height, patiently).toBeGreaterThan(0)
-  await expect.poll(() => wallet.prepare!({}), patiently).toEqual({ state: 'ready' })
+  await expect.poll(() => wallet.prepare!({}), patiently).toMatchObject({ state: 'ready' })
   const [sent] = await wallet.send({ run: 'a', payloadBytes: 0, orders: [{ serial: 1, account: 0 }] })
   expect(sent).toMatchObject({ outcome: 'ok' })
   const id = (sent as SentTransaction).id!

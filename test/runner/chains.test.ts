@@ -8,11 +8,16 @@ import { API_VERSION } from '../../api/metadata.ts'
 import { joinTestnets } from '../../api/several-testnets.ts'
 import { testnetSchema } from '../../api/testnet.ts'
 import { experimentSchema, type FaultSpec } from '../../chaos/experiment/schema.ts'
+import type { JournalEntry } from '../../chaos/journal/entries.ts'
+import { RecordFold } from '../../chaos/journal/fold.ts'
 import { journalInto, parseJournal } from '../../chaos/journal/lines.ts'
+import { RouteWatch } from '../../chaos/runner/chains/route-watch.ts'
 import { recordExperiment } from '../../chaos/runner/chains/run.ts'
+import type { Session } from '../../chaos/runner/session.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { Script } from '../../sdk/script.ts'
 import { resolveRun } from '../../testnet/experiment-parts.ts'
+import { runWith } from '../fixtures/chaos/record-changes.ts'
 import { startToyNetwork, ToyNetwork } from './toy-network.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
@@ -96,6 +101,24 @@ test('a script cuts one chain and then the other, and the run is judged as a fil
   expect(record.others?.[0]?.experiment.faults).toMatchObject(times)
   expect(record.routes?.[0]?.withinMs).toBeCloseTo(62_000, -3)
   expect(judge(record).reason).toMatch(/^toy and hub are healthy; \d+ transfers from toy to hub arrived once/)
+})
+
+test.each([
+  [{}, 160_000],
+  [{ within: '20s' }, 20_000],
+])('with %j, a transfer after a reorg whose cut lasted 100 s has %d ms', (fields, expectedMs) => {
+  const testnet = joinTestnets([
+    testnetOf('toy', { bridges: [{ name: 'way', to: 'hub', ...fields }] }),
+    testnetOf('hub'),
+  ])
+  const spec = { testnet: 'toy', faults: [{ name: 'fork', reorg: { depth: 6 } }] }
+  const { bridges } = resolveRun(experimentSchema.parse(documentOf('ChaosExperiment', 'reorg', spec)), testnet)
+  const { withinMs, afterCut } = bridges[0]!
+  const fold = new RecordFold({ kind: 'run', record: runWith() } as JournalEntry)
+  const session = { record: fold.record, recorder: { append: (entry: JournalEntry) => fold.apply(entry) } } as Session
+  const watch = new RouteWatch(session, { bridge: 'way', withinMs, afterCut, route: instantRoute() }, new Map())
+  watch.allowForCut(100_000)
+  expect(watch.record.withinMs).toBe(expectedMs)
 })
 
 test('a fault on a testnet that the run lacks ends the script, and lifts the faults of all chains', async () => {

@@ -61,7 +61,7 @@ export function replayFigure(history: RunHistory, branches: BranchHistory, axis:
     textElement(
       'p',
       { class: 'note' },
-      `Click the slider, or use the arrow keys. Its coloured part is the time of the faults. Nodes are placed by ${cuts.length > 0 ? 'their side of the cut' : 'region'}, and have the colours and names of the first chart.`,
+      `Click the slider, or use the arrow keys.${history.windows.length > 0 ? ' Its coloured part is the time of the faults.' : ''} Nodes are placed by ${cuts.length > 0 ? 'their side of the cut' : 'region'}, and have the colours and names of the first chart.`,
     ),
   )
 }

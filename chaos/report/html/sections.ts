@@ -5,6 +5,7 @@ import { plural, span } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { findLeaks, usageSeries } from '../../history/leaks.ts'
 import { trafficSeriesOf } from '../../history/traffic.ts'
+import { timePhrasesOf } from '../../history/wording.ts'
 import type { BranchHistory } from '../../model/branch-history.ts'
 import { namedMetrics } from '../../model/limits.ts'
 import type { TimeAxis } from './axes.ts'
@@ -42,7 +43,7 @@ export function headsSection(
       hasCrash: crashedProcesses(history).length > 0,
     }),
     note(
-      `A branch is named by its first block after the fork. Blue is the chain that all nodes share. Times on the charts count from the first fault.${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
+      `A branch is named by its first block after the fork. Blue is the chain that all nodes share. Times on the charts count from ${timePhrasesOf(history).start}.${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
     ),
   )
 }
@@ -105,7 +106,12 @@ export function reorgSection(history: RunHistory, limit: number | undefined): st
   const picture = reorgChart(reorgs, limit)
   return figure(
     'Reorg depth',
-    picture ?? textElement('p', {}, 'No node had a reorg since the faults began.'),
+    picture ??
+      textElement(
+        'p',
+        {},
+        `No node had a reorg since ${history.record.experiment.faults.length > 0 ? 'the faults began' : 'the baseline'}.`,
+      ),
     note(limit === undefined ? 'No limit was set.' : `The limit is ${plural(limit, 'block')}.`),
   )
 }

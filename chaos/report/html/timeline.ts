@@ -7,6 +7,7 @@ import { plural, utcTimeText } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { truncated } from '../../../foundation/truncated.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { timePhrasesOf } from '../../history/wording.ts'
 import { logEntriesOf, type NewKind } from '../log-kinds.ts'
 import { tellingLines } from '../telling-lines.ts'
 import { type RunEntry, runTimelineOf } from '../timeline.ts'
@@ -62,7 +63,8 @@ export function timelineParts(
   const kinds = tellingLines(log, history.record, KINDS.shown, lead)
   const rowOfKind = ({ at, node, text }: NewKind): number =>
     rowAt(at, entry => entry.node === node && text.startsWith(entry.text.split('\n', 1)[0]!))
-  const moment = lead?.at !== undefined ? 'the first bad moment' : history.faults ? 'the first fault' : 'the end'
+  const { start } = timePhrasesOf(history)
+  const moment = lead?.at !== undefined ? 'the first bad moment' : history.faults ? start : 'the end'
   const notes = [
     logs.length === 0 && 'This report has no logs of the nodes.',
     entries.length < all.length && `${all.length - entries.length} entries far from ${moment} did not fit in.`,
@@ -82,7 +84,7 @@ export function timelineParts(
         element(
           'p',
           { class: 'note' },
-          '<span id="matches"></span> Times are UTC, and seconds from the first fault. Click a row to see all of it, or the chart to move there. ',
+          `<span id="matches"></span> Times are UTC, and seconds from ${start}. Click a row to see all of it, or the chart to move there. `,
           link(opening, `Back to ${moment}`),
         ),
       ),
@@ -91,7 +93,7 @@ export function timelineParts(
         { class: 'excerpt' },
         ...excerptOf(entries, at).map(entry => `\n${rowHtml(rowOf(entry), zero)}`),
         note(
-          `An excerpt around ${moment}. Times are UTC, and seconds from the first fault. A browser with scripts shows all.`,
+          `An excerpt around ${moment}. Times are UTC, and seconds from ${start}. A browser with scripts shows all.`,
         ),
       ),
       ...notes.flatMap(text => (text ? note(text) : [])),
@@ -200,12 +202,12 @@ function filters({ names }: RunHistory, entries: readonly RunEntry[]): string {
 }
 
 function newKindsSection(
-  { injecting }: RunHistory,
+  { injecting, record }: RunHistory,
   kinds: readonly NewKind[],
   rowOfKind: (kind: NewKind) => number,
 ): string {
   const title = Number.isFinite(injecting)
-    ? 'Kinds of log lines that are new since the first fault'
+    ? `Kinds of log lines that are new since ${timePhrasesOf({ record }).start}`
     : 'Kinds of log lines'
   if (kinds.length === 0) return section(title, note('There is none. The timeline has all lines.'))
   const items = kinds.slice(0, KINDS.listed).map(kind => {

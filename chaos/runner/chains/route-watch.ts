@@ -9,6 +9,7 @@ import {
   MAX_TRANSFERS,
   type RouteEnds,
   type Transfer,
+  type TransferLimit,
 } from '../../../api/bridge.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { truncated } from '../../../foundation/truncated.ts'
@@ -31,7 +32,7 @@ export interface RouteEnd {
 
 type EndNodes = Readonly<Record<'source' | 'destination', string>>
 
-export interface WatchedRoute extends Pick<RouteRecord, 'bridge' | 'withinMs'> {
+export interface WatchedRoute extends Pick<RouteRecord, 'bridge'>, TransferLimit {
   readonly route: BridgeRoute
 }
 
@@ -43,17 +44,26 @@ export class RouteWatch {
   readonly #route: BridgeRoute
   readonly #ends: readonly [RouteEnd, RouteEnd]
   readonly #number: number
+  readonly #afterCut: TransferLimit['afterCut']
   #known = new Map<string, Transfer>()
 
   /** `first`: the session whose journal has the whole run. */
-  constructor(first: Session, { route, ...facts }: WatchedRoute, chains: ReadonlyMap<string, RouteEnd>) {
+  constructor(first: Session, { route, afterCut, ...facts }: WatchedRoute, chains: ReadonlyMap<string, RouteEnd>) {
     const { from, to, hasTotals } = route
     first.recorder.append({ kind: 'route', route: { ...facts, from, to, hasTotals, sends: [], readings: [] } })
     this.#number = first.record.routes!.length - 1
     this.record = first.record.routes![this.#number]!
     this.#first = first
     this.#route = route
+    this.#afterCut = afterCut
     this.#ends = [chains.get(from)!, chains.get(to)!]
+  }
+
+  /** Raises the limit of a transfer for a relayer that has backed off during a cut of this measured length. */
+  allowForCut(cutMs: number): void {
+    const withinMs = this.#afterCut ? this.#afterCut.usualMs + cutMs : 0
+    if (withinMs > this.record.withinMs)
+      this.#first.recorder.append({ kind: 'route-limit', route: this.#number, withinMs })
   }
 
   /** Resolves when the signal has aborted. */
@@ -79,7 +89,9 @@ export class RouteWatch {
     const at = now()
     const amount = FIRST_AMOUNT + sends.length
     const ends = this.#endsAt(this.#chooseNodes(), signal)
-    const outcome = await this.#route.send({ amount, isUrgent }, ends).then(() => ({}), failureOf)
+    const outcome = await this.#route
+      .send({ amount, isUrgent }, ends)
+      .then(() => ({ payer: this.#route.payer?.(ends) }), failureOf)
     if (!signal.aborted) recorder.append({ kind: 'route-send', route: this.#number, send: { at, amount, ...outcome } })
   }
 

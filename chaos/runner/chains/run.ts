@@ -267,9 +267,15 @@ class Run {
     return !late
   }
 
+  #allowForCuts(): void {
+    const cutMs = Math.max(...this.#sessions.map(({ measuredCutMs }) => measuredCutMs))
+    for (const watch of this.#watches) watch.allowForCut(cutMs)
+  }
+
   /** Returns a route that is not done within its time; undefined when all are. */
   async #awaitRoutes(message: string, isDone: (watch: RouteWatch) => boolean): Promise<RouteWatch | undefined> {
     if (this.#watches.length === 0) return undefined
+    this.#allowForCuts()
     const { now, signal } = this.#first
     const deadline = now() + Math.max(0, ...this.#watches.map(({ record }) => record.withinMs))
     await this.#waitFor(message, () => this.#watches.every(isDone), deadline, signal)
@@ -298,6 +304,7 @@ class Run {
 
   /** Resolves when a longer wait would change nothing between the chains. */
   async #untilSettled(signal: AbortSignal): Promise<void> {
+    this.#allowForCuts()
     const { now } = this.#first
     const latest = (this.#first.enteredAt('heal') ?? now()) + this.#othersMs
     if (!signal.aborted)

@@ -68,6 +68,13 @@ const twoChains = (routes: RouteRecord[], onHub = all(), onZone = all()): RunRec
   routes,
 })
 
+test('the verdict names the account of a bridge only if it has paid for a transfer', () => {
+  const payersWith = (...sends: RouteRecord['sends']) => judge(twoChains([{ ...route({}), sends }])).payers
+  const paid = { at: 24_000, amount: 5, payer: 'cosmos1abc' }
+  expect(payersWith(paid, paid)).toEqual(['cosmos1abc, for the bridge way (hub)'])
+  expect(payersWith({ at: 24_000, failure: 'refused' })).toBeUndefined()
+})
+
 function outcomeOf(record: RunRecord): string {
   const { result, reason } = judge(record)
   return `${result}: ${reason}`

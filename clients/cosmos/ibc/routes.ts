@@ -28,6 +28,7 @@ export function ibcRouteOpener() {
         from,
         to,
         hasTotals: true,
+        payer: ({ source }) => transferAccount(source).address,
         async send({ amount, isUrgent }, ends) {
           const [channel] = await channelsOf(ends)
           const timeoutMs = isUrgent

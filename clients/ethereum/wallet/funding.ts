@@ -74,10 +74,12 @@ export class EthereumFunding {
     ])
     const cost = gas * offer.price + LEAST_COST_WEI
     const poor = senders.filter((_, index) => balances[index]! < 2n * cost)
-    if (poor.length === 0) return { state: 'ready' }
+    // The workload lives on what the treasury has shared out, also in an earlier run.
+    const paid = funds > 0n && { payers: [`Trellis' treasury ${treasury.address}`] }
+    if (poor.length === 0) return { state: 'ready', ...paid }
     const calls = await this.#plan(poor, { funds, cost, price: offer.price, isFirst: nonce === 0n })
     if (calls.some(({ to }) => to)) return await this.#sendAll(treasury, nonce, calls, offer)
-    if (poor.length < senders.length) return { state: 'ready' }
+    if (poor.length < senders.length) return { state: 'ready', ...paid }
     const drawn = await this.#draw(offer, cost, request)
     if (drawn.state === 'waiting' || offer.price > 0n) return drawn
     // On a free chain the workload can do without money.

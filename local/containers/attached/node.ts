@@ -90,6 +90,8 @@ export class AttachedContainer extends AttachedNode {
   override async act(action: NodeAction, { until = 0 }: ActionOptions = {}): Promise<ProcessAct> {
     if (action === 'kill' || action === 'pause') return await this.#begin(action, until)
     if (action === 'restart') return await this.#restart()
+    if (action === 'restore') return { pid: null }
+    if (action !== 'resume' && action !== 'revive') throw new Error(`an attached container has no action ${action}`)
     if (this.#hold?.how === (action === 'resume' ? 'pause' : 'kill')) await this.#release()
     return { pid: null }
   }

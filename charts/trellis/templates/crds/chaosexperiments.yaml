@@ -1365,6 +1365,9 @@ spec:
                           message: must be at least 1s
                         - rule: duration(self) <= duration('2h')
                           message: must be at most 2h
+                    mayGrow:
+                      description: "With `true`, Trellis raises a written `within` as it raises the default. A search writes this for a `reorg`, whose length only the run shows. Default: `false`."
+                      type: boolean
                     samples:
                       description: "Number of consecutive samples in which all nodes must agree before the network counts as healed. Default: `4`. From 2 to 100."
                       type: integer

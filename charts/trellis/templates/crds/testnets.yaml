@@ -3458,7 +3458,7 @@ spec:
                         minLength: 1
                         maxLength: 63
                       within:
-                        description: "Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault. A duration, from `1s` to `2h`."
+                        description: "Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault, or the time that the cut of a `reorg` has lasted. A duration, from `1s` to `2h`."
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
