@@ -83,6 +83,8 @@ export const answerCheckSchema = z.object({
   agreed: count,
   differed: count.optional(),
   omitted: count.optional(),
+  /** The node has restarted, and more of its old blocks are still to be asked about. */
+  isReviewing: z.literal(true).optional(),
   /** Why the node could not be asked about any block in the whole run. */
   problem: line.optional(),
   /** Examples of each sort of difference, also of those that are allowed. */
@@ -96,6 +98,12 @@ export const answerCheckSchema = z.object({
     .max(MAX_LISTED)
     .optional(),
 })
+
+/** Whether an error says that the node is set up without this method, index or past state. */
+export const saysSwitchedOff = (error: string): boolean =>
+  /method.*not (found|exist|allowed)|(no such|unknown) method|unsupported|not (support|available|implement|enabled|persist)|disabled|unavailable|txindex|prun|histor|missing trie node|no longer/i.test(
+    error,
+  )
 
 export type SurveyRequest = z.infer<typeof surveyRequestSchema>
 export type SurveyResult = z.infer<typeof surveyResultSchema>

@@ -47,8 +47,8 @@ export const fieldOf = ({ path }: AnswerDifference): string => path.replaceAll(/
 /** Returns both values as text. Long ones begin shortly before their first difference. */
 export function shownValues({ first, second }: AnswerDifference): string[] {
   if (Array.isArray(first) && Array.isArray(second)) return [first, second].map(it => `a list of ${it.length}`)
-  const one = JSON.stringify(first) ?? 'missing'
-  const other = JSON.stringify(second) ?? 'missing'
+  const one = JSON.stringify(first) ?? 'no such field'
+  const other = JSON.stringify(second) ?? 'no such field'
   let alike = 0
   while (alike < one.length && one[alike] === other[alike]) alike++
   const from = alike < MAX_SHOWN_CHARS - 4 ? 0 : alike - MAX_SHOWN_CHARS / 4

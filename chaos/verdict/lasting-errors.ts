@@ -33,6 +33,8 @@ export interface RequestKind {
   readonly nameOfMost?: string
   /** One answer shows that a restarted process is ready for all such requests. */
   readonly needsNoIndex?: boolean
+  /** The groups that owe it although none of their nodes has ever answered it. */
+  readonly owedBy?: readonly (string | undefined)[]
   /** The longest time for which a request may fail, and the field that sets it. By default that is `respondsWithin`. */
   readonly within?: { readonly ms: number; readonly field: string }
 }
@@ -59,7 +61,7 @@ export function judgeLastingErrors(history: RunHistory, tries: readonly Try[], k
   if (!tries.some(({ failed }) => failed)) return []
   const answered = tries.filter(({ failed }) => !failed)
   const groupOf = (node: string) => history.nodeOf(node)?.group
-  const offering = new Set(answered.map(({ node }) => groupOf(node)))
+  const offering = new Set([...answered.map(({ node }) => groupOf(node)), ...(kind.owedBy ?? [])])
   const counted = tries.filter(({ reason = '' }) => !isRateLimit(reason)).sort((a, b) => a.start - b.start)
   return [...Map.groupBy(counted, ({ node }) => node)].flatMap(([node, own]) => {
     if (!history.full.includes(node) || !offering.has(groupOf(node)) || !own.some(({ failed }) => failed)) return []

@@ -4,8 +4,10 @@ import { z } from 'zod'
 import type { BlockRef } from '../../api/observation.ts'
 import { type ApiSurvey, type BlockSurvey, type ComparedPart, itemsToAsk } from '../observer/api-survey.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
+import { callRpc } from '../observer/json-rpc.ts'
 import { COUNTER_SLOTS } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
+import { ETHEREUM_ANSWER_WITHIN_MS } from './rpc.ts'
 import { BatchingRpc } from './wallet/batches.ts'
 
 interface Transaction {
@@ -27,6 +29,8 @@ interface Receipt {
   readonly blockNumber: string
 }
 
+type Send = (method: string, params: unknown[]) => Promise<unknown>
+
 /** The last parameter of these is a block. */
 const stateNames: Readonly<Record<string, (params: unknown[]) => string>> = {
   eth_getBalance: ([address]) => `the balance of ${address}`,
@@ -38,7 +42,16 @@ const stateNames: Readonly<Record<string, (params: unknown[]) => string>> = {
 
 /** Every client has these in every kind of answer, so one that lacks them has lost a value, and is not just brief. */
 const required = {
-  receipt: nulls('transactionHash', 'transactionIndex', 'blockHash', 'blockNumber', 'gasUsed', 'logs', 'status'),
+  receipt: nulls(
+    'transactionHash',
+    'transactionIndex',
+    'blockHash',
+    'blockNumber',
+    'gasUsed',
+    'cumulativeGasUsed',
+    'logs',
+    'status',
+  ),
   transaction: nulls('hash', 'from', 'to', 'nonce', 'value'),
   header: nulls('hash', 'parentHash', 'number', 'timestamp', 'stateRoot'),
 }
@@ -58,6 +71,9 @@ const receiptPart = (id: string, receipt: Receipt): ComparedPart => ({
   value: { ...required.receipt, ...receipt },
 })
 
+const ZERO_ADDRESS = `0x${'0'.repeat(40)}`
+const limits = { withinMs: ETHEREUM_ANSWER_WITHIN_MS, maxBytes: 64 * 1_024 * 1_024 }
+
 const isHash = (value: unknown): value is string => typeof value === 'string' && /^0x(?!0*$)[0-9a-f]{64}$/i.test(value)
 /** Returns undefined for a tag, such as `latest`. */
 const heightIn = (tag: unknown): number | undefined => (/^0x[0-9a-f]{1,13}$/.test(`${tag}`) ? Number(tag) : undefined)
@@ -66,8 +82,14 @@ const idOf = (transaction: Transaction | string): string =>
 
 export function ethereumAnswers(target: ApiTarget): ApiSurvey {
   const rpc = new BatchingRpc(target)
+  /** One call that hangs holds up its whole batch, so each is then sent by itself. */
+  const send: Send = (method, params) =>
+    rpc.ask(z.unknown(), method, ...params).catch(error => {
+      if (error.name !== 'TimeoutError') throw error
+      return callRpc(target, { jsonrpc: '2.0', method, params }, limits)
+    })
   return {
-    survey: (block, survey) => askAbout(block, survey, rpc),
+    survey: (block, survey) => askAbout(block, survey, send),
     partsOf({ method, params }, result, headHeight) {
       const all = params as unknown[]
       const [first] = all
@@ -102,7 +124,7 @@ function partsOfBlock(asked: unknown, block: Block, headHeight: number, isFull: 
   const hash = isHash(asked) ? asked : block.hash
   // A client may show its newest block before it has the body, and the genesis is no block of the chain's making.
   if (height >= headHeight || height === 0) return []
-  const variant = isFull ? ' with transactions' : ''
+  const variant = isFull ? ' (full)' : ''
   const { transactions, ...header } = block
   const bodies = transactions.filter(each => typeof each !== 'string')
   const parts = [
@@ -142,7 +164,7 @@ type LogFilter = Partial<Record<'address' | 'fromBlock' | 'toBlock' | 'blockHash
 
 /** A filter by address comes from the workload, whose newest blocks the node may not have indexed yet. */
 function partsOfLogs({ address, fromBlock, blockHash }: LogFilter, logs: readonly Receipt[]): ComparedPart[] {
-  if (blockHash) return [{ name: 'the logs of its hash', value: logs, hash: blockHash }]
+  if (blockHash) return [{ name: 'the logs (by block hash)', value: logs, hash: blockHash }]
   const ranges = address ? Map.groupBy(logs, log => Number(log.blockNumber)) : new Map([[Number(fromBlock), logs]])
   return [...ranges].map(([height, value]) => ({
     name: address ? `the logs of ${address}` : 'the logs',
@@ -154,11 +176,11 @@ function partsOfLogs({ address, fromBlock, blockHash }: LogFilter, logs: readonl
 /** Returns the code of a contract creation that returns the balance of an account and the size of its code. */
 const readingCode = (address: string): string => `0x73${address.slice(2)}80316000523b60205260406000f3`
 
-async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: BatchingRpc): Promise<void> {
+async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, send: Send): Promise<void> {
   const askerOf =
     (isKept: boolean) =>
     (kind: string, ...params: unknown[]) =>
-      survey.ask({ kind, isKept }, () => rpc.ask(z.unknown(), kind, ...params))
+      survey.ask({ kind, isKept }, () => send(kind, params))
   const askBlock = askerOf(true)
   // A node keeps the states and the indexes of its newest blocks only.
   const askRecent = askerOf(false)
@@ -178,6 +200,14 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Ba
     const part = { name: `the block that ${kind} names for ${id}`, value: Object(answer).blockHash ?? null, height }
     if (answer) survey.add(kind, `${kind} ["${id}"]`, part)
   }
+  const askState = (sender: string, recipient: string) =>
+    Promise.all([
+      askRecent('eth_getTransactionCount', sender, tag),
+      askRecent('eth_getBalance', sender, tag),
+      askRecent('eth_getCode', recipient, tag),
+      askRecent('eth_getStorageAt', recipient, quantity(height % COUNTER_SLOTS), tag),
+      askRecent('eth_call', { data: readingCode(recipient) }, tag),
+    ])
   // A transaction that the chain has added by itself may have no receipt, and its id may recur.
   const signed = [...(transactions as Transaction[]).entries()].filter(([, { r }]) => /^0x0*[^0]/.test(r ?? ''))
   const asked = itemsToAsk(signed, height).flatMap(([index, { hash: id, from, to }]) => {
@@ -185,12 +215,12 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Ba
       askBlock('eth_getTransactionByBlockHashAndIndex', hash, quantity(index)),
       askById('eth_getTransactionByHash', id),
       askById('eth_getTransactionReceipt', id),
-      from && askRecent('eth_getTransactionCount', from, tag),
-      from && askRecent('eth_getBalance', from, tag),
-      to && askRecent('eth_getCode', to, tag),
-      to && askRecent('eth_getStorageAt', to, quantity(height % COUNTER_SLOTS), tag),
-      to && askRecent('eth_call', { data: readingCode(to) }, tag),
+      askState(from ?? ZERO_ADDRESS, to ?? ZERO_ADDRESS),
     ]
   })
-  await Promise.all([...asked, miner && askRecent('eth_getBalance', miner, tag)])
+  const producer = miner ?? ZERO_ADDRESS
+  await Promise.all([
+    ...asked,
+    asked.length > 0 ? askRecent('eth_getBalance', producer, tag) : askState(producer, producer),
+  ])
 }

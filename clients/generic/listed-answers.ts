@@ -3,6 +3,7 @@
 import type { ApiSurvey } from '../observer/api-survey.ts'
 import type { ApiClient } from '../observer/api-target.ts'
 import { ApiRequests } from './api-requests.ts'
+import { wrongExpression } from './expressions.ts'
 
 export function listedAnswers(client: ApiClient): ApiSurvey {
   const requests = new ApiRequests(client)
@@ -13,8 +14,11 @@ export function listedAnswers(client: ApiClient): ApiSurvey {
         const field = `api.compare.${name}`
         const answer = await survey.ask({ kind: field, isKept: kept, isListed: true }, async () => {
           const { value: input } = await requests.send(field, request, { variables })
+          const evaluation = { field: `${field}.value`, text: text ?? '$', input, variables }
+          const value = text ? await requests.evaluate(evaluation) : input
+          if (value === undefined) throw wrongExpression(evaluation, 'gave nothing')
           // The wrapper lets an answer of null be compared like any other.
-          return { value: text ? await requests.evaluate({ field: `${field}.value`, text, input, variables }) : input }
+          return { value }
         })
         const { value } = Object(answer)
         if (answer) survey.add(field, `\`${field}\` for height ${height}`, { name: `\`${name}\``, value, height })

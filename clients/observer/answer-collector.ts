@@ -12,7 +12,6 @@ import {
 } from '../../api/answers.ts'
 import { hashKey } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
-import { DEEP_BLOCKS } from '../../chaos/history/constants.ts'
 import type { BlockSurvey, CallListener, ComparedPart, RpcCall } from './api-survey.ts'
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
@@ -25,6 +24,8 @@ const WANTED_MS = 60_000
 const SURVEY_MS = 2_000
 /** Room that was not needed is saved up to this size, for the many lookups after a heal. A response must hold three times as much. */
 const SAVED_CHARS = 3 * 1_024 * 1_024
+/** A reorg of so many blocks does not go unseen, and the judge compares nothing at a height that had two blocks. */
+const DEEP_BLOCKS = 5
 const SCRIPT = /\.([cm]?[jt]s|py|rb|sh)$/
 
 export interface AnswerCollectorParts {
@@ -175,7 +176,6 @@ export class AnswerCollector {
     const open = moment.open === this.#open && moment.open?.height === height ? moment.open : undefined
     const block = open?.hash ?? (height && this.#finalHashAt(height, moment))
     if (block) return { block: hashKey(block), height, open }
-    // A reorg of this depth does not go unseen, and the judge compares nothing at a height that had two blocks.
     return height && height + DEEP_BLOCKS <= moment.headHeight ? { height, open: undefined } : undefined
   }
 

@@ -52,6 +52,7 @@ const failsLate = (fields: Partial<QuestionTry> = {}, build = 'v1') =>
   asked('a', 47_000, 59_000, () => ({ error: 'handler crashed', ...fields }), build)
 const state = { isKept: false }
 const peerServes = asked('b', 8_000, 10_000, () => state)
+const apart: RecordChange = run => void Object.assign(run.testnet.nodes[0]!, { group: 'other' })
 const pruning = testnet({ prunes: true })
 const changedAnswer = (requests: string[]): RecordChange =>
   testnet({ knownBugs: [{ symptom: 'changed-answer', versions: ['*'], requests, issue: 'https://example.org/1' }] })
@@ -80,7 +81,12 @@ testFinding('answers', [
     answering(right, { node: 'a', kind: 'receipts', value: { ...receipt, logs: [] } }),
   ],
   ['another value in another build', 'proof', '`gasUsed`', answering(right, { ...otherGas, build: 'v2' })],
-  ['a missing field', 'proof', '"0x5208", and b with missing', answering(right, { value: { logs: receipt.logs } })],
+  [
+    'a missing field',
+    'proof',
+    '"0x5208", and b with no such field',
+    answering(right, { value: { logs: receipt.logs } }),
+  ],
   ['another notation', 'proof', '21000', answering(right, { value: { ...receipt, gasUsed: 21_000 } })],
   [
     'a long value is shown where it differs',
@@ -91,7 +97,7 @@ testFinding('answers', [
   [
     'further fields and other notations of another build are one remark',
     'passed',
-    'the builds v1 and v2 differ in additional fields or in formatting: `gasUsed` of receipt, `root` of receipt',
+    'different builds, as on a, b, differ in additional fields or in formatting: `gasUsed` of receipt, `root` of receipt',
     answering(right, { build: 'v2', value: { ...receipt, gasUsed: 21_000, root: null } }),
   ],
   [
@@ -182,6 +188,24 @@ testFinding('answers', [
   ],
   ['a question that the client does not know', 'passed', '1 answer', agreeing, failsLate()],
   ['a question that its next build does not know', 'passed', '1 answer', agreeing, servedEarly(), failsLate({}, 'v2')],
+  [
+    'a state that only another group serves',
+    'promise',
+    'handler crashed',
+    agreeing,
+    apart,
+    peerServes,
+    failsLate(state),
+  ],
+  [
+    'the same if the node says that it keeps none',
+    'passed',
+    '1 answer',
+    agreeing,
+    apart,
+    peerServes,
+    failsLate({ ...state, error: 'historical state is not available' }),
+  ],
   ['a state that only its group serves', 'promise', 'handler crashed', agreeing, peerServes, failsLate(state)],
   [
     'a state that a pruning group serves',

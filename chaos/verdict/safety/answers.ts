@@ -1,6 +1,12 @@
 // Finding: an answer about a block is the same on every node and at every time, and a node goes on giving it (ADR 142).
 
-import type { AnswerCheck, AnswerPair, GivenAnswer, QuestionTry } from '../../../api/answers.ts'
+import {
+  type AnswerCheck,
+  type AnswerPair,
+  type GivenAnswer,
+  type QuestionTry,
+  saysSwitchedOff,
+} from '../../../api/answers.ts'
 import { shortHash } from '../../../api/hash.ts'
 import { type Gap, MAX_EVIDENCE } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
@@ -31,28 +37,31 @@ export function checkAnswers(history: RunHistory): CheckResult {
   const tries = checks.flatMap(({ tries = [], node, build, start, end }) =>
     tries.map((each): NodeTry => ({ ...each, node, build, start, end })),
   )
+  const failures = [
+    ...proofsOf(pairs.flatMap(pair => violationIn(history, pair) ?? [])),
+    ...judgeErrors(history, tries),
+  ]
   const agreed = sum(check => check.agreed)
   const omitted = sum(check => check.omitted)
   const rest = omitted > 0 ? `; there was no room to compare ${omitted} more` : ''
   const text = `${plural(agreed, 'answer')} agreed with that of another node, time or request${rest}`
   return {
     answers: [
-      ...proofsOf(pairs.flatMap(pair => violationIn(history, pair) ?? [])),
-      ...judgeErrors(history, tries),
+      ...failures,
       passes(text, (agreed === 0 && history.lastRoundAt < history.deadline) || awaitsQuestions(history, checks)),
     ],
     limit: 'every answer about a block is the same on all nodes, and never changes',
     checked: { count: agreed, unit: 'answer' },
     figures: { agreed, differed: sum(check => check.differed), omitted },
-    evidence: unservedLines(tries),
+    evidence: failures.some(({ holds }) => holds === false) ? [] : unservedLines(tries),
     gaps: gapsOf(checks, tries),
     remarks: remarksOnBuilds(pairs),
   }
 }
 
 /**
- * Whether both answers are about the same block. A height stands for one unless the run had another block there, or a
- * node that promises to keep nothing has restarted, and may have made another chain than the one that the run never saw. Other checks judge forks and losses.
+ * Whether both answers are about the same block. A height stands for one unless the run had two blocks there. If it saw
+ * none, a node that promises to keep nothing may have made another after a restart. Other checks judge forks and losses.
  */
 function isAboutOneBlock(history: RunHistory, { block, height, first, second }: AnswerPair): boolean {
   if (block !== undefined || height === undefined) return true
@@ -103,9 +112,11 @@ function remarksOnBuilds(pairs: readonly AnswerPair[]): string[] {
       .map(difference => (difference.path ? `\`${fieldOf(difference)}\` of ${second.kind}` : second.kind)),
   )
   if (fields.length === 0) return []
-  const builds = new Set(across.flatMap(({ first, second }) => [first.build, second.build]))
+  const { first, second } = across[0]!
   const named = firstLines([...new Set(fields)], MAX_EVIDENCE / 2).join(', ')
-  return [`the builds ${[...builds].join(' and ')} differ in additional fields or in formatting: ${named}`]
+  return [
+    `different builds, as on ${listed([...new Set([first.node, second.node])])}, differ in additional fields or in formatting: ${named}`,
+  ]
 }
 
 /** Judges each kind of question for each build by itself, because another build may not know it. */
@@ -117,14 +128,16 @@ function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
       const request = `${kind} about block ${height}`
       return { node, start, end, request, failed: error !== undefined, reason: error }
     })
-    const answers = judgeLastingErrors(history, tries, { name: `every ${kind}`, within })
+    const owedBy = tries.map(({ node }) => history.nodeOf(node)?.group)
+    const answers = judgeLastingErrors(history, tries, { name: `every ${kind}`, within, owedBy })
     return answers.flatMap(answer => (answer.holds && !answer.isOpen ? [] : { ...answer, request: kind }))
   })
 }
 
 /**
- * Leaves out the errors about what a node need not keep. It owes the data of a block for as long as it has the block.
- * It owes a state or an index for new blocks, down to the greatest depth at which its group has shown to keep them.
+ * Leaves out the errors about what a node need not serve. It owes what its group has answered, and what its build has
+ * answered in another group, unless its error says that this is switched off. It owes the data of a block for as long as
+ * it has the block, and a state or an index for new blocks, down to the greatest depth at which those were served.
  * The file says itself whether the answer to one of its requests is kept.
  */
 function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
@@ -138,13 +151,15 @@ function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
     return peers.length > 0 && peers.every(peer => !failures.has(`${peer} ${height}`))
   }
   const deepest = new Map<string | undefined, number>()
+  for (const { node, error, depth } of tries)
+    if (error === undefined) deepest.set(groupOf(node), Math.max(depth, deepest.get(groupOf(node)) ?? 0))
   return tries.filter(each => {
     const { node, error, isKept, isListed, isRepeated, depth } = each
-    const known = deepest.get(groupOf(node)) ?? -1
-    if (error === undefined) deepest.set(groupOf(node), Math.max(depth, known))
     if (error === undefined) return true
+    const shown = deepest.get(groupOf(node)) ?? (saysSwitchedOff(error) ? -1 : Math.max(-1, ...deepest.values()))
+    if (shown < 0) return false
     if (isKept) return !isRepeated || !prunes
-    return !isListed && !isRepeated && depth <= known && (!prunes || isAlone(each))
+    return !isListed && !isRepeated && depth <= shown && (!prunes || isAlone(each))
   })
 }
 
@@ -172,13 +187,15 @@ function gapsOf(checks: readonly AnswerCheck[], tries: readonly NodeTry[]): Gap[
   return [...unasked, ...unanswered]
 }
 
-/** Whether a node has only just started, and has not been asked about a block since. */
+/** Whether a node has only just started, and is still to be asked about its blocks. */
 function awaitsQuestions(history: RunHistory, checks: readonly AnswerCheck[]): boolean {
   // The questions begin after `indexWithin`, and get as long again.
   const since = history.lastRoundAt - 2 * indexWithinMs(history.record.testnet)
   return history.expected.some(node => {
     const startedAt = timelineOf(history, node).processes.at(-1)?.answers[0]?.at ?? -Infinity
     const own = checks.filter(check => check.node === node)
+    const latest = own.at(-1)
+    if (latest?.isReviewing && latest.end > since) return true
     return startedAt > since && own.length > 0 && !own.some(({ start, blocks }) => start > startedAt && blocks > 0)
   })
 }

@@ -39,7 +39,7 @@ export function judgeCommitments(history: RunHistory): JudgedCommitments {
     rightByRule.has(ruleOf(it)) ? 'wrong' : 'unchecked',
   )
   const byReading = Map.groupBy(wrong, ({ reading }) => reading).values()
-  const why = 'no block of their format follows the standard in that'
+  const why = "no block of this format has the standard's value there"
   const remark = `${listed(fieldsOf(unchecked))} of ${plural(countBlocks(unchecked), 'block')} could not be checked: ${why}`
   return {
     violations: byReading.map(own => violationOf(own, rightByRule.get(ruleOf(own[0]!))!)).toArray(),

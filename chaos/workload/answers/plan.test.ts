@@ -14,9 +14,9 @@ const chainUpTo = (top: number, forkAt = Infinity) =>
     })),
   )
 
-function askedNode(stride = 1) {
+function askedNode(stride = 1, isHealing = false) {
   const plan = new SurveyPlan(new Set(), 10)
-  const scope = { stride, fromHeight: 7, heights: [] as number[], rng: fastRng('plan') }
+  const scope = { stride, fromHeight: 7, heights: [] as number[], isHealing, rng: fastRng('plan') }
   /** Makes one call to a node that has had these blocks for long enough. */
   return (top: number, { forkAt = Infinity, settledFork = forkAt, startedAt = 1, failing = -1 } = {} as Options) => {
     const chain = { now: chainUpTo(top + 5, forkAt), settled: chainUpTo(top, settledFork), startedAt }
@@ -55,6 +55,13 @@ test('asks a new process about the oldest block and the newest ones', () => {
   expect(call(18).repeated).toEqual([])
   expect(call(18, { startedAt: 2 }).repeated).toEqual(expect.arrayContaining([7, 15, 16, 17, 18]))
   expect(call(18, { startedAt: 2 }).repeated).toEqual([])
+})
+
+test('after the faults, asks a new process about every earlier block once', () => {
+  const call = askedNode(1, true)
+  for (const top of [10, 14, 18, 22, 26]) call(top)
+  const repeated = [1, 2, 3, 4].flatMap(() => call(26, { startedAt: 2 }).repeated)
+  expect(repeated.sort((a, b) => a - b)).toEqual(Array.from({ length: 20 }, (_, index) => 7 + index))
 })
 
 test('repeats a failed question until it is answered, and records the answer too', () => {

@@ -9,6 +9,8 @@ import { blocksAbove, hashAt, heightAtDepth, type NodeChain } from '../../model/
 const NEW_BLOCKS = 4
 /** After a restart, a node is asked again about so many of its newest blocks, and about as many older ones. */
 const AFTER_RESTART = 4
+/** After the faults, a node that has restarted is asked about all earlier blocks, so many in each call. */
+const REVIEWED_BLOCKS = 8
 /** Every few calls repeat the questions about one older block. */
 const REPEATS_EVERY = 8
 /** So many blocks with a failed question are asked about again at a time. */
@@ -23,6 +25,8 @@ export interface SurveyScope {
   readonly fromHeight: number
   /** The first and the latest heights that any node was asked about. */
   readonly heights: readonly number[]
+  /** Whether the faults are over. */
+  readonly isHealing: boolean
   readonly rng: Rng
 }
 
@@ -44,10 +48,12 @@ export class SurveyPlan {
   readonly #failing = new Set<string>()
   readonly #retryCalls: number
   #startedAt: number | undefined
+  /** The heights from before its last restart that it has not been asked about since. */
+  #unreviewed = new Set<number>()
   #calls = 0
 
   /**
-   * `offered`: the builds and kinds that any node of its group has answered. All plans of the group add to it.
+   * `offered`: the builds and kinds that any node has answered. All plans add to it.
    * `retryCalls`: the number of calls that repeat a failed question.
    */
   constructor(offered: Set<string>, retryCalls: number) {
@@ -55,9 +61,13 @@ export class SurveyPlan {
     this.#offered = offered
   }
 
+  get isReviewing(): boolean {
+    return this.#unreviewed.size > 0
+  }
+
   /** Returns the blocks for the next call: those that are new to the node with their hashes, and the heights to repeat. */
   next({ now, settled, startedAt }: SettledChain, scope: SurveyScope) {
-    const { stride, fromHeight, heights, rng } = scope
+    const { stride, fromHeight, heights, isHealing, rng } = scope
     const isSettled = (height: number): boolean => {
       const [then, present] = [settled, now].map(chain => hashAt(chain, height))
       // Below the blocks that a chain lists, it is taken to be unchanged.
@@ -75,6 +85,12 @@ export class SurveyPlan {
     if (this.#startedAt !== startedAt) {
       const newest = [...this.#asked.keys()].sort((a, b) => b - a).slice(0, AFTER_RESTART)
       again.push(...older.slice(0, 1), ...newest, ...sample(older, AFTER_RESTART, rng))
+      if (this.#startedAt !== undefined) this.#unreviewed = new Set(older)
+    } else if (isHealing && this.isReviewing) {
+      const reviewed = sample([...this.#unreviewed], REVIEWED_BLOCKS, rng)
+      // A block that the node lacks must not come up again and again.
+      for (const height of reviewed) this.#unreviewed.delete(height)
+      again.push(...reviewed)
     } else if (++this.#calls % REPEATS_EVERY === 0) again.push(...sample(older, 1, rng))
     const repeated = [...new Set(again)].filter(height => isSettled(height) && !fresh.has(height))
     return { fresh, repeated: repeated.slice(0, MAX_SURVEYED_BLOCKS - fresh.size) }
@@ -87,6 +103,7 @@ export class SurveyPlan {
       this.#deepest.clear()
     }
     for (const { height } of blocks) if (fresh.has(height)) this.#asked.set(height, fresh.get(height)!)
+    for (const { height } of blocks) this.#unreviewed.delete(height)
     dropOldest(this.#asked, MAX_REMEMBERED)
     const retried = new Set(this.#retries.keys())
     for (const [height, calls] of this.#retries)
@@ -106,7 +123,7 @@ export class SurveyPlan {
     })
   }
 
-  /** An answer is news if it follows an error, or is the deepest of its process. Errors are, but only one for a kind that the group does not offer. */
+  /** An answer is news if it follows an error, or is the deepest of its process. Errors are, but only one for a kind that no node of the build has answered. */
   #isNews(key: string, { depth, error }: QuestionTry): boolean {
     if (error !== undefined) {
       const isNews = this.#offered.has(key) || !this.#failing.has(key)

@@ -62,12 +62,12 @@ export class AnswerSurvey {
   /** Asks the nodes until the signal aborts, and then collects their last answers. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { record, wallet } = this.#parts
-    const servedByGroup = new Map<string, Set<string>>()
+    const offered = new Set<string>()
     // A process that has just started may fail for as long as any recovery may take (lasting-errors.ts).
     const retryCalls = Math.ceil((record.experiment.heal.withinMs + indexWithinMs(record.testnet)) / this.#everyMs)
-    const surveys = record.testnet.nodes.map(({ name, group }) => {
+    const surveys = record.testnet.nodes.map(({ name }) => {
       const ask = wallet(name)?.survey
-      const plan = new SurveyPlan(servedByGroup.getOrInsert(group, new Set()), retryCalls)
+      const plan = new SurveyPlan(offered, retryCalls)
       return ask && this.#follow(name, ask, plan, signal)
     })
     await Promise.all(surveys)
@@ -115,7 +115,11 @@ export class AnswerSurvey {
     for (const { height } of blocks) this.#remember(height)
     const hasRoom = (record.answerChecks?.length ?? 0) < MAX_ANSWER_CHECKS - nodes.length
     if (!hasRoom || blocks.length + answers.length + omitted === 0) return blocks.length
-    const rest = { ...(omitted > 0 && { omitted }), ...(tries.length > 0 && { tries }) }
+    const rest = {
+      ...(omitted > 0 && { omitted }),
+      ...(tries.length > 0 && { tries }),
+      ...(plan.isReviewing && { isReviewing: true as const }),
+    }
     append({ kind: 'answers', check: { node, build, start, end, blocks: blocks.length, ...compared, ...rest } })
     return blocks.length
   }
@@ -124,7 +128,8 @@ export class AnswerSurvey {
     const { record, rounds } = this.#parts
     this.#fromHeight ??= Math.max(1, highestHead(rounds().find(({ views }) => views.length > 0)) - EARLIER_BLOCKS)
     const stride = Math.ceil(this.#everyMs / BLOCKS_PER_CALL / record.testnet.blockIntervalMs)
-    return { stride, fromHeight: this.#fromHeight, heights: this.#heights, rng: this.#rng }
+    const isHealing = record.phases.some(({ phase }) => phase === 'heal')
+    return { stride, fromHeight: this.#fromHeight, heights: this.#heights, isHealing, rng: this.#rng }
   }
 
   #remember(height: number): void {
