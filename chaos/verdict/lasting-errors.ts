@@ -141,7 +141,9 @@ function judgeStreak(
   const owed = oneAfterAnother(
     streak.tries.filter(({ start, end }) => serving.some(it => it.from <= start && end <= it.to)),
   )
-  const isRecent = streak.tries.at(-1)!.end > lastRoundAt - limitMs
+  // The next try of a request that hangs takes as long as the last one.
+  const newest = streak.tries.at(-1)!
+  const isRecent = newest.end + (newest.end - newest.start) > lastRoundAt - limitMs
   const mayGoOn = streak.answers === 0 && isRecent && timelineOf(history, node).damagedAt > lastRoundAt
   // The runner repeats a failed request as long as the run lasts, also where no try can count.
   const healthyAt = healthOf(history).get(node)?.at(-1)?.from ?? beganAt

@@ -182,7 +182,7 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, send: S
     (kind: string, ...params: unknown[]) =>
       survey.ask({ kind, isKept }, () => send(kind, params))
   const askBlock = askerOf(true)
-  // A node keeps the states and the indexes of its newest blocks only.
+  // A node may keep the states and the index of logs for its newest blocks only.
   const askRecent = askerOf(false)
   const tag = quantity(height)
   const [block] = await Promise.all([
@@ -196,7 +196,7 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, send: S
   const { miner, transactions = [] } = (block ?? {}) as Partial<Block>
   /** An answer by id belongs to the block that it names, so that name is compared by itself. */
   async function askById(kind: string, id: string): Promise<void> {
-    const answer = await askRecent(kind, id)
+    const answer = await askBlock(kind, id)
     const part = { name: `the block that ${kind} names for ${id}`, value: Object(answer).blockHash ?? null, height }
     if (answer) survey.add(kind, `${kind} ["${id}"]`, part)
   }

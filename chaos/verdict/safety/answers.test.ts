@@ -186,6 +186,15 @@ testFinding('answers', [
     servedEarly(),
     failsLate({ height: 3, isRepeated: true }),
   ],
+  [
+    'an old block beyond the depth of the index',
+    'passed',
+    '1 answer',
+    agreeing,
+    testnet({ indexDepth: 8 }),
+    servedEarly(),
+    failsLate({ height: 3, isRepeated: true }),
+  ],
   ['a question that the client does not know', 'passed', '1 answer', agreeing, failsLate()],
   ['a question that its next build does not know', 'passed', '1 answer', agreeing, servedEarly(), failsLate({}, 'v2')],
   [

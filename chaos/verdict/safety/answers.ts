@@ -141,7 +141,7 @@ function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
  * The file says itself whether the answer to one of its requests is kept.
  */
 function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
-  const { prunes } = history.record.testnet
+  const { prunes, indexDepth } = history.record.testnet
   const groupOf = (node: string) => history.nodeOf(node)?.group
   const failures = new Set(tries.flatMap(({ node, height, error }) => (error === undefined ? [] : `${node} ${height}`)))
   const serving = new Set(tries.flatMap(({ node, error }) => (error === undefined ? node : [])))
@@ -158,8 +158,9 @@ function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
     if (error === undefined) return true
     const shown = deepest.get(groupOf(node)) ?? (saysSwitchedOff(error) ? -1 : Math.max(-1, ...deepest.values()))
     if (shown < 0) return false
-    if (isKept) return !isRepeated || !prunes
-    return !isListed && !isRepeated && depth <= shown && (!prunes || isAlone(each))
+    // With a limited index, the questions by id are not kept, and nothing tells them from the others.
+    if (isKept && indexDepth === undefined) return !isRepeated || !prunes
+    return (isKept || !isListed) && !isRepeated && depth <= shown && (!prunes || isAlone(each))
   })
 }
 

@@ -61,6 +61,10 @@ export class SurveyPlan {
     this.#offered = offered
   }
 
+  get isRetrying(): boolean {
+    return this.#retries.size > 0
+  }
+
   get isReviewing(): boolean {
     return this.#unreviewed.size > 0
   }

@@ -91,7 +91,8 @@ export class AnswerSurvey {
       } catch (error) {
         if (chain && problem !== null) problem = reasonOf(error)
       }
-      const restMs = Math.min(REST.mostMs, REST.factor * (now() - start))
+      // The time of a question that hangs is no work of the node.
+      const restMs = plan.isRetrying ? 0 : Math.min(REST.mostMs, REST.factor * (now() - start))
       if (!isLast) await pause(Math.max(this.#everyMs, restMs), signal)
     }
     over.abort()

@@ -203,6 +203,9 @@ export class EthereumReader {
     const hasEffect = succeeded && to && (hasContract || to !== this.#contract)
     const call = hasEffect ? { to, value: value ?? 0n, data: input ?? data ?? '' } : {}
     const { changes, events } = this.effectsOf(from ?? '', nonce ?? 0n, call, fee)
+    // The judge would otherwise take the change of the slot from the send.
+    if (succeeded && !hasEffect && to === this.#contract)
+      changes.push({ key: `${SLOT}${wordsOf(input ?? data ?? '')[0]}`, isUnknown: true })
     // An authorization raises the nonce of its signer too, but only if it is valid in the state that it meets.
     for (const signer of new Set(authoritiesOf(transaction.authorizationList ?? [])))
       if (this.#senders.has(signer)) changes.push({ key: `${NONCE}${signer}`, isUnknown: true })
