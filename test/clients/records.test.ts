@@ -50,7 +50,7 @@ test('a leader that loses an unrelated file does not hide that its followers nev
 
 test('a read from a block that overloaded sidecars showed only seconds later is right', () => {
   const { findings } = judge(recordOf('cometbft-late-sidecars'))
-  expect(findings.find(({ id }) => id === 'reads')).toMatchObject({ passed: true, checked: { count: 740 } })
+  expect(findings.find(({ id }) => id === 'reads')).toMatchObject({ passed: true, checked: { count: 772 } })
 })
 
 // A sample of `npm run bench -- verdicts`, recorded while both cores were busy. A former judge failed these two, and ended their runs early.
