@@ -22,7 +22,8 @@ test('a commit counts once it is canonical', () => {
   expect([names(false), names(true)]).toEqual([['the header'], ['the header', 'the commit']])
 })
 
-test('summaries have their heights from the request and the head, and not from themselves', () => {
-  const parts = shared('blockchain', { maxHeight: '20' }, { last_height: '9', block_metas: [{}, {}] })
-  expect(parts.map(({ height }) => height)).toEqual([9, 8])
+test('summaries have their heights from the request, unless the node has shortened its range', () => {
+  const heightsFor = (maxHeight: string) =>
+    shared('blockchain', { minHeight: '8', maxHeight }, { block_metas: [{}, {}] }).map(({ height }) => height)
+  expect([heightsFor('9'), heightsFor('10')]).toEqual([[9, 8], []])
 })

@@ -18,7 +18,7 @@ interface Result {
 interface StoredBlock {
   readonly block: { readonly header: { readonly height: string }; readonly data: { readonly txs: string[] | null } }
 }
-type Params = Partial<Record<'height' | 'maxHeight' | 'hash' | 'page' | 'per_page', string>>
+type Params = Partial<Record<'height' | 'minHeight' | 'maxHeight' | 'hash' | 'page' | 'per_page', string>>
 
 const varying = { index: 'each node has its own setting for the attributes of events that it indexes' }
 
@@ -70,8 +70,10 @@ function partsOfResult(method: string, params: Params, result: unknown): Compare
     case 'block_by_hash':
       return [{ name: 'the block', value: result, height: Number((result as StoredBlock).block.header.height) }]
     case 'blockchain': {
-      const { last_height: head, block_metas: newestFirst } = result as { last_height: string; block_metas: unknown[] }
-      const top = Math.min(Number(params.maxHeight), Number(head))
+      const { block_metas: newestFirst } = result as { block_metas: unknown[] }
+      const top = Number(params.maxHeight)
+      // A node shortens a range to the blocks that it has, and `last_height` may be of a later moment.
+      if (newestFirst.length !== top - Number(params.minHeight) + 1) return []
       return newestFirst.map((value, index) => ({ name: 'the summary', value, height: top - index }))
     }
     case 'block_results': {

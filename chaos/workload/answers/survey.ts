@@ -76,9 +76,10 @@ export class AnswerSurvey {
   async #follow(node: string, ask: Ask, plan: SurveyPlan, signal: AbortSignal): Promise<void> {
     const { now, isStopped, append } = this.#parts
     const over = new AbortController()
-    signal.addEventListener('abort', () => void pause(LAST_CALL_MS, over.signal).then(() => over.abort()))
-    /** The error of the last call about blocks, unless one has ever succeeded. The samples show a node that is silent. */
-    let problem: string | null | undefined
+    const endSoon = (): void => void pause(LAST_CALL_MS, over.signal).then(() => over.abort())
+    signal.addEventListener('abort', endSoon, { once: true, signal: over.signal })
+    let wasAsked = false
+    let problem: string | undefined
     for (let isLast = false; !isLast; ) {
       isLast = signal.aborted
       const start = now()
@@ -86,21 +87,25 @@ export class AnswerSurvey {
       const call = () => this.#call(node, request => unlessAborted(ask(request), over.signal), plan, chain)
       try {
         const blocks = isStopped(node) ? 0 : await call()
-        if (blocks !== 0) problem = null
-        if (blocks === undefined) isLast = true
+        if (blocks === undefined) return over.abort()
+        wasAsked ||= blocks > 0
       } catch (error) {
-        if (chain && problem !== null) problem = reasonOf(error)
+        // The samples show a node that is silent.
+        if (chain) problem = reasonOf(error)
       }
       // The time of a question that hangs is no work of the node.
       const restMs = plan.isRetrying ? 0 : Math.min(REST.mostMs, REST.factor * (now() - start))
       if (!isLast) await pause(Math.max(this.#everyMs, restMs), signal)
     }
     over.abort()
-    if (problem)
+    if (problem && !wasAsked)
       append({ kind: 'answers', check: { node, build: '', start: now(), end: now(), blocks: 0, agreed: 0, problem } })
   }
 
-  /** Makes one call, which without a chain only collects. Returns the number of blocks that the node was asked about; undefined if its API has no questions. */
+  /**
+   * Makes one call, which without a chain only collects. Returns the number of blocks that the node was asked about,
+   * or undefined if its API has no questions.
+   */
   async #call(node: string, ask: Ask, plan: SurveyPlan, chain: SettledChain | undefined) {
     const { record, append, now } = this.#parts
     const { nodes } = record.testnet
