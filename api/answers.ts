@@ -99,11 +99,14 @@ export const answerCheckSchema = z.object({
     .optional(),
 })
 
-/** Whether an error says that the node is set up without this method, index or past state. */
-export const saysSwitchedOff = (error: string): boolean =>
-  /method.*not (found|exist|allowed)|(no such|unknown) method|unsupported|not (support|available|implement|enabled|persist)|disabled|unavailable|txindex|prun|histor|missing trie node|no longer/i.test(
-    error,
-  )
+const notKeptPatterns = [
+  /method.*not (found|exist|allowed)|(no such|unknown) method|unsupported|not (support|implement)/i,
+  /disabled|not (enabled|persist)|txindex/i,
+  /prun|histor|missing trie node|failed to load state|out ?of ?range|no longer|unavailable|not available/i,
+]
+
+/** Whether an error says that the node lacks this method, is set up without this data, or has dropped it. */
+export const saysNotKept = (error: string): boolean => notKeptPatterns.some(pattern => pattern.test(error))
 
 export type SurveyRequest = z.infer<typeof surveyRequestSchema>
 export type SurveyResult = z.infer<typeof surveyResultSchema>

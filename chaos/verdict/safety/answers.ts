@@ -5,7 +5,7 @@ import {
   type AnswerPair,
   type GivenAnswer,
   type QuestionTry,
-  saysSwitchedOff,
+  saysNotKept,
 } from '../../../api/answers.ts'
 import { shortHash } from '../../../api/hash.ts'
 import { type Gap, MAX_EVIDENCE } from '../../../api/verdict.ts'
@@ -136,31 +136,25 @@ function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
 
 /**
  * Leaves out the errors about what a node need not serve. It owes what its group has answered, and what its build has
- * answered in another group, unless its error says that this is switched off. It owes the data of a block for as long as
+ * answered in another group, unless its error says that it keeps no such thing. It owes the data of a block for as long as
  * it has the block, and a state or an index for new blocks, down to the greatest depth at which those were served.
  * The file says itself whether the answer to one of its requests is kept.
  */
 function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
   const { prunes, indexDepth } = history.record.testnet
   const groupOf = (node: string) => history.nodeOf(node)?.group
-  const failures = new Set(tries.flatMap(({ node, height, error }) => (error === undefined ? [] : `${node} ${height}`)))
-  const serving = new Set(tries.flatMap(({ node, error }) => (error === undefined ? node : [])))
-  /** A chain may prune in batches, so that no depth is safe. But the nodes of a group prune alike. */
-  const isAlone = ({ node, height }: NodeTry): boolean => {
-    const peers = [...serving].filter(other => other !== node && groupOf(other) === groupOf(node))
-    return peers.length > 0 && peers.every(peer => !failures.has(`${peer} ${height}`))
-  }
   const deepest = new Map<string | undefined, number>()
   for (const { node, error, depth } of tries)
     if (error === undefined) deepest.set(groupOf(node), Math.max(depth, deepest.get(groupOf(node)) ?? 0))
-  return tries.filter(each => {
-    const { node, error, isKept, isListed, isRepeated, depth } = each
+  return tries.filter(({ node, error, isKept, isListed, isRepeated, depth }) => {
     if (error === undefined) return true
-    const shown = deepest.get(groupOf(node)) ?? (saysSwitchedOff(error) ? -1 : Math.max(-1, ...deepest.values()))
+    const shown = deepest.get(groupOf(node)) ?? (saysNotKept(error) ? -1 : Math.max(-1, ...deepest.values()))
     if (shown < 0) return false
     // With a limited index, the questions by id are not kept, and nothing tells them from the others.
     if (isKept && indexDepth === undefined) return !isRepeated || !prunes
-    return (isKept || !isListed) && !isRepeated && depth <= shown && (!prunes || isAlone(each))
+    // A chain may prune in batches, so that no depth is safe.
+    if (prunes && saysNotKept(error)) return false
+    return (isKept || !isListed) && !isRepeated && depth <= shown
   })
 }
 
