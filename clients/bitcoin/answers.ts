@@ -1,7 +1,14 @@
 // What users ask a Bitcoin node about a block and its outputs (developer.bitcoin.org, "RPC API Reference").
 
 import { z } from 'zod'
-import { type ApiSurvey, type ComparedPart, itemsToAsk, withoutFields } from '../observer/api-survey.ts'
+import type { BlockRef } from '../../api/observation.ts'
+import {
+  type ApiSurvey,
+  type BlockSurvey,
+  type ComparedPart,
+  itemsToAsk,
+  withoutFields,
+} from '../observer/api-survey.ts'
 import type { BitcoinDialect } from './dialect.ts'
 
 const varying = {
@@ -10,31 +17,52 @@ const varying = {
   bestblock: 'it names the head',
 }
 
-export function bitcoinAnswers(rpc: Pick<BitcoinDialect, 'ask'>): ApiSurvey {
+type Rpc = Pick<BitcoinDialect, 'ask' | 'best'>
+
+interface Reply {
+  readonly kind: string
+  readonly request: string
+  readonly result: unknown
+}
+
+/** Asks about a block, and returns the replies that are no errors. */
+async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Rpc): Promise<Reply[]> {
+  const replies: Reply[] = []
+  const ask = (isKept: boolean, method: string, ...params: unknown[]) => {
+    // Old forks know fewer forms of `getblock`.
+    const kind = method === 'getblock' ? `getblock ${params[1] ?? 1}` : method
+    return survey.ask({ kind, isKept }, async () => {
+      const result = await rpc.ask(z.unknown(), method, ...params)
+      replies.push({ kind, request: `${method} ${JSON.stringify(params)}`, result })
+      // An output that is spent gives null, which is an answer.
+      return method === 'gettxout' ? { result } : result
+    })
+  }
+  const [block] = await Promise.all([
+    ask(true, 'getblock', hash),
+    ask(true, 'getblock', hash, 0),
+    ask(true, 'getblock', hash, 2),
+    ask(true, 'getblockheader', hash, true),
+  ])
+  for (const id of itemsToAsk((block as { tx?: string[] } | undefined)?.tx ?? [], height))
+    await Promise.all([ask(false, 'getrawtransaction', id, 1), ask(false, 'gettxout', id, 0, false)])
+  return replies
+}
+
+export function bitcoinAnswers(rpc: Rpc): ApiSurvey {
   return {
-    async survey({ hash, height }, survey) {
-      const ask = (isKept: boolean, method: string, ...params: unknown[]) => {
-        // Old forks know fewer forms of `getblock`.
-        const kind = method === 'getblock' ? `getblock ${params[1] ?? 1}` : method
-        return survey.ask({ kind, isKept }, () => rpc.ask(z.unknown(), method, ...params))
-      }
-      const [block] = await Promise.all([
-        ask(true, 'getblock', hash),
-        ask(true, 'getblock', hash, 0),
-        ask(true, 'getblock', hash, 2),
-        ask(true, 'getblockheader', hash, true),
-      ])
-      for (const id of itemsToAsk((block as { tx?: string[] } | undefined)?.tx ?? [], height)) {
-        // An output that is spent gives null, which is an answer.
-        const askOutput = async () => ({ output: await rpc.ask(z.unknown(), 'gettxout', id, 0, false) })
-        const [found] = await Promise.all([
-          ask(false, 'getrawtransaction', id, 1),
-          survey.ask({ kind: 'gettxout', isKept: false }, askOutput),
-        ])
-        // The answer belongs to the block that it names, so that name is compared by itself. Without one, it is from the pool.
-        const { blockhash: value } = Object(found)
-        const part = { name: `the block of transaction ${id}`, value, height }
-        if (value) survey.add('getrawtransaction', `getrawtransaction ["${id}",1]`, part)
+    async survey(block, survey) {
+      const readHead = () => rpc.best().catch(() => undefined)
+      const head = await readHead()
+      const replies = await askAbout(block, survey, rpc)
+      const hasOneHead = head !== undefined && head.hash === (await readHead())?.hash
+      for (const { kind, request, result } of replies) {
+        const add = (name: string, value: unknown) => survey.add(kind, request, { name, value, height: block.height })
+        const { txid, blockhash, confirmations } = Object(result)
+        // An answer belongs to the block that it names, so that name is compared by itself.
+        if (blockhash) add(`the block of transaction ${txid}`, blockhash)
+        if (hasOneHead && confirmations > 0)
+          add('the height that `confirmations` implies', head.height - confirmations + 1)
       }
     },
     partsOf({ method, params }, result): ComparedPart[] {
