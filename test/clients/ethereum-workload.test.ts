@@ -62,11 +62,15 @@ function isNth(nth: number): (value: unknown) => boolean {
   return value => seen.getOrInsert(value, seen.size + 1) === nth
 }
 
+/** The head before the present run. A run also reads the last blocks of the one before, where a bug would change no balance. */
+let startHeight = 0
+const isOfThisRun = ({ blockNumber }: Json): boolean => Number(blockNumber) > startHeight
+
 /** Changes the receipt of the tenth call of the contract. */
 function withOneReceipt(change: (receipt: Json) => object): Rewrites {
   const isHit = isNth(10)
   const changed = (receipt: Json) =>
-    receipt?.logs[0]?.address === (receipt?.to ?? '') && isHit(receipt.transactionHash)
+    receipt?.logs[0]?.address === (receipt?.to ?? '') && isOfThisRun(receipt) && isHit(receipt.transactionHash)
       ? { ...receipt, ...change(receipt) }
       : receipt
   return {
@@ -137,7 +141,8 @@ const bugs: readonly (readonly [string, string, () => Rewrites])[] = [
     'a log that a range leaves out',
     'reads',
     (isHit = isNth(10)) => ({
-      eth_getLogs: async real => (await real()).filter((log: Json) => !isHit(log.transactionHash)),
+      eth_getLogs: async real =>
+        (await real()).filter((log: Json) => !(isOfThisRun(log) && isHit(log.transactionHash))),
     }),
   ],
 ]
@@ -271,6 +276,7 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
   let shared: Awaited<ReturnType<typeof fundedAccount>> | undefined
   test.each(bugs)('finds %s, with the funds of the first run', async (_, finding, rewrites) => {
     shared ??= await fundedAccount()
+    startHeight = Number(await call('eth_blockNumber'))
     const { cause } = await run('failed', shared, await startProxy(rewrites(), true))
     expect(cause).toMatchObject({ finding })
     expect(await call('eth_getTransactionCount', shared.address, 'latest')).toBe('0x1')
