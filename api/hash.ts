@@ -4,8 +4,11 @@ export const MAX_HASH_CHARS = 256
 const SHOWN_CHARS = 10
 
 /** Returns the form in which two spellings of one id are equal: hex digits have no case and no `0x`. */
-export const hashKey = (hash: string): string =>
-  /^(0x)?[0-9a-f]+$/i.test(hash) ? hash.toLowerCase().replace(/^0x/, '') : hash
+export function hashKey(hash: string): string {
+  if (!/^(0x)?[0-9a-f]+$/i.test(hash)) return hash
+  const digits = hash.toLowerCase()
+  return digits.startsWith('0x') ? digits.slice(2) : digits
+}
 
 /**
  * Returns a part of a hash that tells it from others, and that a search in the client's log finds. That is its start, unless many hashes

@@ -129,14 +129,23 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
     }
   }
 
-  const known = new Map<string, HeadRange>()
-  return (from, to) => {
+  const byAnswers = new Map<string, HeadRange>()
+  function rangeIn(from: number, to: number): HeadRange {
     const first = lastIndexUpTo(hadBy, at => at, from - CLOCK_MS)
     if (first < 0) return anywhere
     // On a busy machine, the first answer after a time may have been given before it.
     const upTo = (time: number): number => lastIndexUpTo(answers, ({ at }) => at, time)
     const soon = Math.max(first, upTo(to) + 1, upTo(to + POLL_MS)) + 1
     const last = Math.max(soon, upTo(to + SPELL_MS) + 1)
-    return known.getOrInsertComputed(`${first} ${soon} ${last}`, () => rangeOf(first, soon, last))
+    return byAnswers.getOrInsertComputed(`${first} ${soon} ${last}`, () => rangeOf(first, soon, last))
+  }
+
+  // The queries of one request follow each other in the record, and have the same times.
+  const byStart = new Map<number, HeadRange>()
+  let end: number | undefined
+  return (from, to) => {
+    if (to !== end) byStart.clear()
+    end = to
+    return byStart.getOrInsertComputed(from, () => rangeIn(from, to))
   }
 }
