@@ -6,7 +6,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
-import { keccak256, parseEther, parseTransaction, toHex, zeroAddress, zeroHash } from 'viem'
+import { encodePacked, keccak256, parseEther, parseTransaction, toHex, zeroAddress, zeroHash } from 'viem'
 import { generatePrivateKey, privateKeyToAddress, signAuthorization } from 'viem/accounts'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { API_VERSION } from '../../api/metadata.ts'
@@ -240,6 +240,20 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     const { blockHash, blockNumber } = await call('eth_getTransactionByHash', id)
     const results = await wallet.results({ hash: blockHash, height: Number(blockNumber) })
     expect(results!.transactions).toMatchObject([{ id, changes: [{ key, isUnknown: true }] }])
+  })
+
+  test('a call that comes before the creation of the contract logs nothing, and leaves its slot unknown', async () => {
+    const names = ['unfunded']
+    const client = { speaks: { url: `http://${host}:8545` } }
+    const wallet = new EthereumWallet({ client, genesisHash: zeroHash } as never, names)
+    const { contract } = deriveEthereumAccounts(undefined, names)
+    const [from] = await call('eth_accounts')
+    const data = encodePacked(['uint256', 'uint256'], [3n, 5n])
+    const id = await call('eth_sendTransaction', { from, to: contract, data })
+    await expect.poll(async () => (await call('eth_getTransactionByHash', id)).blockHash, patiently).toBeTruthy()
+    const { blockHash, blockNumber } = await call('eth_getTransactionByHash', id)
+    const results = await wallet.results({ hash: blockHash, height: Number(blockNumber) })
+    expect(results!.transactions).toMatchObject([{ id, events: [], changes: [{ key: 'slot 3', isUnknown: true }] }])
   })
 
   /** Sends 24 transactions a second for 7 s. Returns whether the wallet saw a full mempool. */

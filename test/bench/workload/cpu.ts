@@ -1,9 +1,7 @@
 // The CPU time of a transaction on four CometBFT nodes, against the build that only sent it. Needs Linux.
 import { join } from 'node:path'
 import type { Verdict } from '../../../api/verdict.ts'
-import { historyOf } from '../../../chaos/faults/history-of.ts'
-import { keptBlocks } from '../../../chaos/history/blocks.ts'
-import { parseRunRecord } from '../../../chaos/journal/record-file.ts'
+import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine, realNodes } from '../../local/command-line.ts'
@@ -28,8 +26,10 @@ async function measureRun(checkout: string, load: object | undefined, say: Bench
   try {
     const cost = await measureOwnCost(cli, runArguments(cli, { ...testnet, load }, experiment))
     if (cost.stdout === '') throw new Error(`the run has no verdict:\n${cost.stderr}`)
-    const record = parseRunRecord(cli.read('run'))
-    const blocks = keptBlocks(historyOf(record))
+    // The older build writes a version of the record that this one refuses to parse, but these fields are the same.
+    const record: RunRecord = JSON.parse(cli.read('run'))
+    const reported = record.events.flatMap(({ event }) => (event.kind === 'block' ? event : []))
+    const blocks = [...new Map(reported.map(block => [block.hash, block])).values()]
     const count = blocks.reduce((sum, { transactions }) => sum + transactions, 0)
     const { result } = JSON.parse(cost.stdout) as Verdict
     const { made = 0, due = 0 } = record.workload?.lookups ?? {}
