@@ -119,6 +119,13 @@ const untraced = (second: number) => sent(second, { outcome: 'unknown', changes:
 
 testFindingAfter('reads', all(chain, opened), [
   ['the state of the block before the head', 'passed', /^4 reads agreed with the blocks$/, read(30, 'account', '1290')],
+  [
+    'a key whose only write was refused, after the last sample',
+    'passed',
+    /^3 reads agreed with the blocks, cannot tell for 1$/,
+    sent(60, { outcome: 'failed', reason: 'full', isPoolFull: true, id: 'r', changes: [{ key: 'new', set: 'a' }] }),
+    read(70, 'new', null),
+  ],
   ['a first value that nothing confirms', 'passed', '2 reads agreed with the blocks, cannot tell for 1'],
   [
     'an older one',

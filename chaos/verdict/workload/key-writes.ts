@@ -35,13 +35,16 @@ export class KeyWrites {
   readonly acknowledged: Send[] = []
   /** When each value was first sent without an id, so that no block can show it. Undefined stands for any value. */
   readonly untraced = new Map<string | null | undefined, number>()
+  /** Whether a node has refused a write that no block has. */
+  #hasRefusedWrite = false
 
   /** The heights of `values`, the lowest first. They are listed on demand, when all writes are known. */
   #heights: number[] | undefined
 
   /** Tells whether this is the last recorded value at some height of a range. Before its first write, a key has none. */
   wasLastWritten(value: string | null, low: number, high: number): boolean {
-    if (this.movements.length > 0 || this.values.size === 0) return false
+    if (this.movements.length > 0) return false
+    if (this.values.size === 0) return value === null && this.#hasRefusedWrite
     this.#heights ??= Array.from(this.values.values(), ({ height }) => height).sort((a, b) => a - b)
     const heightAtLow = this.#heights[lastIndexUpTo(this.#heights, height => height, low)]
     const writtenAt = this.values.get(value)?.height ?? Infinity
@@ -85,6 +88,10 @@ export class KeyWrites {
     return this.acknowledged[lastIndexUpTo(this.acknowledged, ({ end }) => end, at - 1)]
   }
 
+  refuse(change: StateChange): void {
+    this.#hasRefusedWrite ||= 'set' in change
+  }
+
   add(change: StateChange, height: number, send: Send | undefined): void {
     const sentAt = send?.start ?? -Infinity
     const value = 'set' in change ? change.set : undefined
@@ -103,7 +110,10 @@ export function writesByKey(history: RunHistory, keys: ReadonlySet<string>): Rea
   for (const transaction of [...log.sent, ...log.transactions.values().filter(({ sends }) => sends.length === 0)]) {
     const { sends, executions } = transaction
     const send = sends.find(({ outcome }) => outcome !== 'failed')
-    if (!send && executions.length === 0) continue
+    if (!send && executions.length === 0) {
+      for (const change of sends[0]?.changes ?? []) byKey.get(change.key)?.refuse(change)
+      continue
+    }
     const kept = keptExecutions(transaction).at(-1)
     const height = kept?.block.height ?? (sends.length === 1 ? send?.height : undefined) ?? Infinity
     const changes = send?.changes ?? executions.flatMap(({ result }) => result.changes ?? [])
