@@ -31,6 +31,8 @@ interface SoundClient {
   readonly nodes: number
   /** The release that half of the nodes run instead of the preset's. */
   readonly otherVersion?: string
+  /** The experiments of the library that can take effect on it. By default these are all that `plan` accepts. */
+  readonly experiments?: readonly string[]
   readonly chain?: object
   /** Without one, Trellis spends nothing from the accounts of a client that has no preset. */
   readonly load?: object
@@ -53,6 +55,8 @@ const cometbft = {
 const devNode = {
   share: 5,
   nodes: 1,
+  // It has no links to other nodes, and writes nothing to its disk.
+  experiments: ['pause-half', 'slow-cpu'],
   chain: { protocol: 'exec', blockInterval, promises: { finality: 'none' } },
   load: { rate: 10 },
 }
@@ -101,7 +105,7 @@ export async function scheduleOf(wanted: Half, count: number, say: (line: string
   for (const [name, client] of Object.entries(soundClients)) {
     if (process.env.CLIENTS?.split(',').includes(name) === false) continue
     const spec = await specOf(client, say)
-    const fitting = fittingExperiments(library, testnetText(name, spec))
+    const fitting = fittingExperiments(client.experiments ?? library, testnetText(name, spec))
     say(`${name} fits ${fitting.toSorted().join(', ')}`)
     const crowded = client.smallPool ? { ...(await specOf(client, say, client.smallPool)), load: FILLING_LOAD } : spec
     clients.push({ name, share: client.share, specs: [crowded, spec, spec], fitting })
