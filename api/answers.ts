@@ -35,6 +35,8 @@ const questionSchema = z.object({
   kind: line,
   /** Whether a node keeps the answer for as long as the block. It may drop a state or an index earlier. */
   isKept: z.boolean(),
+  /** It finds a transaction by its id, which a node promises only within `promises.indexDepth`. */
+  isById: z.literal(true).optional(),
   /** The file lists it, so it is a gap if no node answers it. */
   isListed: z.literal(true).optional(),
   /** Absent if the node has answered. */
@@ -99,14 +101,21 @@ export const answerCheckSchema = z.object({
     .optional(),
 })
 
+/** Stands for the error of a client that gives null for what it lacks. */
+export const NULL_ANSWER = 'it answered null'
+
 const notKeptPatterns = [
   /method.*not (found|exist|allowed)|(no such|unknown) method|unsupported|not (support|implement)/i,
   /disabled|not (enabled|persist)|txindex/i,
-  /prun|histor|missing trie node|failed to load state|out ?of ?range|no longer|unavailable|not available/i,
+  /prun|histor|missing trie node|failed to load state|out ?of ?range|no longer|(?<!service )unavailable|not available/i,
 ]
 
 /** Whether an error says that the node lacks this method, is set up without this data, or has dropped it. */
-export const saysNotKept = (error: string): boolean => notKeptPatterns.some(pattern => pattern.test(error))
+export function saysNotKept(error: string): boolean {
+  // The text of a crash may have the same words, such as "index out of range".
+  if (/panic|runtime error/i.test(error)) return false
+  return error === NULL_ANSWER || notKeptPatterns.some(pattern => pattern.test(error))
+}
 
 export type SurveyRequest = z.infer<typeof surveyRequestSchema>
 export type SurveyResult = z.infer<typeof surveyResultSchema>

@@ -61,8 +61,9 @@ export function bitcoinAnswers(rpc: Rpc): ApiSurvey {
         const { txid, blockhash, confirmations } = Object(result)
         // An answer belongs to the block that it names, so that name is compared by itself.
         if (blockhash) add(`the block of transaction ${txid}`, blockhash)
-        if (hasOneHead && confirmations > 0)
-          add('the height that `confirmations` implies', head.height - confirmations + 1)
+        // The block is on the node's chain, but an index may still place a transaction in one that was reverted.
+        const isCounted = kind.startsWith('getblock') ? confirmations !== undefined : confirmations > 0
+        if (hasOneHead && isCounted) add('the height that `confirmations` implies', head.height - confirmations + 1)
       }
     },
     partsOf({ method, params }, result): ComparedPart[] {

@@ -18,6 +18,14 @@ interface Result {
 interface StoredBlock {
   readonly block: { readonly header: { readonly height: string }; readonly data: { readonly txs: string[] | null } }
 }
+interface Summaries {
+  readonly last_height: string
+  readonly block_metas: readonly unknown[]
+}
+interface Commit {
+  readonly canonical: boolean
+  readonly signed_header: { readonly header: unknown }
+}
 type Params = Partial<Record<'height' | 'minHeight' | 'maxHeight' | 'hash' | 'page' | 'per_page', string>>
 
 const varying = { index: 'each node has its own setting for the attributes of events that it indexes' }
@@ -39,7 +47,7 @@ export function cometbftAnswers(target: ApiTarget): ApiSurvey {
   return {
     async survey({ hash, height }, survey) {
       const at = { height: String(height) }
-      const [stored] = await askCometbftAll(target, survey, true, [
+      const [stored, , summaries, , commit] = await askCometbftAll(target, survey, true, [
         ['block', at],
         ['block_by_hash', { hash: Buffer.from(hash, 'hex').toBase64() }],
         ['blockchain', { minHeight: at.height, maxHeight: at.height }],
@@ -48,6 +56,7 @@ export function cometbftAnswers(target: ApiTarget): ApiSurvey {
         ['validators', { ...at, per_page: '100' }],
         ['consensus_params', at],
       ])
+      addForms(survey, height, summaries as Summaries | undefined, commit as Commit | undefined)
       const transactions = itemsToAsk((stored as StoredBlock | undefined)?.block.data.txs ?? [], height)
       const ids = transactions.map(each => digest('sha256', Buffer.from(each, 'base64'), 'base64'))
       await askCometbftAll(
@@ -61,6 +70,15 @@ export function cometbftAnswers(target: ApiTarget): ApiSurvey {
   }
 }
 
+/** Adds the fields that decide whether the rest of an answer is compared, so that a node cannot escape by a wrong one. */
+function addForms(survey: BlockSurvey, height: number, summaries?: Summaries, commit?: Commit): void {
+  if (!(Number(summaries?.last_height) > height)) return
+  const add = (kind: string, name: string, value: unknown) =>
+    survey.add(kind, `${kind} at height ${height}`, { name, value, height })
+  add('blockchain', 'the number of summaries', summaries?.block_metas?.length)
+  if (commit) add('commit', 'whether the commit is canonical', commit.canonical)
+}
+
 function partsOfResult(method: string, params: Params, result: unknown): ComparedPart[] {
   const height = Number(params.height)
   const named = (name: string, value: unknown): ComparedPart[] => (height > 0 ? [{ name, value, height }] : [])
@@ -70,7 +88,7 @@ function partsOfResult(method: string, params: Params, result: unknown): Compare
     case 'block_by_hash':
       return [{ name: 'the block', value: result, height: Number((result as StoredBlock).block.header.height) }]
     case 'blockchain': {
-      const { block_metas: newestFirst } = result as { block_metas: unknown[] }
+      const { block_metas: newestFirst } = result as Summaries
       const top = Number(params.maxHeight)
       // A node shortens a range to the blocks that it has, and `last_height` may be of a later moment.
       if (newestFirst.length !== top - Number(params.minHeight) + 1) return []
@@ -85,7 +103,7 @@ function partsOfResult(method: string, params: Params, result: unknown): Compare
       ]
     }
     case 'commit': {
-      const { canonical, signed_header: signed } = result as { canonical: boolean; signed_header: { header: unknown } }
+      const { canonical, signed_header: signed } = result as Commit
       // Until the next block, each node shows the votes that it has seen itself.
       return [...named('the header', signed.header), ...(canonical ? named('the commit', result) : [])]
     }

@@ -196,7 +196,7 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, send: S
   const { miner, transactions = [] } = (block ?? {}) as Partial<Block>
   /** An answer by id belongs to the block that it names, so that name is compared by itself. */
   async function askById(kind: string, id: string): Promise<void> {
-    const answer = await askBlock(kind, id)
+    const answer = await survey.ask({ kind, isKept: true, isById: true }, () => send(kind, [id]))
     const part = { name: `the block that ${kind} names for ${id}`, value: Object(answer).blockHash ?? null, height }
     if (answer) survey.add(kind, `${kind} ["${id}"]`, part)
   }

@@ -6,6 +6,7 @@ import { isAbsolute } from 'node:path'
 import {
   type CollectedAnswer,
   MAX_ANSWER_CHARS,
+  NULL_ANSWER,
   type SurveyQuestion,
   type SurveyRequest,
   type SurveyResult,
@@ -106,7 +107,7 @@ export class AnswerCollector {
       async ask(question, send) {
         try {
           const result = await send()
-          if (result === null || result === undefined) throw new Error('it answered null')
+          if (result === null || result === undefined) throw new Error(NULL_ANSWER)
           questions.push(question)
           return result
         } catch (error) {

@@ -1,5 +1,5 @@
 // The answers go through the runner's book, as in a run.
-import type { QuestionTry } from '../../../api/answers.ts'
+import { NULL_ANSWER, type QuestionTry } from '../../../api/answers.ts'
 import { type RecordChange, restarted, testnet } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { AnswerBook } from '../../workload/answers/book.ts'
@@ -52,6 +52,7 @@ const failsLate = (fields: Partial<QuestionTry> = {}, build = 'v1') =>
   asked('a', 47_000, 59_000, () => ({ error: 'handler crashed', ...fields }), build)
 const state = { isKept: false }
 const peerServes = asked('b', 8_000, 10_000, () => state)
+const keepsNoResults = failsLate({ error: 'node is not persisting finalize block responses' })
 const apart: RecordChange = run => void Object.assign(run.testnet.nodes[0]!, { group: 'other' })
 const pruning = testnet({ prunes: true })
 const changedAnswer = (requests: string[]): RecordChange =>
@@ -191,9 +192,55 @@ testFinding('answers', [
     'passed',
     '1 answer',
     agreeing,
-    testnet({ indexDepth: 8 }),
+    testnet({ indexDepth: 5 }),
+    servedEarly(),
+    failsLate({ isById: true }),
+  ],
+  [
+    'one within that depth',
+    'promise',
+    'handler crashed',
+    agreeing,
+    testnet({ indexDepth: 6 }),
+    servedEarly(),
+    failsLate({ height: 3, isById: true, isRepeated: true }),
+  ],
+  [
+    'a question that needs no index',
+    'promise',
+    'handler crashed',
+    agreeing,
+    testnet({ indexDepth: 0 }),
     servedEarly(),
     failsLate({ height: 3, isRepeated: true }),
+  ],
+  ['a node that keeps less than its group', 'promise', 'not persisting', agreeing, peerServes, keepsNoResults],
+  [
+    'the same where others have set the nodes up',
+    'passed',
+    '1 answer',
+    agreeing,
+    testnet({ lacks: { members: { reason: 'others have made it', fix: 'none' } } }),
+    peerServes,
+    keepsNoResults,
+  ],
+  [
+    'another group that gives null for what it lacks',
+    'passed',
+    '1 answer',
+    agreeing,
+    apart,
+    peerServes,
+    failsLate({ ...state, error: NULL_ANSWER }),
+  ],
+  [
+    'a crash whose words are those of pruning',
+    'promise',
+    'index out of range',
+    agreeing,
+    pruning,
+    servedEarly(state),
+    failsLate({ ...state, error: 'panic: runtime error: index out of range [3] with length 3' }),
   ],
   ['a question that the client does not know', 'passed', '1 answer', agreeing, failsLate()],
   ['a question that its next build does not know', 'passed', '1 answer', agreeing, servedEarly(), failsLate({}, 'v2')],

@@ -1,5 +1,6 @@
 // Finding: an answer about a block is the same on every node and at every time, and a node goes on giving it (ADR 142).
 
+import { can } from '../../../api/abilities.ts'
 import {
   type AnswerCheck,
   type AnswerPair,
@@ -135,26 +136,27 @@ function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
 }
 
 /**
- * Leaves out the errors about what a node need not serve. It owes what its group has answered, and what its build has
- * answered in another group, unless its error says that it keeps no such thing. It owes the data of a block for as long as
+ * Leaves out the errors about what a node need not serve. It owes what a node with its settings has answered, and what its build
+ * has answered elsewhere, unless its error says that it keeps no such thing. It owes the data of a block for as long as
  * it has the block, and a state or an index for new blocks, down to the greatest depth at which those were served.
  * The file says itself whether the answer to one of its requests is kept.
  */
 function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
-  const { prunes, indexDepth } = history.record.testnet
-  const groupOf = (node: string) => history.nodeOf(node)?.group
+  const { testnet } = history.record
+  const { prunes, indexDepth = Infinity } = testnet
+  // The nodes of a group have the same settings only in a network that Trellis has made.
+  const settingsOf = (node: string) => (can(testnet, 'members') ? history.nodeOf(node)?.group : node)
   const deepest = new Map<string | undefined, number>()
   for (const { node, error, depth } of tries)
-    if (error === undefined) deepest.set(groupOf(node), Math.max(depth, deepest.get(groupOf(node)) ?? 0))
-  return tries.filter(({ node, error, isKept, isListed, isRepeated, depth }) => {
+    if (error === undefined) deepest.set(settingsOf(node), Math.max(depth, deepest.get(settingsOf(node)) ?? 0))
+  return tries.filter(({ node, error, isKept, isById, isListed, isRepeated, depth }) => {
     if (error === undefined) return true
-    const shown = deepest.get(groupOf(node)) ?? (saysNotKept(error) ? -1 : Math.max(-1, ...deepest.values()))
-    if (shown < 0) return false
-    // With a limited index, the questions by id are not kept, and nothing tells them from the others.
-    if (isKept && indexDepth === undefined) return !isRepeated || !prunes
+    const shown = deepest.get(settingsOf(node)) ?? (saysNotKept(error) ? -1 : Math.max(-1, ...deepest.values()))
+    if (shown < 0 || (isById && depth >= indexDepth)) return false
+    if (isKept) return !isRepeated || !prunes
     // A chain may prune in batches, so that no depth is safe.
     if (prunes && saysNotKept(error)) return false
-    return (isKept || !isListed) && !isRepeated && depth <= shown
+    return !isListed && !isRepeated && depth <= shown
   })
 }
 
