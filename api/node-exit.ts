@@ -141,6 +141,10 @@ export function readExits(
 /** Kubernetes gives a pod as long. */
 export const USUAL_STOP_TIMEOUT_MS = 30_000
 
+/** Tells whether a program has ended, and nothing has ever stopped it. */
+export const hasEndedByItself = (exits: readonly ProcessExit[]): boolean =>
+  exits.length > 0 && exits.every(({ sent, askedBy }) => !sent && !askedBy)
+
 /** Tells whether these are the ends of a one-off task: nothing has stopped it, and its last try has succeeded. */
 export const hasFinishedTask = (exits: readonly ProcessExit[]): boolean =>
-  exits.at(-1)?.code === 0 && exits.every(({ code, sent, askedBy }) => code !== null && !sent && !askedBy)
+  hasEndedByItself(exits) && exits.at(-1)?.code === 0 && exits.every(({ code }) => code !== null)

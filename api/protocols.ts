@@ -11,6 +11,7 @@ import {
 } from '../clients/families/specs.ts'
 import { clientPath, clientText, environment, execSettings } from './exec.ts'
 import { image } from './pod-settings.ts'
+import { dataPathsSchema } from './selection.ts'
 
 /**
  * `trellis` is our own chain. The nodes of all others are clients of other projects, each with a sidecar (clients/sidecar/); with
@@ -90,17 +91,10 @@ const clientSettings = z.strictObject({
       'Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. For processes Trellis builds it once, with Go. For containers and pods it replaces the tag of the image. Not with `command`.',
     ),
   image: image.optional().describe("The container image with the client. Default: the group's `image`."),
-  dataPaths: z
-    .array(
-      z
-        .string()
-        .max(512)
-        .regex(/^(\/\.?[A-Za-z0-9_{}@+-][A-Za-z0-9_{}@+.-]*)+$/, 'expected an absolute path such as /data'),
-    )
-    .max(8)
+  dataPaths: dataPathsSchema
     .optional()
     .describe(
-      'In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`.',
+      'In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`, and `containers.dataPaths` names them for single nodes.',
     ),
   args: z
     .array(clientText)

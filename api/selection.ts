@@ -15,6 +15,15 @@ const validators = z
   .optional()
   .describe('By the name of each node, the address or key by which blocks name its validator, if its API does not say.')
 
+export const dataPathsSchema = z
+  .array(
+    z
+      .string()
+      .max(512)
+      .regex(/^(\/\.?[A-Za-z0-9_{}@+-][A-Za-z0-9_{}@+.-]*)+$/, 'expected an absolute path such as /data'),
+  )
+  .max(8)
+
 export const containerSelectionSchema = z
   .strictObject({
     names: names.optional().describe('The names of containers that already run.'),
@@ -22,6 +31,12 @@ export const containerSelectionSchema = z
     services: names.optional().describe('The names of services in `spec.compose`.'),
     port,
     validators,
+    dataPaths: z
+      .record(z.string().max(253), dataPathsSchema)
+      .optional()
+      .describe(
+        'With `services`: by the name of each node, the folders of a shared volume that only this node writes, as in `{ node-1: [/data/a] }`. They add to `client.dataPaths`.',
+      ),
   })
   .describe('The nodes are containers of Docker or Podman. Needs one of `names`, `labels` and `services`.')
 
@@ -62,7 +77,9 @@ export const composeSchema = z
       .describe(
         'The services that carry transfers to other Testnets of the project, each with the services that it uses on both chains, such as `{ hermes: [hub1, zone1] }`. They belong to this Testnet.',
       ),
-    allowExits: names.optional().describe('The services that may end or crash, such as a load tool or a periodic job.'),
+    allowExits: names
+      .optional()
+      .describe('The services that may end or crash after the first fault, such as a load tool or a periodic job.'),
     connectOutside: z.boolean().optional().describe('Lets all services reach your network and the internet.'),
     others: z
       .array(otherService)

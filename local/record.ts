@@ -3,9 +3,11 @@
 import { statSync } from 'node:fs'
 import { z } from 'zod'
 import { lacksSchema } from '../api/abilities.ts'
+import { valueAt } from '../api/explain.ts'
 import { type JoinTime, joinTimeSchema } from '../api/join-time.ts'
 import { linkSchema } from '../api/link.ts'
 import { exitSchema } from '../api/node-exit.ts'
+import { isService } from '../api/roles.ts'
 import { type TestnetRelay, testnetRelaySchema, usedProcessSchema } from '../api/several-testnets.ts'
 import { interruptionSchema } from '../chaos/journal/record.ts'
 import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
@@ -165,6 +167,12 @@ export type TestnetRecord = z.infer<typeof record>
 
 export const hasAttachedNodes = (record: Pick<TestnetRecord, 'nodes'> | undefined): boolean =>
   record?.nodes[0]?.origin !== undefined
+
+/** Returns the nodes and services without which the testnet has not started. Compose goes on without a service that ends. */
+export function requiredNodes({ testnet, nodes }: TestnetRecord): NodeRecord[] {
+  const hasCompose = valueAt(testnet, ['spec', 'compose']) !== undefined
+  return nodes.filter(node => !node.joins && !(hasCompose && isService(node)))
+}
 
 export const hasNamespaces = ({ nodes }: Pick<TestnetRecord, 'nodes'>): boolean => nodes.some(({ inside }) => inside)
 

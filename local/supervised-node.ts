@@ -3,7 +3,7 @@
 import { joinText } from '../api/join-time.ts'
 import { readJsonLogLine } from '../api/json-log.ts'
 import type { ActionOptions, NodeAction, ProcessAct } from '../api/node-action.ts'
-import { hasFinishedTask } from '../api/node-exit.ts'
+import { hasEndedByItself } from '../api/node-exit.ts'
 import { isService } from '../api/roles.ts'
 import { pause } from '../foundation/pause.ts'
 import { type Readiness, readyPollMs } from '../runtime/readiness.ts'
@@ -137,7 +137,7 @@ export class SupervisedNode {
     const identity = pid && identityOf(pid)
     const process = pid && identity ? { pid, identity } : null
     const restarts = this.#options.record.restarts + status.restarts
-    const isFinished = state === 'stopped' && isService(this.#record) && hasFinishedTask(this.#record.exits ?? [])
+    const isFinished = state === 'stopped' && isService(this.#record) && hasEndedByItself(this.#record.exits ?? [])
     this.#update({
       state: state === 'running' ? 'starting' : isFinished ? 'finished' : state,
       reason,

@@ -5,7 +5,7 @@ import { followsChain } from '../api/roles.ts'
 import { AttachedNode } from './attached/node.ts'
 import { LocalError } from './errors.ts'
 import { identityOf } from './process-identity.ts'
-import { cannotRun, type TestnetRecord, writeRecord } from './record.ts'
+import { cannotRun, requiredNodes, type TestnetRecord, writeRecord } from './record.ts'
 import type { NodeSite } from './site.ts'
 import { cannotRunError, notReadyError } from './start-failure.ts'
 import { keepFromNowOn } from './state-folder.ts'
@@ -83,13 +83,13 @@ export class Supervisor {
   }
 
   /**
-   * Resolves when every node that does not join later is ready or cannot run. Throws LocalError `node-failed` when none can run, or
+   * Resolves when each of the `requiredNodes` is ready or cannot run. Throws LocalError `node-failed` when none can run, or
    * with `needsAll` as soon as one cannot; `not-ready` after `timeoutMs`; `interrupted` when the signal aborts or the supervisor is stopped.
    */
   async ready(timeoutMs: number, signal: AbortSignal, needsAll = false): Promise<void> {
     const deadline = Date.now() + timeoutMs
     for (;;) {
-      const nodes = [...this.#nodes.values()].filter(({ record }) => !record.joins)
+      const nodes = requiredNodes(this.record).flatMap(({ name }) => this.#nodes.get(name) ?? [])
       if (signal.aborted || this.#stopping) throw new LocalError('interrupted', 'interrupted', 'run it again')
       // A dormant twin is ready although it has not tried to start its client.
       const working = nodes.filter(({ record }) => followsChain(record))

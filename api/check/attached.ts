@@ -161,6 +161,7 @@ function checkSelection({ containers, pods, nodes = [], client }: TestnetGroup, 
       compose ? 'needs `services`, and neither `names` nor `labels`' : 'needs either `names` or `labels`',
       'write `services` with `spec.compose`, and `names` or `labels` for containers that already run',
     ),
+    ...when(containers?.dataPaths && !compose, [field, 'dataPaths'], 'needs `spec.compose`', 'remove it'),
     ...when(JSON.stringify(selection.labels) === '{}', [field, 'labels'], `would select all ${field}`, 'write a label'),
     ...when(
       !/^(\{url\}|https?:\/\/([^/]*@)?\{host\}:\{port\})([/?]|$)/.test(url),

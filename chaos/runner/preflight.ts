@@ -87,11 +87,11 @@ async function inspect(session: Session, gaps: readonly string[]): Promise<Inspe
   await Promise.all(
     [...testnet.nodes, ...withServicesAsNodes(testnet).nodes].map(async ({ name, peerId, joins }) => {
       const client = clients.get(name)
-      const mayFinish = servicesOf(testnet.nodes).some(each => each.name === name && each.mayFinish)
-      if (mayFinish && hasFinishedTask(target.exits().filter(({ node }) => node === name))) {
-        const isHit = compiled.some(({ targets }) => targets.includes(name))
-        return isHit && problems.push(`${name} has finished, so no fault can hit it; select a service that runs`)
-      }
+      const service = servicesOf(testnet.nodes).find(each => each.name === name)
+      // A service that the Testnet does not describe may be a one-off task, or unable to run in a private copy.
+      const isRequired = !service?.neededBy || compiled.some(({ targets }) => targets.includes(name))
+      if (service?.mayFinish && hasFinishedTask(target.exits().filter(({ node }) => node === name)))
+        return isRequired && problems.push(`${name} has finished, so no fault can hit it; select a service that runs`)
       if (!client) return problems.push(`${name}: its address is unknown; start it or remove it from the testnet`)
       try {
         const status = await client.status({ signal })
@@ -102,7 +102,7 @@ async function inspect(session: Session, gaps: readonly string[]): Promise<Inspe
           )
         }
       } catch (error) {
-        silent.push({ name, joins, url: client.endpoint.statusUrl, reason: reasonOf(error) })
+        if (isRequired) silent.push({ name, joins, url: client.endpoint.statusUrl, reason: reasonOf(error) })
         return
       }
       try {
@@ -111,7 +111,8 @@ async function inspect(session: Session, gaps: readonly string[]): Promise<Inspe
             if (ours.has(id)) await store.end(name, id, { signal })
         }
       } catch (error) {
-        closedPorts.set(name, `${name}: administration port ${client.endpoint.adminUrl}: ${reasonOf(error)}`)
+        if (isRequired)
+          closedPorts.set(name, `${name}: administration port ${client.endpoint.adminUrl}: ${reasonOf(error)}`)
       }
     }),
   )

@@ -93,7 +93,7 @@ export function whyWipeMisses(place: Place, pids: readonly number[]): string | u
   const roots = [place.dataDir, ...dataRoots({ dataPaths: place.dataPaths })]
   const written = [...processTree(pids).flatMap(filesWrittenBy), readWatch(place.dataDir, 0)?.wroteOutside]
   const missed = written.find(path => path && !roots.some(root => liesIn(path, root)))
-  const fix = 'name the folder that only this node writes in `client.dataPaths`'
+  const fix = 'name the folder that only this node writes in `client.dataPaths` or `containers.dataPaths`'
   if (missed) return `the node writes to ${missed}, which a wipe does not cover; ${fix}`
   if (!changedAmong(own, place).some(([, stats]) => stats.isFile()))
     return `the node has written nothing that a wipe covers; ${fix}`

@@ -6,7 +6,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { z } from 'zod'
 import { fileLossSchema } from '../../api/host-faults.ts'
 import type { NodeAction, ProcessAct } from '../../api/node-action.ts'
-import { hasFinishedTask, type ProcessExit } from '../../api/node-exit.ts'
+import { hasEndedByItself, hasFinishedTask, type ProcessExit } from '../../api/node-exit.ts'
 import {
   entrypointSchema,
   MAX_POD_EXITS,
@@ -119,7 +119,7 @@ async function supervise(
   let requestedAt = 0
   let follower: { readonly rpc: RpcConnection<FollowerReports>; readonly isStarting: boolean } | undefined
   const { restarts = false, allowsExits, mayFinish, tmpfs = [] } = client?.entrypoint ?? {}
-  const isFinished = () => mayFinish && hasFinishedTask(exits)
+  let isFinished = mayFinish === true && hasFinishedTask(exits)
 
   const node = new SupervisedProcess({
     dataDir,
@@ -151,8 +151,12 @@ async function supervise(
       for (const exit of ended) follower?.rpc.notify('exit', exit)
       log.info(`${name} ${ended[0]!.reason}`, askedBy && { askedBy })
       // Only its end shows that a service is a one-off task.
-      if (!isFinished()) return
-      finished.write(exits)
+      const hasSucceeded = hasFinishedTask(exits)
+      // Compose would leave it down too. Once the testnet runs, a fault may be the cause of its end.
+      const hasFailedAtStart = !restarts && follower?.isStarting !== false && hasEndedByItself(exits)
+      isFinished = mayFinish === true && (hasSucceeded || hasFailedAtStart)
+      if (!isFinished) return
+      if (hasSucceeded) finished.write(exits)
       queueMicrotask((): void => void node.stop())
     },
   })
@@ -160,7 +164,7 @@ async function supervise(
   const calls: Omit<FollowerCalls, 'follow'> = {
     async start(isAfresh) {
       if (node.status.state !== 'stopped') return
-      if (isFinished()) return void follower?.rpc.notify('status', node.status)
+      if (isFinished) return void follower?.rpc.notify('status', node.status)
       const other = otherCommand.read()
       if (other && other.until > Date.now()) node.setBuild(other.build, other.until)
       const until = isAfresh ? 0 : (killed.read() ?? 0)

@@ -7,7 +7,7 @@ import { MAX_RECENT } from '../../chaos/journal/record.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { askNode, type PollTarget } from '../../chaos/target/node-watcher.ts'
 import { pause } from '../../foundation/pause.ts'
-import { cannotRun, type TestnetRecord } from '../../local/record.ts'
+import { cannotRun, requiredNodes, type TestnetRecord } from '../../local/record.ts'
 import { readinessOf } from '../../runtime/readiness.ts'
 import type { StepListener } from '../driver.ts'
 import type { CheckRow } from './row.ts'
@@ -88,7 +88,7 @@ export async function watchFirstBlocks(
   const began = Date.now()
   let isLonelinessShown = false
   for (; !signal.aborted; await pause(POLL_MS, signal)) {
-    const unable = record().nodes.find(cannotRun)
+    const unable = requiredNodes(record()).find(cannotRun)
     if (unable) return nodeMistake(`${unable.name}: ${unable.reason}`)
     const { statuses, mistake: wrong } = await questions.ask()
     if (wrong) return wrong

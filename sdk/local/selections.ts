@@ -53,5 +53,5 @@ export async function resolveWritten<Given extends TestnetFile>(given: Given, fi
 export async function previewCompose(testnet: Testnet, file: string, env: NodeJS.ProcessEnv) {
   if (!testnet.spec.compose) return {}
   const { composeProjectOf, previewProject } = await import('../../local/containers/compose/resolve.ts')
-  return { compose: previewProject((await composeProjectOf(testnet, file, env)).model) }
+  return { compose: previewProject(await composeProjectOf(testnet, file, env)) }
 }

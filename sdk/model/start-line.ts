@@ -4,7 +4,7 @@ import { isService } from '../../api/roles.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { cannotRun, hasAttachedNodes, type NodeState, type TestnetRecord } from '../../local/record.ts'
+import { cannotRun, hasAttachedNodes, type NodeState, requiredNodes, type TestnetRecord } from '../../local/record.ts'
 import { canAt } from '../../testnet/abilities.ts'
 
 const stateTexts: Partial<Record<NodeState, string>> = {
@@ -20,11 +20,11 @@ const stateTexts: Partial<Record<NodeState, string>> = {
  * all nodes are ready, which `readyLine` says.
  */
 export function startLine(record: TestnetRecord): string | undefined {
-  const nodes = record.nodes.filter(({ joins }) => !joins)
+  const nodes = requiredNodes(record)
   const counted = nodes.filter(node => !isService(node))
   const ready = counted.filter(node => node.state === 'ready').length
   const unable = nodes.filter(cannotRun).map(node => node.name)
-  const waiting = nodes.filter(node => node.state !== 'ready' && node.state !== 'finished' && !cannotRun(node))
+  const waiting = nodes.filter(node => node.state !== 'ready' && !cannotRun(node))
   const line = `${ready}/${counted.length} nodes ready${unable.length > 0 ? `, cannot run: ${listed(unable)}` : ''}`
   if (waiting.length === 0) return unable.length > 0 ? line : undefined
   const { state } = waiting.find(node => node.state === 'waiting') ?? waiting[0]!
@@ -35,10 +35,10 @@ export function startLine(record: TestnetRecord): string | undefined {
 }
 
 /** `net: 4 nodes and 1 service ready` */
-export function readyLine({ name, nodes }: TestnetRecord): string {
-  const started = nodes.filter(({ joins }) => !joins)
+export function readyLine(record: TestnetRecord): string {
+  const started = requiredNodes(record)
   const services = started.filter(isService).length
-  return `${name}: ${plural(started.length - services, 'node')}${services > 0 ? ` and ${plural(services, 'service')}` : ''} ready`
+  return `${record.name}: ${plural(started.length - services, 'node')}${services > 0 ? ` and ${plural(services, 'service')}` : ''} ready`
 }
 
 export const endLine = ({ metadata: { name }, spec }: Testnet): string =>

@@ -248,12 +248,22 @@ const finishesAt = (at: number): RecordChange =>
     run.services!.exits = [{ node: 'indexer', at, code: 0, reason: 'ended with exit code 0' }]
   })
 
+const failsAt =
+  (...times: number[]): RecordChange =>
+  run => {
+    run.services!.exits = times.map(at => ({ node: 'indexer', at, code: 1, reason: 'ended with exit code 1' }))
+  }
+
 testFinding('service-indexer', [
   ['a task that may end', 'passed', 'ended 1 time', unlisted([], true, true), finishesAt(30_000)],
   ['a service that may crash', 'passed', 'allowExits', unlisted([], false, true), crashes],
   ['another service that does so in a fault', 'missing-data', 'allowExits', unlisted([], true), finishesAt(30_000)],
   ['one that does so before the faults', 'passed', 'finished with exit code 0', unlisted([], true), finishesAt(15_000)],
-  ['a task that finished earlier', 'passed', 'before the run', unlisted([], true), downFrom(0)],
+  ['a task that ended earlier', 'absent', '', unlisted([], true), downFrom(0)],
+  ['a service that was given up earlier', 'unmeasured', 'did not run', unlisted(['b']), downFrom(0)],
+  ['a service that keeps restarting', 'unmeasured', 'before any fault', unlisted([]), failsAt(15_000, 30_000)],
+  ['one that begins with that in a fault', 'proof', 'allowExits', unlisted([]), failsAt(30_000, 31_000)],
+  ['a service of the Testnet that crashes before the faults', 'proof', 'exit code 1', indexer(), failsAt(15_000)],
   ['a task that fails', 'proof', 'exit code 1', unlisted([], true), crashes],
   ['exit code 0 under `restart: always`', 'proof', 'exit code 0', unlisted([]), finishesAt(30_000)],
 ])

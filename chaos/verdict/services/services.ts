@@ -18,6 +18,8 @@ import { checkCrash } from '../liveness/crash.ts'
 import { judgeData } from './data.ts'
 import { untestedByReorgs } from './dead-blocks.ts'
 
+const ALLOW_EXITS = 'if it is meant to end, list it in `spec.compose.allowExits`'
+
 export function checkService(history: RunHistory, service: RunService): CheckResult {
   const { name, uses, hasProgress, hasCompare } = service
   const { faults, record, stopped } = history
@@ -25,7 +27,7 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   const within = span(record.experiment.heal.withinMs)
   const demands = [hasProgress && 'caught up', hasCompare && 'the same data as its node'].filter(Boolean).join(', and ')
   const result = (more: readonly Answer[], remark?: string): CheckResult => ({
-    answers: [...processAnswers(own, name), ...more]
+    answers: [...processAnswers(own, service), ...more]
       .map(answer => unlessExcused(own, answer, ['start']))
       // Whatever disturbs a node also disturbs the services that use it.
       .map(answer => ({ ...answer, premises: ['calm'], suspects: uses })),
@@ -39,14 +41,21 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
     const text = `${name} ended ${plural(exits.length, 'time')}, which \`spec.compose.allowExits\` allows`
     return { answers: faults ? [passes(text)] : [] }
   }
-  // A run begins without an answer of such a service only if it has finished.
-  if (service.mayFinish && (exits.length > 0 ? hasFinishedTask(exits) : result([]).checked!.count === 0)) {
+  const end = exits.at(-1)
+  if (service.mayFinish && end && hasFinishedTask(exits)) {
     if (!faults) return { answers: [] }
-    const at = exits.at(-1)?.at
-    const text = `${name} finished with exit code 0 ${at === undefined ? 'before the run' : moment(own, at)}`
+    const text = `${name} finished with exit code 0 ${moment(own, end.at)}`
     // A daemon that gives up because of a fault may end in the same way.
-    const doubt = `${text}, perhaps because of a fault; if it is meant to end, list it in \`spec.compose.allowExits\``
-    return { answers: [(at ?? 0) < faults.from ? passes(text) : doubts('missing-data', doubt)] }
+    const doubt = `${text}, perhaps because of a fault; ${ALLOW_EXITS}`
+    return { answers: [end.at < faults.from ? passes(text) : doubts('missing-data', doubt)] }
+  }
+  const hasRun = exits.length > 0 || own.rounds.some(({ digests }) => digests.has(name))
+  if (service.mayFinish && !hasRun) return { answers: [] }
+  // No fault is to blame for the ends of a Compose service that does not run steadily without one.
+  const early = exits.find(({ at, askedBy }) => at < own.injecting && !askedBy)
+  if (service.neededBy && (early || !hasRun)) {
+    const reason = early ? `before any fault, ${name} ${early.reason}` : `${name} did not run`
+    return { answers: [], gaps: [{ reason, fix: 'see why in its log', isPromised: false }] }
   }
   if (!faults) return result([])
   const down = own.stopped.has(name) ? [name] : uses.every(node => stopped.has(node)) ? uses : []
@@ -82,10 +91,11 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
 }
 
 /** The checks of the nodes' processes apply as they are. A service has the fields of `client.exec` itself. */
-function processAnswers(own: RunHistory, name: string): Answer[] {
+function processAnswers(own: RunHistory, { name, neededBy }: RunService): Answer[] {
+  const usualLimit = `only faults end it${neededBy ? `; ${ALLOW_EXITS}` : ''}`
   const answers = [...checkCrash(own).answers, ...checkAlarms(own).answers]
     .filter(({ nodes }) => nodes?.includes(name))
-    .map(({ limit = 'only faults end it', text, ...answer }) => ({
+    .map(({ limit = usualLimit, text, ...answer }) => ({
       ...answer,
       text: text.replace('client.exec.', ''),
       limit: limit.replaceAll('`client.exec.', 'its `'),

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
 import { LocalError } from '../../errors.ts'
+import { dropUnneeded } from './dropped.ts'
 import { type ComposeModel, parseComposeModel, printComposeModel } from './model.ts'
 
 const PROGRAMS = [['docker', 'compose'], ['docker-compose']]
@@ -22,6 +23,8 @@ export interface ComposeFiles {
 
 export interface ComposeProject {
   readonly model: ComposeModel
+  /** The settings of the user's files that the model lacks, for people. */
+  readonly dropped: readonly string[]
   /** Runs a command on this project, or on a derived one, against the engine that `env` names. @throws LocalError */
   run(args: readonly string[], options: RunTerms & { readonly derived?: ComposeModel }): Promise<unknown>
 }
@@ -53,7 +56,7 @@ export async function readComposeProject(
       })
     }
     try {
-      return { model: parseComposeModel(await run(['config', '--format', 'json'])), run }
+      return { ...dropUnneeded(parseComposeModel(await run(['config', '--format', 'json']))), run }
     } catch (error) {
       const version = (await output([...program, 'version', '--short'], { env }).catch(() => '')).trim()
       if (/^v?1\./.test(version)) found = `${program.join(' ')} has the version ${version}`

@@ -33,7 +33,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
     region = '',
     peerId = name,
   } = [...nodes, ...services].find(it => it.name === name) ?? {}
-  const { exec, dataPaths = [] } = nodes.find(it => it.name === name)?.client?.settings ?? {}
+  const { exec } = nodes.find(it => it.name === name)?.client?.settings ?? {}
   const alarms = alarmSettingsOf(exec)
   const { stored, cleanExitCodes, keep = [] } = exec ?? {}
   const { mayFinish = !observed, allowsExits } = services.find(it => it.name === name)?.settings ?? {}
@@ -51,7 +51,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
     watchWrites,
     testnet: testnet.name,
     genesisHash: '0'.repeat(64),
-    dataPaths: [...(place.dataPaths ?? []), ...dataPaths.map(filled)],
+    dataPaths: place.dataPaths?.map(filled),
     client: {
       name: 'exec',
       ...timeoutsOf(exec),

@@ -32,9 +32,8 @@ export function isolationProblems(model: ComposeModel, machine: ComposeMachine):
 }
 
 function* fieldProblems({ service, written }: ComposeMember): Generator<Finding> {
-  const { pid, volumes_from = [], provider, stop_signal: signal } = written
+  const { volumes_from = [], provider, stop_signal: signal } = written
   const finding = (what: string, fields: Record<string, unknown>) => ({ what, fix: inService(service, fields) })
-  if (pid) yield finding(`has \`pid: ${pid}\`, so its faults could hit the processes of others`, { pid: reset() })
   if (provider) yield finding('has a `provider`, which acts outside of the engine', { scale: 0 })
   const { foreign, own = [] } = Object.groupBy(volumes_from, each =>
     each.startsWith('container:') ? 'foreign' : 'own',

@@ -110,6 +110,15 @@ export const tmpfsPaths = ({ tmpfs = [], volumes = [] }: ComposeService): string
   ...volumes.flatMap(({ type, target }) => (type === 'tmpfs' ? target : [])),
 ]
 
+const imageOf = ({ name, services }: ComposeModel, service: string): string =>
+  services[service]?.image ?? `${name}-${service}`
+
+/** Returns the services that build an image. One with `scale: 0` may do so for others, and starts no container. */
+export const imageBuilders = (model: ComposeModel): Pick<ComposeMember, 'service' | 'image' | 'written'>[] =>
+  Object.entries(model.services)
+    .filter(([, written]) => written.build)
+    .map(([service, written]) => ({ service, image: imageOf(model, service), written }))
+
 /** Returns the containers that the project starts. None gets the name of a group. */
 export function composeMembers(
   model: ComposeModel,
@@ -123,7 +132,8 @@ export function composeMembers(
   const taken = new Set(['supervisor', ...groups.map(({ name }) => name)])
   const sorted = Object.entries(services).sort(([a], [b]) => compareNaturally(a, b))
   return sorted.flatMap(([service, written]) => {
-    const { scale = written.deploy?.replicas ?? 1, image = `${project}-${service}`, container_name, hostname } = written
+    const { scale = written.deploy?.replicas ?? 1, container_name, hostname } = written
+    const image = imageOf(model, service)
     const isSetup = Object.values(services).some(
       ({ depends_on }) => depends_on?.[service]?.condition === 'service_completed_successfully',
     )

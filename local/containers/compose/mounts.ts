@@ -1,5 +1,6 @@
 // Gives a run fresh data: decides which volume of ours takes the place of each mount that a service could write. Pure.
 import { posix } from 'node:path'
+import type { TestnetGroup } from '../../../api/testnet.ts'
 import { type ComposeMember, type ComposeModel, type ComposeMount, tmpfsPaths } from './model.ts'
 import { type ComposeProblem, inService, refuseProject } from './problems.ts'
 
@@ -106,6 +107,12 @@ export const movedData = (before: DataLayout, now: DataLayout): string[] =>
 const uncopiedMounts = ({ mounts }: MountPlan, member: ComposeMember): PlannedMount[] =>
   mounts.get(member)!.filter(({ type, place, read_only }) => type === 'bind' && !place && !read_only)
 
+/** Returns the data paths that the Testnet names for a node of this group. They may have placeholders. */
+export function namedDataPaths({ client, containers }: TestnetGroup, { name, service }: ComposeMember): string[] {
+  const byNode = new Map(Object.entries(containers?.dataPaths ?? {}))
+  return [...(client?.dataPaths ?? []), ...(byNode.get(name) ?? byNode.get(service) ?? [])]
+}
+
 /** Returns where a fault on the `named` data paths could change files that are no copy. */
 export const dataPathProblems = (
   plan: MountPlan,
@@ -116,7 +123,7 @@ export const dataPathProblems = (
     .filter(({ target }) => named.some(path => overlap(path, target)))
     .map(({ source, target }) => ({
       service: member.service,
-      what: `has \`client.dataPaths\` in ${source}, of which Trellis makes no copy`,
+      what: `has \`dataPaths\` in ${source}, of which Trellis makes no copy`,
       fix: inService(member.service, { volumes: [{ type: 'volume', target }] }),
     }))
 

@@ -4,10 +4,10 @@ import { isDeepStrictEqual } from 'node:util'
 import { formatPath } from '../../../api/errors.ts'
 import { didYouMean } from '../../../api/explain.ts'
 import { MAX_COMPOSE_SERVICES } from '../../../api/selection.ts'
-import type { Testnet } from '../../../api/testnet.ts'
-import { withSelected } from '../../../testnet/selected.ts'
+import type { Testnet, TestnetGroup } from '../../../api/testnet.ts'
+import { type SelectedSource, withSelected } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
-import { readComposeProject } from './command.ts'
+import { type ComposeProject, readComposeProject } from './command.ts'
 import { bindSourceAt, composeMachine } from './data.ts'
 import { divideProject } from './division.ts'
 import { type ComposeMachine, isolationProblems } from './isolation.ts'
@@ -20,7 +20,7 @@ import {
   needsMember,
   restartPolicyOf,
 } from './model.ts'
-import { dataPathProblems, planMounts } from './mounts.ts'
+import { dataPathProblems, namedDataPaths, planMounts, writablePaths } from './mounts.ts'
 import { type ComposeProblem, inService, projectRefusal, refuseProject, reset } from './problems.ts'
 
 function composeFilesOf({ spec }: Testnet, file: string) {
@@ -89,9 +89,17 @@ export function withComposeMembers(
     const top = sharing[1] ? `${metadata.name}: spec` : 'spec'
     named(`${top}.compose.services`, spec.compose!.services)
     named(`${top}.compose.relayers`, Object.entries(spec.compose!.relayers ?? {}).flat(2))
-    return spec.groups.map(({ containers, client }, at) => {
-      const own = named(`${top}.groups[${at}].containers.services`, containers!.services)
-      problems.push(...own.flatMap(member => dataPathProblems(plan, member, client?.dataPaths)))
+    return spec.groups.map((group, at) => {
+      const path = `${top}.groups[${at}].containers`
+      const own = named(`${path}.services`, group.containers!.services)
+      const names = own.map(({ name }) => name)
+      for (const key of Object.keys(group.containers?.dataPaths ?? {}))
+        if (!own.some(({ name, service }) => key === name || key === service))
+          problems.push({
+            what: `${path}.dataPaths: the group has no node ${key}`,
+            fix: didYouMean(key, names) ?? `write one of ${names.join(', ')}`,
+          })
+      problems.push(...own.flatMap(member => dataPathProblems(plan, member, namedDataPaths(group, member))))
       return own
     })
   })
@@ -124,10 +132,14 @@ export function withComposeMembers(
   const subnets = fixedSubnets(model)
   const filled = { others, startedBy: sharing[1] && startedBy, ...(subnets.length > 0 && { subnets }) }
   const spec = { ...testnet.spec, compose: { ...compose!, ...filled } }
-  const sources = found.map(own =>
-    own.map(({ name, key, written }) => ({ name, source: key, graceMs: gracePeriodMs(written) })),
-  )
-  const selected = withSelected({ ...testnet, spec }, new Map(groups.map(({ name }, index) => [name, sources[index]!])))
+  const sourceOf = (member: ComposeMember, group: TestnetGroup): SelectedSource => {
+    const { dataPaths, sharedPaths } = writablePaths(plan, member)
+    const [sharedPath] = dataPaths.length + namedDataPaths(group, member).length > 0 ? [] : sharedPaths
+    const { name, key, written } = member
+    return { name, source: key, graceMs: gracePeriodMs(written), ...(sharedPath && { sharedPath }) }
+  }
+  const sources = groups.map((group, index) => [group.name, found[index]!.map(it => sourceOf(it, group))] as const)
+  const selected = withSelected({ ...testnet, spec }, new Map(sources))
   if ('value' in selected) return selected.value
   throw projectRefusal(
     selected.violations.map(({ path, message, fix }) => ({ what: `${formatPath(path)}: ${message}`, fix })),
@@ -143,8 +155,8 @@ const sharedNetworks = (nodes: readonly ComposeMember[]): ComposeProblem[] =>
     return { service, what, fix: inService(service, { network_mode: reset() }) }
   })
 
-/** Returns what a run would start, copy and mount, as lists by their headings. */
-export function previewProject(model: ComposeModel): Record<string, string[]> {
+/** Returns what a run would start, copy, mount and drop, as lists by their headings. */
+export function previewProject({ model, dropped }: ComposeProject): Record<string, string[]> {
   const members = composeMembers(model)
   const { mounts, volumes } = planMounts(model, members, bindSourceAt)
   const kept = [...mounts.values()].flat().filter(({ type, place }) => type === 'bind' && !place)
@@ -153,5 +165,6 @@ export function previewProject(model: ComposeModel): Record<string, string[]> {
     copies: volumes.flatMap(({ from }) => (from ? `${from.path} (${from.kind})` : [])),
     mounts: [...new Set(kept.map(({ source, read_only }) => `${source} (${read_only ? 'read-only' : 'writable'})`))],
     occupies: fixedSubnets(model),
+    drops: [...dropped],
   }
 }

@@ -51,7 +51,7 @@ import {
   restartPolicyOf,
   tmpfsPaths,
 } from './model.ts'
-import { type DataLayout, dataLayoutOf, writablePaths } from './mounts.ts'
+import { type DataLayout, dataLayoutOf, namedDataPaths, writablePaths } from './mounts.ts'
 import { refuseProject } from './problems.ts'
 import { composeProjectOf } from './resolve.ts'
 import { openProject, PROJECT_LABEL, type PreparedProject, prepareProject, SERVICE_LABEL } from './start.ts'
@@ -77,6 +77,7 @@ export function composeSite(options: SiteOptions): NodeSite {
   const builds = new Map<string, OtherBuild | undefined>()
   const hosts: Record<string, string> = {}
   const expansions = new Map(testnets.map(each => [each, expand(each)]))
+  let isStarting = true
   let model: ComposeModel
   let members: ComposeMember[]
   let shared: SharedProject
@@ -149,6 +150,9 @@ export function composeSite(options: SiteOptions): NodeSite {
     return names.map(name => {
       const member = memberOf(name)
       const { supervisor: _, ...ports } = portsOf(member)
+      const group = owner.spec.groups.find(({ nodes }) => nodes?.some(node => node.name === name))
+      const named = group ? namedDataPaths(group, member) : []
+      const { dataPaths, sharedPaths } = writablePaths(project.plan, member, named)
       const config = entrypointConfig(expanded, {
         name,
         adminToken,
@@ -156,7 +160,8 @@ export function composeSite(options: SiteOptions): NodeSite {
         dataDir: dataDirOf(name),
         listen: { host: '127.0.0.1', ...ports },
         ...processOf(member).start,
-        ...writablePaths(project.plan, member, nodeOf(name)?.client?.settings.dataPaths),
+        dataPaths: [...dataPaths, ...named],
+        sharedPaths,
         observed: observers.find(each => each.name === name)?.client,
         restarts: restartPolicyOf(member.written) !== 'no',
         tmpfs: tmpfsPaths(member.written),
@@ -179,12 +184,13 @@ export function composeSite(options: SiteOptions): NodeSite {
     return (await project.up(derived(), ['--no-start', '--no-deps', '--force-recreate', member.key])).get(member.key)!
   }
 
-  /** Waits until all nodes pass the test. @throws LocalError when that takes too long, or a service cannot run */
+  /** Waits until all nodes pass the test. @throws LocalError when that takes too long, or a node cannot run */
   async function untilAll(passes: (node: NodeRecord) => Promise<boolean>, signal: AbortSignal): Promise<void> {
     const began = Date.now()
-    for (const node of record.nodes.filter(({ name }) => nodeOf(name)))
+    const nodes = record.nodes.filter(({ name }) => nodeOf(name))
+    for (const node of nodes)
       for (; !signal.aborted && !(await passes(node)); await pause(readyPollMs(Date.now() - began))) {
-        const failed = record.nodes.find(({ name }) => handles.get(name)!.status.state === 'failed')
+        const failed = nodes.find(({ name }) => handles.get(name)!.status.state === 'failed')
         const { name } = failed ?? node
         const found: { state: string; reason?: string; waitsFor?: string | undefined } | undefined = await handles
           .get(name)!
@@ -307,10 +313,18 @@ export function composeSite(options: SiteOptions): NodeSite {
         if (change.container?.host) hosts[node.name] = change.container.host
         reports.container(change)
       }
+      let isNoted = nodeOf(node.name) !== undefined
+      const exits: typeof reports.exits = ended => {
+        reports.exits(ended)
+        const failure = isStarting && !isNoted && ended.find(({ code, askedBy }) => code !== 0 && !askedBy)
+        if (!failure) return
+        isNoted = true
+        warn(`the service ${node.name} ${failure.reason}; the start does not wait for it`)
+      }
       const handle = new SupervisedContainer(
         session,
         node,
-        { ...reports, container },
+        { ...reports, container, exits },
         {
           recreate: (build, oldId) => withAddedFiles(session, oldId, () => recreate(memberOf(node.name), build)),
           port: () => portsOf(memberOf(node.name)).supervisor,
@@ -320,6 +334,7 @@ export function composeSite(options: SiteOptions): NodeSite {
     },
     links: session.links,
     markReady() {
+      isStarting = false
       for (const handle of handles.values()) handle.markReady()
     },
     close: () => session.close(),

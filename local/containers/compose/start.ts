@@ -14,7 +14,7 @@ import { type ComposeFiles, type ComposeProject, OUTSIDE_ADVICE, readComposeProj
 import { bindSourceAt, composeMachine, createData } from './data.ts'
 import { deriveProject, type RunPlace } from './derive.ts'
 import { isolationProblems } from './isolation.ts'
-import { type ComposeMember, type ComposeModel, composeMembers, fixedSubnets } from './model.ts'
+import { type ComposeMember, type ComposeModel, composeMembers, fixedSubnets, imageBuilders } from './model.ts'
 import { type DataLayout, dataLayoutOf, movedData, planMounts } from './mounts.ts'
 import { refuseProject } from './problems.ts'
 
@@ -39,19 +39,21 @@ const planWith = (model: ComposeModel, members: readonly ComposeMember[], images
 /** Builds and pulls what `compose up` would, and creates the data. The agent must run, because it removes what has the labels. */
 export async function prepareProject(
   engine: Engine,
-  { model, run }: ComposeProject,
+  { model, dropped, run }: ComposeProject,
   members: readonly ComposeMember[],
   { labels, connectOutside, signal, progress }: StartTerms & Pick<RunPlace, 'labels' | 'connectOutside'>,
   kept?: DataLayout,
 ): Promise<PreparedProject> {
   const { env } = engine
+  for (const setting of dropped) progress(`the private copy drops ${setting}`)
   const byImage = Map.groupBy(members, ({ image }) => image)
-  const pull = ({ image, written: { pull_policy, platform } }: ComposeMember) => {
+  const pull = ({ image, written: { pull_policy, platform } }: Pick<ComposeMember, 'image' | 'written'>) => {
     const policy = ({ always: 'Always', never: 'Never' } as const)[`${pull_policy}`]
     return ensureImage(engine, image, policy, progress, signal, platform)
   }
+  const builders = imageBuilders(model)
   const unbuilt: string[] = []
-  for (const member of byImage.values().flatMap(all => all.filter(it => it.written.build).slice(0, 1))) {
+  for (const member of byImage.keys().flatMap(image => builders.filter(it => it.image === image).slice(0, 1))) {
     const { service, image, written } = member
     // Compose builds an image with a name only if it cannot pull it.
     const find = () => (written.image ? pull(member).catch(() => undefined) : findImage(engine, image))
@@ -62,7 +64,7 @@ export async function prepareProject(
     await run(['build', ...unbuilt], { env, signal })
   }
   const pulled = byImage.entries().map(async ([image, all]) => {
-    const found = all.some(({ written }) => written.build) ? ensureImage(engine, image, 'Never') : pull(all[0]!)
+    const found = builders.some(it => it.image === image) ? ensureImage(engine, image, 'Never') : pull(all[0]!)
     return [image, await found] as const
   })
   const images = Object.fromEntries(await Promise.all(pulled))
