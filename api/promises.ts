@@ -10,7 +10,7 @@ import { findingIds } from './verdict.ts'
 
 /** `unknown` is what Trellis assumes of a program that does not say. */
 const blockSchedules = ['lottery', 'turns', 'slots', 'duties', 'leader', 'unknown'] as const
-/** With `reported`, the clients may name final blocks, by rules that only they know. */
+/** With `reported`, the clients name final blocks, by rules that only they know. */
 const finalityKinds = ['checkpoints', 'instant', 'reported', 'none'] as const
 export type FinalityKind = (typeof finalityKinds)[number]
 const lossCauses = ['restart', 'full-mempool', 'reorg'] as const
@@ -41,7 +41,7 @@ export const promiseFields = {
   finality: z
     .enum(finalityKinds)
     .describe(
-      'How blocks become final. `checkpoints`: later, with the votes of the quorum. `instant`: immediately, with the votes of more than the quorum. That is two thirds of the weight, unless `chain.finality.quorum` says otherwise. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.',
+      'How blocks become final. `checkpoints`: later, with the votes of the quorum. `instant`: immediately, with the votes of more than the quorum. That is two thirds of the weight, unless `chain.finality.quorum` says otherwise. `reported`: by rules that only the clients know; a run cannot pass unless they name a final block. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.',
     ),
   finalityDistance: z
     .int()
@@ -49,7 +49,7 @@ export const promiseFields = {
     .max(100_000)
     .optional()
     .describe(
-      'Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. Default: three epochs with `blocks: duties`, otherwise measured before the faults.',
+      'Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. With `reported`, write it if the first final block takes more than half of `steadyState.within`. Default: three epochs with `blocks: duties`, otherwise measured before the faults.',
     ),
   validators: z
     .enum(['fixed', 'changing'])
@@ -63,9 +63,9 @@ export const promiseFields = {
       'Set `true` if the clients report all evidence of double signing. The verdict then takes the lack of a report to mean that nobody signed twice. Evidence against an honest validator fails a run with either value. Default: `true` for cometbft and cosmos, otherwise `false`.',
     ),
   survivesCrash: z
-    .enum(['blocks', 'finalized', 'nothing'])
+    .enum(['blocks', 'finalized', 'nothing', 'unknown'])
     .describe(
-      'Which blocks the chain must still have after nodes were killed and restarted. `blocks`: each node keeps its final blocks, and every other block that the nodes had agreed on remains on at least one node. A power loss may take those that are not final, or on a chain without finality the five newest. `finalized`: only the final blocks. `nothing`: a node may restart without any blocks, even after a clean shutdown. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.',
+      'Which blocks the chain must still have after nodes were killed and restarted. `blocks`: each node keeps its final blocks, and every other block that the nodes had agreed on remains on at least one node. A power loss may take those that are not final, or on a chain without finality the five newest. `finalized`: only the final blocks. `nothing`: a node may restart without any blocks, even after a clean shutdown. `unknown`: a run that stops a node cannot pass. Default: `unknown` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.',
     ),
   blockTimes: z
     .enum(['production', 'other'])
@@ -205,6 +205,10 @@ export const promisesOfProtocol = Object.fromEntries(
 
 /** Whether votes of the quorum make blocks final, all the time in a healthy network. */
 export const isFinalByVotes = (kind: FinalityKind): boolean => kind === 'checkpoints' || kind === 'instant'
+
+/** Whether a node may start again without its blocks, as far as Trellis knows. */
+export const mayForgetBlocks = ({ survivesCrash }: Pick<ChainPromises, 'survivesCrash'>): boolean =>
+  survivesCrash === 'nothing' || survivesCrash === 'unknown'
 
 /** Whether each block has a fixed time, which passes if its proposer is missing. */
 export const hasSlots = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>

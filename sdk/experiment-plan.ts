@@ -13,6 +13,7 @@ import { checkSeriesAbility } from '../chaos/experiment/obstacles.ts'
 import { type ExperimentPlan, planExperiment, type Warning } from '../chaos/experiment/plan.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { TestnetOutlook } from '../chaos/faults/fault-type.ts'
+import type { IntendedRun } from '../chaos/model/intended-run.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../chaos/model/values.ts'
 import { findGapObstacles, lacksWithoutWatch } from '../chaos/verdict/foresight.ts'
@@ -36,6 +37,18 @@ function leftOut({ spec }: ChaosExperiment, { limits = [], heal }: Experiment): 
   if (spec.heal.lostTransactions !== heal.lostTransactions) names.push('lostTransactions')
   const text = `the limit on ${listed([...new Set(names)])} is left out, because this chain does not promise that under these faults`
   return names.length > 0 ? [{ fatal: false, text }] : []
+}
+
+/** Returns a warning if a fault would delete or damage the data of nodes whose part of a shared volume is unknown. */
+function onSharedVolumes({ compiled }: IntendedRun, { spec }: Testnet): Warning[] {
+  const destructive = compiled.filter(({ traits }) => traits.loses === 'chain' || traits.loses === 'integrity')
+  const hit = new Set(destructive.flatMap(({ targets }) => targets))
+  const sharing = spec.groups.flatMap(({ nodes = [] }) => nodes).filter(node => node.sharedPath && hit.has(node.name))
+  const [first] = sharing
+  if (!first) return []
+  const problem = `no fault can delete or damage the data of ${listed(sharing.map(({ name }) => name))} in ${first.sharedPath}, because other services write there too`
+  const fix = `name each node's own folder beside \`services\`, as in \`dataPaths: { ${first.name}: [${first.sharedPath}/FOLDER] }\``
+  return [{ fatal: false, text: `${problem}; ${fix}` }]
 }
 
 /** On one machine, `up` reports the fields of the Testnet. */
@@ -154,10 +167,10 @@ function unfitError({ metadata }: ChaosExperiment, misfits: readonly Misfit[]): 
 }
 
 /** Returns all reasons why a portable experiment with this plan does not fit. A fault with a warning would prove nothing. */
-function findUnfitReasons({ warnings }: ExperimentPlan, experiment: Experiment, testnet: Testnet): string[] {
+function findUnfitReasons({ warnings }: ExperimentPlan, beyondPromises: string | undefined): string[] {
   const obstacles = warnings.filter(({ fatal }) => fatal).map(withoutAdvice)
   const doubts = warnings.filter(({ fatal, fault }) => !fatal && fault !== undefined).map(withoutAdvice)
-  return obstacles.concat(whyUnfit(experiment, testnet) ?? [], doubts)
+  return obstacles.concat(beyondPromises ?? [], doubts)
 }
 
 /** Returns what a run of the `written` experiment does to one of its testnets, and why a portable one does not fit it. */
@@ -176,12 +189,17 @@ function planPart(
   const isWatched = place.world === 'simulated' || (testnet.spec.chaos?.watchWrites ?? !place.running)
   const lacksOfNode = (node: string) => ({ ...(!isWatched && lacksWithoutWatch(facts, node)), ...ofMachine?.(node) })
   const plan = planExperiment(experiment, facts, { ...around, lacksOf: lacksOfNode })
-  const unfitReasons = written.spec.portable ? findUnfitReasons(plan, experiment, testnet) : []
   // A folder passes without its unfit experiments, so a gap that nobody has accepted must not make one unfit.
   const gaps = findGapObstacles(run).map(gap => ({ fatal: true, ...gap }))
+  // What the chain need not survive is known only once its file has closed such a gap.
+  const isFitOpen = facts.survivesCrash === 'unknown' && gaps.length > 0
+  const unfitReasons = written.spec.portable
+    ? findUnfitReasons(plan, isFitOpen ? undefined : whyUnfit(experiment, testnet))
+    : []
   const warnings = [
     ...plan.warnings,
     ...gaps,
+    ...onSharedVolumes(run, testnet),
     ...leftOut(part.experiment, experiment),
     ...unused(part.experiment, place),
   ]

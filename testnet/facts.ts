@@ -28,7 +28,7 @@ function getsGuessedTransactions({ client }: NodeSpec): boolean {
 
 /** Returns the fields that no mapping has. What a script or a standard API reports shows only in a run. */
 const unreportedBy = (nodes: readonly NodeSpec[]) =>
-  (['producer', 'doubleSigners', 'validators'] as const).filter(field =>
+  (['finalized', 'producer', 'doubleSigners', 'validators'] as const).filter(field =>
     nodes.every(({ client }) => {
       const { api, produce } = client?.settings.exec ?? {}
       const { standard, head, block, blocks } = apiSettingsOf(api)

@@ -1,5 +1,6 @@
 // Which faults a chain must survive, by its promises. A failure beyond these bounds is expected, so a search does not look there.
 
+import { mayForgetBlocks } from '../../api/promises.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { StoragePromises } from '../faults/choices.ts'
 import { faultTypeOf } from '../faults/table.ts'
@@ -105,8 +106,8 @@ function whyBlocksMayLack(
 }
 
 function whyNotSpared(faulty: ReadonlySet<string>, faults: readonly CompiledFault[], testnet: TestnetFacts): string {
-  if (testnet.survivesCrash === 'nothing' && faults.some(({ traits }) => endsProcess(traits)))
-    return 'its nodes may lose their blocks when they stop (`promises.survivesCrash: nothing`), and too few would keep running'
+  if (mayForgetBlocks(testnet) && faults.some(({ traits }) => endsProcess(traits)))
+    return `its nodes may lose their blocks when they stop (\`promises.survivesCrash: ${testnet.survivesCrash}\`), and too few would keep running`
   const lack = testnet.finality === 'none' ? 'have too little of the weight' : 'not have the quorum'
   return `the other validators would ${lack} without ${listed([...faulty])}`
 }
@@ -132,13 +133,13 @@ function isLossBehindCut(
 }
 
 /** Whether its targets may break the protocol's assumptions about correct nodes: they forget, sign twice, or have a wrong time. */
-function makesFaulty(compiled: CompiledFault, { survivesCrash }: TestnetFacts): boolean {
+function makesFaulty(compiled: CompiledFault, testnet: TestnetFacts): boolean {
   const { traits } = compiled
   const forgets =
     traits.loses === 'failed-writes' ||
     traits.loses === 'chain' ||
     traits.loses === 'integrity' ||
-    (survivesCrash === 'nothing' && endsProcess(traits))
+    (mayForgetBlocks(testnet) && endsProcess(traits))
   return isLasting(compiled) || Boolean(forgets || compiled.twinNodes || hasWrongClock(compiled))
 }
 

@@ -79,8 +79,8 @@ export const testnetFactsSchema = z.object({
   guessesTransactions: z.literal(true).optional(),
   /** The optional fields that the mappings of all clients leave out. */
   unreported: z
-    .array(z.enum(['producer', 'doubleSigners', 'validators']))
-    .max(3)
+    .array(z.enum(['finalized', 'producer', 'doubleSigners', 'validators']))
+    .max(4)
     .optional(),
   /** Present when the sidecars can propose an upgrade, and vote on it. */
   takesProposals: z.literal(true).optional(),

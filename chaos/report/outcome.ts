@@ -58,11 +58,19 @@ export const causeSuffix = ({ cause, checked }: Finding): string =>
       ? ` (${plural(checked.count, checked.unit)} checked${unjudgedClause(checked)})`
       : ''
 
-/** Returns the groups that have findings. */
-export const groupedFindings = ({ findings }: Pick<Verdict, 'findings'>): { title: string; findings: Finding[] }[] =>
-  Object.entries(groupTitles)
+/** Returns the groups that have findings. Ticks stand under "Safety" only if every chain was checked for forks. */
+export function groupedFindings({
+  findings,
+  gaps = [],
+}: Pick<Verdict, 'findings' | 'gaps'>): { title: string; findings: Finding[] }[] {
+  const isAboutForks = ({ id }: { readonly id: string }): boolean => id === 'fork'
+  const hasCheckedForks = findings.some(isAboutForks) && !gaps.some(isAboutForks)
+  const hasOnlyTicks = findings.every(({ group, passed }) => group !== 'safety' || passed)
+  const titles = { ...groupTitles, ...(hasOnlyTicks && !hasCheckedForks && { safety: 'Consistency' }) }
+  return Object.entries(titles)
     .map(([name, title]) => ({ title, findings: findings.filter(({ group }) => group === name) }))
     .filter(group => group.findings.length > 0)
+}
 
 /** Returns a text for each known bug, each remark, each gap that has no finding, each untested node and each payer. */
 export const remarkTexts = ({

@@ -9,7 +9,7 @@ import type { RunHistory } from '../history/history.ts'
 import type { IntendedRun } from '../model/intended-run.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { writtenName } from '../model/values.ts'
-import { CANNOT_PASS, findGapObstacles, lacksWithoutWatch } from '../verdict/foresight.ts'
+import { CANNOT_PASS, findGapObstacles, foreseeGaps, lacksWithoutWatch } from '../verdict/foresight.ts'
 import type { Session } from './session.ts'
 
 const withoutKernel: Lacks = {
@@ -76,6 +76,11 @@ export async function faultProblems(session: Session, added: CompiledFault): Pro
 /** Returns the gaps that will keep the run from passing. The history of the steady state shows more of them. */
 export const gapProblems = (session: Session, steady?: RunHistory): string[] =>
   findGapObstacles(runOf(session), steady).map(obstacleText)
+
+/** Returns whether the run would be refused if no node named a final block before its first fault. */
+export const needsFinalBlock = (session: Session): boolean =>
+  session.testnet.finality === 'reported' &&
+  foreseeGaps(runOf(session), session.history()).some(({ id }) => id === 'fork')
 
 /** Returns the repeated checks whose first try has not succeeded. The judge cannot count those. */
 export const brokenChecks = ({ record, signal }: Session): string[] =>

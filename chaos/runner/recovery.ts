@@ -29,6 +29,7 @@ const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'reads', 'lookup
 
 /** What the runner usually waits for while a finding is open. */
 const awaited: Readonly<Partial<Record<Finding['id'], string>>> = {
+  fork: 'a final block',
   state: 'the state of every node',
   answers: 'the answers of every node about old blocks',
   halt: 'a new block',

@@ -11,7 +11,7 @@ import {
   type MeasuredInterval,
   measureInterval,
 } from '../history/block-interval.ts'
-import { problemTexts, type RunRound } from '../history/rounds.ts'
+import { highestFinalized, problemTexts, type RunRound } from '../history/rounds.ts'
 import {
   blocksAbove,
   checkpointBlocks,
@@ -23,7 +23,9 @@ import {
 } from '../model/convergence.ts'
 import { baselineBlocks } from '../model/run-length.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { slowFinalityFix } from '../verdict/liveness/finalizing.ts'
 import { readHistoryBefore, withinPhase } from './history.ts'
+import { needsFinalBlock } from './obstacles.ts'
 import { PreflightFailed } from './preflight.ts'
 import type { Session } from './session.ts'
 
@@ -48,6 +50,7 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   session.enter('steady-state', `one growing${finalizing ? ', finalizing' : ''} chain on all nodes`, begun + withinMs)
   const isPaceKnown = await settleInterval(session, begun)
   if (!isPaceKnown) return false
+  if (needsFinalBlock(session)) await awaitFinalBlock(session, begun + withinMs / 2)
   const { testnet } = session
   const producersMs =
     testnet.blocks === 'unknown' ? Math.min(withinMs / 2, PRODUCER_BLOCKS * testnet.blockIntervalMs) : 0
@@ -67,6 +70,11 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   if (idle.length > 0) session.recorder.note(`no block so far by ${listed(idle)}`)
   if (steady) await withinPhase(session, begun + withinMs, signal => readHistoryBefore(session, signal))
   return steady === true
+}
+
+/** Resolves when a node names a final block, or at the deadline. */
+async function awaitFinalBlock({ sampler, signal }: Session, deadline: number): Promise<void> {
+  await sampler.until(rounds => highestFinalized(rounds.slice(-1)) > 0 || undefined, deadline, signal)
 }
 
 /** Measures the block interval, or compares the declared one with the chain. False when too few blocks came for a measurement. */
@@ -168,7 +176,13 @@ function whyUnsteady(session: Session): string {
   const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
   if (withinMs <= baselineMs)
     return `spec.steadyState.within is ${withinMs / 1_000} s, but the baseline takes ${baselineMs / 1_000} s: raise it`
-  if (finalizing && !isFinalizing(last, testnet))
-    return `finalized only up to height ${Math.min(...last.views.map(({ name }) => finalizedOf(last, name)))}`
+  if (finalizing && !isFinalizing(last, testnet)) {
+    const height = Math.min(...last.views.map(({ name }) => finalizedOf(last, name)))
+    const fix =
+      testnet.finality === 'instant'
+        ? 'with `finality: instant`, a script must report its head as `finalized`'
+        : slowFinalityFix(testnet)
+    return `finalized only up to height ${height}${fix ? `; ${fix}` : ''}`
+  }
   return 'the height does not advance, or the heads were not equal for long enough'
 }

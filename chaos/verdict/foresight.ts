@@ -12,6 +12,7 @@ import { findMissingCrashPromise, foreseeDurabilityGaps } from './durability/cov
 import { acceptanceOf, gapSentence, judgeGap } from './gaps.ts'
 import { knownGaps } from './known-gaps.ts'
 import { foreseeValidatorGaps } from './liveness/validators.ts'
+import { foreseeForkGaps } from './safety/fork.ts'
 import { foreseeMissedReorgs } from './services/dead-blocks.ts'
 
 export const CANNOT_PASS = 'the run cannot pass'
@@ -29,6 +30,7 @@ export function foreseeGaps(
   const hasFinalBlocks = steady ? highestFinalized(steady.rounds) > 0 : experiment.steadyState.finalizing
   const all = [
     ...findingIds.flatMap(id => judged(id, knownGaps(testnet, id))),
+    ...judged('fork', steady ? foreseeForkGaps(steady) : []),
     ...judged('durability', foreseeDurabilityGaps(testnet, settled, hasFinalBlocks)),
     ...judged('validators', steady ? foreseeValidatorGaps(steady) : []),
     ...servicesOf(testnet.nodes).flatMap(service =>
@@ -56,7 +58,8 @@ export function findGapObstacles(run: IntendedRun, steady?: RunHistory): RunObst
 export function lacksWithoutWatch(testnet: TestnetFacts, node: string): Lacks {
   const { nodes, acceptGaps = [] } = testnet
   const id = nodes.some(({ name }) => name === node) ? 'durability' : `service-${node}`
-  if (acceptGaps.includes(id) || (id === 'durability' && findMissingCrashPromise(testnet))) return {}
+  const isUnpromised = id === 'durability' && findMissingCrashPromise(testnet)?.isPromised === false
+  if (acceptGaps.includes(id) || isUnpromised) return {}
   return {
     powerLoss: {
       reason: 'the nodes do not have `spec.chaos.watchWrites: true` from their first start on',

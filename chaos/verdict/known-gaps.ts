@@ -27,16 +27,34 @@ export const unknownProducers = (testnet: TestnetFacts): Gap => ({
 
 export const unknownValidatorSet: Gap = { reason: 'the clients report no validator set', fix: 'report `validators`' }
 
+/** The lines of which one closes the gap of a chain whose file says nothing about its finality. */
+export const unknownFinality: Gap = {
+  reason: 'no node named a final block',
+  fix: 'write `chain.promises.finality: instant` if each block is final at once, as with BFT, or `none` if no block ever is, or `chain.promises.finalityDistance: N` if finality comes N blocks later',
+}
+
+export const unmappedFinality: Gap = {
+  reason: 'the mapping names no final block',
+  fix: 'add `api.head.finalized`, which is the same as `height` if each block is final at once, or write `chain.promises.finality: none` if no block ever is',
+}
+
+export const unknownCrashPromise: Gap = {
+  reason: 'the Testnet does not say which blocks survive a crash',
+  fix: 'write `chain.promises.survivesCrash: blocks` if the nodes store their chain, or `finalized` if they may lose newer blocks, or `nothing` if they may lose all',
+}
+
 /** Returns the gaps that every run on this testnet has in one check. */
 export function knownGaps(testnet: TestnetFacts, id: Finding['id']): Gap[] {
-  const { unreported = [], reportsDoubleSigning = false, finality, validators } = testnet
+  const { unreported = [], reportsDoubleSigning = false, finality, validators, survivesCrash } = testnet
   const unproven = {
     reason: 'the clients report no proofs of double signing',
     fix: `report \`doubleSigners\`${reportsDoubleSigning ? '' : ' and write `promises.reportsDoubleSigning: true`'}`,
     isPromised: reportsDoubleSigning,
   }
   const all: [FindingId, applies: unknown, Gap][] = [
+    ['fork', finality !== 'none' && unreported.includes('finalized'), unmappedFinality],
     ['signing', reportsDoubleSigning ? unreported.includes('doubleSigners') : isFinalByVotes(finality), unproven],
+    ['durability', survivesCrash === 'unknown', unknownCrashPromise],
     [
       'crash',
       !can(testnet, 'exits'),

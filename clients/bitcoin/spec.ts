@@ -17,7 +17,7 @@ export const bitcoinApiSpec = {
   payers: ({ startingBlocks }) => !startingBlocks && NODE_WALLETS,
   blockRequest: { rpc: 'getblock', params: ['$hash'] },
   statusRequest: { rpc: 'getblockchaininfo', params: [] },
-  weakens: isMarked => ({ survivesCrash: 'nothing', ...(!isMarked && { blockTimes: 'other' }) }),
+  weakens: isMarked => ({ survivesCrash: 'unknown', ...(!isMarked && { blockTimes: 'other' }) }),
 } as const satisfies WithPromises<ApiSpec>
 
 export const btcdApiSpec: ApiSpec = { seedsChain: true }

@@ -16,7 +16,7 @@ export const ethereumApiSpec = {
   promises: {
     blocks: 'unknown',
     finality: 'reported',
-    survivesCrash: 'nothing',
+    survivesCrash: 'unknown',
     blockTimes: 'other',
     losesTransactionsOn: ['restart', 'full-mempool'],
   },
@@ -31,7 +31,7 @@ export const ethereumApiSpec = {
 
 /** The API of consensus clients. It does not say from which block a client continues after a restart. */
 export const beaconApiSpec = {
-  promises: { blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing', prunes: true },
+  promises: { blocks: 'duties', finality: 'checkpoints', survivesCrash: 'unknown', prunes: true },
   blockRequest: { get: '/eth/v2/beacon/blocks/0x{hash}' },
   statusRequest: { get: '/eth/v1/node/syncing' },
   isReadOnly: true,

@@ -76,7 +76,7 @@ export interface ApiSpec {
   /** Whether its reader always gives a node its starting blocks. */
   readonly seedsChain?: true
   /** Returns what Trellis cannot assume of any client with this API. `isMarked`: its blocks name their producer. */
-  weakens?(isMarked: boolean): { readonly survivesCrash?: 'nothing'; readonly blockTimes?: 'other' }
+  weakens?(isMarked: boolean): { readonly survivesCrash?: 'unknown'; readonly blockTimes?: 'other' }
 }
 
 /** A declaration with the promises that differ from the usual ones. api/promises.ts checks their type. */

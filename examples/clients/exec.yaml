@@ -6,7 +6,7 @@ kind: Testnet
 metadata:
   name: exec
 spec:
-  chain: { protocol: exec, blockInterval: 1s }
+  chain: { protocol: exec, blockInterval: 1s, promises: { finality: none } }
   groups:
     - name: miner
       role: miner

@@ -5,6 +5,7 @@ import { constants, existsSync } from 'node:fs'
 import { access, rename, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { BlockRef, NodeStatus } from '../../api/observation.ts'
+import { mayForgetBlocks } from '../../api/promises.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { span } from '../../foundation/format.ts'
@@ -114,7 +115,7 @@ function stopOrder({ testnet }: TestnetRecord, writers: readonly NodeRecord[]): 
 async function checkSave({ name, record, standing }: LocalTestnet, path: string): Promise<void> {
   if (!record || standing !== 'running')
     throw new LocalError('not-running', `testnet ${name} does not run`, upAdvice({ file: 'FILE', ...record, name }))
-  if (chainPromises(record.testnet as Testnet).survivesCrash === 'nothing')
+  if (mayForgetBlocks(chainPromises(record.testnet as Testnet)))
     throw new LocalError(
       'refused',
       `the nodes of ${name} do not promise to keep their chain when they stop`,

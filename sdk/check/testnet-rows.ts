@@ -5,6 +5,7 @@ import { can } from '../../api/abilities.ts'
 import { shortHash } from '../../api/hash.ts'
 import { isCrash, stopSignalOf } from '../../api/node-exit.ts'
 import type { NodeStatus } from '../../api/observation.ts'
+import { mayForgetBlocks } from '../../api/promises.ts'
 import type { Finding, FindingId, Gap, JudgedGap, Verdict } from '../../api/verdict.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { unseenWrites } from '../../chaos/faults/unseen-writes.ts'
@@ -36,6 +37,7 @@ const fixes = {
   loading: 'let `exec.status` fail, or `api.notReady` be true, while the client loads its chain',
   bridge: 'correct `bridges`, or what relays the transfers (docs/guides/several-chains.md)',
   crash: 'let the client keep its chain in `{home}`, or promise less in `promises.survivesCrash`',
+  promiseCrash: 'if the nodes keep their blocks, say so in `promises.survivesCrash`',
 } as const
 
 type FixFacts = Pick<TestnetFacts, 'finality'> & Partial<Pick<TestnetFacts, 'blocks' | 'lacks'>>
@@ -184,6 +186,8 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     return [...rows, unmeasured('recovery', verdict.reason, 'run it again')]
   if (others.length === 0 && !can(record.testnet, 'supervisor'))
     return [...rows, unmeasured('recovery', 'a check stops no attached node', 'run an experiment with `commands`')]
+  if (others.length === 0 && record.experiment.faults.length === 0)
+    return [...rows, unmeasured('recovery', 'the chain need not survive the stop of a node', fixes.promiseCrash)]
   if (others.length === 0) return [...rows, ok('recovery', 'one growing chain again after a restart and a kill')]
   const found = others.map(({ value }) => value).join('; ')
   return [...rows, missing('recovery', found, 'look into it with `trellis up` and examples/chaos/restart-all.yaml')]
@@ -281,7 +285,7 @@ function storedRow({ events }: RunHistory): CheckRow[] {
 /** All nodes were down together. So if the blocks are back, a node that began at height 0 had them all the time. */
 function loadingRow(seen: RunHistory): CheckRow[] {
   const { testnet, samples, windows } = seen.record
-  if (testnet.survivesCrash === 'nothing' || lostStretches(seen).length > 0) return []
+  if (mayForgetBlocks(testnet) || lostStretches(seen).length > 0) return []
   const since = Math.min(...windows.map(({ plannedStart }) => plannedStart))
   // A chain without empty blocks may have had none before the stop.
   const firstWithBlock = new Map<string, number>()

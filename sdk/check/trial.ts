@@ -3,6 +3,7 @@
 import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain } from '../../api/parse.ts'
+import { mayForgetBlocks } from '../../api/promises.ts'
 import { isProducer } from '../../api/roles.ts'
 import { joinTestnets, neededTestnets, orderTestnets, sharingProject, testnetsIn } from '../../api/several-testnets.ts'
 import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
@@ -17,12 +18,22 @@ const SIZES = [2, 3, 4]
 
 const isThereFromTheStart = ({ role, joins }: TestnetGroup): boolean => role !== 'twin' && role !== 'attacker' && !joins
 
-/**
- * Returns the experiment, which restarts nodes and then kills them. It stops all of them together, so that no peer can hide what one
- * has lost. Where a node may lose everything, it stops only one validator. Attached nodes are only watched.
- */
+/** Returns the experiment of the check. It only watches attached nodes, and a chain that cannot spare a node without its blocks. */
 export function trialExperiment(testnet: Testnet): ChaosExperiment {
-  const isForgetful = chainPromises(testnet).survivesCrash === 'nothing'
+  const mayStop =
+    canAt(testnet, 'supervisor') && (!mayForgetBlocks(chainPromises(testnet)) || mustSurviveStops(testnet))
+  return mayStop ? stoppingExperiment(testnet) : experimentWith(testnet, [])
+}
+
+const mustSurviveStops = (testnet: Testnet): boolean =>
+  !whyUnfit(experimentOn(stoppingExperiment(testnet), testnet), testnet)
+
+/**
+ * Returns an experiment that restarts nodes and then kills them. It stops all of them together, so that no peer can hide what one
+ * has lost. Where a node may lose everything, it stops only one validator.
+ */
+function stoppingExperiment(testnet: Testnet): ChaosExperiment {
+  const isForgetful = mayForgetBlocks(chainPromises(testnet))
   const groups = testnet.spec.groups.filter(isThereFromTheStart).map(({ name }) => name)
   const select = { groups, ...(isForgetful && { roles: ['validator'], count: 1, seed: 'one' }) }
   const common = { duration: '2s', select }
@@ -30,7 +41,7 @@ export function trialExperiment(testnet: Testnet): ChaosExperiment {
     { name: 'restart', ...common, restart: {} },
     { name: 'kill', when: { after: 'restart', event: 'restarted', delay: '5s' }, ...common, kill: {} },
   ]
-  return experimentWith(testnet, canAt(testnet, 'supervisor') ? faults : [])
+  return experimentWith(testnet, faults)
 }
 
 /** Returns a power loss that shows whether Trellis sees the client's writes; undefined where no run needs that. */
@@ -77,7 +88,7 @@ export function smallestForm(testnet: Testnet): Testnet {
     const checked = checkPlain(testnetKind, withValidators(testnet, size))
     return 'value' in checked ? checked.value : []
   })
-  return forms.find(form => !whyUnfit(experimentOn(trialExperiment(form), form), form)) ?? testnet
+  return forms.find(mustSurviveStops) ?? testnet
 }
 
 function withValidators(testnet: Testnet, size: number): Testnet {

@@ -1,6 +1,7 @@
 // What a search of one testnet draws: its kinds of faults, its settings and its limits.
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { SearchKind, ThemeName } from '../../api/search.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
@@ -27,9 +28,11 @@ import { searchKinds } from '../../chaos/faults/table.ts'
 import { endOf, isLasting } from '../../chaos/model/link-rules.ts'
 import { usualObserveMs } from '../../chaos/model/run-length.ts'
 import { MAX_RUN_FAULTS } from '../../chaos/model/values.ts'
+import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { canAt, chosenWorld } from '../../testnet/abilities.ts'
 import { clientOf } from '../../testnet/expand.ts'
+import { plannedFacts } from '../../testnet/facts.ts'
 import { UsageError } from '../errors.ts'
 import { expandWritten, planCandidate, whyNotExpectedToPass, withPromisedLimits } from './check.ts'
 import { crashedGroupsOf, crashPointPlan } from './crash-points.ts'
@@ -119,6 +122,14 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     throw new UsageError(
       `no fault \`${first[0]}\` can be drawn for ${testnet.metadata.name}: ${first[1]}`,
       wanted ? 'leave it out of --faults, or change the testnet' : 'change the testnet or the limits',
+    )
+
+  // A search passes without the kinds that cannot be drawn, so a gap that nobody has accepted must not rule one out.
+  const gaps = wanted ? [] : testnetsIn(testnet).flatMap(each => gapWarnings(plannedFacts(each, chosenWorld(settings))))
+  if (gaps.length > 0)
+    throw new UsageError(
+      gaps.map(gap => `the search cannot pass, because ${gap}`).join('\n'),
+      'change the Testnet, or choose faults that do not test this with --faults',
     )
 
   const drawnKinds = kinds.filter(kind => notDrawn.every(([other]) => other !== kind))

@@ -92,7 +92,7 @@ export interface TestnetDocument {
         [k: string]: string[]
       }
       /**
-       * The services that may end or crash, such as a load tool or a periodic job. From 1 to 256 items.
+       * The services that may end or crash after the first fault, such as a load tool or a periodic job. From 1 to 256 items.
        *
        * @minItems 1
        * @maxItems 256
@@ -246,11 +246,11 @@ export interface TestnetDocument {
          */
         emptyBlocks?: boolean
         /**
-         * How blocks become final. `checkpoints`: later, with the votes of the quorum. `instant`: immediately, with the votes of more than the quorum. That is two thirds of the weight, unless `chain.finality.quorum` says otherwise. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.
+         * How blocks become final. `checkpoints`: later, with the votes of the quorum. `instant`: immediately, with the votes of more than the quorum. That is two thirds of the weight, unless `chain.finality.quorum` says otherwise. `reported`: by rules that only the clients know; a run cannot pass unless they name a final block. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.
          */
         finality?: 'checkpoints' | 'instant' | 'reported' | 'none'
         /**
-         * Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000.
+         * Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. With `reported`, write it if the first final block takes more than half of `steadyState.within`. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000.
          */
         finalityDistance?: number
         /**
@@ -262,9 +262,9 @@ export interface TestnetDocument {
          */
         reportsDoubleSigning?: boolean
         /**
-         * Which blocks the chain must still have after nodes were killed and restarted. `blocks`: each node keeps its final blocks, and every other block that the nodes had agreed on remains on at least one node. A power loss may take those that are not final, or on a chain without finality the five newest. `finalized`: only the final blocks. `nothing`: a node may restart without any blocks, even after a clean shutdown. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.
+         * Which blocks the chain must still have after nodes were killed and restarted. `blocks`: each node keeps its final blocks, and every other block that the nodes had agreed on remains on at least one node. A power loss may take those that are not final, or on a chain without finality the five newest. `finalized`: only the final blocks. `nothing`: a node may restart without any blocks, even after a clean shutdown. `unknown`: a run that stops a node cannot pass. Default: `unknown` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.
          */
-        survivesCrash?: 'blocks' | 'finalized' | 'nothing'
+        survivesCrash?: 'blocks' | 'finalized' | 'nothing' | 'unknown'
         /**
          * What the timestamp of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then uses the time at which it first saw the block. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`.
          */
@@ -727,6 +727,10 @@ export interface TestnetDocument {
          */
         source?: string
         /**
+         * Set by Trellis: a shared mount, if the node has no own one. At most 512 characters.
+         */
+        sharedPath?: string
+        /**
          * Set by Trellis: the freezes that a pod's liveness probe allows.
          */
         freezeLimit?: {
@@ -773,6 +777,15 @@ export interface TestnetDocument {
          */
         validators?: {
           [k: string]: string
+        }
+        /**
+         * With `services`: by the name of each node, the folders of a shared volume that only this node writes, as in `{ node-1: [/data/a] }`. They add to `client.dataPaths`.
+         */
+        dataPaths?: {
+          /**
+           * @maxItems 8
+           */
+          [k: string]: string[]
         }
       }
       /**
@@ -1538,7 +1551,7 @@ export interface TestnetDocument {
              */
             image?: string
             /**
-             * In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`. At most 8 items.
+             * In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`, and `containers.dataPaths` names them for single nodes. At most 8 items.
              *
              * @maxItems 8
              */

@@ -32,7 +32,7 @@ export function findingsSection(
     `${plural(others.length, 'more finding')} did not pass, perhaps because of that: ${titles}`,
   )
   const folded = others.length > 0 ? [element('details', { class: 'more' }, summary, ...shown(others))] : []
-  const groups = groupedFindings({ findings: verdict.findings.filter(({ passed }) => passed) }).flatMap(
+  const groups = groupedFindings({ ...verdict, findings: verdict.findings.filter(({ passed }) => passed) }).flatMap(
     ({ title, findings }) => [heading(title), ...shown(findings)],
   )
   const items = remarkTexts({ ...verdict, known: [] }).map(text => textElement('li', {}, text))

@@ -5,6 +5,7 @@
 // nothing fails before the bridge has had its time. But a second payment, or a transfer, may vanish only with its block.
 
 import type { Transfer } from '../../../api/bridge.ts'
+import { mayForgetBlocks } from '../../../api/promises.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
@@ -263,8 +264,7 @@ function unlessSentInFaults(route: RouteRecord, { faults, rounds, blocksBetween 
 /** Tells whether a chain may have given up a block, with the transfers in it. */
 function mayDropBlocks(history: RunHistory): boolean {
   const { testnet, experiment } = history.record
-  const keepsAll =
-    testnet.finality === 'instant' && testnet.survivesCrash !== 'nothing' && experiment.heal.lostBlocks === 0
+  const keepsAll = testnet.finality === 'instant' && !mayForgetBlocks(testnet) && experiment.heal.lostBlocks === 0
   return !keepsAll && (hasEndedProcess(history) || deepestReorgs(history, { from: 0, to: Infinity }).size > 0)
 }
 

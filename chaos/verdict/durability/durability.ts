@@ -1,5 +1,6 @@
 // Finding: a node comes back from a restart with its final blocks, and the chain keeps the blocks that the nodes had agreed on.
 
+import { mayForgetBlocks } from '../../../api/promises.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
@@ -17,12 +18,13 @@ import { findRestarts, findSilentRestarts, isInStoredData, isSettledByDepth, typ
 export function checkDurability(history: RunHistory): CheckResult {
   const { record, rounds } = history
   const { survivesCrash, finality } = record.testnet
+  const mayForget = mayForgetBlocks(record.testnet)
   const setbacks = finality === 'none' ? [] : setbacksOf(history).filter(({ isRestart }) => isRestart)
   const stretches = record.experiment.expect === 'apart' ? [] : lostStretches(history)
   const restarts = findRestarts(history)
   /** Returns the height up to which the blocks of a stretch were promised. That promise is about crashes; without one none may be lost. */
   const promisedUpTo = (stretch: LostStretch): number => {
-    if (survivesCrash === 'nothing') return 0
+    if (mayForget) return 0
     if (survivesCrash === 'blocks' && !mayBeUnsynced(history, stretch)) return Infinity
     if (isSettledByDepth(history)) return stretch.heights[DEEP_BLOCKS] ?? 0
     return highestFinalized(rounds.filter(({ at }) => at <= stretch.at))
@@ -45,7 +47,6 @@ export function checkDurability(history: RunHistory): CheckResult {
   const { broken = [], kept = [] } = Object.groupBy(losses, ({ count }) =>
     count > 0 && lostBlocks > allowed ? 'broken' : 'kept',
   )
-  const mayForget = survivesCrash === 'nothing'
   const onDisk = [...restarts, ...findSilentRestarts(history)].flatMap(restart => findLoss(history, restart) ?? [])
   const newest = restarts.flatMap(restart => findNewestLoss(history, restart) ?? [])
   const forgetting = [...setbacks, ...onDisk, ...newest]
@@ -61,7 +62,7 @@ export function checkDurability(history: RunHistory): CheckResult {
     passTitle: excused > 0 && `${plural(excused, 'lost block')} allowed`,
     remarks: [
       ...kept.map(({ text }) => `${text}; a limit on \`reorgDepth\` can forbid that`),
-      ...forgotten.map(({ text }) => `${text}, which \`promises.survivesCrash: nothing\` allows`),
+      ...forgotten.map(({ text }) => `${text}, which \`promises.survivesCrash: ${survivesCrash}\` allows`),
     ],
   }
 }

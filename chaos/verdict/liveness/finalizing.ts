@@ -13,8 +13,18 @@ import { moment, timePhrasesOf } from '../../history/wording.ts'
 import { blocksToFinalize, highestHead, highestOf, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { findLimit } from '../../model/limits.ts'
 import { votingPower } from '../../model/quorum.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { type CheckResult, doubts, fails, missedCount, orPasses } from '../answer.ts'
 import { lastParticipationText } from './duties.ts'
+
+/** Returns the advice for finality that lags further than Trellis expects; undefined where the file cannot change that. */
+export function slowFinalityFix(testnet: TestnetFacts): string | undefined {
+  const { finality, finalityDistance, triggersBlocks } = testnet
+  const isBuiltIn = triggersBlocks && finality === 'checkpoints'
+  if (finality === 'instant' || isBuiltIn) return undefined
+  const change = finalityDistance === undefined ? 'write the usual number of blocks into' : 'raise'
+  return `if finality is always this far behind, ${change} \`chain.promises.finalityDistance\``
+}
 
 export function checkFinalizing(history: RunHistory): CheckResult {
   const { record, rounds, after, before, faults, blocks, blocksBetween } = history
@@ -57,18 +67,21 @@ export function checkFinalizing(history: RunHistory): CheckResult {
       : `the final block ${finalized.height} is not on the chain`
     return { node: view.name, from, count, text: `${what}, ${distanceText(testnet, behind)} below the head` }
   })
+  const demand = `blocks from ${timePhrasesOf(history).after} become final, and fewer than ${distanceText(testnet, limit)} wait for that`
   const answers = [...Map.groupBy(problems, ({ text }) => text)].map(([what, same]) => {
     const nodes = same.map(({ node }) => node)
     const text = `${what}, on ${listed(nodes)}${lastParticipationText(history)}`
     const { from, count } = same.reduce((a, b) => (b.count > a.count ? b : a))
     if (isHopeless && count > 0) return fails('promise', `${text}, and the validators that still run lack the quorum`)
-    if (count >= limit && !isKnown)
-      return doubts('too-short', { text, limit: 'write `promises.finalityDistance` to say how far it may fall behind' })
-    return missedCount(history, { from, count, limit }, { text: `${text}, ${moment(history, last.at)}`, nodes })
+    const fix = slowFinalityFix(testnet)
+    const advice = fix && { limit: `${demand}; ${fix}` }
+    if (count >= limit && !isKnown) return doubts('too-short', { text, ...advice })
+    const said = { text: `${text}, ${moment(history, last.at)}`, nodes, ...advice }
+    return missedCount(history, { from, count, limit }, said)
   })
   return {
     answers: orPasses(answers, `every node has finalized new blocks, up to height ${highestFinalized([last])}`),
     checked: { count: [...last.digests.values()].filter(({ finalized }) => finalized.height > 0).length, unit: 'node' },
-    limit: `blocks from ${timePhrasesOf(history).after} become final, and fewer than ${distanceText(testnet, limit)} wait for that`,
+    limit: demand,
   }
 }

@@ -9,6 +9,7 @@ import {
   saysNotKept,
 } from '../../../api/answers.ts'
 import { shortHash } from '../../../api/hash.ts'
+import { mayForgetBlocks } from '../../../api/promises.ts'
 import { type Gap, MAX_EVIDENCE } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
@@ -67,7 +68,7 @@ export function checkAnswers(history: RunHistory): CheckResult {
 function isAboutOneBlock(history: RunHistory, { block, height, first, second }: AnswerPair): boolean {
   if (block !== undefined || height === undefined) return true
   const known = [...history.blocks.heights.values()].filter(each => each === height).length
-  if (known > 0 || history.record.testnet.survivesCrash !== 'nothing') return known <= 1
+  if (known > 0 || !mayForgetBlocks(history.record.testnet)) return known <= 1
   const restarts = [first, second].flatMap(({ node }) => timelineOf(history, node).processes.slice(1))
   return restarts.every(({ startedAt }) => startedAt > second.at)
 }

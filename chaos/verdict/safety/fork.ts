@@ -4,17 +4,21 @@ import { can } from '../../../api/abilities.ts'
 import { hashKey, shortHash } from '../../../api/hash.ts'
 import type { BlockRef } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
+import type { Gap } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { type BlockFacts, madeAfter, proposedAfter } from '../../history/blocks.ts'
 import { areOnOneChain } from '../../history/chains.ts'
 import { CLOCK_MS, SPELL_MS } from '../../history/constants.ts'
 import { connectivityUnder, type RunHistory } from '../../history/history.ts'
+import { highestFinalized } from '../../history/rounds.ts'
 import type { Weights } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import { hasQuorum } from '../../model/quorum.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { type CheckResult, doubts, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
 import { unprovenBarriers } from '../effects.ts'
+import { unknownFinality, unmappedFinality } from '../known-gaps.ts'
 import { setbacksOf } from '../setbacks.ts'
 
 /** A node's report of a finalized block, which other nodes may have finalized long before. */
@@ -30,6 +34,23 @@ const knowsAllWeights = ({ record: { testnet }, eras, names }: RunHistory): bool
   can(testnet, 'members') ||
   (eras.length > 0 && eras.every(({ weights }) => weights.keys().every(name => names.includes(name))))
 
+/** Whether the file or its protocol says how soon blocks become final. */
+const describesFinality = ({ finality, finalityDistance }: TestnetFacts): boolean =>
+  finality !== 'reported' || finalityDistance !== undefined
+
+function withoutFinalBlock(testnet: TestnetFacts): Gap {
+  if (testnet.unreported?.includes('finalized')) return unmappedFinality
+  if (!describesFinality(testnet)) return unknownFinality
+  const fix = isFinalByVotes(testnet.finality)
+    ? 'lengthen `heal.observe`'
+    : 'let the client report `finalized`, or raise `chain.promises.finalityDistance`'
+  return { reason: 'no block became final', fix }
+}
+
+/** Returns the gap of a chain that has shown no final block in its steady state, and promises no later one (ADR 147). */
+export const foreseeForkGaps = ({ record: { testnet }, rounds }: RunHistory): Gap[] =>
+  describesFinality(testnet) || highestFinalized(rounds) > 0 ? [] : [withoutFinalBlock(testnet)]
+
 export function checkFork(history: RunHistory): CheckResult {
   const { record } = history
   const { finality } = record.testnet
@@ -39,13 +60,9 @@ export function checkFork(history: RunHistory): CheckResult {
   // Otherwise only the client knows when a block may become final.
   const isVoted = isFinalByVotes(finality)
   if (highest === 0) {
-    const fix = isVoted ? 'lengthen `heal.observe`' : 'report `finalized`, or write `promises.finality: none`'
-    const reason = 'no block became final'
-    // The runner waits for one.
-    return {
-      answers: [passes(reason, isVoted && history.windows.length > 0)],
-      gaps: [{ reason, fix, isPromised: isVoted }],
-    }
+    const gap = withoutFinalBlock(record.testnet)
+    const isAwaited = history.windows.length > 0 && (isVoted || !record.testnet.acceptGaps?.includes('fork'))
+    return { answers: [passes(gap.reason, isAwaited)], gaps: [gap] }
   }
   const isApart = record.experiment.expect === 'apart'
   const conflicts = conflictsOf(history, reports)

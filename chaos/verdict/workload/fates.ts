@@ -2,6 +2,7 @@
 
 import { hashKey } from '../../../api/hash.ts'
 import type { OperationOf } from '../../../api/operations.ts'
+import { mayForgetBlocks } from '../../../api/promises.ts'
 import { CLOCK_MS, INCLUDING_BLOCKS, REPEATS, RESPONDS_WITHIN_MS, SPELL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
@@ -96,8 +97,8 @@ const droppedFinalBlocks = oncePerHistory((history): Set<string> => {
 
 /** Tells whether a node has shown the transaction as executed for good. What befalls a mempool cannot take it then. */
 function wasFinal(history: RunHistory, { sends, executions }: TransactionFacts): boolean {
-  const { finality, survivesCrash } = history.record.testnet
-  if (survivesCrash === 'nothing' || history.record.experiment.heal.lostBlocks > 0) return false
+  const { finality } = history.record.testnet
+  if (mayForgetBlocks(history.record.testnet) || history.record.experiment.heal.lostBlocks > 0) return false
   if (finality === 'instant') return executions.length > 0 || sends.some(({ height }) => height !== undefined)
   return executions.some(({ block }) => droppedFinalBlocks(history).has(block.hash))
 }
