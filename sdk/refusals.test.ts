@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { type Site, sites } from '../api/sites.ts'
-import { planErrors, testnetAt } from '../test/fixtures/sites.ts'
+import { planErrors, planWarnings, testnetAt } from '../test/fixtures/sites.ts'
 import { siteOf } from '../testnet/abilities.ts'
 import { assertAble } from './refusals.ts'
 
@@ -198,6 +198,39 @@ test.each([
 test('a gap refuses a portable experiment, and does not let a folder pass without it', () => {
   const errors = planErrors(testnetAt('attachedPod'), { ...only({ kill: {}, select: one }), portable: true })
   expect(errors).toEqual([expect.stringContaining('acceptGaps: [durability]')])
+})
+
+describe('a file that says too little', () => {
+  const reading = (api: unknown, promises: object = {}) =>
+    testnetAt('process', {
+      chain: { protocol: 'exec', promises },
+      groups: [{ name: 'all', role: 'validator', count: 4, client: { exec: { command: ['chaind'], api } } }],
+    })
+  const killAll = { ...only({ kill: {} }), portable: true }
+
+  test.each(['ethereum', 'bitcoin', 'beacon'])('about crashes gets the line to write with `api: %s`', api => {
+    expect(planErrors(reading(api), killAll)).toEqual([expect.stringContaining('promises.survivesCrash: blocks`')])
+    expect(planErrors(reading(api), nap)).toEqual([])
+    expect(planErrors(reading(api, { survivesCrash: 'blocks' }), killAll)).toEqual([])
+    for (const promises of [{ survivesCrash: 'nothing' }, { acceptGaps: ['durability'] }])
+      expect(() => planErrors(reading(api, promises), killAll)).toThrow('does not fit')
+  })
+
+  test('about final blocks gets the line to write for its mapping', () => {
+    const api = { head: { get: '/head' }, block: { get: '/{height}' } }
+    expect(planErrors(reading(api), nap)).toEqual([expect.stringMatching(/`fork` .* add `api.head.finalized`/)])
+    expect(planErrors(reading(api, { finality: 'none' }), nap)).toEqual([])
+    expect(planErrors(reading({ ...api, head: { get: '/head', finalized: 'height' } }), nap)).toEqual([])
+  })
+})
+
+test('a wipe gets a warning if the part of a shared volume that belongs to its node is unknown', () => {
+  const warningsOf = (found: object, action: object) =>
+    planWarnings(testnetAt('compose', {}, found), only({ ...action, select: one })).map(({ text }) => text)
+  const shared = { sharedPath: '/data' }
+  expect(warningsOf(shared, { kill: { wipe: true } })).toEqual([expect.stringContaining('dataPaths: { all-0: [/data/')])
+  expect(warningsOf(shared, { kill: {} })).toEqual([])
+  expect(warningsOf({}, { kill: { wipe: true } })).toEqual([])
 })
 
 test('a portable experiment names all reasons why it does not fit', () => {

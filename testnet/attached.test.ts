@@ -14,7 +14,8 @@ const commands = { kill: ['true'], start: ['true'], cut: ['true'], heal: ['true'
 
 function attached(exec: object) {
   const groups = [{ name: 'all', role: 'validator', count: nodes.length, nodes, commands, client: { exec } }]
-  return testnetSchema.parse({ ...header, kind: 'Testnet', spec: { chain: { protocol: 'exec' }, groups } })
+  const chain = { protocol: 'exec', promises: { survivesCrash: 'nothing' } }
+  return testnetSchema.parse({ ...header, kind: 'Testnet', spec: { chain, groups } })
 }
 
 test.each([

@@ -4,6 +4,7 @@ import { basename } from 'node:path'
 import { expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { parseDocuments } from '../api/parse.ts'
+import { joinTestnets } from '../api/several-testnets.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { healLimitMs } from '../chaos/model/run-length.ts'
 import { readExperiment, readTestnet } from '../sdk/documents.ts'
@@ -43,9 +44,9 @@ const chains = {
 type Chain = keyof typeof chains
 
 /** Returns the plan, or why the experiment does not fit. */
-function planOf(name: string, chain: Chain) {
+function planOf(name: string, chain: Chain, testnet = chains[chain]) {
   try {
-    return planRuns(library.get(name)!, { testnet: chains[chain], world: 'cluster' }, 0)[0]!.plan
+    return planRuns(library.get(name)!, { testnet, world: 'cluster' }, 0)[0]!.plan
   } catch (error) {
     if (error instanceof UnfitError) return error.reason
     throw error
@@ -152,4 +153,15 @@ test('faults with the same `select.seed` hit the same node', () => {
     expect(full?.targets).toHaveLength(1)
     expect(restart?.targets).toEqual(full?.targets)
   }
+})
+
+test('a second chain in the file, which promises nothing, changes nothing about which experiments can run', () => {
+  const lone = testnetOf({ protocol: 'exec' }, 1, { exec: { command: ['anvil'], api: 'ethereum' } })
+  const both = joinTestnets([chains.cometbft, { ...lone, metadata: { name: 'root' } }])
+  const runnable = (testnet: Testnet) =>
+    [...library.keys()].filter(name => {
+      const plan = planOf(name, 'cometbft', testnet)
+      return typeof plan !== 'string' && plan.warnings.every(({ fatal }) => !fatal)
+    })
+  expect(runnable(both)).toEqual(runnable(chains.cometbft))
 })

@@ -11,7 +11,7 @@ import { longestIntervalMs } from '../chaos/history/block-interval.ts'
 import type { Reachability } from '../chaos/model/connectivity.ts'
 import { blocksToFinalize, checkpointBlocks } from '../chaos/model/convergence.ts'
 import type { Limit } from '../chaos/model/limits.ts'
-import { type CompiledFault, endOf } from '../chaos/model/link-rules.ts'
+import { type CompiledFault, endOf, isLasting } from '../chaos/model/link-rules.ts'
 import { votingPower } from '../chaos/model/quorum.ts'
 import { usualObserveMs, usualSteadyMs } from '../chaos/model/run-length.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
@@ -102,8 +102,13 @@ export function whyUnfit(experiment: Experiment, testnet: Testnet): string | und
     return networksDuring(faults, faults, facts).some(network => sidesWithQuorum(network, facts) > 1)
       ? undefined
       : 'its quorum does not let two sides finalize different blocks'
+  if (facts.uses && faults.some(isLasting)) return 'a node that stays down may be one that connects the testnets'
+  const own = faults.filter(({ fault }) => !fault.elsewhere)
   // A changing set is no obstacle, because `fitToChain` lets validators leave it.
-  return whyBeyondFaultModel({ testnet: { ...facts, validators: 'fixed' }, faults }, storagePromises(testnet, expanded))
+  return whyBeyondFaultModel(
+    { testnet: { ...facts, validators: 'fixed' }, faults: own },
+    storagePromises(testnet, expanded),
+  )
 }
 
 function stretched(fault: ExperimentFault, stretch: (ms: number) => number): ExperimentFault {

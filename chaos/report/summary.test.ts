@@ -1,7 +1,19 @@
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../api/log-line.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { aborted, ends, endsAt, idleFault, reorgsUpTo, runWith } from '../../test/fixtures/chaos/record-changes.ts'
+import {
+  aborted,
+  all,
+  ends,
+  endsAt,
+  finalizedAt,
+  idleFault,
+  reorgsUpTo,
+  runWith,
+  testnet,
+  withoutEvents,
+} from '../../test/fixtures/chaos/record-changes.ts'
+import { names } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { expectOneScreen } from '../../test/support/one-screen.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { judge } from '../verdict/judge.ts'
@@ -40,6 +52,18 @@ test('a rule that was not tested is named with its reason', () => {
     for (const { status } of samples) delete status?.state
   })
   expect(textOf(record)).toContain('\nNot tested    the rule `state`: the clients reported no state root\n')
+})
+
+test('only a run that has checked for forks has a tick for safety', () => {
+  const neverFinal = all(finalizedAt(0, Infinity, names, 'm0', 0), withoutEvents('finalized'))
+  const accepted = runWith(neverFinal, testnet({ finality: 'reported', acceptGaps: ['fork'] }), run => {
+    Object.assign(run.experiment.steadyState, { finalizing: false })
+  })
+  expect(textOf(runWith())).toMatch(/\nSafety +✔ no fork/)
+  for (const record of [accepted, runWith(testnet({ finality: 'none' }))]) {
+    expect(textOf(record)).toMatch(/\nConsistency +✔ one state/)
+    expect(textOf(record)).not.toContain('Safety')
+  }
 })
 
 test('an inconclusive run says what to do, and an interrupted one little more', () => {

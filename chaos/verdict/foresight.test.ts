@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { finalizedAt, runWith, withoutEvents } from '../../test/fixtures/chaos/record-changes.ts'
+import { healthyRun, names } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { lacksAt } from '../../test/fixtures/sites.ts'
 import { compile } from '../faults/compile.ts'
 import { historyOf } from '../faults/history-of.ts'
@@ -18,4 +19,17 @@ test.each([
   const run = { experiment, testnet, compiled: compile(experiment, testnet.nodes) }
   expect(findGapObstacles(run)).toEqual([])
   expect(findGapObstacles(run, historyOf(record))).toEqual([{ text: expect.stringMatching(advice) }])
+})
+
+test.each([
+  [{ finality: 'reported' }, [{ text: expect.stringContaining('`chain.promises.finality: instant`') }]],
+  [{ finality: 'reported', finalityDistance: 64 }, []],
+  [{ finality: 'reported', acceptGaps: ['fork'] }, []],
+  [{ finality: 'none' }, []],
+])('a steady state without a final block, with the promises %j', (promises, obstacles) => {
+  const record = runWith(finalizedAt(0, Infinity, names, 'm0', 0), withoutEvents('finalized'))
+  const { experiment, testnet } = record
+  Object.assign(testnet, promises)
+  const run = { experiment, testnet, compiled: compile(experiment, testnet.nodes) }
+  expect(findGapObstacles(run, historyOf(record))).toEqual(obstacles)
 })

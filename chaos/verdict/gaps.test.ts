@@ -29,6 +29,7 @@ import { gapWarnings, withGapsJudged } from './gaps.ts'
 import { judge } from './judge.ts'
 
 const unproven = testnet({ unreported: ['doubleSigners'] })
+const unsaid = testnet({ survivesCrash: 'unknown' })
 const accepting = (...acceptGaps: string[]) => testnet({ acceptGaps })
 const unread: RecordChange = run => void run.history.splice(0)
 const killed = all(
@@ -50,6 +51,15 @@ testResult([
   ['an acceptance without a gap is not named', 'passed', /last fault$/, accepting('signing')],
   ['an acceptance hides no failure', 'failed', 'signed twice', unproven, accepting('signing'), signedTwice],
   ['what is not promised need not be tested', 'passed', '', unproven, testnet({ reportsDoubleSigning: false })],
+  ['a kill needs a word on what survives it', 'inconclusive', '`chain.promises.survivesCrash: blocks`', unsaid, killed],
+  [
+    'that word may be `nothing`',
+    'passed',
+    /; not promised: durability$/,
+    testnet({ survivesCrash: 'nothing' }),
+    killed,
+  ],
+  ['a partition needs none', 'passed', '', unsaid],
   ['a partition does not test old blocks', 'passed', '', unread],
   ['a kill does', 'inconclusive', '`history` is not tested', unread, killed],
 ])

@@ -8,7 +8,7 @@ import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
 import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { lacksAt } from '../../test/fixtures/sites.ts'
 import { bridgeRows, earlyMistake, reorgMistake, testnetRows } from './testnet-rows.ts'
-import { smallestForm } from './trial.ts'
+import { smallestForm, trialExperiment } from './trial.ts'
 
 const validators = (count: number, more: object = {}) => ({ name: 'v', role: 'validator', count, ...more })
 const cometbft = (promises: object = {}) => ({ protocol: 'cometbft', promises })
@@ -45,6 +45,20 @@ test.each<[string, object, string]>([
       .spec.groups.map(({ name, count }) => `${name} ${count}`)
       .join(', '),
   ).toBe(groups)
+})
+
+test.each([
+  [1, undefined, []],
+  [1, 'nothing', []],
+  [1, 'blocks', ['restart', 'kill']],
+  [4, undefined, ['restart', 'kill']],
+])('the check of %i nodes of Ethereum with `survivesCrash: %s` has the faults %j', (count, survivesCrash, names) => {
+  const client = { exec: { command: ['chaind'], api: 'ethereum' } }
+  const spec = { chain: { protocol: 'exec', promises: { survivesCrash } }, groups: [validators(count, { client })] }
+  const faults = parseDocuments(testnetText(spec), 'net.yaml', [testnetKind]).flatMap(
+    ({ value }) => trialExperiment(value).spec.faults,
+  )
+  expect(faults.map(({ name }) => name)).toEqual(names)
 })
 
 const block = (height: number) => ({ hash: `${height}`, height })

@@ -599,3 +599,9 @@ describe('what a chain must survive', () => {
     expect(searchOf(cometbft(4), { limits }).plan.draw(0)!.candidate.experiment.spec.heal?.validators).toEqual(expected)
   })
 })
+
+test('a search is refused if a gap would keep it from stopping any node', () => {
+  const unsaid = { ...cometbft(4), chain: { protocol: 'cometbft', promises: { survivesCrash: 'unknown' } } }
+  expect(() => searchOf(unsaid)).toThrow('`chain.promises.survivesCrash: blocks`')
+  expect(searchOf(unsaid, { faults: ['partition'] }).plan.draw(0)).toBeDefined()
+})

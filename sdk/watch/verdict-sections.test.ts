@@ -5,7 +5,7 @@ import { verdictSections } from './verdict-sections.ts'
 
 test('reads the lines of a status, and puts the groups first that need attention', () => {
   const findings = [
-    { group: 'safety', title: 'No fork', value: 'none', passed: true, limit: 'no conflict' },
+    { id: 'fork', group: 'safety', title: 'No fork', value: 'none', passed: true, limit: 'no conflict' },
     { group: 'liveness', title: 'No crash', value: 'none', passed: true },
     { group: 'liveness', title: 'No halt', value: 'halted: at 9', passed: false, cause: 'promise', limit: '15 s' },
     { group: 'validity', title: 'Effect', value: 'none', passed: null, cause: 'no-effect' },

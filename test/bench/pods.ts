@@ -69,7 +69,11 @@ const execChain: Subject['spec'] = async cli => {
     submit: [...send!, 'http://{host}:{port.api}', '{transaction}'],
   }
   const groups = validators.map(group => ({ ...group, client: { exec } }))
-  return { image: await nodeImage(), chain: { protocol: 'exec', blockInterval: '1s' }, groups }
+  return {
+    image: await nodeImage(),
+    chain: { protocol: 'exec', blockInterval: '1s', promises: { finality: 'none' } },
+    groups,
+  }
 }
 
 /** The chain of test/mutants, with Node.js in the place of curl, which the image lacks. */

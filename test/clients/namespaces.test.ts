@@ -33,7 +33,7 @@ const udpYaml = (
 kind: Testnet
 metadata: { name: net }
 spec:
-  chain: { protocol: exec, blockInterval: 500ms }
+  chain: { protocol: exec, blockInterval: 500ms, promises: { finality: none } }
   ${more}
   groups:
     - name: a

@@ -76,7 +76,7 @@ export const clientYaml = (
 kind: Testnet
 metadata: { name: ${name} }
 spec:
-  chain: { ${chainFieldOf(isPresetFile(client) ? 'exec' : client)}, ${client === 'geth' ? 'blockInterval: 1s, finality: { checkpointInterval: 4 }' : 'blockInterval: 500ms'} }
+  chain: { ${chainFieldOf(isPresetFile(client) ? 'exec' : client)}, ${client === 'geth' ? 'blockInterval: 1s, finality: { checkpointInterval: 4 }' : 'blockInterval: 500ms'}${client === 'exec' ? ', promises: { finality: none }' : ''} }
   chaos: ${JSON.stringify(chaos)}
   groups:
 ${groups}

@@ -74,7 +74,7 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
     }
     const unfit = join(project, 'unfit.yaml')
     const { stderr } = await plan(unfit)
-    expect(stderr).toContain('has 14 problems')
+    expect(stderr).toContain('has 13 problems')
     const corrected = await plan(unfit, cli.file('fix.yaml', stderr.slice(stderr.indexOf('    services:'))))
     expect(corrected.code, stderr + corrected.stderr).toBe(0)
   })

@@ -30,7 +30,7 @@ beforeAll(async () => {
   net = await start({
     metadata: { name: 'own' },
     spec: {
-      chain: { protocol: 'exec', blockInterval: '250ms' },
+      chain: { protocol: 'exec', blockInterval: '250ms', promises: { finality: 'none' } },
       groups: [{ name: 'miner', role: 'miner', client: { exec } }],
     },
   })

@@ -53,6 +53,7 @@ testFinding('finalizing', [
   ['a client that has reported one must go on', 'promise', 'on d', stallsAt(20, 25, ['d']), reported(8)],
   ['whatever the steady state waited for', 'promise', '', stallsAt(20, 25), reported(4), notAwaited],
   ['within the distance that it promises', 'too-short', '', stallsAt(20, 25), reported(64), notAwaited],
+  ['a slow wait names the field', 'too-short', 'raise `chain.promises.finalityD', stallsAt(20, 25), reported(64)],
   ['without a promise, the usual distance is the largest before the faults', 'passed', '', reported(), final('m31')],
   ['new blocks are due after a multiple of that', 'promise', '', stallsAt(20, 25), reported()],
   [

@@ -28,6 +28,7 @@ const placeholder = all(headAt(0, 2_000, ['b'], 'placeholder', 0), finalizedAt(0
 const neverFinal = (nodes: string[]) => all(finalizedAt(0, Infinity, nodes, 'm0', 0), withoutEvents('finalized'))
 /** Half of the weight finalizes a block that was made during the cut. */
 const byHalf = finalizedAt(38_000, 50_000, ['a', 'c'], 'l24', 24)
+const reported = (finalityDistance?: number) => testnet({ finality: 'reported', finalityDistance })
 const instant = testnet({ finality: 'instant' })
 
 testFinding('fork', [
@@ -49,6 +50,8 @@ testFinding('fork', [
   ['a placeholder for the genesis', 'passed', '0 conflicts', placeholder],
   ['a chain without finality', 'absent', '', lower(56_000), testnet({ finality: 'none' })],
   ['no final block', 'untested', 'no block became final', neverFinal(names)],
+  ['the same where the file names no finality', 'untested', 'finality: instant', neverFinal(names), reported()],
+  ['the same where it names a distance', 'untested', 'raise `chain.promises.finalityD', neverFinal(names), reported(9)],
   ['finality without the quorum', 'proof', 'a finalized height 24 although only 2 of 4 of the weight', byHalf],
   ['the same with blocks that are shown late', 'passed', '', byHalf, shownLate],
   ['the same with instant finality', 'proof', 'only 2 of 4', byHalf, instant],
@@ -56,7 +59,7 @@ testFinding('fork', [
   ['the same behind a cut that leaked', 'passed', '', byHalf, counters({ leakedBytes: 1 })],
   ['the same behind a cut without counters', 'passed', '', byHalf, lastWindow({ counters: [] })],
   ['the same beside an idle fault', 'proof', 'only 2 of 4', byHalf, idleFault],
-  ['the same where only the clients know the rules', 'passed', '', byHalf, testnet({ finality: 'reported' })],
+  ['the same where only the clients know the rules', 'passed', '', byHalf, reported()],
 ])
 
 test('a certain setback is named, and a single sample is only evidence', () => {

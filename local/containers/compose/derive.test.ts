@@ -3,9 +3,10 @@ import { API_VERSION } from '../../../api/metadata.ts'
 import { testnetSchema } from '../../../api/testnet.ts'
 import { secretsIn } from '../../../foundation/secret-fields.ts'
 import { deriveProject } from './derive.ts'
+import { dropUnneeded } from './dropped.ts'
 import { isolationProblems } from './isolation.ts'
 import { type ComposeModel, composeMembers, parseComposeModel, printComposeModel, projectSecrets } from './model.ts'
-import { type BindSource, dataLayoutOf, movedData, planMounts, writablePaths } from './mounts.ts'
+import { type BindSource, dataLayoutOf, movedData, namedDataPaths, planMounts, writablePaths } from './mounts.ts'
 import { withComposeMembers } from './resolve.ts'
 import { effectiveProcess } from './supervised-service.ts'
 
@@ -112,11 +113,13 @@ test.each([
   expect(effectiveProcess(service, { Entrypoint: ['entry'], Cmd: ['cmd'], StopSignal: '2' })).toMatchObject(expected)
 })
 
-function resolved(services: Services, nodes = ['a']) {
+const resolved = (services: Services, nodes = ['a']) => resolvedTestnet(services, nodes).spec
+
+function resolvedTestnet(services: Services, nodes: readonly string[], dataPaths?: object) {
   const group = {
     name: 'all',
     role: 'validator',
-    containers: { services: nodes, port: 1 },
+    containers: { services: nodes, port: 1, dataPaths },
     client: { exec: { api: 'cometbft' } },
   }
   const spec = {
@@ -125,7 +128,7 @@ function resolved(services: Services, nodes = ['a']) {
     groups: [group],
   }
   const testnet = testnetSchema.parse({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 't' }, spec })
-  return withComposeMembers(testnet, { name: 'p', services }, { sourceAt, sockets: [] }).spec
+  return withComposeMembers(testnet, { name: 'p', services }, { sourceAt, sockets: [] })
 }
 
 test.each([
@@ -153,7 +156,7 @@ test('finds the nodes, and which other services they need', () => {
 test.each<[Services, string, string[]?]>([
   [{ b: {} }, 'keeps no service a running'],
   [{ a: { network_mode: 'host' } }, 'those of the whole machine'],
-  [{ a: { network_mode: 'bridge' } }, 'a network of your own containers'],
+  [{ a: { network_mode: 'container:db' } }, 'a network of your own containers'],
   [{ a: { pre_stop: [{ command: 'flush' }] } }, 'has `pre_stop`'],
   [{ a: { stop_signal: 'SIGWINCH' } }, 'cannot send'],
   [{ a: { volumes_from: ['container:x'] } }, 'no part of the project'],
@@ -175,14 +178,42 @@ test.each([
   expect(movedData(layoutOf('/p/a /p/b'), layoutOf(mounts))).toEqual(moved)
 })
 
+test('drops what ties services to the machine, with one note for each setting', () => {
+  const services = { a: { pid: 'host' }, b: { pid: 'host', network_mode: 'bridge' }, c: { network_mode: 'none' } }
+  const { model, dropped } = dropUnneeded({ name: 'p', services })
+  expect(model).toEqual({
+    name: 'p',
+    services: { a: {}, b: { networks: { default: null } }, c: services.c },
+    networks: { default: {} },
+  })
+  expect(dropped).toEqual([
+    expect.stringMatching(/^`pid: host` .* from a, b$/),
+    expect.stringMatching(/^`network_mode: bridge` .* from b$/),
+  ])
+})
+
+test('each node can have its own folder of a shared volume, by its name or that of its service', () => {
+  const services = { Node_1: mounting('all'), Node_2: mounting('all'), Node_3: mounting('all') }
+  const names = Object.keys(services)
+  const { groups } = resolvedTestnet(services, names, { 'node-1': ['/m/x'], Node_2: ['/m/y'] }).spec
+  const { members } = planOf(services)
+  expect(groups.flatMap(group => members.map(member => namedDataPaths(group, member)))).toEqual([
+    ['/m/x'],
+    ['/m/y'],
+    [],
+  ])
+  expect(groups[0]?.nodes?.map(({ sharedPath }) => sharedPath)).toEqual([undefined, undefined, '/m'])
+  expect(() => resolvedTestnet(services, names, { node1: ['/m/x'] })).toThrow('the group has no node node1')
+})
+
 test('names all problems in one error', () => {
   const services = {
-    a: { pid: 'host', pre_stop: [{}] },
-    b: { pid: 'host', scale: 2 },
+    a: { provider: {}, pre_stop: [{}] },
+    b: { post_start: [{}], scale: 2 },
     c: { network_mode: 'service:a' },
   }
   expect(() => resolved(services, ['a', 'c', 'd'])).toThrow(
-    /5 problems:\n.* a has `pid.*\n.* a has `pre_stop.*\n.* b has `pid.*\n.*no service d .*\n.* c shares/,
+    /5 problems:\n.* a has a `provider.*\n.* a has `pre_stop.*\n.* b has `post_start.*\n.*no service d .*\n.* c shares/,
   )
 })
 

@@ -57,7 +57,7 @@ const devNode = {
   nodes: 1,
   // It has no links to other nodes, and writes nothing to its disk.
   experiments: ['pause-half', 'slow-cpu'],
-  chain: { protocol: 'exec', blockInterval, promises: { finality: 'none' } },
+  chain: { protocol: 'exec', blockInterval, promises: { finality: 'none', survivesCrash: 'nothing' } },
   load: { rate: 10 },
 }
 const soundClients: Readonly<Record<string, SoundClient>> = {

@@ -58,7 +58,7 @@ const exec = {
   submit: { post: '/transactions', body: '{transaction}' },
   processes: [{ name: 'app', command: ['sleep', '86400'] }],
 }
-const chain = { protocol: 'exec', blockInterval: '500ms' }
+const chain = { protocol: 'exec', blockInterval: '500ms', promises: { finality: 'none' } }
 const groups = [
   miners(2, { image: OLD, client: { exec } }),
   { name: 'full', role: 'full', image: NEXT, client: { exec } },

@@ -89,7 +89,10 @@ describe.skipIf(notInstallable).concurrent('in pods', () => {
   })
 
   test('the genesis outlives its pod, and an eviction is not charged to the chain', async ({ expect }) => {
-    const spec = { image: given.nodeImage, chain: { protocol: 'exec', blockInterval: '500ms' } }
+    const spec = {
+      image: given.nodeImage,
+      chain: { protocol: 'exec', blockInterval: '500ms', promises: { finality: 'none' } },
+    }
     const testnet = await space.testnet('made', [miners(2, { client: { exec } })], spec)
     await testnet.untilReady(240_000)
     const print = `fs.readFileSync('${DATA_DIR}/made', 'utf8')`
