@@ -62,6 +62,10 @@ function* gaps({ record, machine, watcher, rounds, disturbedAt, enteredAt }: Sim
   if (record.aborted !== null) yield { says: 'obstacle', certainty: 'plain', why: 'the run was aborted' }
   if (disturbedAt > rounds.at(-1)!.at - HIDDEN_BLOCKS * blockIntervalMs)
     yield { says: 'broken', certainty: 'maybe', why: 'something began at the end' }
+  const { finality, acceptGaps = [] } = record.testnet
+  const isNeverFinal = finality === 'reported' && watcher.sightings.every(({ finalized }) => finalized.height === 0)
+  if (isNeverFinal && record.windows.length > 0 && !acceptGaps.includes('fork'))
+    yield { says: 'obstacle', certainty: 'plain', why: 'no final block shows whether the chain forked' }
   if (watcher.isIncomplete) yield { says: 'obstacle', certainty: 'maybe', why: 'events were lost' }
   if (rounds.slice(-4).some(({ complete, silent }) => !complete && silent.length === 0))
     yield { says: 'obstacle', certainty: 'maybe', why: 'answers were missed at the end' }

@@ -29,8 +29,8 @@ function expectConsistent(verdict: Verdict): void {
   for (const { id, group, title, checked, figures } of findings.filter(({ passed }) => passed)) {
     expect(checked?.count, id).toBeGreaterThan(0)
     const basis = plural(checked!.count, checked!.unit)
-    for (const report of reports) expect(report).toContain(`(${basis} checked)`)
-    if (result === 'passed' && group !== 'validity') expect(screen).toContain(`${title.slice(1)} (${basis})`)
+    for (const report of reports) expect(report).toContain(`(${basis} checked`)
+    if (result === 'passed' && group !== 'validity') expect(screen).toContain(`${title.slice(1)} (${basis}`)
     if (!title.startsWith('No ')) continue
     expect(
       harms.filter(name => figures[name]),

@@ -57,11 +57,9 @@ export function checkFork(history: RunHistory): CheckResult {
   if (finality === 'none') return { answers: [] }
   const reports = finalityReports(history)
   const highest = reports.reduce((most, { height }) => Math.max(most, height), 0)
-  // Otherwise only the client knows when a block may become final.
-  const isVoted = isFinalByVotes(finality)
   if (highest === 0) {
     const gap = withoutFinalBlock(record.testnet)
-    const isAwaited = history.windows.length > 0 && (isVoted || !record.testnet.acceptGaps?.includes('fork'))
+    const isAwaited = describesFinality(record.testnet) && history.windows.length > 0
     return { answers: [passes(gap.reason, isAwaited)], gaps: [gap] }
   }
   const isApart = record.experiment.expect === 'apart'
@@ -71,6 +69,8 @@ export function checkFork(history: RunHistory): CheckResult {
   const reverted = setbacks.flatMap(it =>
     it.isCertain ? { ...it, ...(!can(record.testnet, 'starts') && { premises: ['disk' as const] }) } : [],
   )
+  // Otherwise only the client knows when a block may become final.
+  const isVoted = isFinalByVotes(finality)
   // The user's commands do not show exactly when which votes could pass.
   const knowsVoters = isVoted && can(record.testnet, 'linkRules') && knowsAllWeights(history)
   const breaches = knowsVoters ? withoutQuorum(history, reports) : []
