@@ -159,6 +159,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
   const stop = stopRow(record)
   const loading = loadingRow(seen)
   const hasLost = verdict.findings.some(({ id, passed }) => id === 'durability' && passed === false)
+  const hasStopped = can(record.testnet, 'supervisor') && record.experiment.faults.length > 0
   const rows = [
     start,
     ...restate('old blocks', 'history', fixes.blocks),
@@ -174,7 +175,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...restate('alarms', 'alarms', 'fix the client, or set `exec.alarms`').filter(({ state }) => state === 'missing'),
     ...stop,
     ...loading,
-    ...(!can(record.testnet, 'supervisor') && !hasLost ? [] : restate('crash', 'durability', fixes.crash)),
+    ...(hasStopped || hasLost ? restate('crash', 'durability', fixes.crash) : []),
     ...storedRow(seen),
     ...laterGapRows('crash of one', record, foreseeHiddenLoss(seen)),
     ...gaps.flatMap(gap => (shown.has(gap.id) ? [] : gapRow(gap.id, gap))),
@@ -186,7 +187,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     return [...rows, unmeasured('recovery', verdict.reason, 'run it again')]
   if (others.length === 0 && !can(record.testnet, 'supervisor'))
     return [...rows, unmeasured('recovery', 'a check stops no attached node', 'run an experiment with `commands`')]
-  if (others.length === 0 && record.experiment.faults.length === 0)
+  if (others.length === 0 && !hasStopped)
     return [...rows, unmeasured('recovery', 'the chain need not survive the stop of a node', fixes.promiseCrash)]
   if (others.length === 0) return [...rows, ok('recovery', 'one growing chain again after a restart and a kill')]
   const found = others.map(({ value }) => value).join('; ')
