@@ -27,7 +27,7 @@ export const unknownProducers = (testnet: TestnetFacts): Gap => ({
 
 export const unknownValidatorSet: Gap = { reason: 'the clients report no validator set', fix: 'report `validators`' }
 
-/** The lines of which one closes the gap of a chain whose file says nothing about its finality. */
+/** The gap of a chain whose file says nothing about its finality. Each line of the fix closes it. */
 export const unknownFinality: Gap = {
   reason: 'no node named a final block',
   fix: 'write `chain.promises.finality: instant` if each block is final at once, as with BFT, or `none` if no block ever is, or `chain.promises.finalityDistance: N` if finality comes N blocks later',
