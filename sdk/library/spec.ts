@@ -727,7 +727,7 @@ export interface TestnetDocument {
          */
         source?: string
         /**
-         * Set by Trellis: a shared mount, if the node has no own one. At most 512 characters.
+         * Set by Trellis: a shared mount of a node that has none to itself. At most 512 characters.
          */
         sharedPath?: string
         /**
