@@ -254,6 +254,12 @@ const failsAt =
     run.services!.exits = times.map(at => ({ node: 'indexer', at, code: 1, reason: 'ended with exit code 1' }))
   }
 
+const downUntil =
+  (to: number): RecordChange =>
+  run => {
+    for (const sample of run.services!.samples) if (sample.at < to) sample.status = null
+  }
+
 testFinding('service-indexer', [
   ['a task that may end', 'passed', 'ended 1 time', unlisted([], true, true), finishesAt(30_000)],
   ['a service that may crash', 'passed', 'allowExits', unlisted([], false, true), crashes],
@@ -262,6 +268,15 @@ testFinding('service-indexer', [
   ['a task that ended earlier', 'absent', '', unlisted([], true), downFrom(0)],
   ['a service that was given up earlier', 'unmeasured', 'did not run', unlisted(['b']), downFrom(0)],
   ['a service that keeps restarting', 'unmeasured', 'before any fault', unlisted([]), failsAt(15_000, 30_000)],
+  ['one that waits for its next try', 'unmeasured', 'did not run', unlisted([]), downUntil(29_000), failsAt(30_000)],
+  [
+    'such a service that a fault selects',
+    'untested',
+    'before any fault, indexer ended with exit code 1',
+    unlisted([]),
+    failsAt(15_000, 30_000),
+    anotherFault({ kind: 'kill' }, ['indexer'], 22_000, 26_000),
+  ],
   ['one that begins with that in a fault', 'proof', 'allowExits', unlisted([]), failsAt(30_000, 31_000)],
   ['a service of the Testnet that crashes before the faults', 'proof', 'exit code 1', indexer(), failsAt(15_000)],
   ['a task that fails', 'proof', 'exit code 1', unlisted([], true), crashes],

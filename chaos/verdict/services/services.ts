@@ -1,6 +1,7 @@
 // Findings: one for each service. It did not crash, it caught up after the heal, and its data agrees with that of its node.
 
 import { hasFinishedTask } from '../../../api/node-exit.ts'
+import type { Gap } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
@@ -51,12 +52,8 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   }
   const hasRun = exits.length > 0 || own.rounds.some(({ digests }) => digests.has(name))
   if (service.mayFinish && !hasRun) return { answers: [] }
-  // No fault is to blame for the ends of a Compose service that does not run steadily without one.
-  const early = exits.find(({ at, askedBy }) => at < own.injecting && !askedBy)
-  if (service.neededBy && (early || !hasRun)) {
-    const reason = early ? `before any fault, ${name} ${early.reason}` : `${name} did not run`
-    return { answers: [], gaps: [{ reason, fix: 'see why in its log', isPromised: false }] }
-  }
+  const unsteady = service.neededBy && findUnsteadiness(own, name)
+  if (unsteady) return { answers: [], gaps: [unsteady] }
   if (!faults) return result([])
   const down = own.stopped.has(name) ? [name] : uses.every(node => stopped.has(node)) ? uses : []
   if (down.length > 0) return result([], `a fault keeps ${listed(down)} down`)
@@ -88,6 +85,20 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
     ],
     remark,
   )
+}
+
+/**
+ * Returns the gap of a Compose service that does not run steadily even without a fault, so that no fault is to blame for its ends.
+ * The Testnet promises nothing about such a service, but an experiment that selects it is meant to test it.
+ */
+function findUnsteadiness({ record, injecting, before }: RunHistory, name: string): Gap | undefined {
+  const early = record.exits?.find(({ node, at, askedBy }) => node === name && at < injecting && !askedBy)
+  if (!early && before.some(({ digests }) => digests.has(name))) return undefined
+  return {
+    reason: `before any fault, ${name} ${early?.reason ?? 'did not run'}`,
+    fix: 'see why in its log',
+    isPromised: record.windows.some(({ targets }) => targets.includes(name)),
+  }
 }
 
 /** The checks of the nodes' processes apply as they are. A service has the fields of `client.exec` itself. */
