@@ -1,13 +1,20 @@
-// What users ask an Ethereum node about a block (github.com/ethereum/execution-apis). No field of these answers may differ.
+// What users ask an Ethereum node about a block (github.com/ethereum/execution-apis).
 
 import { z } from 'zod'
 import type { BlockRef } from '../../api/observation.ts'
-import { type ApiSurvey, type BlockSurvey, type ComparedPart, itemsToAsk } from '../observer/api-survey.ts'
+import {
+  type ApiSurvey,
+  type BlockSurvey,
+  type ComparedPart,
+  itemsToAsk,
+  withoutFields,
+} from '../observer/api-survey.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import { callRpc } from '../observer/json-rpc.ts'
 import { COUNTER_SLOTS } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
 import { ETHEREUM_ANSWER_WITHIN_MS } from './rpc.ts'
+import { hasCommitSeals } from './seals.ts'
 import { BatchingRpc } from './wallet/batches.ts'
 
 interface Transaction {
@@ -54,6 +61,12 @@ const required = {
   ),
   transaction: nulls('hash', 'from', 'to', 'nonce', 'value'),
   header: nulls('hash', 'parentHash', 'number', 'timestamp', 'stateRoot'),
+}
+
+/** The fields of a header that may differ if its validators sign it, as with IBFT. Its hash covers the rest of `extraData`. */
+const ofCommitSeals = {
+  extraData: 'each node stores the signatures that it has collected, and the round in which it did',
+  size: 'it counts those signatures',
 }
 
 function nulls(...names: string[]): Record<string, null> {
@@ -125,7 +138,8 @@ function partsOfBlock(asked: unknown, block: Block, headHeight: number, isFull: 
   // A client may show its newest block before it has the body, and the genesis is no block of the chain's making.
   if (height >= headHeight || height === 0) return []
   const variant = isFull ? ' (full)' : ''
-  const { transactions, ...header } = block
+  const { transactions, ...whole } = block
+  const header = hasCommitSeals(block) ? (withoutFields(whole, ofCommitSeals) as object) : whole
   const bodies = transactions.filter(each => typeof each !== 'string')
   const parts = [
     { name: 'the header', value: { ...required.header, ...header }, hash },

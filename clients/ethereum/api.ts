@@ -1,15 +1,21 @@
 // Asks any client with the JSON-RPC API of Ethereum (github.com/ethereum/execution-apis). It needs only the namespace `eth`.
 
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
+import type { ValidatorSet } from '../../api/observation.ts'
+import { builtInSettings } from '../../api/settings.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { askDateHeader } from '../observer/json-request.ts'
+import { parseResult } from '../observer/json-rpc.ts'
 import { validatorFinder } from '../observer/known-nodes.ts'
 import { nodeKey } from '../presets/secp256k1.ts'
 import { ethereumAnswers } from './answers.ts'
 import { ethereumAddress } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
 import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber, unlessRefused } from './rpc.ts'
+import { addressInKeyFile } from './seals.ts'
+import { EthereumValidators, type RawBlock } from './validators.ts'
 import { EthereumWallet } from './wallet/wallet.ts'
 
 const blockSchema = z.object({
@@ -18,10 +24,16 @@ const blockSchema = z.object({
   number: ethereumNumber,
   timestamp: ethereumNumber,
   miner: z.string().nullish(),
+  stateRoot: ethereumHash.optional().catch(undefined),
   transactions: z.array(ethereumHash),
 })
 const poolSchema = z.object({ pending: z.coerce.number(), queued: z.coerce.number() })
+type Block = z.infer<typeof blockSchema> & { readonly raw: RawBlock }
 const PUBLIC_KEY = /^[0-9a-f]{64}$/
+/** A client writes zeros for a producer or a state root that it does not name. */
+const ZEROS = /^(0x)?0*$/
+/** Each validator of a sealed chain has one vote, and so has one that Trellis knows only from its group. */
+const VOTE_WEIGHT = builtInSettings.weight
 
 export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   const { client, genesisHash } = config
@@ -35,18 +47,46 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   let about: { readonly version: string; readonly chainId: string | undefined } | undefined
   let showsPool = true
 
-  const blockAt = (at: number | 'latest' | 'finalized') =>
-    rpc.ask(schema.nullable(), 'eth_getBlockByNumber', typeof at === 'number' ? quantity(at) : at, false)
+  const validators = new EthereumValidators(rpc)
+  /** The set of the newest head that had one, and the hash of the last head. */
+  let known: { readonly set: ValidatorSet | undefined; readonly hash: string } | undefined
+  /** Until a set has had all validators of the file, Trellis cannot tell which node is which, and the file's weights count. */
+  let areKeysOurs = false
 
-  const shown = (block: z.infer<typeof blockSchema>): ClientBlock => ({
-    hash: block.hash,
-    parent: block.number === 1 ? genesisHash : block.parentHash,
-    height: block.number,
-    timestamp: block.timestamp * 1_000,
-    producer: findValidator(block.miner ?? '') ?? '',
-    ...(/^(0x)?0*$/.test(block.miner ?? '') && { isAnonymous: true }),
-    transactionCount: block.transactions.length,
-  })
+  async function blockAt(at: number | 'latest' | 'finalized'): Promise<Block | null> {
+    const raw = await rpc.ask(z.unknown(), 'eth_getBlockByNumber', typeof at === 'number' ? quantity(at) : at, false)
+    const block = parseResult(schema.nullable(), 'eth_getBlockByNumber', raw)
+    return block && { ...block, raw: raw as RawBlock }
+  }
+
+  async function latestBlock(): Promise<Block> {
+    const latest = await blockAt('latest')
+    if (!latest) throw new Error('it has no latest block')
+    return latest
+  }
+
+  async function shown(block: Block): Promise<ClientBlock> {
+    const seal = await validators.sealOf(block.raw)
+    const producer = (seal ? seal.producer : block.miner) ?? ''
+    return {
+      hash: block.hash,
+      parent: block.number === 1 ? genesisHash : block.parentHash,
+      height: block.number,
+      timestamp: block.timestamp * 1_000,
+      producer: findValidator(producer) ?? '',
+      ...(ZEROS.test(producer) && { isAnonymous: true }),
+      transactionCount: block.transactions.length,
+    }
+  }
+
+  async function followValidators({ raw, hash, number }: Block): Promise<void> {
+    if (hash === known?.hash || number === 0) return
+    const keys = (await validators.listAt(raw))?.map(address => findValidator(address) ?? address).sort()
+    const members = keys?.map(key => ({ key, weight: VOTE_WEIGHT }))
+    const isNew = members && !isDeepStrictEqual(members, known?.set?.members)
+    known = { set: isNew ? { fromHeight: number, members } : known?.set, hash }
+    areKeysOurs ||= config.nodes.every(({ validator }) => !validator || keys?.includes(validator))
+  }
 
   return {
     reportsBlocks: false,
@@ -56,17 +96,19 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
       // Before the head, so that it is one of its ancestors.
       const tagged =
         client.finality === 'none' || client.finality === 'instant' ? null : await unlessRefused(blockAt('finalized'))
-      const latest = await blockAt('latest')
-      if (!latest) throw new Error('it has no latest block')
+      const latest = await latestBlock()
+      await followValidators(latest)
       about ??= {
         version: (await unlessRefused(rpc.ask(z.string(), 'web3_clientVersion')))?.slice(0, 256) ?? '',
         chainId: (await unlessRefused(rpc.ask(ethereumNumber, 'eth_chainId')))?.toString(),
       }
       const final = client.finality === 'instant' ? latest : tagged
+      const { number: height, hash, stateRoot: root = '' } = latest
       return {
-        height: latest.number,
+        height,
         version: about.version,
-        ...(latest.number > 0 && { hash: latest.hash }),
+        ...(height > 0 && { hash }),
+        ...(height > 0 && !ZEROS.test(root) && { state: { height, hash, root } }),
         ...(final && final.number > 0 && { finalized: { height: final.number, hash: final.hash } }),
         ...(about.chainId && { parameters: { chainId: about.chainId } }),
       }
@@ -74,7 +116,17 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     async blocks(from, to) {
       const heights = Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index)
       const blocks = await Promise.all(heights.map(height => blockAt(height).catch(unlessPruned)))
-      return blocks.flatMap(block => (block ? [shown(block)] : []))
+      return await Array.fromAsync(
+        blocks.filter(block => block !== null),
+        shown,
+      )
+    },
+    validators: () => (areKeysOurs ? known?.set : undefined),
+    async identity(keyFile) {
+      const fromFile = keyFile === undefined ? undefined : addressInKeyFile(keyFile)
+      const own = await validators.identify((await latestBlock()).raw, fromFile)
+      const weight = own?.isValidator === undefined ? undefined : Number(own.isValidator) * VOTE_WEIGHT
+      return own && { peerId: own.address, validator: own.address, ...(weight !== undefined && { weight }) }
     },
     transactions: async ({ hash }) => (await rpc.ask(schema, 'eth_getBlockByHash', hash, false)).transactions,
     peers: async () => connections(),

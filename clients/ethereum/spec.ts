@@ -22,6 +22,7 @@ export const ethereumApiSpec = {
   },
   blockRequest: { rpc: 'eth_getBlockByHash', params: ['$hash', false] },
   statusRequest: { rpc: 'eth_syncing', params: [] },
+  readsKeyFile: true,
   paysFromAccounts: true,
   payers: ({ addresses }) =>
     addresses.length > 0
