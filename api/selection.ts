@@ -31,6 +31,15 @@ export const containerSelectionSchema = z
     services: names.optional().describe('The names of services in `spec.compose`.'),
     port,
     validators,
+    keyFiles: z
+      .record(
+        z.string().max(253),
+        z.string().max(512).regex(/^\//, 'expected an absolute path such as /data/validator.key'),
+      )
+      .optional()
+      .describe(
+        "With `api: ethereum`, for a client whose API does not say which validator it is: by the name of each node, the file in its container that has only its validator's private key or address, in hex. Trellis reads it when the testnet starts and keeps only the address, so the keys may be new in every run.",
+      ),
     dataPaths: z
       .record(z.string().max(253), dataPathsSchema)
       .optional()

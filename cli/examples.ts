@@ -15,6 +15,11 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     example('trellis init', "in this folder, with Trellis' own nodes"),
     example('trellis init --client cometbft mynet', 'four CometBFT validators, in mynet/'),
     example('trellis init --client exec', 'a skeleton for your own program'),
+    example('trellis init --from compose.yaml', 'for the nodes of a Compose project'),
+    example(
+      'trellis init --containers node0,node1 --consensus raft --yes',
+      'for running containers, without questions',
+    ),
   ],
   up: [
     example('trellis up examples/quickstart.yaml', 'run it until Ctrl-C'),

@@ -82,7 +82,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     for (const relay of record.relays ?? []) await site.accept!(relay.at, inner => void relays!.carry(inner, relay))
     if (isListed) {
       const { identifyNodes } = await import('./attached/configs.ts')
-      const { testnet, expanded } = await identifyNodes(folder, record.testnet as Testnet, ended)
+      const { testnet, expanded } = await identifyNodes(folder, supervisor.record, site, ended)
       supervisor.setIdentities(testnet, expanded.nodes)
       await site.identified?.(expanded)
     }

@@ -147,7 +147,7 @@ function checkSelection({ containers, pods, nodes = [], client }: TestnetGroup, 
     )
   const field = containers ? 'containers' : 'pods'
   const ways = ['names', 'labels', 'services'].filter(way => valueAt(selection, [way]))
-  const { url = '{url}' } = apiSettingsOf(client?.exec?.api)
+  const { url = '{url}', standard } = apiSettingsOf(client?.exec?.api)
   return [
     ...when(
       nodes.some(it => !it.source),
@@ -162,6 +162,20 @@ function checkSelection({ containers, pods, nodes = [], client }: TestnetGroup, 
       'write `services` with `spec.compose`, and `names` or `labels` for containers that already run',
     ),
     ...when(containers?.dataPaths && !compose, [field, 'dataPaths'], 'needs `spec.compose`', 'remove it'),
+    ...when(
+      containers?.keyFiles && !describeApi(standard).readsKeyFile,
+      [field, 'keyFiles'],
+      'does not apply to this API',
+      'remove it, and write `validators` if the nodes do not say who they are',
+    ),
+    ...Object.keys(containers?.keyFiles ?? {}).flatMap(key =>
+      when(
+        nodes.length > 0 && !nodes.some(({ name, source }) => key === name || key === source),
+        [field, 'keyFiles', key],
+        'is no node of this group',
+        `write one of ${nodes.map(({ name }) => name).join(', ')}`,
+      ),
+    ),
     ...when(JSON.stringify(selection.labels) === '{}', [field, 'labels'], `would select all ${field}`, 'write a label'),
     ...when(
       !/^(\{url\}|https?:\/\/([^/]*@)?\{host\}:\{port\})([/?]|$)/.test(url),

@@ -1,17 +1,18 @@
 // trellis init [FOLDER]: writes a testnet and an experiment to start from, and their schemas for editors.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join, relative, resolve } from 'node:path'
+import { join } from 'node:path'
 import { type Command, Option } from 'commander'
 import { isPresetFile, presetNames } from '../../api/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
 import { presetFileSpecs } from '../../clients/families/specs.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { listenForInterrupts } from '../../sdk/interrupts.ts'
+import { consensusKinds, crashPromises } from '../../sdk/init/questions.ts'
 import { presetSends } from '../../sdk/presets.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
+import { describeExisting, type ExistingOptions } from '../init/existing-nodes.ts'
 import {
   renderStarterExperiment,
   renderStarterTestnet,
@@ -19,28 +20,23 @@ import {
   type StarterClient,
   starterFiles,
 } from '../init/templates.ts'
-import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { parseSeconds } from './numbers.ts'
+import { addPlaceOptions } from './place.ts'
 
-interface InitOptions {
+interface InitOptions extends ExistingOptions {
   readonly client: StarterClient
-  readonly from?: string[]
-  readonly profile?: string[]
-  readonly envFile?: string[]
-  readonly wait?: number
-  readonly connectOutside?: boolean
 }
 
 const repeatable = (flags: string, meaning: string): Option =>
   new Option(flags, `${meaning}; may be repeated`).argParser((value, earlier: string[] = []) => [...earlier, value])
 
 export function addInit(program: Command, terminal: Terminal): void {
-  program
+  const command = program
     .command('init')
     .summary('write a testnet and an experiment to start from')
     .description(
-      'Writes a commented testnet.yaml and experiment.yaml into the folder, by default the current one. Beside them it writes the JSON Schemas with which editors complete and explain their fields. With --from, it starts a copy of a Compose project, finds out which services are nodes, and writes only testnet.yaml. It never overwrites a file.',
+      'Writes a commented testnet.yaml and experiment.yaml into the folder, by default the current one. Beside them it writes the JSON Schemas with which editors complete and explain their fields. With --from, --containers or --pods, it looks at your own nodes instead, asks what it cannot find out, writes only testnet.yaml, and says which checks will run. It starts a Compose project as a private copy. The answers of flags are about the largest chain. It never overwrites a file.',
     )
     .argument('[folder]', 'where to write the files; created if it is missing')
     .addOption(
@@ -51,78 +47,58 @@ export function addInit(program: Command, terminal: Terminal): void {
         .choices(['trellis', ...presetNames, 'exec'])
         .default('trellis'),
     )
-    .addOption(repeatable('--from <file>', 'a Compose file that starts your nodes').conflicts('client'))
-    .addOption(repeatable('--profile <name>', 'with --from: a profile to enable'))
-    .addOption(repeatable('--env-file <file>', 'with --from: a file with variables'))
-    .option('--connect-outside', 'with --from: lets the copy reach your network and the internet')
-    .option('--wait <duration>', 'with --from: how long to wait for slow nodes', parseSeconds)
-    .action(async (folder: string | undefined = '.', options: InitOptions) => {
-      const { client, from, profile, envFile, wait, connectOutside } = options
-      if (from) return await initFromCompose(folder, withOverride(from), options, terminal)
-      if (profile ?? envFile ?? wait ?? connectOutside)
-        throw new UsageError('--profile, --env-file, --connect-outside and --wait need --from', 'name a Compose file')
-      const readSchema = (name: string): string => readFileSync(join(packageFolder(), 'schemas', name), 'utf8')
-      writeNewFiles(folder, {
-        [starterFiles.testnet]: renderStarterTestnet(client),
-        [starterFiles.experiment]: renderStarterExperiment(client, isPresetFile(client) && !presetSends(client)),
-        [starterFiles.testnetSchema]: readSchema('testnet.json'),
-        [starterFiles.experimentSchema]: readSchema('chaos-experiment.json'),
-      })
-      terminal.out(describeNextSteps(folder, client, terminal.program))
+    .addOption(
+      repeatable('--from <source>', 'a Compose file that starts your nodes, or the URL of a node').conflicts('client'),
+    )
+    .addOption(
+      new Option(
+        '--containers <selection>',
+        'running containers, by their names or by labels: A,B or KEY=VALUE',
+      ).conflicts(['client', 'from']),
+    )
+    .addOption(
+      new Option('--pods <labels>', 'running pods, by their labels: KEY=VALUE').conflicts([
+        'client',
+        'from',
+        'containers',
+      ]),
+    )
+    .addOption(repeatable('--profile <name>', 'with a Compose file: a profile to enable'))
+    .addOption(repeatable('--env-file <file>', 'with a Compose file: a file with variables'))
+    .option('--connect-outside', 'with a Compose file: lets the copy reach your network and the internet')
+    .option('--wait <duration>', 'how long to wait for slow nodes, and then for their blocks', parseSeconds)
+    .addOption(
+      new Option('--consensus <kind>', 'answers which kind of consensus the chain has').choices(
+        Object.keys(consensusKinds),
+      ),
+    )
+    .addOption(
+      new Option('--survives-crash <what>', 'answers which blocks survive a crash').choices(Object.keys(crashPromises)),
+    )
+    .option('--validators <names>', 'answers which nodes make blocks: A,B')
+    .option('--account-key <key>', 'answers which account pays for transactions, by its private key or mnemonic')
+    .option('-y, --yes', 'takes the guess for every other question, as without a terminal')
+  addPlaceOptions(command).action(async (folder: string | undefined = '.', { client, ...options }: InitOptions) => {
+    if (options.from ?? options.containers ?? options.pods) return await initExisting(folder, options, terminal)
+    if (Object.keys(options).length > 0)
+      throw new UsageError('these options need --from, --containers or --pods', 'say where your nodes are')
+    const readSchema = (name: string): string => readFileSync(join(packageFolder(), 'schemas', name), 'utf8')
+    writeNewFiles(folder, {
+      [starterFiles.testnet]: renderStarterTestnet(client),
+      [starterFiles.experiment]: renderStarterExperiment(client, isPresetFile(client) && !presetSends(client)),
+      [starterFiles.testnetSchema]: readSchema('testnet.json'),
+      [starterFiles.experimentSchema]: readSchema('chaos-experiment.json'),
     })
+    terminal.out(describeNextSteps(folder, client, terminal.program))
+  })
 }
 
-/** Adds the override file that a plain `docker compose up` would read beside a file with the default name. */
-function withOverride(files: string[]): string[] {
-  const [, stem] = /^(.*\bcompose)\.ya?ml$/.exec(files.length === 1 ? files[0]! : '') ?? []
-  const overrides = stem ? ['yaml', 'yml'].map(ending => `${stem}.override.${ending}`).filter(existsSync) : []
-  return [...files, ...overrides.slice(0, 1)]
-}
-
-async function initFromCompose(
-  folder: string,
-  from: string[],
-  options: InitOptions,
-  terminal: Terminal,
-): Promise<void> {
+async function initExisting(folder: string, options: ExistingOptions, terminal: Terminal): Promise<void> {
   refuseExisting(folder, [starterFiles.testnet])
-  const { probeProject } = await import('../../sdk/init/from-compose.ts')
-  const { guessTestnet } = await import('../../sdk/init/guess.ts')
-  const composeWith = (place: (path: string) => string) => ({
-    files: from.map(place),
-    profiles: options.profile,
-    envFiles: options.envFile?.map(place),
-    connectOutside: options.connectOutside,
-  })
-  const progress = stderrProgress(terminal.live)
-  const { stop, release } = listenForInterrupts()
-  progress.line(`starting a copy of ${from.join(', ')}, to see what its services answer`)
-  const services = await probeProject(
-    composeWith(path => resolve(path)),
-    options.wait,
-    progress,
-    stop,
-  ).finally(() => {
-    progress.clear()
-    release()
-  })
-  const { text, missing } = guessTestnet(
-    basename(dirname(resolve(from[0]!))),
-    composeWith(path => relative(folder, path)),
-    services,
-  )
-  writeNewFiles(folder, { [starterFiles.testnet]: text })
   const file = join(folder, starterFiles.testnet)
-  const lead = missing ? `${missing}. Complete what is marked FILL IN` : 'Read the lines that are marked as guessed'
-  const commands = [...(missing ? [['check', file]] : []), ['chaos', 'run', 'halves', '--on', file]]
-  terminal.out(
-    [
-      `Wrote ${file}:\n`,
-      text,
-      `${lead}, and then run:`,
-      ...commands.map(words => `  ${terminal.program} ${shellLine(...words)}`),
-    ].join('\n'),
-  )
+  const { text, advice } = await describeExisting(folder, file, options, terminal)
+  writeNewFiles(folder, { [starterFiles.testnet]: text })
+  terminal.out([`Wrote ${file}:\n`, text, advice].join('\n'))
 }
 
 function refuseExisting(folder: string, names: readonly string[]): void {

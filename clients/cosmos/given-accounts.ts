@@ -12,7 +12,7 @@ import { cosmosAnswers } from './answers.ts'
 import { deferredWallet } from './deferred-wallet.ts'
 import { openCosmosWallet } from './wallet.ts'
 
-const STAKING_PARAMETERS = { path: '/cosmos.staking.v1beta1.Query/Params' }
+export const STAKING_PARAMETERS = { path: '/cosmos.staking.v1beta1.Query/Params' }
 
 /** Returns CometBFT's reader, with a wallet that pays from `exec.accounts` if the application is one of the SDK. */
 export function cometbftApiWithAccounts(parts: ChainApiParts): ChainApi {

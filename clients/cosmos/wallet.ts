@@ -20,14 +20,14 @@ const accountRequest = (address: string) => ({
   data: QueryAccountInfoRequest.encode({ address }).finish().toHex(),
 })
 
-const balanceRequest = (address: string, denom: string) => ({
+export const balanceRequest = (address: string, denom: string) => ({
   path: '/cosmos.bank.v1beta1.Query/Balance',
   data: QueryBalanceRequest.encode({ address, denom }).finish().toHex(),
 })
 
 const sequenceIn = (answer: Uint8Array): string => String(QueryAccountInfoResponse.decode(answer).info?.sequence ?? 0)
 
-const balanceIn = (answer: Uint8Array): string => QueryBalanceResponse.decode(answer).balance?.amount || '0'
+export const balanceIn = (answer: Uint8Array): string => QueryBalanceResponse.decode(answer).balance?.amount || '0'
 
 interface CosmosWalletParts {
   readonly calls: CometbftCalls

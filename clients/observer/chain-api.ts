@@ -47,6 +47,13 @@ export interface ClientBlock extends ValidatorReports {
   readonly equivocations?: readonly { readonly producer: string; readonly height: number }[]
 }
 
+export interface ClientIdentity {
+  readonly peerId: string
+  readonly validator: string
+  /** 0 unless it is a validator; absent where the chain does not list its validators. */
+  readonly weight?: number
+}
+
 /** A connection between the client and a peer. */
 export type ClientPeer = Pick<PeerStatus, 'id' | 'address' | 'direction'>
 
@@ -82,8 +89,8 @@ export interface ChainApi {
   validators?(): ValidatorSet | undefined
   /** Present where it also knows validators by their addresses. */
   readonly findValidator?: ValidatorFinder
-  /** Asks a node that Trellis gave no keys who it is. Its weight is 0 unless it is a validator. */
-  identity?(): Promise<{ readonly peerId: string; readonly validator: string; readonly weight: number }>
+  /** Asks a node that Trellis gave no keys who it is; undefined if it does not say. `keyFile`: the text of its file in `containers.keyFiles`. */
+  identity?(keyFile?: string): Promise<ClientIdentity | undefined>
   /** What keeps the client from its next block. It is called only while the head stands still. */
   consensus?(): Promise<ConsensusRound | undefined>
   /** Undefined when they are unknown. */

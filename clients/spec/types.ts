@@ -62,6 +62,8 @@ export interface ApiSpec {
   readonly intendedPanic?: string
   /** What a wipe keeps of a client that makes its own files: its keys, and what prevents a second signature. */
   readonly keep?: readonly string[]
+  /** Whether its reader can tell from `containers.keyFiles` which validator a node is. */
+  readonly readsKeyFile?: true
   /** Whether `exec.accounts` pay for Trellis' transactions. */
   readonly paysFromAccounts?: true
   /** Names the user's funds that pay for Trellis' transactions, as far as the file shows them. `addresses`: of `exec.accounts`. */

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { timeoutsOf } from '../../api/exec.ts'
 import { isPathWord } from '../../api/scripts.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
 import { type ObserverPlaces, observerConfigs } from '../../clients/observer/listed/configs.ts'
 import { identifyNode, NotIdentified, refuseSameNode } from '../../clients/observer/listed/identify.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
@@ -12,6 +12,7 @@ import { expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet, NodeSpec } from '../../testnet/spec.ts'
 import { LocalError } from '../errors.ts'
 import type { TestnetRecord } from '../record.ts'
+import type { NodeSite } from '../site.ts'
 import { nodeConfigFile, nodeDataFolder, readJson } from '../state-folder.ts'
 import { refuseAliases } from './aliases.ts'
 
@@ -44,23 +45,40 @@ export function writeObserverConfigs(
   writeFileSync(unidentifiedFile(folder), JSON.stringify(configs), { mode: 0o600 })
 }
 
+/** Returns the function that reads the node's file of `containers.keyFiles`; undefined if it has none. */
+function keyFileReader(name: string, { containers, nodes = [] }: TestnetGroup, record: TestnetRecord, site: NodeSite) {
+  const id = record.nodes.find(node => node.name === name)?.container?.id
+  const { readFile } = site
+  const { source = name } = nodes.find(node => node.name === name) ?? {}
+  const path = containers?.keyFiles?.[name] ?? containers?.keyFiles?.[source]
+  if (!path || !id || !readFile) return undefined
+  return () =>
+    readFile(id, path).catch((error: Error) => {
+      throw new NotIdentified(`${path} cannot be read in ${name}: ${error.message}`, 'correct `containers.keyFiles`')
+    })
+}
+
 /**
  * Returns the testnet with the identities and weights that its nodes report, and writes the configurations of the
  * observers that run on this machine.
  * @throws LocalError when a node does not answer, is listed twice, or is not the validator that the file says
  */
-export async function identifyNodes(folder: string, given: Testnet, signal: AbortSignal) {
+export async function identifyNodes(folder: string, record: TestnetRecord, site: NodeSite, signal: AbortSignal) {
+  const given = record.testnet as Testnet
   const configs = readJson(unidentifiedFile(folder)) as ObservedNode[]
   const done = new AbortController()
   const ask = async (config: ObservedNode) => {
-    const { client } = given.spec.groups.find(({ name }) => name === config.group)!
+    const group = given.spec.groups.find(({ name }) => name === config.group)!
+    const { client } = group
     const query = client?.exec?.status ?? client?.exec?.watch
     // A program of the image cannot run here, and the cookie is in the container too.
     const isOnlyInside = query?.some(isPathWord) === false || config.client.speaks?.cookieFile
     if (given.spec.compose && isOnlyInside) return [config.name, {}] as const
     const { startTimeoutMs, commandTimeoutMs = ANSWER_WITHIN_MS } = timeoutsOf(client?.exec)
     const withinMs = given.spec.compose ? startTimeoutMs : commandTimeoutMs
-    return [config.name, await identifyNode(config, withinMs, AbortSignal.any([signal, done.signal]))] as const
+    const readKeyFile = keyFileReader(config.name, group, record, site)
+    const ended = AbortSignal.any([signal, done.signal])
+    return [config.name, await identifyNode(config, withinMs, ended, readKeyFile)] as const
   }
   try {
     const found = new Map(await Promise.all(configs.map(ask)))

@@ -1,8 +1,9 @@
-// Copies files into a container and its volumes, through the engine's API. The container need not run.
+// Copies files into a container and its volumes, and reads small ones, through the engine's API. The container need not run.
+import { once } from 'node:events'
 import { createReadStream, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import { Header, type HeaderData, Pax } from 'tar'
+import { Header, type HeaderData, Parser, Pax, type ReadEntry } from 'tar'
 import type { Engine } from './engine.ts'
 
 const BLOCK_BYTES = 512
@@ -49,4 +50,19 @@ export function tarOf(files: readonly ContainerFile[]): Readable {
 export async function putFiles(engine: Engine, id: string, folder: string, files: readonly ContainerFile[]) {
   // Without the option, Podman gives all files to the container's user.
   await engine.docker.getContainer(id).putArchive(tarOf(files), { path: folder, copyUIDGID: false })
+}
+
+/** Returns the text of a file. @throws Error if it is missing or has more than `maxBytes`, or is a link or a folder */
+export async function readSmallFile({ docker }: Engine, id: string, path: string, maxBytes = 4_096): Promise<string> {
+  const archive = (await docker.getContainer(id).getArchive({ path })) as Readable
+  const parser = new Parser()
+  archive.on('error', error => parser.abort(error))
+  try {
+    const [entry] = (await once(archive.pipe(parser), 'entry')) as [ReadEntry]
+    if (entry.type !== 'File' || entry.size > maxBytes)
+      throw new Error(`it is no plain file of at most ${maxBytes} bytes`)
+    return String(await entry.concat())
+  } finally {
+    archive.destroy()
+  }
 }

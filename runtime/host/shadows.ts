@@ -29,9 +29,9 @@ const COUNTED_PAGES = 16_384
 const SETTLED = 'settled'
 /** The notes that stay true when nothing is unsynced. */
 const LASTING = /^(since|settled|written|outside-\d+)$/
-/** What the kernel offers as files, the caches that Python, Java and Node.js write by themselves, and locks. */
+/** What the kernel offers as files, the logs of the system, the caches that Python, Java and Node.js write by themselves, and locks. */
 export const NOT_CLIENT_DATA =
-  /^\/(proc|sys)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.(so|pid|lock)$/
+  /^\/(proc|sys|var\/log)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.(so|pid|lock)$/
 
 /** The folder exists while the node is watched. */
 export const watchFolderOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'unsynced')

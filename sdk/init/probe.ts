@@ -5,47 +5,66 @@ import { type ApiProbe, apiProbes } from '../../clients/families/probes.ts'
 import { requestText } from '../../foundation/http-request.ts'
 
 const LIMITS = { withinMs: 2_000, maxBytes: 1_024 * 1_024 }
+const MAX_PORTS = 32
 
 const probedNodeSchema = z.object({
   id: z.string().optional(),
   /** Equal for the nodes of one chain. */
   network: z.string().optional(),
-  isValidator: z.boolean().optional(),
-  /** Fields that the Testnet needs for it. */
-  spec: z.looseObject({}).optional(),
+  /** Its voting power, which is 0 unless it is a validator. */
+  weight: z.coerce.number().min(0).optional(),
+  /** Fields that the Testnet needs for it, by their paths below `spec.chain`. */
+  settings: z.looseObject({}).optional(),
 })
 type ProbedNode = z.infer<typeof probedNodeSchema>
 
 export interface ProbedPort {
   readonly port: number
-  /** Absent when it speaks neither. */
-  readonly scheme?: 'http' | 'https'
+  /** Where this machine reaches it. Absent if it speaks neither http nor https. */
+  readonly url?: string
+  /** Whether that URL leads through a tunnel, so that no certificate can name its host. */
+  readonly isForwarded?: true
   readonly needsCredentials?: boolean
   readonly node?: ProbedNode & { readonly probe: ApiProbe }
 }
 
-/** `address`: the host and port that lead to the `port` of the service. */
-export async function probePort(port: number, address: string): Promise<ProbedPort> {
-  // A server with TLS may answer plain HTTP with an error page.
-  for (const scheme of ['https', 'http'] as const) {
-    const url = `${scheme}://${address}`
-    const headers = { connection: 'close', 'content-type': 'application/json' }
-    const options = { ...LIMITS, method: 'POST', body: '{}', headers, tls: { rejectUnauthorized: false } }
-    const answer = await requestText(url, options).catch(() => undefined)
-    if (!answer) continue
-    if (answer.status === 401) return { port, scheme, needsCredentials: true }
-    const server = { url, client: { speaks: { tls: { verify: false } } } }
-    const ask = (request: ApiProbe['requests'][number]): Promise<ProbedNode | undefined> =>
-      requestValue(server, 'probe', request, LIMITS)
-        .then(probedNodeSchema.parse)
-        .catch(() => undefined)
-    for (const probe of apiProbes) {
-      const first = await ask(probe.requests[0]!)
-      if (!first) continue
-      const others = await Promise.all(probe.requests.slice(1).map(ask))
-      return { port, scheme, node: Object.assign({ probe }, first, ...others) }
-    }
-    return { port, scheme }
+/** Asks the lowest of these ports. `forward` returns the port on loopback that leads to one. */
+export function probePorts(
+  ports: readonly number[],
+  forward: (port: number) => Promise<number>,
+): Promise<ProbedPort[]> {
+  async function probe(port: number): Promise<ProbedPort> {
+    const address = `127.0.0.1:${await forward(port)}`
+    // A server with TLS may answer plain HTTP with an error page.
+    const found = (await askUrl(`https://${address}`, false)) ?? (await askUrl(`http://${address}`, false))
+    return { port, isForwarded: true, ...found }
   }
-  return { port }
+  const lowest = ports.toSorted((a, b) => a - b).slice(0, MAX_PORTS)
+  return Promise.all(lowest.map(probe))
+}
+
+/** Asks a URL of the user's. One that does not answer has no `url` in the result. */
+export const probeUrl = async (url: string): Promise<ProbedPort> => ({
+  port: Number(new URL(url).port),
+  ...(await askUrl(url, true)),
+})
+
+/** Returns undefined if no HTTP server answers. */
+async function askUrl(url: string, verify: boolean): Promise<Omit<ProbedPort, 'port'> | undefined> {
+  const headers = { connection: 'close', 'content-type': 'application/json' }
+  const options = { ...LIMITS, method: 'POST', body: '{}', headers, tls: { rejectUnauthorized: verify } }
+  const answer = await requestText(url, options).catch(() => undefined)
+  if (!answer) return undefined
+  if (answer.status === 401) return { url, needsCredentials: true }
+  const server = { url, client: { speaks: { tls: { verify } } } }
+  const ask = (request: ApiProbe['requests'][number]): Promise<ProbedNode | undefined> =>
+    requestValue(server, 'probe', request, LIMITS)
+      .then(probedNodeSchema.parse)
+      .catch(() => undefined)
+  for (const probe of apiProbes) {
+    const [request, ...further] = probe.requests
+    const first = await ask(request)
+    if (first) return { url, node: Object.assign({ probe }, first, ...(await Promise.all(further.map(ask)))) }
+  }
+  return { url }
 }

@@ -779,6 +779,12 @@ export interface TestnetDocument {
           [k: string]: string
         }
         /**
+         * With `api: ethereum`, for a client whose API does not say which validator it is: by the name of each node, the file in its container that has only its validator's private key or address, in hex. Trellis reads it when the testnet starts and keeps only the address, so the keys may be new in every run.
+         */
+        keyFiles?: {
+          [k: string]: string
+        }
+        /**
          * With `services`: by the name of each node, the folders of a shared volume that only this node writes, as in `{ node-1: [/data/a] }`. They add to `client.dataPaths`.
          */
         dataPaths?: {

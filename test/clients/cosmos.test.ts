@@ -58,6 +58,15 @@ exec ${program} "$@"`
     expect((await cli.shell(`echo ${mnemonic} | ${recover}`).ended).stdout).toContain(address)
   })
 
+  test('shows `init` its funded account and its validator', async () => {
+    const { endpoints, accounts } = await envOf(cli)
+    const { stdout, stderr } = await cli.run('init', 'found', '--from', endpoints.rpc!)
+    expect(stdout, stderr).toContain(`- { address: ${accounts[0]!.address}, privateKey: `)
+    expect(stdout).toContain('role: validator # found')
+    const planned = await cli.run('plan', 'found/testnet.yaml')
+    expect(planned.code, planned.stderr).toBe(0)
+  })
+
   test('is checked with transfers between the given accounts when Trellis only attaches to it', async () => {
     const { endpoints, accounts: all } = await envOf(cli)
     const accounts = all.slice(0, 3).map(({ address, privateKey }) => ({ address, privateKey }))

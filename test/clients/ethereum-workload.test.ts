@@ -188,6 +188,17 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     return await expectVerdict(cli, expected, experiment, '--on', testnetFile(account, url))
   }
 
+  test('is found by `init`, whose file passes with a workload', async () => {
+    const { stdout, stderr } = await cli.run('init', 'found', '--from', `http://${host}:8545`, '--consensus', 'bft')
+    expect(stdout, stderr).toContain('has a private key, which is a public one of geth')
+    expect(stdout).toMatch(/blockInterval: \S+ # found/)
+    expect(stdout).toMatch(/^state +● ok/m)
+    const file = cli.file('found.yaml', cli.read('found/testnet.yaml').replace('name: attached', 'name: net'))
+    const experiment = { faults: [], heal: { within: '10s', observe: '10s' } }
+    const { passed } = await expectVerdict(cli, 'passed', experiment, '--on', file)
+    expect(passed).toMatchObject({ transactions: true, results: true })
+  })
+
   test.each([
     ['a rollup without batches', rollup],
     ['a chain without contracts', payments],

@@ -96,6 +96,16 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     expect((await cli.run('plan', testnet({ names: ['my_net-setup-1'] }))).stderr).toContain('(it is exited)')
   })
 
+  test('get a file from `init --containers` that `plan` accepts', async () => {
+    const { stdout, stderr } = await cli.run('init', 'running', '--containers', 'com.docker.compose.project=my_net')
+    expect(stdout, stderr).toMatch(/role: validator # found.*\n.*my_net-node0-1, my_net-node1-1 \], port: 26657/)
+    expect(stdout).toMatch(/role: full # found.*\n.*my_net-node2-1/)
+    expect(stdout).toContain('wipe: Trellis deletes no data of nodes that already run')
+    const planned = await cli.run('plan', 'halves', '--on', 'running/testnet.yaml')
+    expect(planned.code, planned.stderr).toBe(0)
+    await expect.poll(states, soon).toEqual(untouched)
+  })
+
   test('refuse a fault that needs the supervisor', async () => {
     await cli.up(cli.read(testnet()))
     const refused = await cli.run('chaos', 'run', experiment([{ name: 'power', ...on(0), powerLoss: {} }]))
@@ -188,7 +198,7 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     expect(ran.stdout, ran.stderr).toContain('"result"')
     expectResult(JSON.parse(ran.stdout), 'passed')
     expect(cli.read('new/testnet.yaml')).toMatch(
-      /compose\.override\.yml[\s\S]*role: validator\n.*node0, node1 \], port: 26657[\s\S]*role: full\n.*node2/,
+      /compose\.override\.yml[\s\S]*role: validator # found.*\n.*node0, node1 \], port: 26657[\s\S]*role: full # found.*\n.*node2/,
     )
     expect(await states()).toEqual(untouched)
     expect((await cli.run('init', 'new', '--from', 'compose.yaml')).stderr).toContain('would overwrite')

@@ -11,7 +11,7 @@ import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../../api/access
 const SEED =
   '9dfc3c64c2f8bede1533b6a79f8570e5943e0b8fd1cf77107adf7b72cef42185d564a3aee24cab43f80e3c4538087d70fc824eabbad596a23c97b6ee8322ccc0'
 /** The path that `keys add --recover` and CosmJS take by default, without the index. */
-const USER_PATH = "m/44'/118'/0'/0"
+export const USER_PATH = "m/44'/118'/0'/0"
 const USER_ACCOUNTS = 10
 const WORKLOAD_ACCOUNTS = 64
 

@@ -2,7 +2,7 @@
 import { homedir } from 'node:os'
 import { isAbsolute } from 'node:path'
 import { listedNodeValues, maySend, pathPrefixOf } from '../../../api/attached.ts'
-import { apiSettingsOf, mapApiFiles, mappedUrl, requestVariables } from '../../../api/client-api.ts'
+import { type ApiSettings, apiSettingsOf, mapApiFiles, mappedUrl, requestVariables } from '../../../api/client-api.ts'
 import { listedAccounts, timeoutsOf, walletRequestsOf } from '../../../api/exec.ts'
 import { fill } from '../../../api/placeholders.ts'
 import { OWN_NODE } from '../../../foundation/own-node-word.ts'
@@ -20,6 +20,24 @@ export interface ObserverPlaces {
   readonly commandOf: (node: NodeSpec, command: readonly string[]) => string[]
   /** Returns the origin at which the observer reaches the port of a selected node. */
   readonly urlOf?: (node: NodeSpec) => string | undefined
+}
+
+/** Returns how to read a node of which only the API is known. `isSelected`: its URL leads through a tunnel. */
+export function configAt(name: string, speaks: ApiSettings, isSelected?: true): ObservedNode {
+  const { startTimeoutMs } = timeoutsOf(undefined)
+  return {
+    name,
+    testnet: name,
+    group: name,
+    role: 'full',
+    region: '',
+    peerId: name,
+    genesis: { blockIntervalMs: 1_000, checkpointInterval: 1, validators: [] },
+    genesisHash: NO_GENESIS,
+    nodes: [],
+    dataDir: '/',
+    client: { name: 'exec', speaks, isSelected, startTimeoutMs },
+  }
 }
 
 export function observerConfigs(

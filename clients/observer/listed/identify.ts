@@ -51,22 +51,31 @@ export function refuseSameNode(found: ReadonlyMap<string, ReportedIdentity>): vo
 }
 
 /** Returns a reader that asks only when it is called. */
-async function createReader(config: ObservedNode, signal: AbortSignal): Promise<ChainApi> {
+export async function createReader(config: ObservedNode, signal: AbortSignal): Promise<ChainApi> {
   const createApi = await loadApi(config.client)
   const log = new Log({ write: () => {} })
   return new NodeObserver({ config, createApi, log, node: commandsUntil(signal) }).api
 }
 
-/** Returns what the node says of itself, as soon as it answers. @throws NotIdentified, or the reason of the signal */
+/**
+ * Returns what the node says of itself, as soon as it answers. `readKeyFile` returns the text of its file in `containers.keyFiles`.
+ * @throws NotIdentified, or the reason of the signal
+ */
 export async function identifyNode(
   config: ObservedNode,
   withinMs: number,
   signal: AbortSignal,
+  readKeyFile?: () => Promise<string>,
 ): Promise<ReportedIdentity> {
   const { name, role, nodes } = config
   const { validator } = nodes.find(node => node.name === name)!
   const api = await createReader(config, signal)
-  const own = await firstAnswer(config, api, Date.now() + withinMs, signal)
+  const own = await firstAnswer(config, api, Date.now() + withinMs, signal, readKeyFile)
+  if (readKeyFile && !own)
+    throw new NotIdentified(
+      `the file of ${name} in \`containers.keyFiles\` has no key`,
+      'name a file with only a private key or an address in hex',
+    )
   const members = api.validators?.()?.members
   const weight = own?.weight ?? (members && (members.find(({ key }) => key === validator)?.weight ?? 0))
   if (validator === undefined) return { ...(own && { peerId: own.peerId }) }
@@ -76,15 +85,22 @@ export async function identifyNode(
   throw new NotIdentified(message, `move it to a group with \`role: full\`${keys}`)
 }
 
-async function firstAnswer({ name, role, client }: ObservedNode, api: ChainApi, deadline: number, signal: AbortSignal) {
+async function firstAnswer(
+  { name, role, client }: ObservedNode,
+  api: ChainApi,
+  deadline: number,
+  signal: AbortSignal,
+  readKeyFile?: () => Promise<string>,
+) {
   for (; ; await pause(RETRY_MS, signal)) {
     signal.throwIfAborted()
     try {
       const { height } = await api.head()
-      const own = await api.identity?.()
+      const own = await api.identity?.(await readKeyFile?.())
       // Until its consensus has begun, a validator may report no weight.
       if (own?.weight !== 0 || height > 0 || !isProducer({ role }) || Date.now() >= deadline) return own
     } catch (error) {
+      if (error instanceof NotIdentified) throw error
       if (Date.now() < deadline) continue
       // The error for a host with several addresses has only a code.
       const { message, code } = error as NodeJS.ErrnoException

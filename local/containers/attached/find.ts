@@ -4,37 +4,42 @@ import { didYouMean } from '../../../api/explain.ts'
 import type { Testnet, TestnetGroup } from '../../../api/testnet.ts'
 import { withSelected } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
-import { connectEngine } from '../engine.ts'
+import { connectEngine, type Engine } from '../engine.ts'
 import { OWNER_LABEL } from '../labels.ts'
 
-/** Returns whether the group selects a container. Names must match in full, which the engine's own filter does not demand. */
+/** Returns whether a selection has a container. Names must match in full, which the engine's own filter does not demand. */
 export function selectsContainer(
-  { containers }: TestnetGroup,
+  { names, labels = {} }: Pick<NonNullable<TestnetGroup['containers']>, 'names' | 'labels'>,
   name: string,
   has: Record<string, string> | null,
 ): boolean {
-  const { names, labels = {} } = containers!
   if (has?.[OWNER_LABEL] !== undefined) return false
   return names?.includes(name) ?? Object.entries(labels).every(([key, value]) => has?.[key] === value)
 }
 
-/** Returns the testnet with its containers as nodes. @throws LocalError */
-export async function resolveContainers(testnet: Testnet, env: NodeJS.ProcessEnv): Promise<Testnet> {
-  const { docker, host } = await connectEngine(env)
-  const all = (await docker.listContainers({ all: true })).map(({ Id, Names, Labels, State, HostConfig }) => ({
+/** Returns all containers of an engine. `network` is the id of the one whose network it uses, or `host`. */
+export const listContainers = async ({ docker }: Engine) =>
+  (await docker.listContainers({ all: true })).map(({ Id, Names, Image, Labels, State, HostConfig }) => ({
     // A link of another container adds a name with two slashes.
     source: Names.find(name => name.lastIndexOf('/') === 0)?.slice(1) ?? '',
     id: Id,
+    image: Image,
     labels: Labels,
     state: State,
     network: /^(?:container:|(?=host$))(.+)/.exec(HostConfig?.NetworkMode ?? '')?.[1] ?? Id,
   }))
+
+/** Returns the testnet with its containers as nodes. @throws LocalError */
+export async function resolveContainers(testnet: Testnet, env: NodeJS.ProcessEnv): Promise<Testnet> {
+  const engine = await connectEngine(env)
+  const { docker, host } = engine
+  const all = await listContainers(engine)
   const firstAt = new Map<string, string>()
   const found = testnet.spec.groups.map((group, index) => {
     const refusal = (message: string, fix: string) =>
       new LocalError('not-found', `spec.groups[${index}].containers: ${message}`, fix)
     const { names, labels = {} } = group.containers!
-    const own = all.filter(({ source, labels }) => selectsContainer(group, source, labels))
+    const own = all.filter(each => selectsContainer({ names, labels }, each.source, each.labels))
     const missing = names?.find(name => !own.some(({ source }) => source === name))
     if (missing) {
       const others = all.flatMap(({ source }) => (names!.includes(source) ? [] : source))

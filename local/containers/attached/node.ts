@@ -63,7 +63,10 @@ export class AttachedContainer extends AttachedNode {
     const { name } = this.record
     const source = this.#group.nodes!.find(node => node.name === name)!.source!
     const info = await unlessMissing(engine.docker.getContainer(source).inspect())
-    if (info?.State.Status !== 'running' || !selectsContainer(this.#group, info.Name.slice(1), info.Config.Labels))
+    if (
+      info?.State.Status !== 'running' ||
+      !selectsContainer(this.#group.containers!, info.Name.slice(1), info.Config.Labels)
+    )
       throw new LocalError('node-failed', `the container ${source} no longer runs`, 'start it')
     const { Id: id, Config } = info
     this.#stopSignal = containerStopSignal((Config as { StopSignal?: string }).StopSignal) ?? 'SIGTERM'

@@ -5,6 +5,7 @@ import { LocalError } from '../../errors.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { projectSecretsFile, writeFileWhole } from '../../state-folder.ts'
 import { EngineSession } from '../engine-session.ts'
+import { readSmallFile } from '../files.ts'
 import { OWNER_LABEL, TESTNET_OF_OWNER_LABEL } from '../labels.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { AttachedContainer } from './node.ts'
@@ -37,6 +38,7 @@ export function attachedSite(options: SiteOptions): NodeSite {
       )
       writeFileWhole(projectSecretsFile(session.folder), JSON.stringify({ secrets: secretsIn(launches) }))
     },
+    readFile: (id, path) => readSmallFile(session.engine, id, path),
     attach(node) {
       nodes.push(new AttachedContainer(node, session, groups.find(({ name }) => name === node.record.group)!))
       return nodes.at(-1)!

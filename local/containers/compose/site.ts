@@ -34,6 +34,7 @@ import {
 import { programOutput } from '../../supervised-node.ts'
 import { withAddedFiles } from '../added-files.ts'
 import { EngineSession } from '../engine-session.ts'
+import { readSmallFile } from '../files.ts'
 import { ensureImage } from '../pull.ts'
 import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure, removeFromEngine } from '../testnet-engine.ts'
@@ -298,6 +299,7 @@ export function composeSite(options: SiteOptions): NodeSite {
 
   return {
     open: signal => open(signal).catch(engineFailure(`start ${record.name}`)),
+    readFile: (id, path) => readSmallFile(session.engine, id, path),
     async identified(identified) {
       expansions.set(testnet, identified)
       await putState(session.engine, shared.writer, configFiles(identified.nodes.map(({ name }) => name)))

@@ -152,7 +152,14 @@ export async function tryProject(files: ComposeFiles, terms: StartTerms & { read
         ports: ports.map(({ target }) => target),
       }))
     await Promise.all(containers.map(({ name, id }) => agent.track(name, id)))
-    return { engine, agent, containers, close: () => agent.close() }
+    return {
+      engine,
+      agent,
+      containers,
+      model: project.model,
+      labels: prepared.place.labels,
+      close: () => agent.close(),
+    }
   } catch (error) {
     await agent.close()
     return engineFailure(`start ${testnet}`)(error)

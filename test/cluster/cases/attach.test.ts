@@ -102,6 +102,14 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
     expect(stdout).toMatch(/^trellis_node_head_height\{.*node="comet-1".*\} [1-9]/m)
   })
 
+  test('get a file from `init --pods` that selects them', async () => {
+    const written = await trellis('init found --pods app=comet')
+    expect(written).toMatch(
+      /role: validator # found.*\n +count: 4\n +pods: \{ labels: \{ app: comet \}, port: 26657 \}/,
+    )
+    expect(await trellis('plan found/testnet.yaml')).toContain('comet-3')
+  })
+
   const uidOf = async (index: number) => (await theirPods())[index]!.metadata.uid!
   const pidOf = async (index: number) => (await processesIn(given.machines!, await uidOf(index))).at(-1)!.pid
   const isFrozen = async (index: number) => threadStates(await pidOf(index)).includes('T')

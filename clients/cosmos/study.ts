@@ -1,0 +1,48 @@
+// What `trellis init` finds out through the API of CometBFT: whether the application is one of the SDK, and who can pay there.
+
+import { Bech32PrefixResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query'
+import { QueryParamsResponse } from 'cosmjs-types/cosmos/staking/v1beta1/query'
+import { DEVELOPER_MNEMONIC } from '../../api/access.ts'
+import { askCometbft } from '../cometbft/rpc.ts'
+import type { ApiStudy, KnownSecret, Payer } from '../observer/api-study.ts'
+import { apiTargetOf } from '../observer/api-target.ts'
+import type { ObservedNode } from '../observer/observed-node.ts'
+import { privateKeyOf } from '../presets/private-keys.ts'
+import { STAKING_PARAMETERS } from './given-accounts.ts'
+import { bech32Address, cosmosPublicKey, USER_PATH } from './preset/accounts.ts'
+import { balanceIn, balanceRequest } from './wallet.ts'
+
+const PREFIX = { path: '/cosmos.auth.v1beta1.Query/Bech32Prefix' }
+/** Each account sends one transaction after the other, so a few make a better workload than one. */
+const MAX_ACCOUNTS = 4
+
+export const cosmosStudy: ApiStudy = {
+  publicSecrets: [{ secret: DEVELOPER_MNEMONIC, origin: 'from the mnemonic that test tools use' }],
+  findPayer,
+}
+
+async function findPayer({ client }: ObservedNode, secrets: readonly KnownSecret[]): Promise<Payer | undefined> {
+  async function query(request: object): Promise<Uint8Array | undefined> {
+    const { code, value } = (await askCometbft(apiTargetOf(client), 'abci_query', request)).response
+    return code === 0 && value?.length ? value : undefined
+  }
+  const [staking, auth] = await Promise.all([query(STAKING_PARAMETERS), query(PREFIX)])
+  // Any other application gets the transactions `key=value`.
+  if (!staking && !auth) return { kind: 'free' }
+  if (!staking || !auth) return undefined
+  const { bondDenom } = QueryParamsResponse.decode(staking).params
+  const { bech32Prefix } = Bech32PrefixResponse.decode(auth)
+  const funded = new Map<string, { privateKey: string; origin: string; balance: bigint }>()
+  for (const { secret, origin } of secrets) {
+    const key = funded.size < MAX_ACCOUNTS && privateKeyOf(secret, `${USER_PATH}/0`)
+    if (!key) continue
+    const address = bech32Address(cosmosPublicKey(key), bech32Prefix)
+    const answer = await query(balanceRequest(address, bondDenom))
+    const balance = BigInt(answer ? balanceIn(answer) : 0)
+    if (balance > 0n) funded.getOrInsert(address, { privateKey: key.toHex(), origin, balance })
+  }
+  const [first] = funded.values()
+  const accounts = [...funded].map(([address, { privateKey }]) => ({ address, privateKey }))
+  const origins = new Set(funded.values().map(({ origin }) => origin))
+  return first && { kind: 'accounts', accounts, origin: [...origins].join(', or '), balance: first.balance }
+}

@@ -1,0 +1,93 @@
+// What `trellis init` finds out through the JSON-RPC API of Ethereum.
+
+import { z } from 'zod'
+import type { ApiStudy, ConsensusSigns, KnownSecret, Payer } from '../observer/api-study.ts'
+import type { ObservedNode } from '../observer/observed-node.ts'
+import { privateKeyOf } from '../presets/private-keys.ts'
+import { ethereumAddress } from './preset/accounts.ts'
+import { quantity } from './preset/ethereum.ts'
+import { developerKeys } from './preset/keys.ts'
+import { EthereumRpc, unlessRefused } from './rpc.ts'
+import { addressInKeyFile } from './seals.ts'
+import { EthereumValidators } from './validators.ts'
+import { ethereumAmount } from './wallet/batches.ts'
+
+const HD_PATH = "m/44'/60'/0'/0/0"
+/** A thousandth of an ether. With less, an account only has what others have left. */
+const LEAST_BALANCE_WEI = 10n ** 15n
+/** Chains that seal their blocks use the difficulty for small numbers, such as 1 and 2. Work needs more. */
+const LEAST_WORK = 100n
+const MAX_UNLOCKED = 16
+
+const blockSchema = z.looseObject({ hash: z.string(), number: z.string(), miner: z.string().nullish() })
+
+/** The documentation of each tool prints these keys. */
+const publicKeys: Readonly<Record<string, readonly string[]>> = {
+  // Applications use the first accounts.
+  'Hardhat and Anvil': developerKeys.toReversed(),
+  Besu: [
+    'ae6ae8e5ccbfb04590405997ee2d52d2b330726137b875053c36d94e974d162f',
+    'c87509a1c067bbde78beb793e6fa76530b6382a4c0241e5e4a9ec0a0f44dc0d3',
+    '8f2a55949038a9610f50fb23b5883af3b4ecb3c3bb792cbcefbd1542c692be63',
+  ],
+  geth: ['b71c71a67e1177ad4e901695e1b4b9ee17ae16c6668d313eac2f96dbcda3f291'],
+}
+
+export const ethereumStudy: ApiStudy = {
+  consensus: readConsensus,
+  validatorIn: addressInKeyFile,
+  publicSecrets: Object.entries(publicKeys).flatMap(([tool, keys]) =>
+    keys.map(secret => ({ secret, origin: `a public one of ${tool}` })),
+  ),
+  findPayer,
+}
+
+async function readConsensus(node: ObservedNode, count: number): Promise<ConsensusSigns> {
+  const rpc = new EthereumRpc(node)
+  const validators = new EthereumValidators(rpc)
+  const blockAt = (tag: string) => rpc.ask(blockSchema, 'eth_getBlockByNumber', tag, false)
+  const head = await blockAt('latest')
+  const height = Number(head.number)
+  const heights = Array.from({ length: Math.min(count, height) }, (_, index) => height - index).reverse()
+  const producers = await Array.fromAsync(heights, async each => {
+    const block = await blockAt(quantity(each))
+    const seal = await validators.sealOf(block)
+    return seal ? seal.producer : block.miner?.toLowerCase().replace(/^0x0*$/, '') || undefined
+  })
+  const seal = await validators.sealOf(head)
+  if (seal) {
+    const kind = seal.consensus === 'Clique' ? 'authority' : 'bft'
+    const evidence = `the headers are those of ${seal.consensus}`
+    return { kind, evidence, isCertain: true, producers, validators: await validators.listAtOrBefore(head) }
+  }
+  const suggested = (kind: ConsensusSigns['kind'], evidence: string) => ({
+    kind,
+    evidence,
+    isCertain: false,
+    producers,
+  })
+  // It is asked for after the head, so it is lower only if finality really lags.
+  const final = await unlessRefused(rpc.ask(blockSchema.nullable(), 'eth_getBlockByNumber', 'finalized', false))
+  if (final && Number(final.number) >= height) return suggested('bft', 'the API names the head as final')
+  if (final) return suggested('later', 'the API names an earlier block as final')
+  if (ethereumAmount.catch(0n).parse(head.difficulty) >= LEAST_WORK)
+    return suggested('work', 'blocks have a difficulty')
+  return suggested('bft', 'blocks need no work, and the API names no final block')
+}
+
+async function findPayer(node: ObservedNode, secrets: readonly KnownSecret[]): Promise<Payer | undefined> {
+  const rpc = new EthereumRpc(node)
+  const balanceOf = async (address: string): Promise<bigint> =>
+    (await unlessRefused(rpc.ask(ethereumAmount, 'eth_getBalance', address, 'latest'))) ?? 0n
+  for (const { secret, origin } of secrets) {
+    const key = privateKeyOf(secret, HD_PATH)
+    if (!key) continue
+    const account = { address: ethereumAddress(key), privateKey: `0x${key.toHex()}` }
+    const balance = await balanceOf(account.address)
+    if (balance >= LEAST_BALANCE_WEI) return { kind: 'accounts', accounts: [account], origin, balance }
+  }
+  const unlocked = (await unlessRefused(rpc.ask(z.array(z.string()).nullable(), 'eth_accounts'))) ?? []
+  for (const address of unlocked.slice(0, MAX_UNLOCKED))
+    if ((await balanceOf(address)) >= LEAST_BALANCE_WEI) return { kind: 'node' }
+  return (await unlessRefused(rpc.ask(ethereumAmount, 'eth_gasPrice'))) === 0n ? { kind: 'free' } : undefined
+}

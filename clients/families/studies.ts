@@ -1,0 +1,11 @@
+// Chooses what `trellis init` finds out about a chain, by its API.
+import type { StandardApi } from '../../api/client-api.ts'
+import type { ApiStudy } from '../observer/api-study.ts'
+
+const loaders: Readonly<Partial<Record<StandardApi, () => Promise<ApiStudy>>>> = {
+  ethereum: async () => (await import('../ethereum/study.ts')).ethereumStudy,
+  cometbft: async () => (await import('../cosmos/study.ts')).cosmosStudy,
+}
+
+/** Returns undefined for an API whose reader shows all that `init` can use. */
+export const loadStudy = async (api: StandardApi): Promise<ApiStudy | undefined> => await loaders[api]?.()

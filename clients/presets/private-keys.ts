@@ -1,0 +1,16 @@
+// Turns the secrets of development accounts into private keys. Pure.
+import { secp256k1 } from '@noble/curves/secp256k1.js'
+import { pbkdf2 } from '@noble/hashes/pbkdf2.js'
+import { sha512 } from '@noble/hashes/sha2.js'
+import { HDKey } from '@scure/bip32'
+
+/** BIP 39 fixes these. */
+const SEED = { salt: 'mnemonic', c: 2_048, dkLen: 64 }
+
+/** Returns the key that 64 hex digits are, or that a mnemonic has at `hdPath`; undefined for a text that is neither. */
+export function privateKeyOf(secret: string, hdPath: string): Uint8Array | undefined {
+  const [, hex] = /^(?:0x)?([0-9a-f]{64})$/i.exec(secret) ?? []
+  if (hex) return [Uint8Array.fromHex(hex)].find(secp256k1.utils.isValidSecretKey)
+  if (!/^[a-z]+( [a-z]+){11,23}$/.test(secret)) return undefined
+  return HDKey.fromMasterSeed(pbkdf2(sha512, secret, SEED.salt, SEED)).derive(hdPath).privateKey ?? undefined
+}

@@ -1,0 +1,68 @@
+// Decides from what the ports have answered which members are nodes, and of which chain. Pure.
+import { type ApiProbe, apiProbes } from '../../clients/families/probes.ts'
+import { compareNaturally } from '../../testnet/selected.ts'
+import type { ProbedPort } from './probe.ts'
+import type { SourceMember } from './source.ts'
+
+const PROXY = /nginx|proxy|envoy|traefik|caddy|socat|gateway|balancer/i
+const BESIDE_CHAIN = /prometheus|grafana|exporter|explorer|faucet|jaeger|postgres|redis/i
+
+export interface ProbedMember extends SourceMember {
+  readonly ports: readonly ProbedPort[]
+}
+
+/** A member with the port of its API. */
+export type FoundNode = ProbedMember & ProbedPort
+
+export interface FoundChain {
+  /** Absent for an API that Trellis does not know. */
+  readonly api: ApiProbe | undefined
+  readonly nodes: readonly [FoundNode, ...FoundNode[]]
+}
+
+const isNamed = (pattern: RegExp, { service, image }: SourceMember): boolean =>
+  pattern.test(`${service} ${image.split('/').at(-1)}`)
+
+/** Returns each member with the first of its ports. */
+const firstOfEach = (all: readonly FoundNode[]): FoundNode[] =>
+  all.filter((each, index) => all.findIndex(({ name }) => name === each.name) === index)
+
+/**
+ * Returns the chains of one API, the largest first. Without a known API it returns one chain, of the members that have
+ * the commonest image.
+ */
+export function findChains(probed: readonly ProbedMember[]): FoundChain[] {
+  const members = probed.toSorted((a, b) => compareNaturally(a.name, b.name))
+  const all = members.flatMap(member => member.ports.map(port => ({ ...member, ...port })))
+  const unknown = all.filter(it => !it.node && !isNamed(BESIDE_CHAIN, it) && !isNamed(PROXY, it))
+  const best = [
+    ...apiProbes.map(probe => all.filter(({ node }) => node?.probe === probe)),
+    unknown.filter(it => it.needsCredentials),
+    unknown.filter(it => it.url),
+    unknown,
+    members.map((member): FoundNode => ({ ...member, port: 0 })),
+  ].find(some => some.length > 0)
+  const chains = Map.groupBy(firstOfEach(best ?? []), ({ node, image }) => (node ? node.network : image))
+  return [...chains.values()]
+    .sort((a, b) => b.length - a.length)
+    .flatMap((chain, index) => {
+      const [first, ...others] = withoutProxies(chain)
+      return first && (index === 0 || first.node) ? { api: likelyApi(first), nodes: [first, ...others] as const } : []
+    })
+}
+
+function withoutProxies(chain: readonly FoundNode[]): FoundNode[] {
+  // Unlike a proxy, a node also listens for its peers.
+  const suspicion = (it: FoundNode): number =>
+    2 * Number(isNamed(PROXY, it)) + Number(it.ports.every(({ node }) => node))
+  const sorted = chain.toSorted((a, b) => suspicion(a) - suspicion(b))
+  const [surest] = sorted
+  return chain.filter(it => {
+    const id = it.node?.id
+    if (id) return sorted.find(({ node }) => node?.id === id) === it
+    return surest && (it.image === surest.image || suspicion(it) === suspicion(surest))
+  })
+}
+
+const likelyApi = ({ node, port, needsCredentials }: FoundNode): ApiProbe | undefined =>
+  node?.probe ?? apiProbes.find(({ usualPorts }) => needsCredentials && usualPorts.includes(port))

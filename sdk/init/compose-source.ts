@@ -1,0 +1,37 @@
+// Starts a private copy of a Compose project, at which `init` looks.
+import { basename, dirname, relative, resolve } from 'node:path'
+import type { ComposeFiles } from '../../local/containers/compose/command.ts'
+import { tryProject } from '../../local/containers/compose/start.ts'
+import { containerMember } from './container-source.ts'
+import { findProjectSecrets } from './project-secrets.ts'
+import type { NodeSource } from './source.ts'
+
+/** `given` has the paths as the user wrote them, and `folder` is that of the Testnet's file. @throws LocalError */
+export async function composeSource(
+  given: ComposeFiles,
+  folder: string,
+  terms: Parameters<typeof tryProject>[1],
+): Promise<NodeSource> {
+  const placed = (place: (path: string) => string): ComposeFiles => ({
+    ...given,
+    files: given.files.map(place),
+    envFiles: given.envFiles?.map(place),
+  })
+  const project = await tryProject(
+    placed(path => resolve(path)),
+    terms,
+  )
+  const home = dirname(resolve(given.files[0] ?? '.'))
+  try {
+    return {
+      title: basename(home),
+      selection: { kind: 'compose', compose: placed(path => relative(folder, path)) },
+      members: await Promise.all(project.containers.map(container => containerMember(project, container))),
+      secrets: () => findProjectSecrets(project.model, home),
+      close: project.close,
+    }
+  } catch (error) {
+    await project.close()
+    throw error
+  }
+}

@@ -1,0 +1,77 @@
+// The containers that `init` looks at, which it reaches through an agent in their engine.
+import { randomBytes } from 'node:crypto'
+import type { AddressInfo } from 'node:net'
+import { EngineAgent } from '../../local/containers/agent.ts'
+import { listContainers, selectsContainer } from '../../local/containers/attached/find.ts'
+import { connectEngine, type Engine } from '../../local/containers/engine.ts'
+import { ownedLabels } from '../../local/containers/labels.ts'
+import { engineFailure } from '../../local/containers/testnet-engine.ts'
+import { findUsedFiles, mountsOf } from '../../local/containers/used-files.ts'
+import { nodeNameFor } from '../../testnet/selected.ts'
+import { UsageError } from '../errors.ts'
+import { probePorts } from './probe.ts'
+import { type NodeSource, type OpenMember, parseLabels } from './source.ts'
+
+interface EngineAccess {
+  readonly engine: Engine
+  readonly agent: EngineAgent
+  /** With these labels, a helper is removed together with the agent. */
+  readonly labels: Record<string, string>
+}
+
+interface TrackedContainer extends Pick<OpenMember, 'service' | 'name' | 'image'> {
+  readonly id: string
+  readonly hasOwnNetwork: boolean
+}
+
+/** Returns the member for a container that the agent tracks by its `name`. */
+export async function containerMember(
+  { engine, agent, labels }: EngineAccess,
+  { service, name, image, id, hasOwnNetwork }: TrackedContainer,
+): Promise<OpenMember> {
+  const forwarded = new Map<number, Promise<number>>()
+  async function forward(port: number): Promise<number> {
+    const server = await agent.forward(name, port, { host: '127.0.0.1', port: 0 })
+    return (server.address() as AddressInfo).port
+  }
+  async function probe() {
+    // The owner of a shared network has the same ports.
+    const ports = hasOwnNetwork ? await agent.listeningPorts(name).catch((): number[] => []) : []
+    return await probePorts(ports, port => forwarded.getOrInsertComputed(port, forward))
+  }
+  const mounts = await mountsOf(engine, id)
+  return { service, name, image, mounts, probe, usedFiles: () => findUsedFiles(engine, id, labels) }
+}
+
+/** Returns the running containers with these names, or with these labels, each separated by commas. @throws LocalError, UsageError */
+export async function containerSource(
+  wanted: string,
+  env: NodeJS.ProcessEnv,
+  progress: (line: string) => void,
+): Promise<NodeSource> {
+  const selection = wanted.includes('=') ? { labels: parseLabels(wanted) } : { names: wanted.split(',') }
+  const engine = await connectEngine(env)
+  const all = await listContainers(engine)
+  const running = all.filter(it => it.state === 'running' && selectsContainer(selection, it.source, it.labels))
+  const absent = selection.names?.find(name => !running.some(({ source }) => source === name))
+  if (absent !== undefined || running.length === 0)
+    throw new UsageError(
+      `no container of yours runs at ${engine.host} with ${absent === undefined ? wanted : `the name ${absent}`}`,
+      'write the names that `docker ps` shows, or labels such as com.docker.compose.project=NAME',
+    )
+  const owner = randomBytes(6).toString('hex')
+  const title = running[0]?.labels?.['com.docker.compose.project'] ?? 'attached'
+  const agent = await EngineAgent.start(engine, { owner, testnet: title, progress, onLost: progress })
+  const access = { engine, agent, labels: ownedLabels(owner, title) }
+  try {
+    const members = await Array.fromAsync(running, async ({ source, id, image, network }) => {
+      const container = { service: source, name: nodeNameFor(source), image, id, hasOwnNetwork: network === id }
+      if (container.hasOwnNetwork) await agent.track(container.name, id)
+      return await containerMember(access, container)
+    })
+    return { title, selection: { kind: 'containers' }, members, close: () => agent.close() }
+  } catch (error) {
+    await agent.close()
+    return engineFailure('reach the containers')(error)
+  }
+}

@@ -1,0 +1,111 @@
+// Says which checks a run on the written Testnet will make, and what each of the others needs. Pure.
+import { promisesOfProtocol } from '../../api/promises.ts'
+import { describeApi } from '../../clients/families/specs.ts'
+import { listed } from '../../foundation/listed.ts'
+import { type CheckRow, missing, ok, without } from '../check/row.ts'
+import type { ChainDraft } from './draft.ts'
+import type { NodeSelection } from './source.ts'
+
+type Kind = NodeSelection['kind']
+
+/** A row is `missing` if no run can pass before the user has acted. */
+export function coverageOf(draft: ChainDraft, { kind }: NodeSelection): CheckRow[] {
+  return [
+    ...readingRows(draft),
+    forksRow(draft),
+    stateRow(draft),
+    validatorsRow(draft, kind),
+    ...(kind === 'urls'
+      ? [without('faults', 'Trellis cannot act on a URL', 'write `commands` (docs/guides/attach.md)')]
+      : []),
+    durabilityRow(draft, kind),
+    wipeRow(draft, kind),
+    workloadRow(draft, kind),
+  ]
+}
+
+/** Returns a promise of the file, or else that of its API or preset, with a mark if it is a guess. */
+function promiseOf({ settings, api }: ChainDraft, field: 'finality' | 'survivesCrash') {
+  const { value = promisesOfProtocol[api?.standard ?? 'exec'][field], note } = settings.get(`promises.${field}`) ?? {}
+  const shown = api?.preset && !settings.has(`promises.${field}`) ? `the preset ${api.preset}` : `${field}: ${value}`
+  return { value, basis: `(${shown}${note?.startsWith('guessed') ? ', guessed' : ''})` }
+}
+
+function readingRows({ api, nodes: [first], blocks, problem, settings }: ChainDraft): CheckRow[] {
+  const fix = 'complete the lines that are marked FILL IN'
+  if (first.needsCredentials) return [missing('blocks', 'the API asks for credentials', fix)]
+  if (!api) return [missing('blocks', 'no standard API answers', fix)]
+  if (problem)
+    return [missing('blocks', `they could not be read: ${problem}`, 'run init again when the nodes are ready')]
+  const isIdle = (api.waitsForTransactions || blocks?.isGrowing === false) && !settings.has('promises.emptyBlocks')
+  return isIdle
+    ? [missing('blocks', 'no new one came', 'keep a miner or a workload running, or give init more time with --wait')]
+    : []
+}
+
+function forksRow(draft: ChainDraft): CheckRow {
+  const { value, basis } = promiseOf(draft, 'finality')
+  const what = value === 'none' ? 'the nodes must agree on one chain again' : 'conflicting final blocks fail a run'
+  return ok('forks', `${what} ${basis}`)
+}
+
+function stateRow({ blocks }: ChainDraft): CheckRow {
+  if (blocks?.hasStateRoot) return ok('state', 'the nodes must have the same state root after each block')
+  return without('state', 'no state root was seen', 'name it in `api.head.stateRoot`, if the API has one')
+}
+
+function validatorsRow({ namesProducers, api, signs, validators }: ChainDraft, kind: Kind): CheckRow {
+  if (namesProducers && validators.value.length > 0)
+    return ok('validators', `${listed(validators.value)} must make blocks again`)
+  if (!api || signs?.producers.includes(undefined))
+    return without('validators', 'no block names its producer', 'name that field in `api.block.producer`')
+  const fix = kind === 'urls' ? 'give each node its `validator`' : 'write `validators` beside the `port` of each group'
+  const keyFile = describeApi(api.standard).readsKeyFile && kind !== 'urls' && kind !== 'pods' ? ', or `keyFiles`' : ''
+  return without('validators', 'the nodes do not say which validator they are', fix + keyFile)
+}
+
+function durabilityRow(draft: ChainDraft, kind: Kind): CheckRow {
+  const { value, basis } = promiseOf(draft, 'survivesCrash')
+  if (value === 'nothing')
+    return without(
+      'durability',
+      'the chain promises nothing after a crash',
+      'change `promises.survivesCrash` if it does',
+    )
+  if (kind === 'urls')
+    return without('durability', 'no node can be killed', 'write `commands.kill` and `commands.start`')
+  return ok(
+    'durability',
+    `blocks must survive ${kind === 'compose' ? 'kills and power losses' : 'a kill of all nodes'} ${basis}`,
+  )
+}
+
+function wipeRow({ nodes }: ChainDraft, kind: Kind): CheckRow {
+  if (kind !== 'compose')
+    return without('wipe', 'Trellis deletes no data of nodes that already run', 'let it start them from a Compose file')
+  const unknown = nodes.flatMap(({ name, data }) => (data?.isWipeable ? [] : name))
+  if (unknown.length === 0) return ok('wipe', 'a node must sync again after it has lost its data')
+  return without('wipe', `the data of ${listed(unknown)} were not found`, 'name their folders in `client.dataPaths`')
+}
+
+function workloadRow({ api, payer, hasEmptyAccount }: ChainDraft, kind: Kind): CheckRow {
+  const paid = {
+    accounts: 'a funded account pays',
+    node: 'the nodes pay with their own keys',
+    free: 'it costs nothing',
+  }
+  if (payer) return ok('workload', `no transaction may be lost; ${paid[payer.kind]}`)
+  if (!api && kind === 'compose') return ok('workload', 'no transaction may be lost, once `submit` is filled in')
+  if (!describeApi(api?.standard).paysFromAccounts)
+    return without(
+      'workload',
+      'Trellis has no way to send transactions',
+      'write `client.exec.submit` (docs/guides/workload.md)',
+    )
+  const reason = hasEmptyAccount ? 'the key that you gave has no funds' : 'no funded account has a known key'
+  return without(
+    'workload',
+    reason,
+    'fund one in the genesis and give its key to --account-key, or write `client.exec.submit`',
+  )
+}

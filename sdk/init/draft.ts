@@ -1,0 +1,169 @@
+// Decides what the Testnet of a chain says: from the flags, else from the findings, else from a question with a guess.
+import { promisesOfProtocol } from '../../api/promises.ts'
+import { describeApi } from '../../clients/families/specs.ts'
+import type { ConsensusKind, Payer } from '../../clients/observer/api-study.ts'
+import { secondsText } from '../../foundation/format.ts'
+import { UsageError } from '../errors.ts'
+import type { ChainFindings, StudiedNode } from './findings.ts'
+import { type Asker, consensusKinds, crashPromises, type InitAnswers } from './questions.ts'
+import type { NodeSelection } from './source.ts'
+
+const NAMED_VALIDATOR = /valid|miner|sealer|signer|producer/i
+const NAMED_OTHER = /rpc|full|observer|watcher|sentry|seed|boot|archive|follower|replica/i
+/** A rotation shows only in so many blocks. */
+const LEAST_TURNS = 3
+
+/** A value of the file. Its note begins with `found:` or `guessed:`, and is absent for an answer of the user. */
+export interface Noted<Value = unknown> {
+  readonly value: Value
+  readonly note?: string | undefined
+}
+
+export interface ChainDraft extends Omit<ChainFindings, 'payer'> {
+  readonly name: string
+  /** By their paths below `spec.chain`. */
+  readonly settings: ReadonlyMap<string, Noted>
+  /** The names of the nodes that make blocks. */
+  readonly validators: Noted<readonly string[]>
+  /** Whether a run can tell which node has made a block. */
+  readonly namesProducers: boolean
+  readonly payer: Payer | undefined
+  /** Whether the user gave a key whose account has no funds. */
+  readonly hasEmptyAccount: boolean
+}
+
+interface DraftTerms {
+  readonly name: string
+  readonly selection: NodeSelection
+  readonly given: InitAnswers
+  readonly ask: Asker
+}
+
+const found = <Value>(value: Value, why: string): Noted<Value> => ({ value, note: `found: ${why}` })
+const guessed = <Value>(value: Value, why: string): Noted<Value> => ({ value, note: `guessed: ${why}` })
+
+/** @throws UsageError when a flag names no node of the chain */
+export async function draftChain(findings: ChainFindings, terms: DraftTerms): Promise<ChainDraft> {
+  const { api, nodes, blocks } = findings
+  const consensus = await settleConsensus(findings, terms)
+  const validators = await settleValidators(findings, terms)
+  const namesProducers = canNameProducers(findings, validators.value)
+  const settings = new Map<string, Noted>()
+  for (const [path, value] of Object.entries(nodes[0].node?.settings ?? {}))
+    settings.set(path, found(value, 'the API says so'))
+  for (const [path, { value, why }] of Object.entries(api?.settings ?? {})) settings.set(path, guessed(value, why))
+  if (consensus) for (const entry of promisesOf(consensus, findings, namesProducers)) settings.set(...entry)
+
+  const usual = promisesOfProtocol[api?.standard ?? 'exec']
+  const promised = <Field extends 'finality' | 'blocks'>(field: Field) =>
+    settings.get(`promises.${field}`)?.value ?? usual[field]
+  // A few blocks say little about the mean of a lottery, and each run measures it.
+  if (blocks?.intervalMs && promised('blocks') !== 'lottery' && !settings.has('blockInterval'))
+    settings.set('blockInterval', found(secondsText(blocks.intervalMs), 'the times of the newest blocks show it'))
+  const isUndeclared = !api?.preset && (!api || usual.survivesCrash === 'unknown')
+  if (isUndeclared || terms.given.survivesCrash)
+    settings.set('promises.survivesCrash', await settleCrashPromise(promised('finality') !== 'none', terms))
+
+  const { payer, hasEmptyAccount } = await settlePayer(findings, terms)
+  // Such a chain makes blocks only on request where they are a lottery.
+  const isIdle = api?.waitsForTransactions || (blocks?.isGrowing === false && promised('blocks') !== 'lottery')
+  if (payer && isIdle) settings.set('promises.emptyBlocks', guessed(false, 'it makes blocks only for transactions'))
+  return { ...findings, name: terms.name, settings, validators, namesProducers, payer, hasEmptyAccount }
+}
+
+/** Returns undefined where the API or the preset has its own promises. */
+async function settleConsensus(
+  { api, signs, nodes }: ChainFindings,
+  { name, selection, given, ask }: DraftTerms,
+): Promise<Noted<ConsensusKind> | undefined> {
+  if (given.consensus) return { value: given.consensus }
+  if (signs?.isCertain) return found(signs.kind, signs.evidence)
+  if (api && (api.preset || promisesOfProtocol[api.standard ?? 'exec'].finality !== 'reported')) return undefined
+  // A wrong guess of finality fails a run and is corrected. A wrong guess of none would pass it without testing for forks.
+  const guess =
+    nodes.length === 1 && selection.kind === 'compose'
+      ? guessed<ConsensusKind>('bft', 'a single node has no rival for its blocks')
+      : guessed<ConsensusKind>(signs?.kind ?? 'bft', signs?.evidence ?? 'the strictest promise tests the most')
+  const choices = Object.fromEntries(Object.entries(consensusKinds).map(([kind, { meaning }]) => [kind, meaning]))
+  const answer = await ask({ text: `Which kind of consensus does ${name} have?`, choices, guess: guess.value })
+  return answer ? { value: answer as ConsensusKind } : guess
+}
+
+function promisesOf({ value, note }: Noted<ConsensusKind>, { signs }: ChainFindings, namesProducers: boolean) {
+  const { finality, blocks, quorum } = consensusKinds[value]
+  const entries: [string, Noted][] = [['promises.finality', { value: finality, note }]]
+  if (quorum) entries.push(['finality.quorum', { value: quorum, note }])
+  if (blocks !== 'turns') return blocks ? entries.concat([['promises.blocks', { value: blocks, note }]]) : entries
+  // A run could never pass with turns that it cannot see, and IBFT can also be set to keep its proposer.
+  const producers = signs?.isCertain && namesProducers ? signs.producers : []
+  const changes = producers.filter((producer, index) => index > 0 && producer !== producers[index - 1]).length
+  if (producers.length >= LEAST_TURNS && 2 * changes >= producers.length)
+    entries.push(['promises.blocks', found('turns', 'the validators made the blocks in turn')])
+  return entries
+}
+
+async function settleValidators({ nodes, signs }: ChainFindings, { name, given, ask }: DraftTerms) {
+  const all = nodes.map(node => node.name)
+  const namesIn = (answer: string): string[] => answer.split(/[\s,]+/).filter(Boolean)
+  function problemWith(answer: string): string | undefined {
+    const names = namesIn(answer)
+    return names.length > 0 && names.every(each => all.includes(each)) ? undefined : `name some of ${all.join(', ')}`
+  }
+  if (given.validators !== undefined) {
+    const fix = problemWith(given.validators)
+    if (fix) throw new UsageError(`--validators ${given.validators} has a name that is no node of ${name}`, fix)
+    return { value: namesIn(given.validators) }
+  }
+  const known = nodes.filter(({ weight }) => weight)
+  const open = nodes.filter(({ weight }) => weight === undefined)
+  const namesOf = (some: readonly StudiedNode[]): string[] => some.map(node => node.name)
+  const hasAll = signs?.validators?.every(each => known.some(({ validator }) => validator === each))
+  if (open.length === 0 || hasAll) return found(namesOf(known), 'the chain says which nodes are its validators')
+  if (nodes.length === 1) return guessed(all, 'it is the only node')
+  const named = open.filter(node => NAMED_VALIDATOR.test(node.name))
+  const unnamed = open.filter(node => !NAMED_OTHER.test(node.name))
+  const likely = [named, unnamed, known.length > 0 ? known : open].find(some => some.length > 0) ?? []
+  const guess = namesOf(nodes.filter(node => known.includes(node) || likely.includes(node)))
+  const text = `Which nodes of ${name} make blocks? It has ${all.join(', ')}.`
+  const answer = await ask({ text, guess: guess.join(','), problemWith })
+  return answer
+    ? { value: namesIn(answer) }
+    : guessed(guess, 'from the names; a node that makes no blocks has `role: full`')
+}
+
+function canNameProducers({ nodes, signs }: ChainFindings, validators: readonly string[]): boolean {
+  const own = nodes.filter(({ name }) => validators.includes(name))
+  if (!own.every(({ validator }) => validator)) return false
+  // Without a list, a run cannot tell a stranger's block from one whose producer it has missed.
+  const known = signs?.validators ?? own.map(({ validator }) => validator)
+  return signs?.producers.every(producer => producer && known.includes(producer)) ?? true
+}
+
+async function settleCrashPromise(hasFinality: boolean, { name, given, ask }: DraftTerms): Promise<Noted> {
+  const { finalized, nothing } = crashPromises
+  const choices = hasFinality ? crashPromises : { blocks: 'every block that the nodes had agreed on remains', nothing }
+  const guess = hasFinality ? 'finalized' : 'blocks'
+  const text = `What does ${name} promise after its nodes were killed, or lost power?`
+  const answer = given.survivesCrash ?? (await ask({ text, choices, guess }))
+  const meaning = hasFinality ? finalized : choices.blocks
+  return answer ? { value: answer } : guessed(guess, `${meaning}; write \`nothing\` if the chain does not promise that`)
+}
+
+async function settlePayer(
+  { api, payer: seen, payerWith }: ChainFindings,
+  { name, selection, given, ask }: DraftTerms,
+) {
+  const isCopy = selection.kind === 'compose'
+  const { payers, paysFromAccounts } = describeApi(api?.standard)
+  // The wallet of a Bitcoin node pays, and a preset brings its own transactions.
+  const usual: Payer | undefined =
+    payers && !paysFromAccounts ? { kind: 'node' } : api?.preset ? { kind: 'free' } : seen
+  // Trellis sends nothing to nodes that already run unless it has accounts.
+  const payer = isCopy || usual?.kind === 'accounts' ? usual : undefined
+  const text = `Which account of ${name} may pay for transactions? Give its private key or mnemonic, which goes into the file.`
+  const mayHaveAccounts = payerWith && !payer && seen?.kind !== 'free'
+  const secret = given.accountKey ?? (mayHaveAccounts ? await ask({ text, guess: '' }) : undefined)
+  if (!secret) return { payer, hasEmptyAccount: false }
+  const own = await payerWith?.(secret)
+  return own?.kind === 'accounts' ? { payer: own, hasEmptyAccount: false } : { payer: undefined, hasEmptyAccount: true }
+}

@@ -1,0 +1,50 @@
+// What `init` has seen of a chain without any fault, and the block interval that follows from it. Pure.
+import type { ConsensusSigns, Payer } from '../../clients/observer/api-study.ts'
+import type { FoundChain, FoundNode } from './chains.ts'
+import type { OwnData } from './own-files.ts'
+
+/** With fewer gaps between blocks, one slow round would spoil the mean. */
+const LEAST_GAPS = 4
+/** A gap that is so many times the median is a pause, such as the wait for the other nodes at the start. */
+const PAUSE_FACTOR = 3
+/** Most timestamps have whole seconds. */
+const CLOCK_STEP_MS = 1_000
+/** Over this time, whole seconds and the slow first blocks change the mean by far less than a run tolerates. */
+const LEAST_TOTAL_MS = 10_000
+
+export interface StudiedNode extends FoundNode {
+  /** 0 for a node that is no validator; absent if that is not known. */
+  readonly weight?: number | undefined
+  /** The name by which blocks and the validator set know it. */
+  readonly validator?: string | undefined
+  /** Present where only this file shows that name. */
+  readonly keyFile?: string | undefined
+  /** Absent where Trellis cannot wipe it, or could not look into its container. */
+  readonly data?: OwnData | undefined
+}
+
+export interface ChainFindings extends Pick<FoundChain, 'api'> {
+  readonly nodes: readonly [StudiedNode, ...StudiedNode[]]
+  /** Absent unless its blocks could be read. */
+  readonly blocks?: {
+    readonly isGrowing: boolean
+    readonly intervalMs: number | undefined
+    readonly hasStateRoot: boolean
+  }
+  readonly signs?: ConsensusSigns | undefined
+  readonly payer?: Payer | undefined
+  /** Returns the payer that a key or a mnemonic gives. Absent where the API takes no accounts. */
+  readonly payerWith?: ((secret: string) => Promise<Payer | undefined>) | undefined
+  /** Why the chain could not be read, although its API answers. */
+  readonly problem?: string
+}
+
+/** Returns the mean time between blocks with these times, in milliseconds and with two digits; undefined if they are too few. */
+export function blockIntervalIn(times: readonly number[]): number | undefined {
+  const gaps = times.slice(1).map((time, index) => time - (times[index] ?? time))
+  const median = gaps.toSorted((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? 0
+  const usual = gaps.filter(gap => gap >= 0 && gap <= PAUSE_FACTOR * Math.max(median, CLOCK_STEP_MS))
+  const total = usual.reduce((sum, gap) => sum + gap, 0)
+  if (usual.length < LEAST_GAPS || total < LEAST_TOTAL_MS) return undefined
+  return Number((total / usual.length).toPrecision(2))
+}

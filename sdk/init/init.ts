@@ -1,0 +1,72 @@
+// Finds the chains of a source, and writes a Testnet for each with which as many checks as possible work (ADR 150).
+import { nodeNameFor } from '../../testnet/selected.ts'
+import type { CheckRow } from '../check/row.ts'
+import { UsageError } from '../errors.ts'
+import { findChains, type ProbedMember } from './chains.ts'
+import { coverageOf } from './coverage.ts'
+import { draftChain } from './draft.ts'
+import type { ChainFindings } from './findings.ts'
+import type { Asker, InitAnswers } from './questions.ts'
+import type { NodeSource } from './source.ts'
+import { studyChain } from './study.ts'
+import { FILL_IN, testnetText } from './testnet-text.ts'
+import { probeMembers, type WaitTerms } from './wait.ts'
+
+const MAX_NAME_CHARS = 30
+
+interface Answering {
+  readonly given: InitAnswers
+  readonly ask: Asker
+}
+
+export interface DescribedSource {
+  /** The file, in YAML. */
+  readonly text: string
+  /** Whether it works as it is. */
+  readonly isComplete: boolean
+  /** Where each private key in the text comes from, as the end of "the key is". */
+  readonly keyOrigins: readonly string[]
+  /** The largest is first. */
+  readonly chains: readonly {
+    readonly name: string
+    readonly nodeCount: number
+    readonly checks: readonly CheckRow[]
+  }[]
+}
+
+/** Returns the file for the nodes of a source. It injects no fault and sends no transaction. @throws UsageError, the signal's reason */
+export async function describeSource(source: NodeSource, terms: WaitTerms & Answering): Promise<DescribedSource> {
+  const members = await probeMembers(source, terms)
+  const silent = source.selection.kind === 'urls' && members.findIndex(({ ports }) => !ports.some(({ url }) => url))
+  if (silent !== false && silent >= 0)
+    throw new UsageError(
+      `nothing answers at URL number ${silent + 1}`,
+      'start that node, or correct its URL or its certificate',
+    )
+  const findings = await Promise.all(findChains(members).map(chain => studyChain(chain, source, terms)))
+  return await describeFindings(source, members, findings, terms)
+}
+
+/** Does the same from what was seen, and has no I/O but the questions. @throws UsageError */
+export async function describeFindings(
+  { title, selection }: Pick<NodeSource, 'title' | 'selection'>,
+  members: readonly ProbedMember[],
+  findings: readonly ChainFindings[],
+  { given, ask }: Answering,
+): Promise<DescribedSource> {
+  const names = new Set<string>()
+  const drafts = await Array.fromAsync(findings, (chain, index) => {
+    const wanted = findings.length > 1 ? chain.nodes[0].service.replace(/[\W_]*\d+$/, '') : title
+    const name = nodeNameFor(wanted.replace(/^[^a-z]*/i, '').slice(0, MAX_NAME_CHARS) || 'testnet', names)
+    names.add(name)
+    return draftChain(chain, { name, selection, given: index === 0 ? given : {}, ask })
+  })
+  const text = testnetText(drafts, selection, members)
+  const chains = drafts.map(draft => ({
+    name: draft.name,
+    nodeCount: draft.nodes.length,
+    checks: coverageOf(draft, selection),
+  }))
+  const keyOrigins = drafts.flatMap(({ payer }) => (payer?.kind === 'accounts' ? payer.origin : []))
+  return { text, isComplete: !text.includes(FILL_IN), keyOrigins, chains }
+}

@@ -1,0 +1,31 @@
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { DEVELOPER_MNEMONIC } from '../../api/access.ts'
+import { findProjectSecrets } from './project-secrets.ts'
+
+const key = (digit: number): string => String(digit).repeat(64)
+
+test('finds keys and mnemonics in what a project uses, and takes no hash for a key', () => {
+  using home = mkdtempDisposableSync(join(tmpdir(), 'trellis-secrets-'))
+  const files = {
+    'start.sh': `# the quick brown fox jumps over the lazy dog and then runs far away\nWORDS="${DEVELOPER_MNEMONIC}"`,
+    'config/genesis.json': `"mixHash": "0x${key(1)}",\n"privateKey": "0x${key(2)}"`,
+    'image/deep/faucet.key': `${key(3)}\n`,
+    'unused/my.key': key(4),
+    'image/node_modules/their.key': key(5),
+  }
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(home.path, path)), { recursive: true })
+    writeFileSync(join(home.path, path), text)
+  }
+  const volumes = ['config', 'absent'].map(name => ({ type: 'bind', source: join(home.path, name), target: '/in' }))
+  const node = { environment: { FAUCET_PK: key(6), ROOT: key(7) }, volumes, build: { context: 'image' } }
+  expect(findProjectSecrets({ name: 'mine', services: { node } }, home.path)).toEqual([
+    { secret: key(6), origin: 'in the settings of node' },
+    { secret: DEVELOPER_MNEMONIC, origin: 'in start.sh' },
+    { secret: key(2), origin: 'in config/genesis.json' },
+    { secret: key(3), origin: 'in image/deep/faucet.key' },
+  ])
+})

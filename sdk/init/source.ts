@@ -1,0 +1,63 @@
+// Where `init` looks for nodes: in a Compose project, in containers or pods that run, or at URLs.
+import type { KnownSecret } from '../../clients/observer/api-study.ts'
+import type { ContainerMount, UsedFiles } from '../../local/containers/used-files.ts'
+import { nodeNameFor } from '../../testnet/selected.ts'
+import { UsageError } from '../errors.ts'
+import { type ProbedPort, probeUrl } from './probe.ts'
+
+/** How the Testnet names the nodes. `compose` is the field of that name, and `labels` select all pods. */
+export type NodeSelection =
+  | { readonly kind: 'compose'; readonly compose: object }
+  | { readonly kind: 'containers' | 'urls' }
+  | { readonly kind: 'pods'; readonly labels: Readonly<Record<string, string>> }
+
+/** A service, a container, a pod or a URL. It may be no node. */
+export interface SourceMember {
+  /** Its name in the selection. */
+  readonly service: string
+  /** Its name in faults and verdicts. */
+  readonly name: string
+  readonly image: string
+  readonly labels?: Readonly<Record<string, string>> | undefined
+  readonly mounts?: readonly ContainerMount[]
+}
+
+export interface OpenMember extends SourceMember {
+  /** Asks each of its ports what it speaks. */
+  probe(): Promise<ProbedPort[]>
+  usedFiles?(): Promise<UsedFiles>
+}
+
+export interface NodeSource {
+  /** The name of the Testnet follows from it. */
+  readonly title: string
+  readonly selection: NodeSelection
+  readonly members: readonly OpenMember[]
+  /** Returns the keys and mnemonics in the files of a project. */
+  secrets?(): KnownSecret[]
+  /** Removes all that was started for it. */
+  close(): Promise<void>
+}
+
+/** Returns the nodes at these URLs, named after their hosts where those are names that differ. @throws UsageError */
+export function urlSource(urls: readonly string[]): NodeSource {
+  const hosts = urls.map(url => URL.parse(url)?.hostname.split('.')[0] ?? '')
+  if (hosts.includes(''))
+    throw new UsageError('--from has a URL that is not valid', 'write it like http://127.0.0.1:8545')
+  const areNames = new Set(hosts).size === urls.length && hosts.every(host => /^[a-z]/.test(host))
+  const members = urls.map((url, index) => {
+    const name = nodeNameFor((areNames && hosts[index]) || `node${index}`)
+    return { service: name, name, image: '', probe: async () => [await probeUrl(url)] }
+  })
+  return { title: 'attached', selection: { kind: 'urls' }, members, close: async () => {} }
+}
+
+/** Returns the labels that `KEY=VALUE,KEY=VALUE` means. @throws UsageError */
+export function parseLabels(text: string): Record<string, string> {
+  const pairs = text.split(',').map(pair => {
+    const [, key, value] = /^([^=!]+)=([^=]*)$/.exec(pair) ?? []
+    if (!key) throw new UsageError(`${JSON.stringify(pair)} is no label`, 'write labels like app=chain,tier=node')
+    return [key, value]
+  })
+  return Object.fromEntries(pairs)
+}

@@ -1,0 +1,113 @@
+// Watches a chain without any fault, with the reader that a run would use. It changes nothing.
+import type { StandardApi } from '../../api/client-api.ts'
+import { loadStudy } from '../../clients/families/studies.ts'
+import type { ApiStudy, KnownSecret } from '../../clients/observer/api-study.ts'
+import type { ChainApi } from '../../clients/observer/chain-api.ts'
+import { configAt } from '../../clients/observer/listed/configs.ts'
+import { createReader } from '../../clients/observer/listed/identify.ts'
+import { pause } from '../../foundation/pause.ts'
+import type { UsedFiles } from '../../local/containers/used-files.ts'
+import type { FoundChain, FoundNode } from './chains.ts'
+import { blockIntervalIn, type ChainFindings, type StudiedNode } from './findings.ts'
+import { findKeyFile, findOwnData } from './own-files.ts'
+import type { NodeSource } from './source.ts'
+import { ROUND_MS, type WaitTerms } from './wait.ts'
+
+const BLOCKS_WITHIN_MS = 60_000
+/** The first blocks of a chain are slow, and the others must show the interval. */
+const LEAST_BLOCKS = 6
+const MAX_BLOCKS = 40
+
+/** Returns what the chain and its containers show. An error of the chain is a finding too. @throws the signal's reason */
+export async function studyChain(chain: FoundChain, source: NodeSource, terms: WaitTerms): Promise<ChainFindings> {
+  const standard = chain.nodes[0].node?.probe.standard
+  const study = standard && (await loadStudy(standard))
+  const seen: Partial<ChainFindings> = standard
+    ? await watch(chain, standard, study, source, terms).catch((error: Error) => ({ problem: error.message }))
+    : {}
+  terms.signal.throwIfAborted()
+  const { nodes = chain.nodes, signs } = seen
+  const validators = signs?.validators ?? signs?.producers ?? []
+  const validatorIn = (text: string) => validators.find(each => each && each === study?.validatorIn?.(text))
+  const hasSilentNodes = validators.some(Boolean) && nodes.some(node => !('validator' in node))
+  const mayWipe = source.selection.kind === 'compose'
+  // By now each node has opened the files of its chain.
+  const files = mayWipe || hasSilentNodes ? await findFiles(chain, source) : new Map<string, UsedFiles>()
+
+  function withFiles(node: StudiedNode): StudiedNode {
+    const own = files.get(node.name)
+    const weight = node.weight ?? node.node?.weight
+    if (!own) return { ...node, weight }
+    const others = [...files.values()].filter(each => each !== own)
+    const otherMounts = source.members.flatMap(({ name, mounts = [] }) => (name === node.name ? [] : mounts))
+    const key = node.validator ? undefined : findKeyFile(own, others, validatorIn)
+    return {
+      ...node,
+      weight,
+      ...(key && { validator: key.validator, keyFile: key.path, weight: 1 }),
+      data: mayWipe ? findOwnData(own, others, otherMounts) : undefined,
+    }
+  }
+  const [first, ...others] = nodes
+  return { ...chain, ...seen, nodes: [withFiles(first), ...others.map(withFiles)] }
+}
+
+/** Leaves out a container that has ended, or into which the engine lets no helper look. */
+async function findFiles({ nodes }: FoundChain, { members }: NodeSource): Promise<Map<string, UsedFiles>> {
+  const files = new Map<string, UsedFiles>()
+  for (const { name, usedFiles } of members.filter(member => nodes.some(node => node.name === member.name))) {
+    const used = await usedFiles?.().catch(() => undefined)
+    if (used) files.set(name, used)
+  }
+  return files
+}
+
+async function watch(
+  { nodes }: FoundChain,
+  standard: StandardApi,
+  study: ApiStudy | undefined,
+  source: NodeSource,
+  terms: WaitTerms,
+): Promise<Partial<ChainFindings>> {
+  const configOf = ({ name, url = '', isForwarded }: FoundNode) => configAt(name, { standard, url }, isForwarded)
+  const readerOf = (node: FoundNode) => createReader(configOf(node), terms.signal)
+  async function identified(node: FoundNode): Promise<StudiedNode> {
+    const own = await (await readerOf(node)).identity?.()
+    if (!own) return node
+    // The reader gives each validator of a sealed chain the same weight.
+    return { ...node, validator: own.validator, weight: node.node?.weight ?? (own.weight && 1) }
+  }
+  const [first, ...others] = nodes
+  const config = configOf(first)
+  const blocks = await watchBlocks(await readerOf(first), Math.max(LEAST_BLOCKS, nodes.length + 2), terms)
+  const secrets: KnownSecret[] = [...(study?.publicSecrets ?? []), ...((study && source.secrets?.()) ?? [])]
+  return {
+    blocks,
+    nodes: [await identified(first), ...(await Promise.all(others.map(identified)))],
+    signs: await study?.consensus?.(config, MAX_BLOCKS),
+    payer: await study?.findPayer(config, secrets),
+    payerWith: study && (secret => study.findPayer(config, [{ secret, origin: 'the one that you gave' }])),
+  }
+}
+
+/** Waits for a new block, and until the chain has so many that each validator has had its turn. */
+async function watchBlocks(
+  reader: ChainApi,
+  wanted: number,
+  { waitMs = BLOCKS_WITHIN_MS, progress, signal }: WaitTerms,
+): Promise<NonNullable<ChainFindings['blocks']>> {
+  const deadline = Date.now() + waitMs
+  const before = await reader.head()
+  let head = before
+  let intervalMs: number | undefined
+  while (Date.now() < deadline && !signal.aborted) {
+    progress.update(`watching the chain, which is at height ${head.height}`)
+    await pause(ROUND_MS, signal)
+    head = await reader.head()
+    if (head.height === before.height || head.height < wanted) continue
+    const blocks = await reader.blocks(Math.max(2, head.height - MAX_BLOCKS + 1), head.height)
+    intervalMs = blockIntervalIn(blocks.flatMap(({ timestamp }) => timestamp ?? []))
+    if (intervalMs !== undefined || blocks.length === MAX_BLOCKS) break
+  }
+  return { isGrowing: head.height > before.height, intervalMs, hasStateRoot: head.state !== undefined }
+}

@@ -1,0 +1,208 @@
+// Writes the file with a Testnet for each chain. Each line says whether it was found or guessed. Pure.
+import { isDeepStrictEqual } from 'node:util'
+import { stringify } from 'yaml'
+import { API_VERSION } from '../../api/metadata.ts'
+import { describeApi } from '../../clients/families/specs.ts'
+import type { ProbedMember } from './chains.ts'
+import type { ChainDraft, Noted } from './draft.ts'
+import type { StudiedNode } from './findings.ts'
+import { type DraftGroup, groupNodes } from './groups.ts'
+import type { ProbedPort } from './probe.ts'
+import type { NodeSelection } from './source.ts'
+
+/** Marks what the user must complete before the file works. */
+export const FILL_IN = 'FILL IN'
+const LOAD = { rate: 5 }
+/** A run on nodes of others may spend this part of the funds. */
+const SPENT_PART = 100n
+/** `load.limit.fees` has at most 40 digits. */
+const MAX_FEES = 10n ** 30n
+
+const inline = (value: unknown): string =>
+  stringify(value, { collectionStyle: 'flow', lineWidth: 0, singleQuote: true }).trim()
+const line = (field: string, value: unknown, note?: string): string =>
+  `${field}: ${inline(value)}${note ? ` # ${note}` : ''}`
+const indented = (lines: readonly string[]): string[] => lines.map(each => `  ${each}`)
+const block = (heading: string, lines: readonly string[]): string[] =>
+  lines.length > 0 ? [heading, ...indented(lines)] : []
+
+/** `members`: all of the source. */
+export function testnetText(
+  drafts: readonly ChainDraft[],
+  selection: NodeSelection,
+  members: readonly ProbedMember[],
+): string {
+  const isIn = ({ nodes }: ChainDraft, { name }: ProbedMember) => nodes.some(node => node.name === name)
+  const documents = drafts.map(draft => {
+    const outside = members.filter(member => !isIn(draft, member))
+    return testnetLines(draft, selection, groupNodes(draft, selection, outside)).join('\n')
+  })
+  const known = drafts[0]?.nodes[0].node?.probe
+  const others = members.filter(member => !known || !drafts.some(draft => isIn(draft, member)))
+  const mayHaveMore = others.some(({ ports }) => ports.some(({ node }) => node && node.probe !== known))
+  const remarks = [
+    ...others.map(({ name, ports }) => {
+      const subject = known ? `guessed: ${name} is no node; it` : name
+      return `${subject} listens on ${ports.map(portText).join(', ') || 'no port'}`
+    }),
+    ...(mayHaveMore
+      ? ['guessed: there is no further chain; each needs its own Testnet (docs/guides/several-chains.md)']
+      : []),
+    ...(drafts.length > 1
+      ? ['guessed: the chains are independent; otherwise add `bridges` or `dependsOn` (docs/guides/several-chains.md)']
+      : []),
+  ]
+  return `${[documents.join('\n---\n'), ...remarks.map(remark => `# ${remark}`)].join('\n')}\n`
+}
+
+function testnetLines(draft: ChainDraft, selection: NodeSelection, groups: readonly DraftGroup[]): string[] {
+  const readings = groups.map(group => execLines(draft, group, selection))
+  // Whoever corrects how the nodes are read should do so once.
+  const isShared = groups.length > 1 && new Set(readings.map(String)).size === 1 && (readings[0]?.length ?? 0) > 1
+  const groupLines = groups.flatMap((group, index) => {
+    const exec =
+      isShared && index > 0 ? ['exec: *read'] : block(isShared ? 'exec: &read' : 'exec:', readings[index] ?? [])
+    const { name, role, weight } = group
+    const dataPaths = commonDataPaths(group) ?? []
+    const fields = [
+      line('role', role, draft.validators.note),
+      ...(weight ? [line('weight', weight, 'found: the chain says so')] : []),
+      ...selectionLines(group, selection),
+      ...block('client:', [
+        ...(draft.api?.preset ? [line('preset', draft.api.preset)] : []),
+        ...exec,
+        ...(dataPaths.length > 0 ? [line('dataPaths', dataPaths, 'found: each node keeps data there')] : []),
+      ]),
+    ]
+    return [`- ${line('name', name)}`, ...indented(fields)]
+  })
+  return [
+    `apiVersion: ${API_VERSION}`,
+    'kind: Testnet',
+    line('metadata', { name: draft.name }),
+    ...block('spec:', [
+      ...(selection.kind === 'compose' ? [line('compose', selection.compose)] : []),
+      ...block('chain:', chainLines(draft.settings, selection)),
+      ...loadLines(draft, selection),
+      ...block(
+        'groups: # guessed: each node connects to all others; otherwise write `peers` or `network.topology`',
+        groupLines,
+      ),
+    ]),
+  ]
+}
+
+function chainLines(settings: ReadonlyMap<string, Noted>, { kind }: NodeSelection): string[] {
+  // An API server gives the field its default, unless the file has it.
+  const all: [string, Noted][] = [
+    ...(kind === 'pods' ? [['protocol', { value: 'exec' }] as [string, Noted]] : []),
+    ...settings,
+  ]
+  const sections = Map.groupBy(all, ([path]) => /^\w+(?=\.)/.exec(path)?.[0] ?? '')
+  return [...sections.keys()].sort().flatMap(section => {
+    const lines = (sections.get(section) ?? []).map(([path, { value, note }]) =>
+      line(path.replace(/^\w+\./, ''), value, note),
+    )
+    return section ? block(`${section}:`, lines) : lines
+  })
+}
+
+function loadLines({ api, payer, settings }: ChainDraft, { kind }: NodeSelection): string[] {
+  if (!payer) return []
+  if (payer.kind === 'free') return settings.has('promises.emptyBlocks') ? [line('load', LOAD)] : []
+  const addresses = payer.kind === 'accounts' ? payer.accounts.map(({ address }) => address) : []
+  const payers = describeApi(api?.standard).payers?.({ addresses, startingBlocks: false })
+  const note = `guessed: Trellis may spend from ${payers}; without this line it takes nothing from there`
+  if (kind === 'compose' || payer.kind !== 'accounts') return [line('load', LOAD, note)]
+  const share = payer.balance / SPENT_PART
+  return [line('load', { ...LOAD, limit: { fees: String(share < MAX_FEES ? share : MAX_FEES) } }, note)]
+}
+
+/** Returns the paths that all nodes of the group have; undefined if they differ. */
+function commonDataPaths({ nodes }: DraftGroup): readonly string[] | undefined {
+  const paths = nodes[0].data?.paths ?? []
+  return nodes.every(({ data }) => isDeepStrictEqual(data?.paths ?? [], paths)) ? paths : undefined
+}
+
+function selectionLines(group: DraftGroup, { kind }: NodeSelection): string[] {
+  const { nodes, labels } = group
+  const [{ port, node, needsCredentials }] = nodes
+  if (kind === 'urls')
+    return block(
+      'nodes:',
+      nodes.map(({ name, url }) => `- ${inline({ name, url })}`),
+    )
+  const unknown = needsCredentials ? 'this port asks for credentials' : 'no port answers a standard API'
+  const note = node ? `found: they answer as ${node.probe.title}` : `guessed: ${unknown}`
+  if (kind === 'pods') {
+    const lacked = Object.entries(labels ?? {}).find(([key, value]) => nodes[0].labels?.[key] !== value)
+    const toLabel =
+      lacked && `${FILL_IN}: no label tells ${nodes[0].service} from the other pods, so give it ${lacked.join('=')}`
+    return [line('count', nodes.length), line('pods', { labels, port }, toLabel ?? note)]
+  }
+  const services = [...new Set(nodes.map(({ service }) => service))]
+  const selected = { [kind === 'compose' ? 'services' : 'names']: services, port }
+  const byNode = (entryOf: (node: StudiedNode) => string | readonly string[] | undefined): string[] =>
+    nodes.flatMap(node => (entryOf(node)?.length ? line(node.name, entryOf(node)) : []))
+  const ofNodes = [
+    ...block(
+      'keyFiles: # found: they show which validator each node is, also if a run makes new keys',
+      byNode(({ keyFile }) => keyFile),
+    ),
+    ...block(
+      'dataPaths: # found: only that node keeps data there',
+      commonDataPaths(group) ? [] : byNode(({ data }) => data?.paths),
+    ),
+  ]
+  if (ofNodes.length === 0) return [line('containers', selected, note)]
+  const fields = Object.entries(selected).map(([field, value]) => line(field, value))
+  return block(`containers: # ${note}`, [...fields, ...ofNodes])
+}
+
+/** Returns the lines below `client.exec`. */
+function execLines(draft: ChainDraft, { nodes: [first] }: DraftGroup, { kind }: NodeSelection): string[] {
+  const { api, payer } = draft
+  const { needsCredentials, url = '' } = first
+  const hasOwnUrl = kind !== 'urls' && (needsCredentials || url.startsWith('https'))
+  const ownUrl = hasOwnUrl && {
+    url: `${new URL(url).protocol}//${needsCredentials ? 'USER:PASSWORD@' : ''}{host}:{port}`,
+  }
+  const note = needsCredentials ? `${FILL_IN} the credentials in the URL` : undefined
+  if (!api) return skeletonLines(draft, ownUrl ? [line('url', ownUrl.url, note)] : [], kind === 'compose')
+  const { standard } = api
+  const marked = note && `${note}; guessed: the API, from its port`
+  const reading = ownUrl
+    ? [line('api', { standard, ...ownUrl }, marked)]
+    : standard
+      ? [line('api', standard, marked)]
+      : []
+  if (payer?.kind !== 'accounts') return reading
+  const accounts = payer.accounts.map(account => `- ${inline(account)}`)
+  return [...reading, ...block(`accounts: # found: the chain has funded them; the key is ${payer.origin}`, accounts)]
+}
+
+/** Returns a mapping whose paths and fields the user replaces. */
+function skeletonLines({ settings }: ChainDraft, url: readonly string[], maySend: boolean): string[] {
+  const finalized = { instant: 'height', reported: 'finalized' }[String(settings.get('promises.finality')?.value)]
+  const submit = { post: '/transactions', body: { data: '$transaction' }, id: 'id' }
+  return [
+    ...block('api: # see docs/guides/json-apis.md', [
+      ...url,
+      line('head', { get: '/status', height: 'height', hash: 'hash', finalized }, `${FILL_IN} your request and fields`),
+      line(
+        'block',
+        { get: '/blocks/{height}', hash: 'hash', parent: 'parent', transactions: 'transactions' },
+        `${FILL_IN} the same; \`transactions\` are their ids`,
+      ),
+    ]),
+    ...(maySend
+      ? [line('submit', submit, `${FILL_IN} the request that sends a transaction, or delete this line`)]
+      : []),
+  ]
+}
+
+function portText({ port, url, needsCredentials, node }: ProbedPort): string {
+  const scheme = url?.split(':')[0]
+  const speaks = node?.probe.title ?? (needsCredentials ? `${scheme} with credentials` : scheme)
+  return speaks ? `${port} (${speaks})` : `${port}`
+}

@@ -1,0 +1,43 @@
+// Waits until the members of a source have opened their APIs.
+import { plural } from '../../foundation/format.ts'
+import { pause } from '../../foundation/pause.ts'
+import type { StepListener } from '../driver.ts'
+import type { ProbedMember } from './chains.ts'
+import type { NodeSource } from './source.ts'
+
+export const ROUND_MS = 1_000
+/** How long nothing must change before the probing ends: while a node may still be starting, and otherwise. */
+const QUIET_MS = { starting: 40_000, settled: 8_000 }
+const MAX_WAIT_MS = 180_000
+
+export interface WaitTerms {
+  /** How long the user wants to wait for members that answer no known API, and then for blocks. */
+  readonly waitMs?: number | undefined
+  readonly progress: StepListener
+  readonly signal: AbortSignal
+}
+
+/** Returns what each port speaks. Members that already ran are asked once, unless `waitMs` is set. @throws the signal's reason */
+export async function probeMembers(
+  { members, selection }: NodeSource,
+  { waitMs, progress, signal }: WaitTerms,
+): Promise<ProbedMember[]> {
+  const deadline = Date.now() + (waitMs ?? (selection.kind === 'compose' ? MAX_WAIT_MS : 0))
+  for (let last = { text: '', at: 0 }; ; await pause(ROUND_MS, signal)) {
+    signal.throwIfAborted()
+    const probed = await Promise.all(members.map(async member => ({ ...member, ports: await member.probe() })))
+    const { nodes = [], others = [] } = Object.groupBy(probed, it =>
+      it.ports.some(({ node }) => node) ? 'nodes' : 'others',
+    )
+    progress.update(`a standard API answers at ${nodes.length} of ${plural(probed.length, 'place')}`)
+    const text = JSON.stringify(probed)
+    // A node that has just started may miss one request, and so seem to have another role.
+    const isConfirmed = text === last.text
+    if (!isConfirmed) last = { text, at: Date.now() }
+    const mayBeStarting = others.some(({ image, ports }) =>
+      nodes.length > 0 ? nodes.some(node => node.image === image) : !ports.some(({ url }) => url),
+    )
+    const isQuiet = waitMs === undefined && Date.now() - last.at >= QUIET_MS[mayBeStarting ? 'starting' : 'settled']
+    if ((others.length === 0 && isConfirmed) || isQuiet || Date.now() >= deadline) return probed
+  }
+}
