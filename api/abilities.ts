@@ -48,6 +48,7 @@ export const abilityTexts = {
   exits: 'see that a node has crashed, and why',
   starts: 'see each start of a node before its peers reach it',
   logs: 'read the logs of a node',
+  threads: 'show what the threads of a node are doing',
   usage: 'measure the resources and metrics of a node',
   members: 'know all nodes and validators of the network',
 } as const

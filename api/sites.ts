@@ -205,6 +205,7 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
   exits: { ...everywhere(yes), url: onlyUrls },
   starts: fromInside,
   logs: { ...everywhere(yes), url: onlyUrls },
+  threads: { ...ofClients, process: given('Linux') },
   usage: ofProcesses,
   members: { ...everywhere(yes), ...attached(foreignGenesis), compose: foreignGenesis },
 }

@@ -29,7 +29,7 @@ export function readProcFile(pid: number, path: string): string {
 }
 
 /** Returns the ids of the threads of a process; none when it has ended. */
-function threadsOf(pid: number): string[] {
+export function threadsOf(pid: number): string[] {
   try {
     return readdirSync(`/proc/${pid}/task`)
   } catch {

@@ -15,6 +15,7 @@ export type LocalErrorCode =
   | 'no-engine'
   | 'no-image'
   | 'disk-full'
+  | 'too-large'
   | 'no-permission'
   | 'node-failed'
   | 'not-ready'

@@ -39,7 +39,7 @@ import { identityOf } from './process-identity.ts'
 import { nodeProgram } from './program.ts'
 import { hasAttachedNodes, type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
 import type { SavedFile } from './saved/manifest.ts'
-import { continuing, dataDifference, whyOtherChain } from './saved/manifest.ts'
+import { continuing, dataDifference, savedIdentities, whyOtherChain } from './saved/manifest.ts'
 import { setUp } from './setup.ts'
 import { claimFolder, discardUnused, keepFromNowOn, makeRoot, nodeConfigFile, testnetFolder } from './state-folder.ts'
 import { endOrphans, leaveStopped } from './stop-testnet.ts'
@@ -136,6 +136,7 @@ export async function provision(
         chosen.restored = {
           path: from.path,
           block,
+          identities: block ? undefined : savedIdentities(from.manifest),
           nodes: names.filter(each => nodes.some(node => node.name === each)),
         }
         // A node that has joined once stays joined.

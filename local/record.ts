@@ -137,9 +137,17 @@ const record = z.object({
   createdAt: z.number(),
   /** End of its ttl; absent when it has none. */
   endsAt: z.number().optional(),
-  /** These nodes have just got their data from the file of a saved testnet, and must have its block. */
+  /** These nodes have just got their data from the file of a saved testnet, and must have its block. A failure has none. */
   restored: z
-    .object({ path: z.string(), nodes: z.array(z.string()), block: z.object({ height: z.int(), hash: z.string() }) })
+    .object({
+      path: z.string(),
+      nodes: z.array(z.string()),
+      block: z.object({ height: z.int(), hash: z.string() }).optional(),
+      /** What the listed nodes of a failure had reported of themselves. They may not answer any more. */
+      identities: z
+        .record(z.string(), z.object({ peerId: z.string(), validator: z.string(), weight: z.number() }).partial())
+        .optional(),
+    })
     .optional(),
   genesisTime: z.number(),
   chain: z.object({
@@ -173,6 +181,10 @@ export function requiredNodes({ testnet, nodes }: TestnetRecord): NodeRecord[] {
   const hasCompose = valueAt(testnet, ['spec', 'compose']) !== undefined
   return nodes.filter(node => !node.joins && !(hasCompose && isService(node)))
 }
+
+/** Whether it starts from the data of a failure. It then runs even with nodes that do not, because those are to be examined. */
+export const restoresFailure = ({ restored }: Pick<TestnetRecord, 'restored'>): boolean =>
+  restored !== undefined && restored.block === undefined
 
 export const hasNamespaces = ({ nodes }: Pick<TestnetRecord, 'nodes'>): boolean => nodes.some(({ inside }) => inside)
 

@@ -40,7 +40,7 @@ export interface SiteOptions {
   readonly folder: string
   readonly record: TestnetRecord
   /** Whether the data of the nodes outlives a supervisor that is killed. */
-  readonly keepsData: boolean
+  readonly keepsData: () => boolean
   readonly warn: (message: string) => void
   /** Ends the testnet, because something that all nodes need is gone. */
   readonly onLost: (what: string) => void

@@ -10,6 +10,7 @@
 //   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces netns (network/)
 //   <root>/<testnet>/engine/            what containers need besides their volumes to go on (containers/kept-data.ts)
 //   <root>/.runs/<run>/                 what a run has left, which outlives its testnet (sdk/run-folder/)
+//   <root>/.failures/<run>.tgz          the data of the nodes at a failure (sdk/run-folder/failure-data.ts)
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'

@@ -31,8 +31,8 @@ export interface SuperviseOptions {
   readonly stop: AbortSignal
   /** Aborted to kill the nodes instead of waiting for a clean end. */
   readonly force?: AbortSignal
-  /** Whether the testnet exists only for its owner, so that nobody would resume it. */
-  readonly isTemporary?: boolean
+  /** Whether the testnet exists only for its owner, so that nobody would resume it. That ends when it is detached. */
+  readonly isTemporary?: () => boolean
   /** Called at the end. True deletes the testnet with its data. */
   readonly isUnwanted?: () => boolean
   readonly onChange?: (record: TestnetRecord) => void
@@ -55,7 +55,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     folder,
     record,
     warn,
-    keepsData: !options.isTemporary,
+    keepsData: () => !options.isTemporary?.(),
     onLost: what => lost.abort(processLost(record, what)),
   })
   const supervisor = new Supervisor({

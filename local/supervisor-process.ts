@@ -113,7 +113,7 @@ export async function serveOwner(
     ...assignment,
     stop: AbortSignal.any([signals.stop, abandoned.signal]),
     force: AbortSignal.any([signals.force, killed.signal]),
-    isTemporary: lifetime === 'temporary' || lifetime === 'private',
+    isTemporary: () => lifetime === 'temporary' || lifetime === 'private',
     isUnwanted: () => abandoned.signal.aborted && lifetime !== 'foreground',
     onChange: record => (!isReady || lifetime === 'foreground') && owner.notify('onChange', record),
     onReady: record => {

@@ -1,11 +1,19 @@
 // Supervises all node processes of a testnet and writes its record. Requests of other processes arrive through control.ts.
 
 import type { ActionOptions, NodeAction, ProcessAct } from '../api/node-action.ts'
+import { crashesOf } from '../api/node-exit.ts'
 import { followsChain } from '../api/roles.ts'
 import { AttachedNode } from './attached/node.ts'
 import { LocalError } from './errors.ts'
 import { identityOf } from './process-identity.ts'
-import { cannotRun, requiredNodes, type TestnetRecord, writeRecord } from './record.ts'
+import {
+  cannotRun,
+  type NodeRecord,
+  requiredNodes,
+  restoresFailure,
+  type TestnetRecord,
+  writeRecord,
+} from './record.ts'
 import type { NodeSite } from './site.ts'
 import { cannotRunError, notReadyError } from './start-failure.ts'
 import { keepFromNowOn } from './state-folder.ts'
@@ -27,6 +35,8 @@ export interface SupervisorOptions {
   /** Called for problems that stop nothing, for example when the record cannot be written. */
   readonly warn: (message: string) => void
 }
+
+const hasCrashed = (node: NodeRecord): boolean => node.state === 'waiting' || crashesOf(node).length > 0
 
 export class Supervisor {
   readonly #options: SupervisorOptions
@@ -85,6 +95,7 @@ export class Supervisor {
   /**
    * Resolves when each of the `requiredNodes` is ready or cannot run. Throws LocalError `node-failed` when none can run, or
    * with `needsAll` as soon as one cannot; `not-ready` after `timeoutMs`; `interrupted` when the signal aborts or the supervisor is stopped.
+   * The nodes of a failure may crash again or never get ready, so it waits for those only until then.
    */
   async ready(timeoutMs: number, signal: AbortSignal, needsAll = false): Promise<void> {
     const deadline = Date.now() + timeoutMs
@@ -98,6 +109,7 @@ export class Supervisor {
         throw cannotRunError(this.#base.name, failed.record, failed.output())
       const late = nodes.flatMap(({ record, hasStarted }) => (hasStarted || cannotRun(record) ? [] : record))
       if (late.length === 0) break
+      if (!needsAll && restoresFailure(this.#base) && (Date.now() >= deadline || late.every(hasCrashed))) break
       if (Date.now() >= deadline) throw notReadyError(late, nodes.length, timeoutMs)
       await this.#nextChange(Math.min(1_000, deadline - Date.now()), signal)
     }

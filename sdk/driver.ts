@@ -8,6 +8,7 @@ import type { PeerStatus } from '../api/observation.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import type { TestnetStatus } from '../api/status.ts'
 import type { Testnet } from '../api/testnet.ts'
+import type { ThreadDump } from '../api/thread-dump.ts'
 import type { Verdict } from '../api/verdict.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { JournalSink } from '../chaos/journal/entries.ts'
@@ -173,6 +174,10 @@ export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   readonly endsBy?: number | undefined
   /** On this machine: the run is there to show the gaps, so none keeps it from beginning. */
   readonly showsGaps?: boolean
+  /** Whether the testnet is deleted after this run, so that a node may be ended for its stacks. */
+  readonly endsTestnet?: boolean | undefined
+  /** A trial of a search keeps the scene of its failure although it leaves no folder. */
+  readonly isTrial?: boolean
   /** Whether the folder gets the logs even if the run passes. */
   readonly keepsLogs?: boolean | undefined
   /** Begins the journal in the run's folder. `run` provides it, for a driver whose runner is in this process. */
@@ -187,7 +192,7 @@ export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   readonly written?: ExperimentFile['written']
   /** With this, the experiment stays in the cluster under its own name. `replace` first deletes one of that name. */
   readonly keep?: { readonly replace: boolean; readonly detach: boolean }
-  /** When it aborts, a cluster is no longer waited for. */
+  /** When it aborts, neither a cluster nor the scene of a failure is waited for. */
   readonly force?: AbortSignal
 }
 
@@ -206,6 +211,10 @@ export type Recording = (
    * the testnet exists. The simulator runs the seed again for it.
    */
   readonly logs?: () => Promise<readonly LogLine[]>
+  /** Saves the data of the nodes after a failure, and returns the path of the file; undefined where there are none to save. */
+  readonly saveData?: () => Promise<string | undefined>
+  /** Returns what the threads of the nodes are doing, if the verdict is about a hang. That may end them, so it comes last. */
+  readonly threads?: (verdict: Verdict) => Promise<readonly ThreadDump[]>
   /** The tokens of the testnet and the secrets in its environment, which must stay out of the run's folder. */
   readonly secrets?: readonly string[]
   /** The folder to which the paths in the testnet are relative; absent where they are not those of this machine. */
@@ -220,6 +229,7 @@ interface FinishedRun {
   readonly record: RunRecord
   readonly verdict: Verdict
   readonly logs?: readonly LogLine[] | undefined
+  readonly threads?: readonly ThreadDump[] | undefined
 }
 
 interface AbortedExperiment {

@@ -2,10 +2,13 @@
 
 import { type Ability, refusalsOf } from '../api/abilities.ts'
 import { InputError } from '../api/errors.ts'
+import { testnetsIn } from '../api/several-testnets.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { lacksOf, type WorldName } from '../testnet/abilities.ts'
+import type { Driver } from './driver.ts'
 import { InterruptedError, SeveralRefusals, UsageError } from './errors.ts'
 import type { PlannedRun } from './experiment-plan.ts'
+import { describeFailure } from './failure.ts'
 import { runWarnings } from './model/run-warnings.ts'
 
 /** Throws UsageError unless the testnet has the ability that a command or a flag needs. */
@@ -41,4 +44,19 @@ export async function mapOrRefuseAll<T, R>(inputs: readonly T[], use: (input: T)
   if (refusals.length > 1) throw new SeveralRefusals(refusals, refusals.map(({ message }) => message).join('\n'))
   if (refusals[0]) throw refusals[0]
   return results
+}
+
+/** Throws UsageError if a testnet of the file exists, which a temporary one would change and then delete. */
+export async function assertFreeNames(
+  driver: Pick<Driver, 'reports'>,
+  testnet: Testnet,
+  fixFor: (name: string) => string,
+): Promise<void> {
+  for (const { name } of testnetsIn(testnet).map(({ metadata }) => metadata)) {
+    const exists = await driver.reports(name).then(
+      () => true,
+      error => (describeFailure(error).code === 'not-found' ? false : Promise.reject(error)),
+    )
+    if (exists) throw new UsageError(`testnet ${name} already exists`, fixFor(name))
+  }
 }

@@ -1,4 +1,5 @@
-import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { LogLine } from '../api/log-line.ts'
@@ -101,6 +102,41 @@ test('logs that cannot be read cost neither the verdict nor the folder', async (
   const { folder } = await conclude({ reported: failed, logs: () => Promise.reject(new Error('forbidden')) })
   expect(readRunFolder(folder!).verdict?.result).toBe('failed')
   expect(lines).toContain('the logs of the nodes cannot be read: forbidden')
+})
+
+test('a failure keeps first the data, then the logs and then the threads, and its folder only names the data', async () => {
+  const steps: string[] = []
+  const step =
+    <T>(name: string, result: T) =>
+    async () => {
+      steps.push(name)
+      return result
+    }
+  const dataFile = join(temporary.root, 'data.tgz')
+  writeFileSync(dataFile, '')
+  const token = 'the-token-of-the-testnet'
+  const recording = {
+    secrets: [token],
+    saveData: step('data', dataFile),
+    logs: step('logs', logs),
+    threads: step('threads', [{ node: 'hub/a', text: `in ${token}` }]),
+  }
+  const { folder = '', verdict, revise } = await conclude(recording)
+  expect(steps).toEqual([])
+  await revise({ ...verdict, result: 'failed' })
+  await revise({ ...verdict, result: 'failed' })
+  expect(steps).toEqual(['data', 'logs', 'threads'])
+  expect(readRunFolder(folder)).toMatchObject({ dataFile, threads: [{ node: 'hub/a', text: 'in (redacted)' }] })
+  rmSync(dataFile)
+  expect(readRunFolder(folder).dataFile).toBeUndefined()
+})
+
+test('data that cannot be saved cost neither the verdict nor the threads', async () => {
+  const threads = [{ node: 'a', text: 'stuck' }]
+  const saveData = () => copyFile(join(temporary.root, 'gone'), join(temporary.root, 'copy')).then(() => 'copy')
+  const { folder = '' } = await conclude({ reported: failed, saveData, threads: async () => threads })
+  expect(readRunFolder(folder)).toMatchObject({ verdict: { result: 'failed' }, threads })
+  expect(lines.at(-1)).toMatch(/^the data of the nodes were not saved: ENOENT/)
 })
 
 test('the paths in the files of a folder lead to the same programs', async () => {

@@ -28,6 +28,7 @@ async function installDebianPackages(): Promise<void> {
   const isInstalled = {
     chromium: findChromium() !== undefined,
     tmux: tmuxMissing() === undefined,
+    'default-jdk-headless': spawnSync('javac', ['-version']).status === 0,
     'python3-venv': spawnSync('python3', ['-c', 'import ensurepip']).status === 0,
   }
   const packages = Object.entries(isInstalled).flatMap(([name, isThere]) => (isThere ? [] : [name]))

@@ -1,6 +1,7 @@
 // What a search needs from the world in which it runs.
 
 import type { LogLine } from '../../api/log-line.ts'
+import type { ThreadDump } from '../../api/thread-dump.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { failedFindings } from '../verdict/judge.ts'
@@ -16,6 +17,9 @@ export interface TrialRun {
   readonly record?: RunRecord
   /** The text of its journal, if it has failed. */
   readonly journal?: string | undefined
+  /** The scene of a real run that has failed: what its threads were doing, and the file with the data of its nodes. */
+  readonly threads?: readonly ThreadDump[] | undefined
+  readonly dataFile?: string | undefined
   /** Returns the lines of all nodes of a run that failed. A simulation runs again for them. Never rejects. */
   readonly readLogs?: () => Promise<readonly LogLine[]>
 }

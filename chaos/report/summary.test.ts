@@ -28,6 +28,15 @@ test('a failure begins with its cause, and has one line for what else failed', (
   expect(text).toMatch(/\nAlso +a limit was broken .*\nRun .*\n.*\nReport +runs\/1\/report.html\n/)
 })
 
+test('the scene of a failure takes the room of log lines, and warns of the keys', () => {
+  const record = crashed()
+  const logs = [...'abcdefghijklmnopqrstuvwxyz'].map(letter => line(29_000, 'd', `ERROR no ${letter.repeat(4)}z`))
+  const scene = { threads: [{ node: 'a', text: '' }], restore: 'trellis up --from 1.tgz' }
+  expect(expectOneScreen(judge(record), { record, logs, ...scene })).toMatch(
+    /\nThreads +.* of 1 node\nData +trellis up --from 1.tgz\n +.*the file has their keys.*\nReport /,
+  )
+})
+
 test('the new kinds of lines of the named node and near the bad moment are shown', () => {
   const others = ['one', 'two', 'three', 'four'].map(word => line(29_000, 'a', `ERROR peer ${word}`))
   const early = ['five', 'six', 'seven', 'eight'].map(word => line(21_000, 'd', `dialled ${word}`))

@@ -16,9 +16,10 @@ import { logEntriesOf } from './log-kinds.ts'
 import { proofLines } from './operation-text.ts'
 import { groupedFindings, resultWords, unjudgedClause } from './outcome.ts'
 import { targetTexts } from './phase-table.ts'
+import { RESTORE_NOTE, type ShownScene } from './scene.ts'
 import { tellingLines } from './telling-lines.ts'
 
-export interface SummaryOptions extends LineOptions {
+export interface SummaryOptions extends LineOptions, ShownScene {
   /** With both, a run that did not pass shows the lines of the logs that may tell why. */
   readonly record?: RunRecord | undefined
   readonly logs?: readonly LogLine[] | undefined
@@ -68,7 +69,7 @@ type Row = readonly [label: string, texts: readonly string[], most: number]
 export function summaryLines(verdict: Verdict, options: SummaryOptions): string[] {
   const { paint, columns } = page(options)
   const { result, reason, experiment, testnet, simulation, cause } = verdict
-  const { folder, report, more } = options
+  const { folder, report, more, threads = [], restore } = options
   const linesOf = (rows: readonly Row[]): string[] =>
     rows.flatMap(([label, texts, most]) => labelled(label, fitted(texts, columns - LABEL_COLUMNS, most)))
   const word = resultWords[result]
@@ -90,10 +91,14 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
       ['Spent from', verdict.payers ?? [], 2],
       ['Not tested', isAborted ? [] : untestedText(verdict), verdict.untestedNodes ? 3 : 2],
     ]),
+    ...linesOf([
+      ['Threads', threads[0] ? [`the report groups the stacks of ${plural(threads.length, 'node')}`] : [], 1],
+    ]),
+    ...labelled('Data', restore ? [restore, ...fitted([RESTORE_NOTE], columns - LABEL_COLUMNS, 2)] : []),
     ...labelled('Report', report ? [report] : []),
     ...labelled('Folder', folder ? [folder] : []),
   ]
-  if (result === 'passed') head.splice(MAX_LINES.passed - tail.length)
+  head.splice(MAX_LINES[result] - tail.length)
   const room = MAX_LINES[result] - head.length - tail.length
   const hint = labelled('Details', more && !isAborted && room > 0 ? [more] : [])
   const left = room - hint.length

@@ -31,6 +31,7 @@ import { type MaintenanceOrder, type MaintenanceReport, maintenanceReportSchema 
 import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observation.ts'
 import { checkedNodeStatus, faultStatusSchema, readPeers } from '../../api/read-node.ts'
 import { readingSchema, type ServiceReading } from '../../api/service.ts'
+import { THREADS_ROUTE, type ThreadDumpOrder } from '../../api/thread-dump.ts'
 import { type MetricsQuery, type NodeUsage, usageSchema } from '../../api/usage.ts'
 import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
@@ -266,6 +267,11 @@ export class NodeClient {
     const query = new URLSearchParams({ metrics: selectors.join('\n'), gauges: String(withGauges) })
     const path = withGauges || selectors.length > 0 ? `/v1/usage?${query}` : '/v1/usage'
     return await unlessMissing(usageSchema, this.#public('GET', path, options))
+  }
+
+  /** Returns what the threads of the node's client are doing, as the text of api/thread-dump.ts. */
+  threads(order: ThreadDumpOrder, options: NodeCallOptions): Promise<string> {
+    return this.#admin('POST', THREADS_ROUTE, options, order)
   }
 
   #admin(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {

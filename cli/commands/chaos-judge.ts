@@ -58,10 +58,10 @@ async function judgeRun(
   setExit: SetExit,
 ): Promise<boolean> {
   if (typeof run !== 'string') {
-    const { record, verdict, logs, folder, source } = run
+    const { record, verdict, logs, threads, dataFile, folder, source } = run
     const recording = record ? { record } : { reported: verdict!, whyNoRecord: 'its folder has none' }
     report(
-      { ...judgeAgain(recording, options.record, notesTo(terminal)), logs, folder, source },
+      { ...judgeAgain(recording, options.record, notesTo(terminal)), logs, threads, dataFile, folder, source },
       options,
       terminal,
       setExit,
@@ -79,7 +79,7 @@ async function judgeRun(
       return false
     }
     const recording = await requireRecord(cluster, over, progress, signal, rootOfRunFolders(terminal.env))
-    const evidence = { logs: await recording.logs(), folder: recording.folder }
+    const evidence = { logs: await recording.logs(), threads: await recording.threads(), folder: recording.folder }
     report({ ...judgeAgain(recording, options.record, progress), ...evidence }, options, terminal, setExit)
     return recording.folder !== undefined
   })

@@ -10,11 +10,13 @@ import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
 import { runsJunit, verdictJunit } from '../../chaos/report/junit.ts'
 import type { LineOptions } from '../../chaos/report/lines.ts'
+import { RESTORE_NOTE } from '../../chaos/report/scene.ts'
 import type { SummaryOptions } from '../../chaos/report/summary.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { plain } from '../../foundation/theme.ts'
 import { assertWritable, writeReport } from '../../sdk/output-file.ts'
 import type { RunResult } from '../../sdk/run.ts'
+import { shownScene } from '../../sdk/run-folder/files.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import type { ExitCode, SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
@@ -41,15 +43,17 @@ export const addReportOptions = (command: Command): Command =>
 
 /** Reports one run. Its record has been written already. `source` is the file from which it was read. */
 export function report(
-  { record, verdict, seconds, whyNoRecord, folder, logs, source }: RunResult & { readonly source?: string | undefined },
+  result: RunResult & { readonly source?: string | undefined },
   options: ReportOptions,
   terminal: Terminal,
   setExit: SetExit,
 ): void {
+  const { record, verdict, seconds, whyNoRecord, folder, logs, source } = result
+  const scene = shownScene(result, (...words) => pastableCommand(terminal, ...words))
   const missing = record ? [] : [options.report && '--report', options.record && '--record'].filter(Boolean)
   if (missing.length > 0)
     terminal.err(`no recorded run: ${whyNoRecord}; nothing was written for ${missing.join(' and ')}`)
-  if (record && options.report) writeReport(options.report, verdictHtml(record, verdict, logs))
+  if (record && options.report) writeReport(options.report, verdictHtml(record, verdict, logs, scene))
   if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
   // A run that was killed has left no report in its folder.
@@ -57,8 +61,11 @@ export function report(
   const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
   const stored = results.folder ?? source ?? (record && options.record)
   const more = stored && !options.verbose ? pastableCommand(terminal, 'chaos', 'judge', stored, '-v') : undefined
-  terminal.out(verdictFor(verdict, options, terminal, { ...results, more }))
-  if (folder && (options.output === 'json' || options.output === 'yaml')) terminal.err(`results: ${results.folder}`)
+  terminal.out(verdictFor(verdict, options, terminal, { ...results, ...scene, more }))
+  if (options.output === 'json' || options.output === 'yaml') {
+    if (scene.restore) terminal.err(`\`${scene.restore}\` ${RESTORE_NOTE}`)
+    if (folder) terminal.err(`results: ${results.folder}`)
+  }
   setExit(exitCodes[verdict.result] as ExitCode)
 }
 

@@ -24,7 +24,7 @@ import { openSavedIfNamed } from '../../sdk/local/saved.ts'
 import { readResolved } from '../../sdk/local/selections.ts'
 import { runWarnings } from '../../sdk/model/run-warnings.ts'
 import { numbered } from '../../sdk/recorded-run.ts'
-import { assertAble, assertRunnable, mapOrRefuseAll } from '../../sdk/refusals.ts'
+import { assertAble, assertFreeNames, assertRunnable, mapOrRefuseAll } from '../../sdk/refusals.ts'
 import type { RunResult } from '../../sdk/run.ts'
 import { runAll } from '../../sdk/run-all.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
@@ -42,6 +42,7 @@ export interface RunOptions extends PlaceOptions, ReportOptions {
   /** A file, or the name of a testnet; the one that the experiment names when absent. */
   readonly on?: string
   readonly from?: string
+  readonly keepRunning?: boolean
   readonly simulated?: boolean
   readonly seed?: string
   readonly seeds?: number
@@ -84,9 +85,9 @@ export async function chaosRun(
   else if (cluster) await mapOrRefuseAll(sources, source => assertSingle(source, options))
   if (options.from && typeof on === 'object') assertAble('save', on, chosenWorld({ cluster, simulated }))
   const start = await startOf(options, typeof on === 'object')
-  const driver: RunDriver = simulated
-    ? (await import('../../sdk/simulated/driver.ts')).simulatedDriver(terminal.env)
-    : await driverOf(cluster, terminal)
+  const real = simulated ? undefined : await driverOf(cluster, terminal)
+  const driver: RunDriver = real ?? (await import('../../sdk/simulated/driver.ts')).simulatedDriver(terminal.env)
+  const command = (words: string): string => cluster?.command(words) ?? `\`trellis ${words}\``
   const progress = stderrProgress(terminal.live)
   const { stop, force, release } = listenForInterrupts(() => {
     const next = cluster ? 'stop waiting' : 'stop immediately'
@@ -95,6 +96,8 @@ export async function chaosRun(
   })
   const display = new RunDisplay(progress, terminal, { hasVirtualTime: simulated })
   try {
+    if (real && options.keepRunning && typeof on === 'object')
+      await assertFreeNames(real, on, name => `delete it with ${command(`down ${name}`)}, or leave out --keep-running`)
     const { planned, unfit } = await planAll(driver, sources, on, inFolder && progress, stop)
     const isCompared = inFolder !== undefined || experiment.spec.variations !== undefined || options.seeds !== undefined
     const requests = requestsOf(planned, options, isCompared, {
@@ -136,7 +139,12 @@ export async function chaosRun(
       else progress.line(`run ${count}, ${valuesText(values)}: ${resultWords[verdict.result]}: ${verdict.reason}`)
     }
     const jobs = simulated ? (options.jobs ?? availableParallelism()) : 1
-    await runAll(driver, requests, { start: start && { ...start, force }, jobs, onResult }, progress, stop)
+    let kept: string | undefined
+    const keep = ({ metadata }: Testnet): void => {
+      kept = metadata.name
+    }
+    const onKept = options.keepRunning ? keep : undefined
+    await runAll(driver, requests, { start: start && { ...start, force }, onKept, jobs, onResult }, progress, stop)
     progress.clear()
     const done = runs.filter(Boolean)
     const about = {
@@ -149,6 +157,10 @@ export async function chaosRun(
     else reportComparison(compare({ ...about, combinations: requests.length }, done), options, terminal, setExit)
     if (isCompared) for (const line of folderLines(folders.filter(Boolean), terminal)) terminal.err(line)
     if (options.seeds !== undefined) for (const line of replays(done, given, options, terminal)) terminal.err(line)
+    if (kept)
+      terminal.err(
+        `${kept} keeps running; ${command(`status ${kept}`)} shows its status, ${command(`down ${kept}`)} ends it`,
+      )
     return done.length > 0
   } finally {
     display.close()
@@ -245,9 +257,10 @@ function assertFollowable({ parsed: { value } }: ExperimentFile, { detach, repor
 }
 
 /** Returns how the testnet is started for the runs; undefined when it runs already, or is simulated. */
-async function startOf({ on, from, simulated }: RunOptions, isFile: boolean) {
+async function startOf({ on, from, keepRunning, simulated }: RunOptions, isFile: boolean) {
   if (isFile && !simulated) return { file: on!, from: await openSavedIfNamed(from) }
-  if (from) throw new UsageError('--from needs a testnet that is started for the run', 'name its file with --on')
+  const flag = from ? '--from' : keepRunning && '--keep-running'
+  if (flag) throw new UsageError(`${flag} needs a testnet that is started for the run`, 'name its file with --on')
   return undefined
 }
 

@@ -22,7 +22,13 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
   addReportOptions(addPlaceOptions(run))
     .option('--on <testnet>', 'use this testnet: a file, which is started for the run, or the name of one that runs')
     .addOption(
-      new Option('--from <saved>', 'begin with the chain that `trellis save` wrote; needs --on with a file').conflicts(
+      new Option(
+        '--from <saved>',
+        'begin with the chain that `trellis save` or a failed run wrote; needs --on with a file',
+      ).conflicts('simulated'),
+    )
+    .addOption(
+      new Option('--keep-running', 'leave the testnet running if the run fails; needs --on with a file').conflicts(
         'simulated',
       ),
     )

@@ -39,7 +39,10 @@ export function addUp(program: Command, terminal: Terminal, setExit: SetExit): v
     )
     .addOption(new Option('--open', 'show it in the browser once it is ready, until Ctrl-C').conflicts('detach'))
     .option('--name <name>', 'run it under another name')
-    .option('--from <saved>', 'begin with the chain that `trellis save` wrote; without a file, also with its Testnet')
+    .option(
+      '--from <saved>',
+      'begin with the chain that `trellis save` or a failed run wrote; without a file, also with its Testnet',
+    )
     .option('--timeout <duration>', 'how long to wait until all nodes are ready', parseSeconds)
     .option('--force-conflicts', 'take over fields that another field manager set (in a cluster)')
     .action((file: string | undefined, options: UpOptions) => up(file, options, terminal, setExit))

@@ -13,8 +13,9 @@ export async function serveReport(
   response: ServerResponse,
 ): Promise<void> {
   try {
-    const { record, verdict, logs } = await place.finishedRun(testnet, experiment, AbortSignal.timeout(READ_TIMEOUT_MS))
-    const html = verdictHtml(record, verdict, logs)
+    const signal = AbortSignal.timeout(READ_TIMEOUT_MS)
+    const { record, verdict, logs, threads } = await place.finishedRun(testnet, experiment, signal)
+    const html = verdictHtml(record, verdict, logs, { threads })
     response.writeHead(200, { ...headers, 'content-type': 'text/html; charset=utf-8' }).end(html)
   } catch (error) {
     response

@@ -44,6 +44,7 @@ import { ClientRelays } from './relays.ts'
 import type { ServiceClient } from './service/service.ts'
 import { explainSilence } from './silence.ts'
 import { readStoredChain } from './stored-chain.ts'
+import { ThreadsRoute } from './threads/route.ts'
 
 interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
   readonly node: NodeProcess
@@ -84,6 +85,7 @@ export class ClientLife {
   readonly #client: ClientProcess
   readonly #events: Events
   readonly #ports: EndpointPorts
+  readonly #threads = new ThreadsRoute()
   readonly #stopped = new AbortController()
   #ignoreBlocks = (): void => {}
   #exits: Promise<ProcessExit[]> | undefined
@@ -162,13 +164,19 @@ export class ClientLife {
     this.#client = new ClientProcess({
       ...parts,
       ...(consensus && { config: { ...config, dataDir: consensus.home }, mainName: config.client.name }),
-      onEnd: end => parts.onEnd({ ...end, reason: this.#observer.api.withAdvice?.(end.reason) ?? end.reason }),
+      onEnd: end =>
+        this.#threads.afterAnswer(() =>
+          parts.onEnd({ ...end, reason: this.#observer.api.withAdvice?.(end.reason) ?? end.reason }),
+        ),
       beforeRun: async () => {
         if (this.#hasOldData) this.#stored = await readStoredChain(node, config)
         await this.#stateSync?.configure()
       },
       onPrograms: this.host.setPrograms,
-      onLine: this.host.readLine,
+      onLine: line => {
+        this.host.readLine(line)
+        this.#threads.readLine(line)
+      },
       isStarting: () => !consensus && this.#observer.watch.startedWith === undefined,
       emit: event => this.#events.emit(event),
       alarms: new Alarms({
@@ -368,9 +376,12 @@ export class ClientLife {
 
   /** Returns the routes that run programs in the node. A port without a token gets none. */
   commandRoutes(): Router {
-    const { adminToken, dataDir } = this.#parts.config
+    const { node, config } = this.#parts
+    const { adminToken, dataDir, client } = config
     if (adminToken === undefined) return Router()
-    return maintenanceRoutes(dataDir).use(execRoute({ spawn: (words, env) => this.#client.spawnCommand(words, env) }))
+    return maintenanceRoutes(dataDir)
+      .use(execRoute({ spawn: (words, env) => this.#client.spawnCommand(words, env) }))
+      .use(this.#threads.router(() => ({ node, pids: this.#client.pids, ports: client.ports })))
   }
 
   async #createHandlers(): Promise<PortHandlers> {

@@ -68,6 +68,8 @@ export async function identifyNodes(folder: string, record: TestnetRecord, site:
   const configs = readJson(unidentifiedFile(folder)) as ObservedNode[]
   const done = new AbortController()
   const ask = async (config: ObservedNode) => {
+    const saved = record.restored?.identities?.[config.name]
+    if (saved) return [config.name, saved] as const
     const group = given.spec.groups.find(({ name }) => name === config.group)!
     const { client } = group
     const query = client?.exec?.status ?? client?.exec?.watch

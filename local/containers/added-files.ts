@@ -22,12 +22,33 @@ export function addedPaths(changes: readonly { Path: string; Kind: number }[], m
 /** Lists the paths in a store. The archive of each has its index as its name. */
 const indexFile = (store: string): string => join(store, 'paths.json')
 
+export interface ArchiveTerms {
+  readonly signal?: AbortSignal
+  /** Gets the size of each piece before it is written, and may throw to end the copy. */
+  readonly onBytes?: (bytes: number) => void
+}
+
+/** Writes an archive of the engine into a file. */
+export function storeArchive(archive: NodeJS.ReadableStream, file: string, { signal, onBytes }: ArchiveTerms) {
+  async function* counted(pieces: AsyncIterable<string | Buffer>) {
+    for await (const piece of pieces) {
+      onBytes?.(piece.length)
+      yield piece
+    }
+  }
+  return pipeline(archive, counted, createWriteStream(file), { ...(signal && { signal }) })
+}
+
 /** Copies the added files of a container into an empty folder. */
-export async function storeAddedFiles(container: Dockerode.Container, store: string): Promise<void> {
+export async function storeAddedFiles(
+  container: Dockerode.Container,
+  store: string,
+  terms: ArchiveTerms = {},
+): Promise<void> {
   const mounts = (await container.inspect()).Mounts.map(({ Destination }) => Destination)
   const paths = addedPaths((await container.changes()) ?? [], mounts)
   for (const [at, path] of paths.entries())
-    await pipeline(await container.getArchive({ path }), createWriteStream(`${store}/${at}`))
+    await storeArchive(await container.getArchive({ path }), `${store}/${at}`, terms)
   writeFileWhole(indexFile(store), JSON.stringify(paths))
 }
 

@@ -59,7 +59,7 @@ export class EngineSession {
     this.agent = await EngineAgent.start(this.engine, {
       ...terms,
       hasTools: ownsNodes,
-      keepVolumes: ownsNodes && keepsData,
+      keepVolumes: ownsNodes && keepsData(),
       relayPorts: record.relays?.map(({ at }) => at.port),
       onEvent: (...event) => this.events.emit('container', ...event),
     })
@@ -95,7 +95,7 @@ export class EngineSession {
   async close(): Promise<void> {
     const { keepsData, warn } = this.#options
     this.#closed.abort()
-    if (keepsData && this.#hasAddedFiles)
+    if (keepsData() && this.#hasAddedFiles)
       await keepAddedFiles(this).catch(error => warn(`the files outside the volumes are lost: ${error.message}`))
     await this.agent?.close(this.#terms.ownsNodes).catch(error => warn(`containers may be left: ${error.message}`))
   }

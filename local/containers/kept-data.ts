@@ -5,15 +5,14 @@
 //   owners.tar        the owners of the files in the volumes; only in a copy
 //   *.json            what a site must know to go on
 
-import { createReadStream, createWriteStream } from 'node:fs'
+import { createReadStream } from 'node:fs'
 import { cp, mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { pipeline } from 'node:stream/promises'
 import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-folder.ts'
 import { fromSystemError } from '../errors.ts'
 import type { TestnetRecord } from '../record.ts'
 import { engineFolder, removalOptions } from '../state-folder.ts'
-import { putAddedFiles, storeAddedFiles } from './added-files.ts'
+import { type ArchiveTerms, putAddedFiles, storeAddedFiles, storeArchive } from './added-files.ts'
 import type { Engine } from './engine.ts'
 import { NODE_OF_CONTAINER_LABEL, OWNER_LABEL, ownedLabels, removeContainer } from './labels.ts'
 import { connectEngineOf, engineFailure } from './testnet-engine.ts'
@@ -63,13 +62,17 @@ async function nodeContainers({ engine: { docker }, labels }: TestnetInEngine) {
 }
 
 /** Stores what the containers have outside their volumes. Their programs must have ended. */
-export async function keepAddedFiles(testnet: TestnetInEngine, kept = engineFolder(testnet.folder)): Promise<void> {
+export async function keepAddedFiles(
+  testnet: TestnetInEngine,
+  kept = engineFolder(testnet.folder),
+  terms?: ArchiveTerms,
+): Promise<void> {
   for (const { node, container } of await nodeContainers(testnet)) {
     const store = join(addedIn(kept), node)
     const draft = `${store}.new`
     await rm(draft, removalOptions)
     await mkdir(draft, { recursive: true })
-    await storeAddedFiles(container, draft)
+    await storeAddedFiles(container, draft, terms)
     await rm(store, removalOptions)
     await rename(draft, store)
   }
@@ -82,14 +85,14 @@ export async function returnAddedFiles(testnet: TestnetInEngine): Promise<void> 
 }
 
 /** Copies all data of the containers into a new folder. No program may write meanwhile. @throws LocalError */
-export async function exportEngineData(folder: string, record: TestnetRecord, to: string, signal: AbortSignal) {
+export async function exportEngineData(folder: string, record: TestnetRecord, to: string, terms: ArchiveTerms) {
   const engine = await connectEngineOf(record)
   const labels = ownedLabels(record.engine!.owner, record.name)
   const volumes = new TestnetVolumes(engine, labels)
   try {
     const kept = engineFolder(folder)
     await cp(kept, to, { recursive: true, filter: path => path !== addedIn(kept) })
-    await keepAddedFiles({ engine, labels, folder }, to)
+    await keepAddedFiles({ engine, labels, folder }, to, terms)
     await mkdir(volumesIn(to))
     const keys = await volumes.list()
     // A testnet has none if another one has started their Compose project.
@@ -97,8 +100,7 @@ export async function exportEngineData(folder: string, record: TestnetRecord, to
     await volumes.run(keys, LIST_OWNERS, { output: ownersIn(to) })
     const helper = await volumes.open(keys)
     try {
-      for (const key of keys)
-        await pipeline(await readVolume(helper, key), createWriteStream(join(volumesIn(to), key)), { signal })
+      for (const key of keys) await storeArchive(await readVolume(helper, key), join(volumesIn(to), key), terms)
     } finally {
       await removeContainer(helper)
     }

@@ -6,10 +6,17 @@ import { basename, join } from 'node:path'
 import { HOST_FOLDER } from '../../api/host-folder.ts'
 import { followsChain, isService } from '../../api/roles.ts'
 import { OUTPUTS_FILE } from '../../api/service.ts'
-import { LocalError } from '../errors.ts'
 import type { NodeRecord, TestnetRecord } from '../record.ts'
 import { nodeDataFolder } from '../state-folder.ts'
 import { ENGINE_DATA } from './manifest.ts'
+
+interface CopyTerms {
+  readonly signal: AbortSignal
+  /** Gets the size of each file or piece before it is written, and may throw to end the copy. */
+  readonly onBytes?: (bytes: number) => void
+  /** Gets each symbolic link in the folder of a process, which is left out. It may throw too. */
+  readonly onLink: (path: string) => void
+}
 
 export interface TestnetData {
   /** The names of the folders that a copy has. */
@@ -17,7 +24,7 @@ export interface TestnetData {
   /** The nodes and services that must not run during a copy. */
   readonly writers: readonly NodeRecord[]
   /** Copies each folder to its place, which must not exist. @throws LocalError, or the system's error */
-  copy(placeOf: (name: string) => string, signal: AbortSignal): Promise<void>
+  copy(placeOf: (name: string) => string, terms: CopyTerms): Promise<void>
 }
 
 /** Returns the data from which another testnet can continue the chain of this one. */
@@ -29,32 +36,32 @@ export function testnetData(folder: string, record: TestnetRecord): TestnetData 
       : !node.joins && followsChain(node),
   )
   const names = owners.map(({ name }) => name)
-  const copyFolders: TestnetData['copy'] = async (placeOf, signal) => {
-    for (const name of names) await copyFolder(nodeDataFolder(folder, name), placeOf(name), signal)
+  const copyFolders: TestnetData['copy'] = async (placeOf, terms) => {
+    for (const name of names) await copyFolder(nodeDataFolder(folder, name), placeOf(name), terms)
   }
   if (!record.engine) return { names, writers: owners, copy: copyFolders }
   return {
     names: [...names, ENGINE_DATA],
     // Containers may share volumes, and a node may have its chain in a database, so all are copied.
     writers: record.nodes.filter(({ state }) => !['not-joined', 'finished', 'failed'].includes(state)),
-    async copy(placeOf, signal) {
-      await copyFolders(placeOf, signal)
+    async copy(placeOf, terms) {
+      await copyFolders(placeOf, terms)
       const { exportEngineData } = await import('../containers/kept-data.ts')
-      await exportEngineData(folder, record, placeOf(ENGINE_DATA), signal)
+      await exportEngineData(folder, record, placeOf(ENGINE_DATA), terms)
     },
   }
 }
 
 /** Leaves out sockets, and the files of the native tracer. */
-const copyFolder = (from: string, to: string, signal: AbortSignal): Promise<void> =>
+const copyFolder = (from: string, to: string, { signal, onBytes, onLink }: CopyTerms): Promise<void> =>
   cp(from, to, {
     recursive: true,
     mode: constants.COPYFILE_FICLONE,
     filter: async path => {
       signal.throwIfAborted()
       const entry = await lstat(path)
-      if (entry.isSymbolicLink())
-        throw new LocalError('refused', `${path} is a symbolic link, which is not saved`, 'put a copy in its place')
+      if (entry.isSymbolicLink()) onLink(path)
+      if (entry.isFile()) onBytes?.(entry.size)
       return (entry.isFile() || entry.isDirectory()) && basename(path) !== HOST_FOLDER
     },
   })

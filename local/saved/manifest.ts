@@ -20,10 +20,10 @@ const partSchema = z.object({
   testnet: testnetSchema,
   /** Relative paths in the testnet begin at this file. */
   file: z.string(),
-  /** The height of the head that all nodes had when they were asked to stop. */
-  height: z.int().min(1),
+  /** The height of the head that all nodes had when they were asked to stop. A failure has neither this nor `block`. */
+  height: z.int().min(1).optional(),
   /** A block that no reorg should replace. Every restored node must serve it. */
-  block: z.object({ height: z.int().min(1), hash: z.string() }),
+  block: z.object({ height: z.int().min(1), hash: z.string() }).optional(),
   nodes: z
     .array(
       z.object({
@@ -48,9 +48,21 @@ export interface SavedFile {
   readonly other?: string | undefined
 }
 
+/** Returns where the saved chain goes on, such as `height 12 of chain.tgz`. `path` is that of the file, as it is to be shown. */
+export const savedPlaceText = ({ height }: SaveManifest, path: string): string =>
+  `${height === undefined ? 'the failure in' : `height ${height} of`} ${path}`
+
 /** Returns the saved Testnet, with the others of its file. */
 export const savedTestnet = ({ testnet, others = [] }: SaveManifest): Testnet =>
   joinTestnets([testnet, ...others.map(other => other.testnet)])
+
+/** Returns what each listed node had reported of itself, by its name. */
+export const savedIdentities = ({ testnet }: SaveManifest) =>
+  Object.fromEntries(
+    testnet.spec.groups
+      .flatMap(({ nodes = [] }) => nodes)
+      .map(({ name, peerId, validator, weight }) => [name, { peerId, validator, weight }]),
+  )
 
 /** Returns what was saved of this testnet. One that has no others may have another name now. @throws LocalError when the file lacks it */
 export function savedPart(saved: SavedFile, { metadata: { name }, others }: Testnet): SavedFile {

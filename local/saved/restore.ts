@@ -43,6 +43,8 @@ export async function checkRestored(
   signal: AbortSignal,
 ): Promise<void> {
   const { block, path, nodes: names } = restored!
+  // The nodes of a failure need not agree on any block.
+  if (!block) return
   const whyNot = async (client: NodeClient): Promise<string | undefined> => {
     const { head } = await client.status({ signal })
     if (head.height < block.height) return `it is at height ${head.height}, below the saved ${block.height}`

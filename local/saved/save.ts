@@ -3,10 +3,9 @@
 
 import { constants, existsSync } from 'node:fs'
 import { access, rename, rm } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
 import type { BlockRef, NodeStatus } from '../../api/observation.ts'
 import { mayForgetBlocks } from '../../api/promises.ts'
-import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -14,55 +13,50 @@ import { pause } from '../../foundation/pause.ts'
 import { chainPromises } from '../../testnet/promises.ts'
 import { upAdvice } from '../advice.ts'
 import { askNodes } from '../ask-nodes.ts'
-import { askRecord, controlNode } from '../control-client.ts'
+import { controlNode } from '../control-client.ts'
 import { fromSystemError, LocalError } from '../errors.ts'
 import { claimTestnet } from '../experiment-claim.ts'
 import { hasNamespaces, type NodeRecord, readRecord, stopGraceMs, type TestnetRecord } from '../record.ts'
 import { awaitReady } from '../restart-node.ts'
 import { removalOptions } from '../state-folder.ts'
 import type { LocalTestnet } from '../testnets.ts'
-import { measureFolder, packArchive, stagedData } from './archive.ts'
-import { testnetData } from './data.ts'
-import type { SaveManifest } from './manifest.ts'
+import { HOLD_LASTS_MS, openPart, packParts, stagingOf, whileRenewing } from './copy.ts'
 
 const ONE_HEAD_WITHIN_MS = 30_000
 const POLL_EVERY_MS = 50
 /** Without finality, a block counts as settled below so many others. */
 const SETTLED_DEPTH = 6
-/** If this process dies, the supervisor starts the nodes again so long after the last renewal. */
-const HALT = { lastsMs: 15_000, renewMs: 3_000 }
 
 /**
- * Writes a new file, and resolves when the nodes are ready again. `testnets`: one, or all of a file in the order in which they stop.
- * @throws LocalError, and then leaves no file
+ * Writes a new file, and resolves with the height of its head when the nodes are ready again. `testnets`: one, or all of a file
+ * in the order in which they stop. @throws LocalError, and then leaves no file
  */
 export async function saveTestnets(
   testnets: readonly LocalTestnet[],
   path: string,
   progress: (text: string) => void,
   signal: AbortSignal,
-): Promise<SaveManifest> {
+): Promise<number> {
   for (const testnet of testnets) await checkSave(testnet, path)
   // A run claims all testnets of a file, so one claim keeps it away.
   const { name, folder } = testnets.at(-1)!
   const claim = claimTestnet(folder, 'save')
   if (!('release' in claim))
     throw new LocalError('experiment-running', `${claim.heldBy.experiment} runs on testnet ${name}`, 'wait for its end')
-  const staging = join(folder, 'saving')
+  const staging = stagingOf(folder)
   const draft = `${path}.${process.pid}`
   try {
     await rm(staging, removalOptions)
     progress('waiting for one head on all nodes')
     const parts = await Array.fromAsync(testnets.toReversed(), async (testnet, index) => {
-      const record = await askRecord(testnet.folder)
-      const statuses = await oneHead(record, signal)
-      const staged = (node: string): string => stagedData(staging, node, index > 0 ? testnet.name : undefined)
-      const data = testnetData(testnet.folder, record)
-      return { testnet, record, data, staged, height: statuses[0]!.head.height, block: settledBlock(statuses) }
+      const part = await openPart(testnet.folder, index, staging)
+      const statuses = await oneHead(part.record, signal)
+      return { ...part, testnet, height: statuses[0]!.head.height, block: settledBlock(statuses) }
     })
-    progress(`stopping the nodes at height ${parts[0]!.height}, to copy their data`)
+    const { height } = parts[0]!
+    progress(`stopping the nodes at height ${height}, to copy their data`)
     const copyAll = async (): Promise<void> => {
-      for (const { data, staged } of parts) await data.copy(staged, signal)
+      for (const { data, staged } of parts) await data.copy(staged, { signal, onLink: refuseLink })
     }
     // No chain may know a block that the copy of another one lacks.
     const halts = parts
@@ -75,16 +69,7 @@ export async function saveTestnets(
       copyAll,
     )()
     progress(`writing ${path}`)
-    const [first, ...others] = await Array.fromAsync(parts, async ({ record, data, staged, height, block }) => ({
-      version: 1 as const,
-      testnet: testnetsIn(record.testnet as Testnet)[0]!,
-      file: record.file,
-      height,
-      block,
-      nodes: await Array.fromAsync(data.names, async node => ({ name: node, ...(await measureFolder(staged(node))) })),
-    }))
-    const manifest: SaveManifest = { ...first!, ...(others.length > 0 && { others }) }
-    await packArchive(staging, { path: draft, manifest }, signal)
+    await packParts(parts, staging, draft, signal)
     progress('waiting until the nodes are ready again')
     for (const { testnet, record, data, block } of parts) {
       for (const { name } of data.writers) await awaitReady(testnet, name, signal)
@@ -92,7 +77,7 @@ export async function saveTestnets(
     }
     if (existsSync(path)) throw isTaken(path)
     await rename(draft, path)
-    return manifest
+    return height
   } catch (error) {
     if (signal.aborted) throw new LocalError('interrupted', 'interrupted, and nothing was saved', 'run it again')
     const { code, message } = error as NodeJS.ErrnoException
@@ -132,6 +117,10 @@ async function checkSave({ name, record, standing }: LocalTestnet, path: string)
   await access(dirname(path), constants.W_OK).catch(({ code }) => {
     throw new LocalError('refused', `${path} cannot be written (${code})`, 'name a file in a folder of yours')
   })
+}
+
+function refuseLink(path: string): never {
+  throw new LocalError('refused', `${path} is a symbolic link, which is not saved`, 'put a copy in its place')
 }
 
 const isTaken = (path: string): LocalError =>
@@ -179,22 +168,17 @@ function settledBlock(statuses: readonly NodeStatus[]): BlockRef {
 }
 
 async function whileHalted(folder: string, nodes: readonly string[], work: () => Promise<void>): Promise<void> {
-  const halt = (forMs = HALT.lastsMs) =>
+  const halt = (forMs = HOLD_LASTS_MS) =>
     Promise.all(nodes.map(node => controlNode(folder, node, 'halt', { until: Date.now() + forMs, byHand: true })))
   try {
     // The first nodes must stay down while the last ones still shut down.
-    await halt(HALT.lastsMs + stopGraceMs(readRecord(folder)?.nodes))
+    await halt(HOLD_LASTS_MS + stopGraceMs(readRecord(folder)?.nodes))
     await halt()
-    const over = new AbortController()
-    const working = work()
-    working.catch(() => {}).finally(() => over.abort())
-    do {
-      await pause(HALT.renewMs, over.signal)
+    await whileRenewing(async () => {
       // Its files have then changed during the copy.
       if ((await halt()).some(({ pid }) => pid !== null))
         throw new LocalError('refused', 'a node was started while its data were copied', 'run it again')
-    } while (!over.signal.aborted)
-    await working
+    }, work)
   } finally {
     await Promise.all(nodes.map(node => controlNode(folder, node, 'revive')))
   }

@@ -2,6 +2,7 @@
 
 import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/conditions.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import type { ThreadDump } from '../../api/thread-dump.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { JournalSink } from '../../chaos/journal/entries.ts'
@@ -41,6 +42,8 @@ export interface RecordedEnd {
   readonly record: RunRecord
   /** The journal of an earlier runner. */
   readonly journal?: string
+  /** Returns what the threads of the nodes are doing, if the verdict is about a hang. Absent after a lost runner. */
+  readonly threads?: (verdict: Verdict, signal: AbortSignal) => Promise<readonly ThreadDump[]>
   /** Whether to leave no folder. */
   readonly isVerdictOnly?: boolean
 }

@@ -14,6 +14,7 @@ import { recordExperiment } from '../../chaos/runner/chains/run.ts'
 import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'
+import { takeThreadDumps } from '../../chaos/runner/thread-dumps.ts'
 import type { ChaosTarget, Commands } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
@@ -237,7 +238,7 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
       if (record)
         await persistently(READ_WITHIN_MS, signal, () => deleteCommandPods(parts.api, parts.writer, parts.name, signal))
       const opened = await openRun(parts, AbortSignal.any([signal, stop]))
-      last = await conclude(stored, opened.run, { record: await recordRun(opened, parts) }, parts)
+      last = await conclude(stored, opened.run, await recordRun(opened, parts), parts)
     }
   } catch (error) {
     last = statusOfRefusal(error, stop)
@@ -345,7 +346,7 @@ async function cleanUp(
 async function recordRun(
   { run, experiment, testnet, ...opened }: Awaited<ReturnType<typeof openRun>>,
   parts: RunParts,
-): Promise<RunRecord> {
+): Promise<RecordedEnd> {
   const { api, images = [], meters, status, storage, state, stop, signal } = parts
   const { namespace = '' } = parts.name
   const { given } = opened.chains[0]!
@@ -394,7 +395,9 @@ async function recordRun(
     },
   }).finally(() => commandPods.close())
   await parts.orLeave(storage.flush(signal))
-  return record
+  const targets = chains.map(({ target }) => target)
+  // A runner does not know whether somebody will delete the testnet.
+  return { record, threads: (verdict, inTime) => takeThreadDumps(targets, verdict, { mayEnd: false }, inTime) }
 }
 
 /** Finds the pods of one testnet, and chooses its injector. @throws UnsupportedError */

@@ -10,12 +10,12 @@ import { SERIES_LABEL, VALUES_ANNOTATION } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { type KeptResult, STORE_RESTART_MS } from '../../operator/results/protocol.ts'
 import { readStoredJournal } from '../../operator/runner/journal-storage.ts'
-import { readRunFolder, readShortJournal, recordFiles, runFiles } from '../run-folder/files.ts'
+import { type FailureScene, readRunFolder, readShortJournal, recordFiles, runFiles } from '../run-folder/files.ts'
 import { pruneRunFolders } from '../run-folder/store.ts'
 import type { Cluster } from './connect.ts'
 import { ResultReader } from './result-reader.ts'
 
-export interface FetchedRun {
+export interface FetchedRun extends Pick<FailureScene, 'threads'> {
   readonly record: RunRecord
   readonly journal?: string | undefined
   readonly logs: readonly LogLine[]
@@ -41,15 +41,16 @@ export async function fetchRecord(
     const kept = await reader.find(status.record, signal)
     if (runsFolder) mkdirSync(runsFolder, { recursive: true, mode: 0o700 })
     draft = mkdtempSync(join(runsFolder ?? tmpdir(), '.trellis-fetch-'))
-    const wanted = kept.parts.filter(part => runsFolder || recordFiles.includes(part) || part === runFiles.logs)
+    const evidence = [...recordFiles, runFiles.logs, runFiles.threads]
+    const wanted = kept.parts.filter(part => runsFolder || evidence.includes(part))
     await reader.download({ ...kept, parts: wanted }, draft, signal)
-    const { record, logs = [] } = readRunFolder(draft)
+    const { record, logs = [], threads } = readRunFolder(draft)
     if (!record) return { none: `${kept.id} has no ${runFiles.journal}` }
-    if (!runsFolder) return { record, logs, journal: readShortJournal(draft) }
+    if (!runsFolder) return { record, logs, threads, journal: readShortJournal(draft) }
     const folder = join(runsFolder, kept.id)
     if (!existsSync(folder)) renameSync(draft, folder)
     pruneRunFolders(runsFolder, folder, Date.now())
-    return { record, logs, folder }
+    return { record, logs, threads, folder }
   } catch (error) {
     signal.throwIfAborted()
     return (await fromConfigMaps(cluster, over, signal)) ?? { none: (error as Error).message }

@@ -117,7 +117,11 @@ export async function readRecording(
   return { reported: verdict, seconds, whyNoRecord: found.none, logs: () => podLogsOfRun(cluster, over) }
 }
 
-function withStatus({ record, journal, logs, folder }: FetchedRun, over: StoredExperiment, progress: StepListener) {
+function withStatus(
+  { record, journal, logs, threads = [], folder }: FetchedRun,
+  over: StoredExperiment,
+  progress: StepListener,
+) {
   if (over.status?.evidence) progress.line(over.status.evidence)
   // An aborted run cannot pass, but it may have failed: conflicting finality always counts.
   const isAborted = over.status?.phase === 'Aborted' && record.aborted !== null
@@ -127,6 +131,7 @@ function withStatus({ record, journal, logs, folder }: FetchedRun, over: StoredE
     folder,
     reported: isAborted ? undefined : resultInStatus(over).verdict,
     logs: async () => logs,
+    threads: async () => threads,
   }
 }
 

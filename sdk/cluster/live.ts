@@ -45,7 +45,8 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
       const stored = await fetchRecord(cluster, found, signal)
       if ('none' in stored) throw new Error(stored.none)
       const verdict = judge(stored.record)
-      return { record: stored.record, verdict, logs: verdict.result === 'passed' ? undefined : stored.logs }
+      const { record, logs, threads } = stored
+      return { record, verdict, threads, logs: verdict.result === 'passed' ? undefined : logs }
     },
     feed: emit => clusterFeed(cluster, env, emit),
     peers: (testnet, node, signal) => operator.peers({ namespace, name: testnetNameOf(testnet) }, node.name, signal),

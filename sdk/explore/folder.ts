@@ -9,6 +9,7 @@ import { findSummary } from '../../chaos/report/search-text.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { UsageError } from '../errors.ts'
 import { PROGRAM } from '../program-names.ts'
+import { dropSpareFailureData, keepFailureData, releaseFailureData } from '../run-folder/failure-data.ts'
 import { runFiles, writeEvidence, writeRecording } from '../run-folder/files.ts'
 import { type Origins, withPaths, wordFrom } from '../run-folder/paths.ts'
 import { numberedSecrets, RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
@@ -47,6 +48,9 @@ export class SearchFolder {
   #names: readonly string[] = []
   /** The runs whose folders still lack their logs, by the name of the folder. */
   readonly #withoutLogs = new Map<string, TrialRun>()
+  /** The data of all trials that have failed. Only those that a folder names outlast the search. */
+  readonly #dataFiles = new Set<string>()
+  readonly #dataOfFolders = new Map<string, string>()
   #writing: Promise<void> = Promise.resolve()
 
   constructor(path: string, subject: SearchSubject, settings: CommonSettings, origins: Origins) {
@@ -107,12 +111,21 @@ export class SearchFolder {
     this.#write(`${SEARCH_STATE_FILE}.new`, JSON.stringify(stored))
     renameSync(join(this.#path, `${SEARCH_STATE_FILE}.new`), join(this.#path, SEARCH_STATE_FILE))
     const names = failuresIn(state)
-    for (const name of this.#names) if (!names.includes(name)) this.#remove(name)
+    for (const name of this.#names) if (!names.includes(name)) this.#removeFolder(name)
     this.#names = names
   }
 
+  /** Takes over the data that a trial has saved. */
+  adoptData({ dataFile }: TrialRun): void {
+    if (dataFile) this.#dataFiles.add(dataFile)
+  }
+
   /** Writes the folder of a run that failed. Its logs follow in the background, so that the search does not wait for them. */
-  saveRun(name: string, run: TrialRun): void {
+  saveRun(name: string, given: TrialRun): void {
+    this.#releaseData(name)
+    const dataFile = given.dataFile && keepFailureData(given.dataFile) ? given.dataFile : undefined
+    if (dataFile) this.#dataOfFolders.set(name, dataFile)
+    const run = { ...given, dataFile }
     const { candidate } = run
     const here = resolve(this.#path, name)
     const safe = new RunSecrets(candidate, this.#settings.simulated ? [] : [secretSeedOf(candidate.testnet)]).documents(
@@ -130,13 +143,14 @@ export class SearchFolder {
       if (logs?.length && isCurrent()) writeEvidence(here, { ...run, logs })
       if (this.#withoutLogs.get(name) === run) this.#withoutLogs.delete(name)
     })
-    // `completed` throws it.
+    // `close` throws it.
     this.#writing.catch(() => {})
   }
 
-  /** Resolves when all folders have their logs. @throws the system's error */
-  completed(): Promise<void> {
-    return this.#writing
+  /** Deletes the data that no folder names, and resolves when all folders have their logs. @throws the system's error */
+  async close(): Promise<void> {
+    this.#dataFiles.forEach(dropSpareFailureData)
+    await this.#writing
   }
 
   readonly placeOf: PlaceOfFailure = name => ({
@@ -159,6 +173,18 @@ export class SearchFolder {
     const file = join(this.#path, name)
     mkdirSync(dirname(file), { recursive: true })
     writeFileSync(file, text)
+  }
+
+  #removeFolder(name: string): void {
+    for (const folder of this.#dataOfFolders.keys()) if (`${folder}/`.startsWith(`${name}/`)) this.#releaseData(folder)
+    this.#remove(name)
+  }
+
+  /** Notes that the folder names its data no more. Another folder may be of the same run. */
+  #releaseData(name: string): void {
+    const file = this.#dataOfFolders.get(name)
+    this.#dataOfFolders.delete(name)
+    if (file && !this.#dataOfFolders.values().some(other => other === file)) releaseFailureData(file)
   }
 
   #remove(name: string): void {

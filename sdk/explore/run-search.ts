@@ -17,7 +17,7 @@ import { gapNames } from '../../chaos/verdict/gaps.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { savedPart, whyOtherChain } from '../../local/saved/manifest.ts'
+import { savedPart, savedPlaceText, whyOtherChain } from '../../local/saved/manifest.ts'
 import { canAt, chosenWorld } from '../../testnet/abilities.ts'
 import { placements } from '../../testnet/expand.ts'
 import { hasFixedSubnets } from '../../testnet/images.ts'
@@ -139,6 +139,7 @@ async function searchInFolder(
       const result = { ...untimed, tookMs: Math.round(performance.now() - startedAt) }
       end(performance.now(), wasOverloaded(result.verdict))
       limit.concurrency = jobs()
+      folder.adoptData(result)
       noteRun(result)
       return result
     })
@@ -206,7 +207,7 @@ async function searchInFolder(
     ended.abort()
     if (running.size > 0 && !settings.simulated) progress.update('taking the testnets down')
     while (running.size > 0) await Promise.all(running)
-    await folder.completed().finally(() => trials.close())
+    await folder.close().finally(() => trials.close())
   }
   save()
   return reportOf(state, {
@@ -239,7 +240,7 @@ async function withSavedChain(
   }
   const why = whyUnlikeSaved(testnet)
   if (why) throw new UsageError(`${saved.path}: ${why}`, 'save this testnet, or leave out --from')
-  progress.line(`each run continues from height ${saved.manifest.height} of ${saved.path}`)
+  progress.line(`each run continues from ${savedPlaceText(saved.manifest, saved.path)}`)
   return candidate => {
     const expanded = expandWritten(candidate.testnet)
     return typeof expanded === 'string' ? expanded : (whyUnlikeSaved(expanded.testnet) ?? check(candidate))

@@ -106,9 +106,9 @@ export function realTrials({ cluster, from }: CommonSettings, origins: Origins):
         reached.hasStarted = true
         asking =
           onState && setInterval(() => host.call('trialState', null, signal).then(onState, () => {}), STATE_EVERY_MS)
-        const { record, journal, verdict, logs } = await host.call('trial', { experiment, endsBy }, signal)
+        const { record, logs, ...evidence } = await host.call('trial', { experiment, endsBy }, signal)
         if (record?.steady) reached.hasBeenSteady = true
-        return { candidate, verdict, journal, ...(record && { record }), readLogs: async () => logs }
+        return { candidate, ...evidence, ...(record && { record }), readLogs: async () => logs }
       } catch (error) {
         signal.throwIfAborted()
         if (!(error instanceof TrellisError)) throw error

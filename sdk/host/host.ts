@@ -8,7 +8,6 @@ import { stringify } from 'yaml'
 import type { LogLine } from '../../api/log-line.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { SearchReport } from '../../api/search.ts'
-import { testnetsIn } from '../../api/several-testnets.ts'
 import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
@@ -32,11 +31,10 @@ import { openSavedIfNamed } from '../local/saved.ts'
 import { resolveWritten } from '../local/selections.ts'
 import { PROGRAM } from '../program-names.ts'
 import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
-import { assertAble } from '../refusals.ts'
+import { assertAble, assertFreeNames } from '../refusals.ts'
 import { type EndedRun, run, worseOf } from '../run.ts'
-import { readRunLogs, runFiles } from '../run-folder/files.ts'
+import { readRunLogs, readRunScene, runFiles, shownScene } from '../run-folder/files.ts'
 import type { KeptEvidence } from '../run-folder/keeper.ts'
-import { rootOfRunFolders } from '../run-folder/store.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { FunctionWorkload } from './function-workload.ts'
 import { checkArguments, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
@@ -97,7 +95,7 @@ export class LibraryHost implements Handlers {
     const own = cluster ? seeded : await resolveWritten(seeded, file)
     this.#testnet = own.testnet
     this.#runner = this.#driver = await openDriver(options, own.written, this.#ownRoot)
-    for (const { metadata } of testnetsIn(own.testnet)) await assertFreeName(this.#driver, metadata.name)
+    await assertFreeNames(this.#driver, own.testnet, () => 'take it down, use `attach`, or leave out `name`')
     const timeoutMs = within === undefined ? undefined : milliseconds(within)
     const lifetime = keep === 'always' ? 'detached' : 'temporary'
     const started = await this.#driver.up({ ...own, file, from, timeoutMs, lifetime }, silent, signal)
@@ -167,9 +165,10 @@ export class LibraryHost implements Handlers {
         isHealed: this.#trialState.isHealed || phase === 'observe',
       }
     }
-    const request = { ...readSingleRun(input, this.#writtenName), needsFolder: () => false, endsBy, onProgress }
-    const { record, journal, verdict, readLogs } = await this.#run(request, signal)
-    return { record, journal, verdict, logs: verdict.result === 'failed' ? await readLogs() : [] }
+    const terms = { needsFolder: () => false, isTrial: true, endsTestnet: true, endsBy, onProgress }
+    const ended = await this.#run({ ...readSingleRun(input, this.#writtenName), ...terms }, signal)
+    const { record, journal, verdict, threads, dataFile, readLogs } = ended
+    return { record, journal, verdict, threads, dataFile, logs: verdict.result === 'failed' ? await readLogs() : [] }
   }
 
   async trialState() {
@@ -211,8 +210,10 @@ export class LibraryHost implements Handlers {
   }
 
   async reports({ record, verdict, folder }: Request<'reports'>): Promise<ReturnType<HostCalls['reports']>> {
+    const logs = folder === undefined ? [] : readRunLogs(folder)
+    const scene = folder === undefined ? {} : readRunScene(folder)
     return {
-      report: record && verdictHtml(record, verdict, folder === undefined ? [] : readRunLogs(folder)),
+      report: record && verdictHtml(record, verdict, logs, shownScene(scene)),
       junit: verdictJunit(verdict, secondsOf(record?.phases ?? [])),
     }
   }
@@ -305,7 +306,7 @@ export class LibraryHost implements Handlers {
   }
 
   #judged(
-    { record, verdict, folder, logs }: KeptEvidence,
+    { record, verdict, folder, logs, ...scene }: KeptEvidence,
     signal: AbortSignal,
     experiment?: ExperimentFile,
   ): JudgedRun {
@@ -315,7 +316,7 @@ export class LibraryHost implements Handlers {
       record,
       verdict,
       folder,
-      text: verdictText(verdict, { color: false, record, logs, folder, report }),
+      text: verdictText(verdict, { color: false, record, logs, folder, report, ...shownScene(scene) }),
     }
     if (!experiment) return judged
     const { metadata, spec: written } = experiment.written
@@ -336,21 +337,10 @@ async function openDriver(
   root?: string,
 ): Promise<Driver> {
   const { env } = process
-  if (!choice) return localDriver(root ? { ...env, TRELLIS_HOME: root, TRELLIS_RUNS: rootOfRunFolders(env) } : env)
+  if (!choice) return localDriver(env, root)
   const { connect } = await import('../cluster/connect.ts')
   const { clusterDriver } = await import('../cluster/driver.ts')
   return clusterDriver(connect(choice === true ? {} : choice, PROGRAM, env).withNamespaceOf(document), { env })
-}
-
-/** A testnet that exists must not be changed, and deleted at the end. */
-async function assertFreeName(driver: Driver, name: string): Promise<void> {
-  try {
-    await driver.reports(name)
-  } catch (error) {
-    if (describeFailure(error).code === 'not-found') return
-    throw error
-  }
-  throw new UsageError(`testnet ${name} already exists`, 'take it down, use `attach`, or leave out `name`')
 }
 
 const withRandomSuffix = (name: string): string =>

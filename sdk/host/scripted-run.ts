@@ -30,7 +30,7 @@ const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limi
 type WrittenFault = Partial<FaultSpec> & { readonly name: string }
 
 export type SingleRun = ReturnType<typeof readSingleRun> &
-  Pick<RunRequest, 'script' | 'repeatedBy' | 'needsFolder' | 'endsBy' | 'onProgress'>
+  Pick<RunRequest, 'script' | 'repeatedBy' | 'needsFolder' | 'isTrial' | 'endsTestnet' | 'endsBy' | 'onProgress'>
 
 interface ScriptExecutor {
   readonly testnet: Testnet

@@ -2,6 +2,7 @@
 
 import type { LogLine } from '../../api/log-line.ts'
 import type { SearchReport } from '../../api/search.ts'
+import type { ThreadDump } from '../../api/thread-dump.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import type {
@@ -54,11 +55,13 @@ export interface HostCalls {
   exchange(request: WorkloadNews & { workload: number }): WorkloadState
   /** Returns how many faults of the running trial have begun, and whether its network has healed from the last one. */
   trialState(request: null): { readonly faults: number; readonly isHealed: boolean }
-  /** A run of a search, which keeps the evidence itself. A failed one has its logs. */
-  trial(request: {
-    experiment: HostInput
-    endsBy: number | undefined
-  }): Pick<JudgedRun, 'record' | 'verdict'> & { logs: readonly LogLine[]; journal: string | undefined }
+  /** A run of a search, which keeps the evidence itself. A failed one has its logs and its scene. */
+  trial(request: { experiment: HostInput; endsBy: number | undefined }): Pick<JudgedRun, 'record' | 'verdict'> & {
+    logs: readonly LogLine[]
+    journal: string | undefined
+    threads: readonly ThreadDump[] | undefined
+    dataFile: string | undefined
+  }
   inject(request: {
     script: number
     settings: ScriptSettings

@@ -30,6 +30,7 @@ import { previewTestnet, type TestnetPreview } from '../model/testnet-preview.ts
 import { serviceConditions, summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import type { WithNotes } from '../model/with-notes.ts'
 import { assertAble } from '../refusals.ts'
+import { failureStoreOf } from '../run-folder/failure-data.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
 import { abortHere, busyTestnets } from './abort.ts'
 import { localAccess } from './access.ts'
@@ -38,7 +39,9 @@ import { localLogs, SUPERVISOR } from './logs.ts'
 import { planHere, recordHere, requireRunning } from './run.ts'
 import { startedWith, upHere } from './up-all.ts'
 
-export function localDriver(env: NodeJS.ProcessEnv): Driver {
+/** With `ownRoot`, the testnets have that state root. What their runs leave still goes to the usual places. */
+export function localDriver(given: NodeJS.ProcessEnv, ownRoot?: string): Driver {
+  const env = ownRoot ? { ...given, TRELLIS_HOME: ownRoot, TRELLIS_RUNS: rootOfRunFolders(given) } : given
   const root = rootOfStateFolders(env)
   /** The state roots of the private testnets that this driver has started, by name. */
   const privateRoots = new Map<string, string>()
@@ -53,7 +56,13 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     },
     plan: async request => planHere(request, env),
     record: (request, progress, signal) =>
-      recordHere(privateRoots.get(request.testnet.metadata.name) ?? root, request, progress, signal),
+      recordHere(
+        privateRoots.get(request.testnet.metadata.name) ?? root,
+        failureStoreOf(given),
+        request,
+        progress,
+        signal,
+      ),
     abort: (name, _onProgress, signal) => abortHere(root, name, signal),
     experiments: async () =>
       busyTestnets(root).map(({ name, folder, claim }) =>
@@ -108,8 +117,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       const all = startedWith(root, chooseTestnet(root, name))
       for (const testnet of all) assertAbleHere('save', testnet)
       const { saveTestnets } = await import('../../local/saved/save.ts')
-      const { height } = await saveTestnets(all, path, onProgress, signal)
-      return { height }
+      return { height: await saveTestnets(all, path, onProgress, signal) }
     },
     close: () => {},
   }

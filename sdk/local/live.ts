@@ -40,8 +40,8 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
       const last = pastRuns(rootOfRunFolders(env)).find(
         ({ verdict }) => verdict?.testnet.split(', ').includes(testnet) && verdict.experiment === experiment,
       )
-      const { record, verdict, logs } = last ? readRunFolder(last.folder) : {}
-      if (record && verdict) return { record, verdict, logs }
+      const { record, verdict, logs, threads } = last ? readRunFolder(last.folder) : {}
+      if (record && verdict) return { record, verdict, logs, threads }
       throw new Error('no folder has its record; `trellis chaos list` shows the runs that are kept')
     },
     browsers: browserAccess(root),

@@ -11,6 +11,7 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { recordExperiment } from '../../chaos/runner/chains/run.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'
+import { takeThreadDumps } from '../../chaos/runner/thread-dumps.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
@@ -34,9 +35,11 @@ import { assertNoNamespace } from '../documents.ts'
 import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
+import { type FailureStore, pruneFailureData } from '../run-folder/failure-data.ts'
 import { bridgeCommandsHere, variablesOfChains } from './bridges.ts'
 import { localCommands } from './commands.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
+import { saveFailedTestnets } from './failure-data.ts'
 import { logsOfRun } from './logs.ts'
 import { withPrograms } from './programs.ts'
 
@@ -79,16 +82,19 @@ export function planHere({ document, file, on }: PlanRequest, env: NodeJS.Proces
  * UsageError, depending on `whenBusy`; undefined when the signal aborts the wait.
  */
 async function acquireTestnet(
-  { name, folder }: LocalTestnet,
-  { metadata, spec }: ChaosExperiment,
+  testnet: LocalTestnet,
+  experiment: ChaosExperiment,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<(() => void) | undefined> {
-  if (spec.whenBusy === 'queue') {
-    const onWait = ({ experiment, pid }: ExperimentClaim): void =>
-      progress.line(`waiting for ${experiment} (process ${pid}), which already runs on ${name}`)
-    return await queueForTestnet(folder, metadata.name, onWait, signal)
-  }
+  if (experiment.spec.whenBusy !== 'queue') return claimNow(testnet, experiment)
+  const onWait = ({ experiment: other, pid }: ExperimentClaim): void =>
+    progress.line(`waiting for ${other} (process ${pid}), which already runs on ${testnet.name}`)
+  return await queueForTestnet(testnet.folder, experiment.metadata.name, onWait, signal)
+}
+
+/** Claims the testnet and returns the function that releases it. @throws UsageError while another experiment runs there */
+function claimNow({ name, folder }: LocalTestnet, { metadata }: ChaosExperiment): () => void {
   const got = claimTestnet(folder, metadata.name)
   if ('release' in got) return got.release
   const { experiment, pid } = got.heldBy
@@ -139,11 +145,13 @@ async function targetOf(
 /** Runs the experiment on its testnets, which stay claimed until the recording is closed. @throws PreflightFailed, UsageError */
 export async function recordHere(
   root: string,
+  failures: FailureStore,
   request: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<Recording> {
   const names = testnetsIn(request.testnet).map(({ metadata }) => metadata.name)
+  pruneFailureData(failures, Date.now())
   const claims = new DisposableStack()
   try {
     // In one order for all runs, so that no two wait for each other.
@@ -154,11 +162,28 @@ export async function recordHere(
     signal.throwIfAborted()
     // They may have changed while the run waited for its turn.
     const all = names.map(name => requireRunning(root, name))
-    const record = await recordOnClaimed(all, request, progress, signal)
+    const { record, targets } = await recordOnClaimed(all, request, progress, signal)
     const records = testnetsIn(record)
     const readers = all.map((each, index) => logsOfRun(each.folder, each.record, records[index]!))
     const logs = async () => joinLogs(names, await Promise.all(readers.map(read => read())))
-    return { record, logs, close: () => claims.dispose() }
+    const stop = request.force ?? signal
+    // A check of the library's user can fail a run later, when another one may have the testnet.
+    const whileClaimed = async <T>(work: () => Promise<T>): Promise<T> => {
+      const again = new DisposableStack()
+      try {
+        if (claims.disposed) for (const each of all) again.defer(claimNow(each, request.experiment))
+        return await work()
+      } finally {
+        again.dispose()
+      }
+    }
+    return {
+      record,
+      logs,
+      saveData: () => whileClaimed(() => saveFailedTestnets(all, failures, request, progress, stop)),
+      threads: verdict => takeThreadDumps(targets, verdict, { mayEnd: request.endsTestnet === true }, stop),
+      close: () => claims.dispose(),
+    }
   } catch (error) {
     claims.dispose()
     throw error
@@ -170,7 +195,7 @@ async function recordOnClaimed(
   { testnet, experiment, script, ownWorkload, endsBy, showsGaps, onProgress, openJournal }: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
-): Promise<RunRecord> {
+): Promise<{ record: RunRecord; targets: ChaosTarget[] }> {
   const { file } = all[0]!.record
   const running = joinTestnets(all.map(({ record }) => withoutOthers(record.testnet as Testnet)))
   // A chain gets the variables of the others, and a service may log its outputs, which may be secret.
@@ -194,7 +219,7 @@ async function recordOnClaimed(
   const secrets = [...all.flatMap(secretsOf), ...(variables?.secrets ?? [])]
   const journal = openJournal?.({ secrets, testnetFolder: dirname(file) })
   if (journal?.paths) for (const { folder } of all) listRun(folder, journal.paths)
-  return await recordExperiment({
+  const record = await recordExperiment({
     chains,
     bridges: variables && { routes, variablesAt: variables.at },
     script: script && {
@@ -212,4 +237,5 @@ async function recordOnClaimed(
         if (state === 'active' || state === 'over') script?.report(name, { isOver: state === 'over', picked })
     },
   })
+  return { record, targets: chains.map(({ target }) => target) }
 }

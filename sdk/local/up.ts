@@ -9,7 +9,8 @@ import { askNodes } from '../../local/ask-nodes.ts'
 import { LocalError } from '../../local/errors.ts'
 import { type ProvisionedTestnet, type ProvisionOptions, provision } from '../../local/provision.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
-import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
+import { hasAttachedNodes, restoresFailure, type TestnetRecord } from '../../local/record.ts'
+import { savedPlaceText } from '../../local/saved/manifest.ts'
 import { discardUnused, targetsFile } from '../../local/state-folder.ts'
 import { supervisorGraceMs } from '../../local/stop-testnet.ts'
 import { SupervisorProcess } from '../../local/supervisor-process.ts'
@@ -61,7 +62,7 @@ export async function upOne(
   }
   const provisioned = await provision({ root: request.root, ...options }, text => progress.line(text))
   if (provisioned.resumed) progress.line(`${name} continues from the data in ${provisioned.folder}`)
-  if (from) progress.line(`${name} continues from height ${from.manifest.height} of ${shownPath(from.path)}`)
+  if (from) progress.line(`${name} continues from ${savedPlaceText(from.manifest, shownPath(from.path))}`)
   return startSupervisor(request.root, provisioned, request, progress, signal)
 }
 
@@ -86,7 +87,7 @@ function startSupervisor(
   }
   let wasReady = false
   // A client that cannot begin a new chain has a mistake in its file, and the others may wait for it in vain.
-  const needsAllNodes = !allowsFailedNodes || (runsClients(testnet.spec) && !resumed)
+  const needsAllNodes = !allowsFailedNodes || (runsClients(testnet.spec) && !resumed && !restoresFailure(record))
   const supervisor = new SupervisorProcess(
     { root, name, readyTimeoutMs: timeoutMs, needsAllNodes, lifetime },
     now => {

@@ -6,14 +6,18 @@ import { Document, isCollection, visit } from 'yaml'
 import { z } from 'zod'
 import { formatLog, type LogLine, parseLog } from '../../api/log-line.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
+import type { ThreadDump } from '../../api/thread-dump.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
+import type { ShownScene } from '../../chaos/report/scene.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
+import { PROGRAM } from '../program-names.ts'
 import { readRun, writeRun } from '../recorded-run.ts'
+import { shellLine } from '../shell-line.ts'
 
 export const runFiles = {
   testnet: 'testnet.yaml',
@@ -22,6 +26,9 @@ export const runFiles = {
   /** A very large find has this in place of a journal. */
   record: 'run.json',
   logs: 'logs',
+  threads: 'threads',
+  /** It has the path of the file with the data of the nodes. */
+  dataPath: 'data-path.txt',
   report: 'report.html',
   text: 'verdict.txt',
   verdict: 'verdict.json',
@@ -42,7 +49,20 @@ export interface RunEvidence {
   readonly journal?: string | undefined
   /** The lines of all nodes. A run that has passed has them only on request. */
   readonly logs?: readonly LogLine[] | undefined
+  /** What the threads of the nodes were doing after a hang. */
+  readonly threads?: readonly ThreadDump[] | undefined
+  /** The absolute path of the testnet that was saved at a failure (failure-data.ts). */
+  readonly dataFile?: string | undefined
 }
+
+/** What a failure keeps of the nodes besides their logs. */
+export type FailureScene = Pick<RunEvidence, 'threads' | 'dataFile'>
+
+/** Returns the scene for a report. `command` writes a command of Trellis with these words. */
+export const shownScene = (
+  { threads, dataFile }: FailureScene,
+  command = (...words: string[]): string => shellLine(PROGRAM, ...words),
+): ShownScene => ({ threads, restore: dataFile && command('up', '--from', dataFile) })
 
 /** Writes the files that were run and the journal, which are known before the judge begins. @throws the system's error */
 export function writeRecording(folder: string, documents: Candidate, { record, journal }: Partial<RunEvidence>): void {
@@ -53,22 +73,39 @@ export function writeRecording(folder: string, documents: Candidate, { record, j
   else if (record) writeRun(join(folder, runFiles.record), record)
 }
 
-/** Writes the logs, the report and the verdict. A folder is complete when it has verdict.json. @throws the system's error */
-export function writeEvidence(folder: string, { verdict, record, logs = [] }: RunEvidence): void {
+/** Writes the logs, the scene, the report and the verdict. A folder is complete when it has verdict.json. @throws the system's error */
+export function writeEvidence(folder: string, evidence: RunEvidence): void {
+  const { verdict, record, logs = [], threads = [], dataFile } = evidence
+  const scene = shownScene(evidence)
   try {
     writeLogs(folder, logs)
-    if (record) writeFileSync(join(folder, runFiles.report), verdictHtml(record, verdict, logs))
+    if (threads.length > 0) mkdirSync(join(folder, runFiles.threads), { recursive: true })
+    for (const { node, text } of threads) writeFileSync(join(folder, runFiles.threads, fileOfNode(node, '.txt')), text)
+    if (dataFile) writeFileSync(join(folder, runFiles.dataPath), `${dataFile}\n`)
+    if (record) writeFileSync(join(folder, runFiles.report), verdictHtml(record, verdict, logs, scene))
   } finally {
-    writeFileSync(join(folder, runFiles.text), verdictText(verdict, { color: false, verbose: true, record, logs }))
+    writeFileSync(
+      join(folder, runFiles.text),
+      verdictText(verdict, { color: false, verbose: true, record, logs, ...scene }),
+    )
     writeFileSync(join(folder, runFiles.verdict), verdictJson(verdict))
   }
 }
 
-/** Writes one file for each node. That of `hub/validator-0`, a node of another testnet, is `hub+validator-0.log`. @throws the system's error */
+/** The file of `hub/validator-0`, a node of another testnet, begins with `hub+validator-0`. */
+const fileOfNode = (node: string, ending: string): string => `${node.replaceAll('/', '+')}${ending}`
+
+/** Returns the text of each node in a folder, which need not exist. */
+const readNodeFiles = (folder: string, ending: string): { node: string; text: string }[] =>
+  (existsSync(folder) ? readdirSync(folder) : [])
+    .filter(file => file.endsWith(ending))
+    .map(file => ({ node: basename(file, ending).replace('+', '/'), text: readFileSync(join(folder, file), 'utf8') }))
+
+/** Writes one file for each node. @throws the system's error */
 export function writeLogs(folder: string, logs: readonly LogLine[]): void {
   if (logs.length > 0) mkdirSync(join(folder, runFiles.logs), { recursive: true })
   for (const [node, lines] of Map.groupBy(logs, ({ node }) => node))
-    writeFileSync(join(folder, runFiles.logs, `${node.replaceAll('/', '+')}.log`), formatLog(lines))
+    writeFileSync(join(folder, runFiles.logs, fileOfNode(node, '.log')), formatLog(lines))
 }
 
 /** The fields by which runs are listed and pruned. */
@@ -93,11 +130,17 @@ export function readRunVerdict(folder: string): Verdict | undefined {
 
 /** Returns the lines of all nodes in a folder, merged by time. */
 export function readRunLogs(folder: string): LogLine[] {
-  const logs = join(folder, runFiles.logs)
-  return (existsSync(logs) ? readdirSync(logs) : [])
-    .filter(file => file.endsWith('.log'))
-    .flatMap(file => parseLog(readFileSync(join(logs, file), 'utf8'), basename(file, '.log').replace('+', '/')))
+  return readNodeFiles(join(folder, runFiles.logs), '.log')
+    .flatMap(({ node, text }) => parseLog(text, node))
     .sort((a, b) => a.at - b.at)
+}
+
+/** Returns the scene in a folder. It names the data of the nodes only as long as those exist. */
+export function readRunScene(folder: string): FailureScene {
+  const threads = readNodeFiles(join(folder, runFiles.threads), '.txt')
+  const pathFile = join(folder, runFiles.dataPath)
+  const dataFile = existsSync(pathFile) ? readFileSync(pathFile, 'utf8').trim() : ''
+  return { ...(threads.length > 0 && { threads }), ...(existsSync(dataFile) && { dataFile }) }
 }
 
 /** Returns the journal in a folder, unless it is too long to pass on as text. @throws the system's error */
@@ -114,6 +157,7 @@ export function readRunFolder(folder: string): Partial<RunEvidence> {
     ...(verdict && { verdict }),
     record: record ? readRun(record) : undefined,
     logs: readRunLogs(folder),
+    ...readRunScene(folder),
   }
 }
 

@@ -1,4 +1,4 @@
-// Keeps the evidence of one run: it removes the secrets, collects the logs, and fills the run's folder.
+// Keeps the evidence of one run: it removes the secrets, collects the logs and the scene of a failure, and fills the run's folder.
 
 import { appendFileSync, closeSync, openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,7 +13,15 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { RunPaths } from '../../local/runs.ts'
 import { shipsScripts } from '../../testnet/images.ts'
 import type { Recording, RunOrigin, RunRequest, StepListener } from '../driver.ts'
-import { type RunEvidence, readShortJournal, runFiles, writeEvidence, writeRecording } from './files.ts'
+import { describeFailure } from '../failure.ts'
+import {
+  type FailureScene,
+  type RunEvidence,
+  readShortJournal,
+  runFiles,
+  writeEvidence,
+  writeRecording,
+} from './files.ts'
 import { withPaths, wordFrom } from './paths.ts'
 import { keysOfTestnet, RunSecrets } from './secrets.ts'
 import { createRunFolder, pruneRunFolders } from './store.ts'
@@ -40,6 +48,7 @@ export class EvidenceKeeper {
   #isBegun = false
   #folder: string | undefined
   #logs: Promise<readonly LogLine[]> | undefined
+  #scene: Promise<FailureScene> | undefined
 
   constructor(root: string, request: RunRequest, progress: StepListener) {
     this.#root = root
@@ -146,26 +155,41 @@ export class EvidenceKeeper {
   async keep(judged: Verdict): Promise<KeptEvidence> {
     const { record } = this
     const verdict = this.#secrets?.recorded(judged) ?? judged
-    const { needsFolder, keepsLogs } = this.#request
+    const { needsFolder, keepsLogs, isTrial } = this.#request
     if (needsFolder?.(verdict)) this.begin()
+    if (verdict.result === 'failed' && (this.#isBegun || isTrial)) this.#scene ??= this.#takeScene(judged)
+    const scene = await this.#scene
     if (!this.#isBegun) {
       // A search keeps the journals of its finds itself.
       const journal = verdict.result === 'failed' ? this.#readJournal() : undefined
       this.discard()
-      return { record, verdict, journal }
+      return { record, verdict, journal, ...scene }
     }
     const logs = verdict.result !== 'passed' || keepsLogs ? await this.logs() : undefined
     const folder = this.#folder
-    if (!folder) return { record, verdict, logs }
-    this.#attempt(`${folder} is incomplete`, () => writeEvidence(folder, { record, verdict, logs }))
+    if (!folder) return { record, verdict, logs, ...scene }
+    this.#attempt(`${folder} is incomplete`, () => writeEvidence(folder, { record, verdict, logs, ...scene }))
     this.#attempt('older runs cannot be deleted', () => pruneRunFolders(this.#root, folder, Date.now()))
-    return { record, verdict, logs, folder }
+    return { record, verdict, logs, folder, ...scene }
   }
 
   /** Returns the lines of all nodes without secrets. They are read once. */
   logs(): Promise<readonly LogLine[]> {
     this.#logs ??= this.#readLogs()
     return this.#logs
+  }
+
+  /** The data come first, because they change. The threads come last, because a node may log them, and may end for that. */
+  async #takeScene(verdict: Verdict): Promise<FailureScene> {
+    const { saveData, threads } = this.#recording
+    const dataFile = await saveData?.().catch(error => {
+      const why = error.syscall || error.name === 'AbortError' ? error.message : describeFailure(error).problems[0]
+      this.#progress.line(`the data of the nodes were not saved: ${why}`)
+    })
+    if (threads) await this.logs()
+    const dumps = (await threads?.(verdict)) ?? []
+    const safe = dumps.map(({ node, text }) => ({ node, text: this.#secrets?.text(text) ?? text }))
+    return { ...(dataFile && { dataFile }), ...(safe.length > 0 && { threads: safe }) }
   }
 
   #readJournal(): string | undefined {

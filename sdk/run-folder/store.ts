@@ -28,12 +28,15 @@ export interface PastRun {
 export const rootOfRunFolders = (env: NodeJS.ProcessEnv): string =>
   env.TRELLIS_RUNS ? resolve(env.TRELLIS_RUNS) : join(rootOfStateFolders(env), '.runs')
 
+/** Returns the name for what a run leaves at this time. */
+export const runName = (experiment: string, now: number): string =>
+  `${new Date(now).toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-')}-${experiment}`
+
 /** Creates a folder that no other run has, and returns its path. @throws the system's error */
 export function createRunFolder(root: string, experiment: string, now: number): string {
   mkdirSync(root, { recursive: true, mode: 0o700 })
-  const time = new Date(now).toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-')
   for (let number = 1; ; number++) {
-    const folder = join(root, `${time}-${experiment}${number === 1 ? '' : `-${number}`}`)
+    const folder = join(root, `${runName(experiment, now)}${number === 1 ? '' : `-${number}`}`)
     try {
       mkdirSync(folder)
       return folder

@@ -27,6 +27,8 @@ test('reports proof at once', { timeout: 600_000 }, async () => {
   expect(finds[0]).toMatchObject({ finding: 'crash', of: 1 })
   expect(furtherRuns).toBe(0)
   expect(globSync('found/1-crash/logs/*.log', { cwd: cli.folder })).toHaveLength(2)
+  // The data of the find outlast the search, and no others do.
+  expect(globSync(join(cli.home, '.failures/*'))).toEqual([cli.read('found/1-crash/data-path.txt').trim()])
   expect(cli.read('found/1-crash/testnet.yaml')).toContain('../../chain/main.ts')
   expect(JSON.parse((await cli.run('status', '-o', 'json')).stdout)).toEqual([])
 })

@@ -186,7 +186,7 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
     expect(await shown()).toMatch(/^−[\d.]+ s · trunk: 4 nodes/m)
   })
 
-  test('the timeline opens at the crash, follows links and the chart, and can be filtered', async () => {
+  test('the timeline opens at the crash and its node, follows links and the chart, and can be filtered', async () => {
     const page = await chromium.open(pathToFileURL(join(folder, 'crash.html')).href)
     const inView = (rows = '.entry'): Promise<string[]> =>
       page.evaluate(`(() => {
@@ -201,6 +201,10 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
     const bottom = `scrollY + document.querySelector('.chosen').getBoundingClientRect().bottom`
     await page.look({ width: 1_280 })
     expect(await page.evaluate(bottom), 'on the first screen').toBeLessThan(900)
+    const chart = `document.querySelector('#heads').getBoundingClientRect()`
+    expect(await page.evaluate(`scrollY + ${chart}.bottom`), 'the chart too').toBeLessThan(900)
+    const logged = await inView('.is-log')
+    expect(new Set(logged.map(text => / (\w) log /.exec(text)?.[1]))).toEqual(new Set(['b']))
     expect(await page.evaluate(`document.querySelector('#entries').tabIndex`)).toBe(0)
 
     await page.click('a.entry')

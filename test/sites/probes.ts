@@ -7,6 +7,8 @@ import type { Site } from '../../api/sites.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { timelineOf } from '../../chaos/history/timeline.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
+import { groupThreads } from '../../chaos/report/thread-groups.ts'
+import { NodeClient } from '../../chaos/target/node-client.ts'
 import { remoteExec } from '../../chaos/target/remote-exec.ts'
 import { effectsOf } from '../../chaos/verdict/effects.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
@@ -83,6 +85,9 @@ function localNode({ site, node }: ProbedRun) {
   const nodes = localNodes({ folder, record, readLatest: () => record, stopsWithinMs: 0 })
   return nodes.find(({ name }) => name === node) ?? expect.unreachable()
 }
+
+const endpointOf = async (run: ProbedRun) =>
+  localNode(run)?.endpoint ?? (await run.site.endpointOf?.(run.node)) ?? expect.unreachable()
 
 async function rowsOf(site: SiteUnderTest): Promise<{ name: string; height: number; restarts: number }[]> {
   return JSON.parse(await trellis(site, 'nodes', 'net', '-o', 'json'))
@@ -190,9 +195,8 @@ export const probes: Readonly<Record<Ability, Probe>> = {
 
   exec: {
     check: async run => {
-      const local = localNode(run)
-      const exec = local ? (local.exec ?? remoteExec(local.endpoint)) : await run.site.execIn?.(run.node)
-      const ended = await exec?.(run.site.versionCommand ?? ['{node}', '--version'])
+      const exec = localNode(run)?.exec ?? remoteExec(await endpointOf(run))
+      const ended = await exec(run.site.versionCommand ?? ['{node}', '--version'])
       expect(ended).toMatchObject({ exit: { code: 0 }, stdout: expect.stringMatching(/^v?\d+\.\d+/) })
     },
   },
@@ -236,6 +240,18 @@ export const probes: Readonly<Record<Ability, Probe>> = {
       await expect.poll(emptyStarts).toBe(before + 1)
     },
     triedIn: { builtIn: 'process/disks.test.ts', process: 'clients/any-program.test.ts' },
+  },
+  // CometBFT exits for its stacks, so this comes after all that need the node.
+  threads: {
+    check: async run => {
+      const client = new NodeClient(await endpointOf(run))
+      const dump = () => client.threads({ mayEnd: true }, { signal: AbortSignal.timeout(60_000), timeoutMs: 60_000 })
+      const frames = async () => groupThreads([{ node: run.node, text: await dump() }]).groups.flatMap(it => it.frames)
+      // It may still be starting after the probe before.
+      await expect
+        .poll(frames, { timeout: 60_000 })
+        .toContainEqual(expect.stringMatching(/^github\.com\/cometbft\/cometbft\//))
+    },
   },
   keepData: {
     check: ({ site }) => expectSameChain(site, () => trellis(site, 'down', 'net', '--keep-data').then(() => up(site))),

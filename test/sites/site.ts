@@ -5,7 +5,7 @@ import { API_VERSION } from '../../api/metadata.ts'
 import type { OtherBuild } from '../../api/node-action.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
-import type { Exec } from '../../foundation/exec.ts'
+import type { NodeEndpoint } from '../../chaos/target/node-client.ts'
 import { experimentFile, withoutWaiting } from '../clients/experiment.ts'
 import type { CommandLine } from '../local/command-line.ts'
 
@@ -24,8 +24,8 @@ export interface SiteUnderTest {
   readonly spareFile?: string
   /** Where a step finds Node.js, if it is not on this machine. */
   readonly step?: { readonly image: string; readonly program: string }
-  /** Reaches a node that is not on this machine. */
-  readonly execIn?: (node: string) => Promise<Exec>
+  /** Returns the administration port of a node that is not on this machine. */
+  readonly endpointOf?: (node: string) => Promise<NodeEndpoint>
   /** A command that prints a version, for nodes without the Node.js of Trellis. */
   readonly versionCommand?: readonly string[]
   /** How long a cut must last to be seen, where nothing counts its packets. */

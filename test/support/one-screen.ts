@@ -6,7 +6,10 @@ import { type SummaryOptions, summaryLines } from '../../chaos/report/summary.ts
 import { widthOf } from '../../foundation/width.ts'
 
 /** Asserts that a pass takes at most 22 lines of 80 columns, and any other result 30. Returns the text. */
-export function expectOneScreen(verdict: Verdict, run: Pick<SummaryOptions, 'record' | 'logs'> = {}): string {
+export function expectOneScreen(
+  verdict: Verdict,
+  run: Pick<SummaryOptions, 'record' | 'logs' | 'threads' | 'restore'> = {},
+): string {
   const results = { folder: 'runs/1', report: 'runs/1/report.html', more: 'trellis chaos judge runs/1 -v' }
   const text = summaryLines(verdict, { color: false, width: 80, ...results, ...run }).join('\n')
   const lines = text.split('\n')

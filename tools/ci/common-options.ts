@@ -12,6 +12,7 @@ process.env.GETH_CRYPTO_KZG_LAZY ??= 'true'
 // Every run leaves a folder. Those of a test without its own TRELLIS_HOME must not land among the user's.
 process.env.XDG_STATE_HOME = join(repositoryRoot, 'node_modules/.cache/state')
 delete process.env.TRELLIS_RUNS
+delete process.env.TRELLIS_FAILURE_DATA
 // Tests compare what programs print, and Node warns when this meets their NO_COLOR.
 delete process.env.FORCE_COLOR
 

@@ -14,6 +14,7 @@ const near = await unpack('near-rows')
 const { from, to, zero, opening } = near
 const list = byId('entries')
 const chart = byId('heads')
+const nodeFilter = document.querySelector('[name=node]') as HTMLSelectElement
 const filters = byId('filters') as HTMLFormElement
 
 /** Until all are read, it has holes around the rows near the opening. */
@@ -107,16 +108,29 @@ for (const link of document.querySelectorAll<HTMLElement>('a[data-row]'))
   link.addEventListener('click', event => {
     event.preventDefault()
     chosen = Number(link.dataset.row)
-    if (!shown.includes(chosen)) filters.reset()
+    if (!shown.includes(chosen)) {
+      filters.reset()
+      nodeFilter.value = ''
+    }
     applyFilters()
     list.scrollIntoView({ block: 'nearest' })
   })
 
+/** Scrolls a chart that is higher than its frame to the row of the chosen node. */
+function showRowOfNode(): void {
+  const name = nodeFilter.value.replace(/.*\//, '')
+  const label = [...chart.querySelectorAll('.label')].findLast(({ firstChild }) => firstChild?.textContent === name)
+  if (label)
+    chart.scrollTop += label.getBoundingClientRect().top - chart.getBoundingClientRect().top - chart.clientHeight / 2
+}
+
+nodeFilter.addEventListener('input', showRowOfNode)
 filters.addEventListener('input', applyFilters)
 filters.addEventListener('submit', event => event.preventDefault())
 // Not all browsers let the keyboard reach a list that scrolls.
 list.tabIndex = 0
 byId('timeline').classList.add('scripted')
+showRowOfNode()
 applyFilters()
 // The browser paints these rows before the others keep it busy. test/bench/report-page.ts reads the mark.
 await new Promise(done => requestAnimationFrame(() => setTimeout(done)))

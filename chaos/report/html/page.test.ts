@@ -2,9 +2,10 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../../api/log-line.ts'
+import { threadText } from '../../../api/thread-dump.ts'
 import { doubtKinds, findingIds, MAX_SHOWN_OPERATIONS } from '../../../api/verdict.ts'
 import { busyRun } from '../../../test/fixtures/chaos/busy-run.ts'
-import { reorgsUpTo } from '../../../test/fixtures/chaos/record-changes.ts'
+import { ends, reorgsUpTo } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import type { RunRecord, StatusDigest } from '../../journal/record.ts'
@@ -130,11 +131,11 @@ test('both branches have a name from their first block on, and the one that won 
   }
 })
 
-test('opens with the sentence and the timeline, and folds only the evidence of findings that passed', () => {
+test('opens with the sentence, the chart and the timeline, and folds only the evidence of findings that passed', () => {
   const html = page(reorgsUpTo(2))
   expect([...html.matchAll(/<h2>(.*?)<\/h2>/g)].slice(0, 2).map(([, title]) => title)).toEqual([
-    'Timeline',
     'Heads by node',
+    'Timeline',
   ])
   expect(html).toContain(`✘ Failed</span> ${judge(changed(reorgsUpTo(2))).reason}</h1>`)
   expect(html).toMatch(/id="finding-effect".*<details>/)
@@ -213,6 +214,21 @@ test('the timeline opens at the first bad moment, or else at the first fault', (
   const openingOf = ({ rows, opening }: TimelineData) => rows[opening]!
   expect(openingOf(dataOf(page()))[5]).toBe('cut begins at 4 nodes: a, c | b, d')
   expect(openingOf(dataOf(page(halt)))[5]).toBe(judge(changed(halt)).reason)
+})
+
+test('the timeline of a failure begins with the failing node, and that of a pass with all nodes', () => {
+  const chosenIn = (html: string) => /<option value="([^"]*)" selected/.exec(html)?.[1]
+  expect(chosenIn(page(ends(['d'], 30_000, 2, 'panic')))).toBe('d')
+  expect(chosenIn(page())).toBeUndefined()
+})
+
+test('a failure shows its stacks and the command for its data, and neither can add an element', () => {
+  const run = changed(halt)
+  const threads = names.map(node => ({ node, text: threadText('<i>', 'BLOCKED', ['<img src=x>']) }))
+  const html = verdictHtml(run, judge(run), [], { threads, restore: 'trellis up --from <i>.tgz' })
+  expect(html).toContain('4 × BLOCKED</b> in <code>&lt;img src=x&gt;</code>')
+  expect(html).toContain('trellis up --from &lt;i&gt;.tgz</code> starts the nodes again; the file has their keys')
+  expect(withoutScripts(html)).not.toMatch(/<i>|<img/)
 })
 
 test('each new kind of line links to its first entry, errors first, and the timeline marks all its entries', () => {

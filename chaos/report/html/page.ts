@@ -11,6 +11,7 @@ import { attackFiguresOf } from '../attack-figures.ts'
 import { fidelityDetails } from '../fidelity.ts'
 import { imageLines } from '../image-lines.ts'
 import { figureOf, resultWords } from '../outcome.ts'
+import { RESTORE_NOTE, type ShownScene } from '../scene.ts'
 import { timeAxis } from './axes.ts'
 import { branchesOf } from './branches.ts'
 import { htmlDocument } from './document.ts'
@@ -25,9 +26,11 @@ import {
   heightsSection,
   peersSection,
   reorgSection,
+  section,
   trafficSections,
   usageSections,
 } from './sections.ts'
+import { threadsSection } from './threads.ts'
 import { timelineParts } from './timeline.ts'
 
 const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
@@ -41,7 +44,12 @@ const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
 const LEAD_EVIDENCE = 3
 
 /** Returns the whole report. `verdict` must be the verdict on this record, and `logs` the lines of its nodes in the order of time. */
-export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly LogLine[] = []): string {
+export function verdictHtml(
+  record: RunRecord,
+  verdict: Verdict,
+  logs: readonly LogLine[] = [],
+  { threads = [], restore }: ShownScene = {},
+): string {
   const chains = chainHistories(record)
   const history = chains.get(record.testnet.name)!
   const others = [...chains.values()].filter(other => other !== history)
@@ -50,17 +58,29 @@ export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly 
   const lead = leadOf(verdict)
   const { newKinds, timeline, scripts } = timelineParts(history, verdict, lead, logs, axis, others)
   const figures = others[0] ? '' : keyFigures(verdict, history)
-  const heads = [history, ...others]
-    .map(own => headsSection(own, own === history ? branches : branchesOf(own), axis, lead?.at, others.length > 0))
-    .join('\n')
+  const charts = [history, ...others].map(own =>
+    headsSection(own, own === history ? branches : branchesOf(own), axis, lead?.at, others.length > 0),
+  )
   const findings = findingsSection(verdict)
+  // The chart of the testnet that has the failing node stays in view. The style bounds its height.
+  const failing = 1 + others.findIndex(({ record }) => lead?.nodes?.[0]?.startsWith(`${record.testnet.name}/`))
+  const ofFailure = (): string[] => [
+    element('div', { id: 'opening' }, charts[failing] ?? '', timeline),
+    newKinds,
+    threadsSection(threads, lead?.nodes),
+    ...charts.toSpliced(failing, 1),
+    findings,
+    restore
+      ? section('Data of the nodes', element('p', {}, textElement('code', {}, restore), ` ${RESTORE_NOTE}.`))
+      : '',
+    figures,
+  ]
   return htmlDocument(
     verdict,
     patterns(),
-    header(verdict, lead, history),
-    // The reader of a failure looks for its cause, and that of a pass for its figures. The chart grows with the number of nodes,
-    // so it would push the bad moment off the first screen.
-    ...(lead ? [newKinds, timeline, heads, findings, figures] : [figures, heads, timeline, newKinds, findings]),
+    header(verdict, lead, history, threads.length > 0),
+    // The reader of a failure looks for its cause, and that of a pass for its figures.
+    ...(lead ? ofFailure() : [figures, ...charts, timeline, newKinds, findings]),
     ...(others[0] ? [textElement('h2', {}, `More about ${record.testnet.name}`)] : []),
     ...trafficSections(history, axis),
     phasesSection(verdict),
@@ -77,10 +97,17 @@ export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly 
 const shown = (value: number | undefined, text: (value: number) => string): string =>
   value === undefined ? 'not measured' : text(value)
 
-function header(verdict: Verdict, lead: Finding | undefined, { record, ended }: RunHistory): string {
+function header(
+  verdict: Verdict,
+  lead: Finding | undefined,
+  { record, ended }: RunHistory,
+  hasThreads: boolean,
+): string {
   const { result, reason, experiment, testnet, fidelity } = verdict
   const began = record.phases[0]?.at ?? ended
   const evidence = (lead?.evidence ?? []).slice(0, LEAD_EVIDENCE).map(line => textElement('li', {}, line))
+  if (hasThreads)
+    evidence.push(element('li', {}, textElement('a', { href: '#threads' }, 'what the threads were doing')))
   return element(
     'header',
     {},

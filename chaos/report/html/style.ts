@@ -66,6 +66,11 @@ a.entry>:first-child{text-decoration:underline}
 [type=search],select{max-width:100%;padding:3px 6px;font:inherit}
 #heads{overflow-x:auto;cursor:crosshair}
 #heads>*{min-width:640px}
+@media screen{#opening h2{margin-top:8px;padding-top:6px}#opening #heads{max-height:max(200px,30vh);overflow-y:auto}#opening #entries{height:min(36vh,640px);min-height:220px}}
+.stack{border-bottom:1px solid var(--rule)}
+.stack>summary{margin:0;padding:5px 0;font-size:13px;font-weight:400}
+.stack pre{margin:0 0 8px;padding:8px 10px;background:var(--card);font-size:12px;white-space:pre-wrap;overflow-wrap:anywhere}
+code{font-size:.95em;overflow-wrap:anywhere}
 #cursor{stroke:var(--ink);stroke-width:1.5;pointer-events:none}
 .stall{fill:var(--page);stroke:var(--soft);stroke-width:.5}
 .key .stall{stroke-width:2}

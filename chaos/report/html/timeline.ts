@@ -39,7 +39,7 @@ interface TimelineParts {
   readonly scripts: string
 }
 
-/** `lead` is the finding that decided. The timeline opens at its moment, or else at the first fault. */
+/** `lead` is the finding that decided. The timeline opens at its moment, or else at the first fault, and with its first node. */
 export function timelineParts(
   history: RunHistory,
   verdict: Verdict,
@@ -79,7 +79,7 @@ export function timelineParts(
       element(
         'div',
         { class: 'live' },
-        filters(history, all),
+        filters(history, all, lead?.nodes?.[0]),
         element('div', { id: 'entries', role: 'log', 'aria-live': 'off', 'aria-label': 'Timeline' }),
         element(
           'p',
@@ -162,12 +162,18 @@ function excerptOf(entries: readonly RunEntry[], at: number): RunEntry[] {
     .map(entry => ({ ...entry, text: truncated(entry.text, MAX_SHORT_TEXT_CHARS) }))
 }
 
-function filters({ names }: RunHistory, entries: readonly RunEntry[]): string {
-  const select = (name: string, options: readonly (readonly [value: string, text: string])[]): string =>
+function filters({ names }: RunHistory, entries: readonly RunEntry[], node: string | undefined): string {
+  const select = (
+    name: string,
+    options: readonly (readonly [value: string, text: string])[],
+    chosen?: string,
+  ): string =>
     element(
       'select',
       { name, 'aria-label': name },
-      ...options.map(([value, text]) => textElement('option', { value }, text)),
+      ...options.map(([value, text]) =>
+        textElement('option', { value, selected: value === chosen ? '' : undefined }, text),
+      ),
     )
   const nodes = new Set([...names, ...entries.map(({ node = '' }) => node)])
   nodes.delete('')
@@ -185,7 +191,7 @@ function filters({ names }: RunHistory, entries: readonly RunEntry[]): string {
     'form',
     { id: 'filters', autocomplete: 'off' },
     voidElement('input', { type: 'search', name: 'text', placeholder: 'Filter by text', 'aria-label': 'text' }),
-    select('node', [['', 'all nodes'], ...[...nodes].map(name => [name, name] as const)]),
+    select('node', [['', 'all nodes'], ...[...nodes].map(name => [name, name] as const)], node),
     select('lines', [
       ['', 'all entries'],
       ['new', 'only new kinds of lines'],

@@ -20,7 +20,7 @@ import { expand } from '../../../testnet/expand.ts'
 import { LocalError } from '../../errors.ts'
 import { memberNames, neighboursOf } from '../../network/neighbours.ts'
 import { readyTimeoutMs } from '../../ready-timeout.ts'
-import type { NodeRecord } from '../../record.ts'
+import { type NodeRecord, restoresFailure } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import {
   engineFolder,
@@ -294,6 +294,8 @@ export function composeSite(options: SiteOptions): NodeSite {
     await Promise.all(record.nodes.filter(({ name }) => !nodeOf(name)).map(connect))
     await Promise.all(record.nodes.filter(({ name }) => nodeOf(name)).map(connect))
     await trackNeighbours(ids)
+    // The nodes of a failure need not answer, because their identities were saved.
+    if (restoresFailure(record)) return
     await untilAll(async ({ name }) => (await handles.get(name)!.readiness())?.state === 'ready', signal)
   }
 
@@ -303,6 +305,7 @@ export function composeSite(options: SiteOptions): NodeSite {
     async identified(identified) {
       expansions.set(testnet, identified)
       await putState(session.engine, shared.writer, configFiles(identified.nodes.map(({ name }) => name)))
+      if (restoresFailure(record)) return
       await untilAll(async ({ name, address: { host, http } }) => {
         const answer = fetch(`http://${host}:${http}/status`, { signal: AbortSignal.timeout(readyTimeoutMs(testnet)) })
         return (await answer.then(it => it.text()).catch(() => '')).includes(

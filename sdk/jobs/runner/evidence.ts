@@ -9,10 +9,14 @@ import { SERIES_LABEL, VALUES_ANNOTATION } from '../../../operator/chaos/names.t
 import { type StoredExperiment, testnetOf } from '../../../operator/chaos/stored-experiment.ts'
 import { type ResultSummary, whyNotLasting } from '../../../operator/results/protocol.ts'
 import type { JobEvidence } from '../../../operator/runner/evidence.ts'
+import type { Recording } from '../../driver.ts'
 import { concludeRun } from '../../run.ts'
 import { recordFiles, runFiles } from '../../run-folder/files.ts'
 import { EvidenceKeeper } from '../../run-folder/keeper.ts'
 import { type ResultPlace, ResultWriter } from '../result-writer.ts'
+
+/** The folder must still be stored within the time of the Job. */
+const THREADS_WITHIN_MS = 15_000
 
 /** `place` is undefined in a cluster without a store, where a runner has no folder to write to. */
 export function jobEvidence(
@@ -30,11 +34,19 @@ export function jobEvidence(
       const keeper = new EvidenceKeeper(root, request, progress)
       return {
         openJournal: (copy, more = []) => keeper.openJournal({ secrets: [...secrets, ...more] }, copy),
-        conclude: async ({ record, journal, isVerdictOnly }, over, signal) => {
+        conclude: async ({ record, journal, threads, isVerdictOnly }, over, signal) => {
           concluded = keeper
           needsFolder &&= !isVerdictOnly
           if (isVerdictOnly) problems.push('several runners ended while they were storing it')
-          const recording = { record, journal, secrets, logs: () => readLogs(over, record, signal) }
+          const recording: Recording = {
+            record,
+            journal,
+            secrets,
+            logs: () => readLogs(over, record, signal),
+            ...(threads && {
+              threads: verdict => threads(verdict, AbortSignal.any([signal, AbortSignal.timeout(THREADS_WITHIN_MS)])),
+            }),
+          }
           return (await concludeRun(root, request, recording, progress, keeper)).verdict
         },
       }

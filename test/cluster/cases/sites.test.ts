@@ -5,7 +5,6 @@ import { once } from 'node:events'
 import { dirname } from 'node:path'
 import { afterAll, beforeAll, describe } from 'vitest'
 import { $ } from 'zx'
-import { remoteExec } from '../../../chaos/target/remote-exec.ts'
 import { clients } from '../../../clients/families/presets.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { podName, ports, testnetObject } from '../../../operator/build/names.ts'
@@ -33,7 +32,7 @@ async function inNamespace(name: string, cleanUp: AsyncDisposableStack) {
   const space = cleanUp.adopt(await TestNamespace.create(name), made => made.remove())
 
   /** Reaches the administration port of the node's pod, as a runner does. */
-  async function execIn(node: string) {
+  async function endpointOf(node: string) {
     const kubectl = [given.kubectl, '--kubeconfig', given.kubeconfig, '-n', space.name]
     const forward = $({
       quiet: true,
@@ -42,11 +41,12 @@ async function inNamespace(name: string, cleanUp: AsyncDisposableStack) {
     cleanUp.defer(() => void forward.child?.kill())
     const address = /127\S+/.exec(String(await once(forward.stdout, 'data')))
     const secret = await get(resources.secrets, { namespace: space.name, name: testnetObject('net') })
-    return remoteExec({ adminUrl: `http://${address}`, adminToken: atob(secret?.data?.adminToken ?? '') })
+    const adminToken = atob(secret?.data?.adminToken ?? '')
+    return { name: node, statusUrl: '', adminUrl: `http://${address}`, adminToken }
   }
 
   return {
-    execIn,
+    endpointOf,
     namespace: space.name,
     cli: commandLine(),
     flags: ['--kubeconfig', given.kubeconfig, '--namespace', space.name],

@@ -1,0 +1,65 @@
+// What `trellis save` and a failed run share: they hold the nodes still, copy their data, and pack the copies into a file.
+
+import { join } from 'node:path'
+import { testnetsIn } from '../../api/several-testnets.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { pause } from '../../foundation/pause.ts'
+import { askRecord } from '../control-client.ts'
+import type { TestnetRecord } from '../record.ts'
+import { measureFolder, packArchive, stagedData } from './archive.ts'
+import { type TestnetData, testnetData } from './data.ts'
+import type { SaveManifest } from './manifest.ts'
+
+/** If this process dies, the supervisor lets the nodes go on so long after the last renewal. */
+export const HOLD_LASTS_MS = 15_000
+const RENEW_HOLD_MS = 3_000
+
+/** One testnet of the file. */
+export interface SavedPart {
+  readonly folder: string
+  readonly record: TestnetRecord
+  readonly data: TestnetData
+  /** Returns the place of the copy of a node's data. */
+  readonly staged: (node: string) => string
+}
+
+/** Returns the folder in which the copies are collected. */
+export const stagingOf = (folder: string): string => join(folder, 'saving')
+
+/** Returns the part of a testnet that runs. The first of a file has the index 0. @throws LocalError */
+export async function openPart(folder: string, index: number, staging: string): Promise<SavedPart> {
+  const record = await askRecord(folder)
+  const staged = (node: string): string => stagedData(staging, node, index > 0 ? record.name : undefined)
+  return { folder, record, data: testnetData(folder, record), staged }
+}
+
+/** Renews a hold on the nodes until the work is done, and once more after that. */
+export async function whileRenewing(renew: () => Promise<void>, work: () => Promise<void>): Promise<void> {
+  const over = new AbortController()
+  const working = work()
+  working.catch(() => {}).finally(() => over.abort())
+  do {
+    await pause(RENEW_HOLD_MS, over.signal)
+    await renew()
+  } while (!over.signal.aborted)
+  await working
+}
+
+/** Packs the copies into a new file. @throws the system's error */
+export async function packParts(
+  parts: readonly (SavedPart & Pick<SaveManifest, 'height' | 'block'>)[],
+  staging: string,
+  path: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const [first, ...others] = await Array.fromAsync(parts, async ({ record, data, staged, height, block }) => ({
+    version: 1 as const,
+    testnet: testnetsIn(record.testnet as Testnet)[0]!,
+    file: record.file,
+    height,
+    block,
+    nodes: await Array.fromAsync(data.names, async node => ({ name: node, ...(await measureFolder(staged(node))) })),
+  }))
+  const manifest: SaveManifest = { ...first!, ...(others.length > 0 && { others }) }
+  await packArchive(staging, { path, manifest }, signal)
+}

@@ -1,0 +1,77 @@
+// Saves testnets as they are at a failure (ADR 151). Unlike `trellis save`, it waits for no common head and shuts no node down,
+// because a shutdown would change the data, and would end a hang. It freezes all nodes, so the copy is what a kill would leave.
+
+import { rm, statfs } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import type { NodeAction } from '../../api/node-action.ts'
+import { byteText } from '../../foundation/format.ts'
+import { askRecord, controlNode } from '../control-client.ts'
+import { LocalError } from '../errors.ts'
+import { removalOptions } from '../state-folder.ts'
+import { HOLD_LASTS_MS, openPart, packParts, type SavedPart, stagingOf, whileRenewing } from './copy.ts'
+
+/** The copy and its archive together take at most half of the free space, because a full disk would crash the nodes of other runs. */
+const SHARE_OF_FREE_SPACE = 1 / 4
+
+export interface FailureTerms {
+  /** The limit of the data of all nodes together. */
+  readonly maxBytes: number
+  readonly warn: (text: string) => void
+  readonly signal: AbortSignal
+}
+
+/**
+ * Writes a new file with the testnets in these folders, which the caller has claimed. The nodes then go on.
+ * @throws LocalError `too-large`, any other LocalError or the system's error, and may then leave a part of the file
+ */
+export async function saveFailure(
+  folders: readonly [string, ...string[]],
+  path: string,
+  { maxBytes, warn, signal }: FailureTerms,
+): Promise<void> {
+  const staging = stagingOf(folders[0])
+  const room = SHARE_OF_FREE_SPACE * Math.min(await freeBytes(folders[0]), await freeBytes(dirname(path)))
+  let bytes = 0
+  const onBytes = (more: number): void => {
+    bytes += more
+    if (bytes > maxBytes) throw new LocalError('too-large', `they have more than ${byteText(maxBytes)}`, 'allow more')
+    if (bytes > room) throw new LocalError('disk-full', 'they would fill too much of the disk', 'free some space')
+  }
+  const onLink = (link: string): void => warn(`${link} is a symbolic link, which is not saved`)
+  try {
+    await rm(staging, removalOptions)
+    const parts = await Array.fromAsync(folders, (folder, index) => openPart(folder, index, staging))
+    await whileFrozen(parts, async () => {
+      for (const { data, staged } of parts) await data.copy(staged, { signal, onBytes, onLink })
+    })
+    await packParts(parts, staging, path, signal)
+  } finally {
+    await rm(staging, removalOptions)
+  }
+}
+
+async function freeBytes(folder: string): Promise<number> {
+  const { bavail, bsize } = await statfs(folder)
+  return bavail * bsize
+}
+
+async function whileFrozen(parts: readonly SavedPart[], work: () => Promise<void>): Promise<void> {
+  const nodes = parts.flatMap(({ folder, data }) => data.writers.map(({ name }) => ({ folder, name, isDown: false })))
+  const actOnAll = (ifUp: NodeAction, ifDown: NodeAction) =>
+    nodes.map(({ folder, name, isDown }) =>
+      controlNode(folder, name, isDown ? ifDown : ifUp, { until: Date.now() + HOLD_LASTS_MS }),
+    )
+  const hold = async (): Promise<void> => void (await Promise.all(actOnAll('pause', 'kill')))
+  try {
+    await hold()
+    // A node that has just crashed has no process to freeze, and its next start must wait.
+    for (const { folder } of parts) {
+      const waiting = (await askRecord(folder)).nodes.filter(({ state }) => state === 'waiting')
+      for (const node of nodes) node.isDown ||= node.folder === folder && waiting.some(({ name }) => name === node.name)
+    }
+    await hold()
+    await whileRenewing(hold, work)
+  } finally {
+    await Promise.allSettled(actOnAll('resume', 'revive'))
+  }
+}

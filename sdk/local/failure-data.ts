@@ -1,0 +1,34 @@
+// Saves the testnets of a failed run into the store of this machine.
+
+import type { Testnet } from '../../api/testnet.ts'
+import { LocalError } from '../../local/errors.ts'
+import type { TestnetRecord } from '../../local/record.ts'
+import { canAt } from '../../testnet/abilities.ts'
+import type { RunRequest, StepListener } from '../driver.ts'
+import { UsageError } from '../errors.ts'
+import { addFailureData, FAILURE_DATA_VARIABLE, type FailureStore } from '../run-folder/failure-data.ts'
+
+/**
+ * Saves those of the testnets that Trellis has started, and returns the path of the file; undefined when there are none, or the
+ * store is turned off. The caller has claimed them. @throws UsageError, LocalError, or the system's error
+ */
+export async function saveFailedTestnets(
+  testnets: readonly { readonly folder: string; readonly record: TestnetRecord }[],
+  store: FailureStore,
+  { experiment, isTrial = false }: RunRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const [first, ...others] = testnets.flatMap(({ folder, record }) =>
+    canAt(record.testnet as Testnet, 'save') ? folder : [],
+  )
+  if (first === undefined || store.maxBytes === 0) return undefined
+  progress.update('saving the data of the nodes')
+  const { saveFailure } = await import('../../local/saved/failure.ts')
+  const terms = { maxBytes: store.maxBytes, warn: (text: string) => progress.line(text), signal }
+  const write = (path: string): Promise<void> => saveFailure([first, ...others], path, terms)
+  return await addFailureData(store, { experiment: experiment.metadata.name, isSpare: isTrial }, write).catch(error => {
+    if (!(error instanceof LocalError && error.code === 'too-large')) throw error
+    throw new UsageError(error.message, `raise ${FAILURE_DATA_VARIABLE}, or keep the testnet with --keep-running`)
+  })
+}
