@@ -28,7 +28,11 @@ const listedNode = z.strictObject({
     .describe("The weight of its validator, where the API reports none. Default: the group's."),
   peerId: identity.describe('The id by which its peers list it. Default: what its API says, or else its name.'),
   source: z.string().min(1).max(253).optional().describe('Set by Trellis: the selected container, service or pod.'),
-  sharedPath: z.string().max(512).optional().describe('Set by Trellis: a shared mount of a node that has none to itself.'),
+  sharedPath: z
+    .string()
+    .max(512)
+    .optional()
+    .describe('Set by Trellis: a shared mount of a node that has none to itself.'),
   freezeLimit: freezeLimitSchema.optional().describe("Set by Trellis: the freezes that a pod's liveness probe allows."),
 })
 export type ListedNode = z.infer<typeof listedNode>
