@@ -159,7 +159,7 @@ export async function chaosRun(
     if (options.seeds !== undefined) for (const line of replays(done, given, options, terminal)) terminal.err(line)
     if (kept)
       terminal.err(
-        `${kept} keeps running; ${command(`status ${kept}`)} shows its status, ${command(`down ${kept}`)} ends it`,
+        `${kept} keeps running; ${command(`status ${kept}`)} shows its status, ${command(`down ${kept}`)} deletes it`,
       )
     return done.length > 0
   } finally {

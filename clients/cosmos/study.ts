@@ -7,7 +7,7 @@ import { askCometbft } from '../cometbft/rpc.ts'
 import type { ApiStudy, KnownSecret, Payer } from '../observer/api-study.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
-import { privateKeyOf } from '../presets/private-keys.ts'
+import { keyFromSecret } from '../presets/private-keys.ts'
 import { STAKING_PARAMETERS } from './given-accounts.ts'
 import { bech32Address, cosmosPublicKey, USER_PATH } from './preset/accounts.ts'
 import { balanceIn, balanceRequest } from './wallet.ts'
@@ -34,7 +34,7 @@ async function findPayer({ client }: ObservedNode, secrets: readonly KnownSecret
   const { bech32Prefix } = Bech32PrefixResponse.decode(auth)
   const funded = new Map<string, { privateKey: string; origin: string; balance: bigint }>()
   for (const { secret, origin } of secrets) {
-    const key = funded.size < MAX_ACCOUNTS && privateKeyOf(secret, `${USER_PATH}/0`)
+    const key = funded.size < MAX_ACCOUNTS && keyFromSecret(secret, `${USER_PATH}/0`)
     if (!key) continue
     const address = bech32Address(cosmosPublicKey(key), bech32Prefix)
     const answer = await query(balanceRequest(address, bondDenom))

@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import type { ApiStudy, ConsensusSigns, KnownSecret, Payer } from '../observer/api-study.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
-import { privateKeyOf } from '../presets/private-keys.ts'
+import { keyFromSecret } from '../presets/private-keys.ts'
 import { ethereumAddress } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
 import { developerKeys } from './preset/keys.ts'
@@ -80,7 +80,7 @@ async function findPayer(node: ObservedNode, secrets: readonly KnownSecret[]): P
   const balanceOf = async (address: string): Promise<bigint> =>
     (await unlessRefused(rpc.ask(ethereumAmount, 'eth_getBalance', address, 'latest'))) ?? 0n
   for (const { secret, origin } of secrets) {
-    const key = privateKeyOf(secret, HD_PATH)
+    const key = keyFromSecret(secret, HD_PATH)
     if (!key) continue
     const account = { address: ethereumAddress(key), privateKey: `0x${key.toHex()}` }
     const balance = await balanceOf(account.address)

@@ -8,7 +8,7 @@ import { HDKey } from '@scure/bip32'
 const SEED = { salt: 'mnemonic', c: 2_048, dkLen: 64 }
 
 /** Returns the key that 64 hex digits are, or that a mnemonic has at `hdPath`; undefined for a text that is neither. */
-export function privateKeyOf(secret: string, hdPath: string): Uint8Array | undefined {
+export function keyFromSecret(secret: string, hdPath: string): Uint8Array | undefined {
   const [, hex] = /^(?:0x)?([0-9a-f]{64})$/i.exec(secret) ?? []
   if (hex) return [Uint8Array.fromHex(hex)].find(secp256k1.utils.isValidSecretKey)
   if (!/^[a-z]+( [a-z]+){11,23}$/.test(secret)) return undefined

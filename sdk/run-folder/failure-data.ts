@@ -8,7 +8,7 @@ import { memoryBytes } from '../../api/quantity.ts'
 import { FAILURE_DATA_DAYS } from '../../chaos/report/scene.ts'
 import { rootOfStateFolders } from '../../local/state-folder.ts'
 import { UsageError } from '../errors.ts'
-import { runName } from './store.ts'
+import { datedRunName } from './store.ts'
 
 export const FAILURE_DATA_VARIABLE = 'TRELLIS_FAILURE_DATA'
 const USUAL_BOUND = '4Gi'
@@ -47,7 +47,10 @@ export async function addFailureData(
   write: (path: string) => Promise<void>,
 ): Promise<string> {
   mkdirSync(store.root, { recursive: true, mode: 0o700 })
-  const file = join(store.root, `${runName(experiment, Date.now())}-${randomBytes(2).toString('hex')}${ENDINGS.kept}`)
+  const file = join(
+    store.root,
+    `${datedRunName(experiment, Date.now())}-${randomBytes(2).toString('hex')}${ENDINGS.kept}`,
+  )
   const draft = withEnding(file, 'writing')
   const written = withEnding(file, isSpare ? 'spare' : 'kept')
   try {

@@ -29,14 +29,14 @@ export const rootOfRunFolders = (env: NodeJS.ProcessEnv): string =>
   env.TRELLIS_RUNS ? resolve(env.TRELLIS_RUNS) : join(rootOfStateFolders(env), '.runs')
 
 /** Returns the name for what a run leaves at this time. */
-export const runName = (experiment: string, now: number): string =>
+export const datedRunName = (experiment: string, now: number): string =>
   `${new Date(now).toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-')}-${experiment}`
 
 /** Creates a folder that no other run has, and returns its path. @throws the system's error */
 export function createRunFolder(root: string, experiment: string, now: number): string {
   mkdirSync(root, { recursive: true, mode: 0o700 })
   for (let number = 1; ; number++) {
-    const folder = join(root, `${runName(experiment, now)}${number === 1 ? '' : `-${number}`}`)
+    const folder = join(root, `${datedRunName(experiment, now)}${number === 1 ? '' : `-${number}`}`)
     try {
       mkdirSync(folder)
       return folder
