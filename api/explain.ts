@@ -37,7 +37,8 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
   switch (issue.code) {
     case 'invalid_type': {
       const quoted = issue.expected === 'string' && isQuotable(value, schemaAt(schema, path))
-      const fix = quoted ? `write ${JSON.stringify(String(value))}, in quotes` : write
+      // The text in the file may differ from the value, as `0x10` and `1.10` do.
+      const fix = quoted ? 'put it in quotes' : write
       const expected = typeName(issue.expected)
       const fields = issue.expected === 'object' ? fieldsAt(schema, path) : []
       const plain = fields.length > 0 ? `its fields are ${list(fields)}` : `write ${expected}`

@@ -39,6 +39,7 @@ test.each([
   [{ ports: { api: 0 } }, 'ports.api: 0 is out of range'],
   [{ env: { PEERS: '{peers}' } }, 'env.PEERS: contains {peers}, which is not a placeholder'],
   [{ progress: { get: '/' } }, 'ports: has no port `api`'],
+  [{ ports: { api: 8000 }, progress: { get: '/rows/$name' } }, 'progress.get: would send `$name` as it is written'],
   [{ progress: { command: ['height'], get: '/' } }, 'progress.get: does not apply with `command`'],
   [{ ports: { web: 8000 }, compare: pair({ get: '/', value: 'a[' }) }, 'compare.service.value: is not valid JSONata'],
   [

@@ -169,11 +169,21 @@ export function checkRequest(
       checkValue([...at, Array.isArray(value) ? Number(part) : part], each),
     )
   }
-  return Object.entries(request).flatMap(([name, value]) =>
+  const fields = Object.entries(request).flatMap(([name, value]) =>
     requestFieldNames.includes(name) || name === 'headers'
       ? checkValue([...path, name], value)
       : checkExpression([...path, name], String(value), known),
   )
+  return method === 'rpc' ? fields : [...fields, ...checkUrlPath([...path, method], request[method], names)]
+}
+
+/** Refuses a variable in the middle of a path, which would be sent as it is written. */
+function checkUrlPath(path: Path, text: unknown, names: readonly string[]): RuleViolation[] {
+  if (isExpression(text)) return []
+  const variable = String(text)
+    .match(/(?<=\$)\w+/g)
+    ?.find(name => names.includes(name))
+  return variable ? violation(path, `would send \`$${variable}\` as it is written`, `write \`{${variable}}\``) : []
 }
 
 export function checkExpression(path: Path, text: string, known: readonly string[]): RuleViolation[] {

@@ -33,7 +33,9 @@ const share = (max: string): Unit => ({
 })
 const rate: Unit = {
   example: '15',
-  schema: z.union([z.int(), z.string().regex(/^\d+(\.\d+)?$/)], { error: 'expected a number' }),
+  schema: z.union([z.int(), z.string().regex(/^\d+(\.\d+)?$/, 'expected a number without a unit')], {
+    error: 'expected a number',
+  }),
   parse: Number,
   format: value => String(Number(value.toFixed(1))),
 }

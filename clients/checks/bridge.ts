@@ -15,9 +15,10 @@ import { findUnknownVariable } from '../../api/service.ts'
 import { parseExactJson, withLargeAsText } from '../../foundation/exact-json.ts'
 import type { Exec } from '../../foundation/exec.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import { requestErrorText } from '../generic/api-requests.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { bridgeOutput } from './bridge-output.ts'
-import { requestErrorText, requestValue } from './user-requests.ts'
+import { requestValue } from './user-requests.ts'
 
 type Field = (typeof bridgeQueries)[number]
 

@@ -3,7 +3,7 @@
 import { CANNOT_TELL } from '../../api/commands.ts'
 import type { CheckTry, UserRequest } from '../../api/user-checks.ts'
 import type { ValueRequest } from '../../api/user-request.ts'
-import { ApiRequests, type SendOptions } from '../generic/api-requests.ts'
+import { ApiRequests, requestErrorText, type SendOptions } from '../generic/api-requests.ts'
 import type { ApiClient } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { shownJson } from '../observer/json-request.ts'
@@ -29,10 +29,6 @@ export async function requestValue(to: CheckedServer, field: string, request: Va
   const text = request.value?.replaceAll('{height}', String(variables.height))
   return text ? await requests.evaluate({ field: `${field}.value`, text, input, variables }, options) : input
 }
-
-/** Returns the message of an error without its advice on the fields of a client. */
-export const requestErrorText = (error: unknown): string =>
-  (error as Error).message.replace(/^exec\./, '').replace(/; (correct the request|write the credentials).*$/s, '')
 
 /** Returns a function that makes one try of a check. It ends like a command, without an exit code after a timeout. */
 export function requestSender(request: UserRequest, url: string, client?: ApiClient) {

@@ -29,6 +29,8 @@ export class ClientRefusal extends Error {
 export class AbsentItem extends Error {}
 
 export interface Reply {
+  /** What was sent, so that a user can repeat it: the method or the path, and the parameters or the body. */
+  readonly request: string
   /** The body, or the `result` of a call. */
   readonly value: unknown
   readonly status: number
@@ -136,11 +138,17 @@ export class ApiRequests {
     const isNoCall = !hasFailed && value === undefined
     if (isNoCall || WRONG_STATUSES.includes(status) || WRONG_CALLS.includes(Object(error).code))
       throw new ContractError(`exec.${field}: ${answered()}; correct the request, or \`api.url\``, field)
-    const reply = { value, status, error, date: answer.headers.date }
+    const carried = rpc === undefined ? text : JSON.stringify(params)
+    const repeatable = carried === undefined ? label : `${label} ${carried}`
+    const reply = { request: repeatable, value, status, error, date: answer.headers.date }
     if (hasFailed) throw new ClientRefusal(`exec.${field}: ${answered()}`, reply)
     return reply
   }
 }
+
+/** Returns the message of an error without its advice on the fields of a client. */
+export const requestErrorText = (error: unknown): string =>
+  (error as Error).message.replace(/^exec\./, '').replace(/; (correct the request|write the credentials).*$/s, '')
 
 /** The answer to a request in a test of answers would have to be tested again, without an end. */
 const refuse = async (): Promise<never> => {

@@ -2,7 +2,7 @@
 
 import type { ApiSurvey } from '../observer/api-survey.ts'
 import type { ApiClient } from '../observer/api-target.ts'
-import { ApiRequests } from './api-requests.ts'
+import { ApiRequests, requestErrorText } from './api-requests.ts'
 import { wrongExpression } from './expressions.ts'
 
 export function listedAnswers(client: ApiClient): ApiSurvey {
@@ -13,15 +13,18 @@ export function listedAnswers(client: ApiClient): ApiSurvey {
       for (const [name, { value: text, kept = true, ...request }] of Object.entries(client.speaks?.compare ?? {})) {
         const field = `api.compare.${name}`
         const answer = await survey.ask({ kind: field, isKept: kept, isListed: true }, async () => {
-          const { value: input } = await requests.send(field, request, { variables })
+          // Only the judge can tell a wrong request from a node that fails a right one.
+          const { value: input, request: sent } = await requests.send(field, request, { variables }).catch(error => {
+            throw new Error(requestErrorText(error), { cause: error })
+          })
           const evaluation = { field: `${field}.value`, text: text ?? '$', input, variables }
           const value = text ? await requests.evaluate(evaluation) : input
           if (value === undefined) throw wrongExpression(evaluation, 'gave nothing')
           // The wrapper lets an answer of null be compared like any other.
-          return { value }
+          return { value, sent }
         })
-        const { value } = Object(answer)
-        if (answer) survey.add(field, `\`${field}\` for height ${height}`, { name: `\`${name}\``, value, height })
+        const { value, sent } = Object(answer)
+        if (answer) survey.add(field, sent, { name: `\`${name}\``, value, height })
       }
     },
   }

@@ -8,6 +8,9 @@ queue{kind="blocks"} NaN
 # TYPE queue_total counter
 queue_total 7
 delay {quantile="0.5"} -3
+backlog{peer="a"} 0
+backlog{peer="b"} +Inf
+margin -Inf
 `
 
 test.each([
@@ -17,6 +20,8 @@ test.each([
   ['queue{kind="blocks"}', undefined],
   ['queue_total', 7],
   ['delay', -3],
+  ['backlog', 1e300],
+  ['margin', -1e300],
 ])('%s is %s', (selector, value) => {
   expect(selectMetrics(text, { selectors: [selector], withGauges: false })).toEqual({ [selector]: value })
 })

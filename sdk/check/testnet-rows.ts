@@ -31,6 +31,7 @@ const fixes = {
   blocks:
     'report the main chain from any height on, the same each time; a client that deletes old blocks needs `promises.prunes: true`',
   order: 'the query must give the same block for a height each time, so check how it orders and numbers them',
+  answers: 'fix the client, or let `value` of a request in `api.compare` take out a field that may differ',
   times: 'report as `time` when a block was produced, or write `promises.blockTimes: other`',
   finality: 'report `finalized`, or correct `promises.finality`',
   submit: '`exec.submit` must give the id that the block then lists in `transactions`',
@@ -172,6 +173,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...restate('lookups', 'lookups', 'correct `exec.lookup`, `promises.indexWithin` or `promises.indexDepth`'),
     ...restate('reads', 'reads', 'correct `exec.read`, `promises.readLag` or `promises.freshReads`'),
     ...restate('state', 'state', 'report as `stateRoot` the state after the head'),
+    ...restate('same answers', 'answers', fixes.answers).filter(({ state }) => state !== 'ok'),
     ...restate('alarms', 'alarms', 'fix the client, or set `exec.alarms`').filter(({ state }) => state === 'missing'),
     ...stop,
     ...loading,

@@ -126,6 +126,14 @@ testFinding('limits', [
     onM({ atMost: 0 }),
   ],
   [
+    'a rate in a fault that is shorter than two samples',
+    'missing-data',
+    'metrics are read every 2.0 s, so the phase must last more than 4.0 s',
+    counters,
+    anotherFault(slightDelay, ['c'], 24_100, 24_900),
+    onM({ atMost: 9, measure: 'rate', during: 'fault-1' }),
+  ],
+  [
     'a node whose usage was never read',
     'missing-data',
     'c served no value',

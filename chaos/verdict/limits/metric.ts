@@ -1,5 +1,6 @@
 // Measures a Prometheus metric of the nodes in the way that a limit asks for.
 
+import { span } from '../../../foundation/format.ts'
 import { median } from '../../../foundation/statistics.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -30,14 +31,22 @@ export function measureMetric({ history, spans }: JudgedPhase, node: string | un
   const running = names.filter(name => groups.has(groupOf(name)) && !wasDown(history, name, spans))
   const measured = running.map(name => {
     const own = byNode.get(name) ?? []
-    const stretches = spans.map(span => own.filter(({ at }) => isWithin([span], at)))
+    const stretches = spans.map(each => own.filter(({ at }) => isWithin([each], at)))
     const isMissing = !hasServed(stretches, limit) && owesValue(history, name, spans, limit)
     return { node: name, value: valueIn(stretches, limit), isMissing }
   })
   const values = measured.flatMap(({ node, value }) => (value === undefined ? [] : { node, value }))
   const [worst] = values.sort((a, b) => (isLowerBound(limit) ? a.value - b.value : b.value - a.value))
-  if (!worst) return { value: null }
+  if (!worst) return { value: null, ...whyTooShort(limit, history, spans) }
   return { ...worst, ...certaintyOf(limit, history, spans, measured.find(({ isMissing }) => isMissing)?.node) }
+}
+
+/** Explains a phase that is over, and was too short for the samples that the limit needs. */
+function whyTooShort({ measure }: Limit, history: RunHistory, spans: readonly TimeSpan[]): Pick<Measure, 'detail'> {
+  const intervalMs = usageIntervalMs(history)
+  const neededMs = measure === 'rate' ? 2 * intervalMs : intervalMs
+  if (spans.length === 0 || spans.some(({ from, to }) => to >= history.ended || to - from > neededMs)) return {}
+  return { detail: `metrics are read every ${span(intervalMs)}, so the phase must last more than ${span(neededMs)}` }
 }
 
 /** Tells whether the samples suffice. A ratio may still have no value, because its divisor is zero. */
@@ -52,7 +61,7 @@ function owesValue(history: RunHistory, node: string, spans: readonly TimeSpan[]
   const health = healthOf(history).get(node) ?? []
   const end = Math.min(history.lastRoundAt, Math.max(...spans.map(({ to }) => to)))
   return spans
-    .flatMap(span => partsInside(health, span))
+    .flatMap(each => partsInside(health, each))
     .some(({ from, to }) => to - from > 2 * usageIntervalMs(history) + POLL_MS && (measure !== 'end' || to >= end))
 }
 
