@@ -29,6 +29,12 @@ const ownFailures: readonly OwnFailure[] = [
     reason: /^validator-\d crashed .*Failed loading settings file/,
     what: 'after a start on a full disk, Litecoin cannot parse its settings.json and never starts again',
   },
+  {
+    client: 'litecoin',
+    experiment: 'disk-errors',
+    reason: /^validator-\d gave another result for |^two answers about the block .* with …\w+0{16}…/,
+    what: 'Litecoin ignores a failed write of a block, and serves zeros in its place (findings/)',
+  },
 ]
 
 /** Returns the known failure that explains all failed findings of a run. */
