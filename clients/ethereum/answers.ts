@@ -85,6 +85,8 @@ const receiptPart = (id: string, receipt: Receipt): ComparedPart => ({
 })
 
 const ZERO_ADDRESS = `0x${'0'.repeat(40)}`
+/** A wallet asks these before it sends. They are about no block, so only their errors are judged. */
+const WALLET_QUESTIONS = ['eth_chainId', 'eth_gasPrice', 'eth_maxPriorityFeePerGas']
 const limits = { withinMs: ETHEREUM_ANSWER_WITHIN_MS, maxBytes: 64 * 1_024 * 1_024 }
 
 const isHash = (value: unknown): value is string => typeof value === 'string' && /^0x(?!0*$)[0-9a-f]{64}$/i.test(value)
@@ -206,6 +208,7 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, send: S
     askBlock('eth_getBlockReceipts', tag),
     askRecent('eth_getLogs', { fromBlock: tag, toBlock: tag }),
     askRecent('eth_getLogs', { blockHash: hash }),
+    ...WALLET_QUESTIONS.map(method => askRecent(method)),
   ])
   const { miner, transactions = [] } = (block ?? {}) as Partial<Block>
   /** An answer by id belongs to the block that it names, so that name is compared by itself. */
