@@ -43,6 +43,7 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Rp
     ask(true, 'getblock', hash, 0),
     ask(true, 'getblock', hash, 2),
     ask(true, 'getblockheader', hash, true),
+    ask(true, 'getblockhash', height + 1),
   ])
   for (const id of itemsToAsk((block as { tx?: string[] } | undefined)?.tx ?? [], height))
     await Promise.all([ask(false, 'getrawtransaction', id, 1), ask(false, 'gettxout', id, 0, false)])
@@ -56,14 +57,17 @@ export function bitcoinAnswers(rpc: Rpc): ApiSurvey {
       const head = await readHead()
       const replies = await askAbout(block, survey, rpc)
       const hasOneHead = head !== undefined && head.hash === (await readHead())?.hash
+      const next = replies.find(({ kind }) => kind === 'getblockhash')?.result
       for (const { kind, request, result } of replies) {
         const add = (name: string, value: unknown) => survey.add(kind, request, { name, value, height: block.height })
-        const { txid, blockhash, confirmations } = Object(result)
+        const { txid, blockhash, confirmations, nextblockhash } = Object(result)
         // An answer belongs to the block that it names, so that name is compared by itself.
         if (blockhash) add(`the block of transaction ${txid}`, blockhash)
         // The block is on the node's chain, but an index may still place a transaction in one that was reverted.
         const isCounted = kind.startsWith('getblock') ? confirmations !== undefined : confirmations > 0
         if (hasOneHead && isCounted) add('the height that `confirmations` implies', head.height - confirmations + 1)
+        if (hasOneHead && next && nextblockhash)
+          add('what `nextblockhash` names', nextblockhash === next ? 'the next block' : nextblockhash)
       }
     },
     partsOf({ method, params }, result): ComparedPart[] {
