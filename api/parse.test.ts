@@ -27,7 +27,11 @@ describe('where', () => {
   test.each([
     ['an unknown field, at its name', `${head}${spec}  lod: {}\n`, /^demo\.yaml:12:3: spec\.lod: .*`load`/],
     ['a wrong value, at the value', `${head}${spec}  seed: [1]\n`, /^demo\.yaml:12:9: spec\.seed: /],
-    ['a number for a text, without its other spelling', `${head}spec:\n  groups:\n    - { name: m, role: miner, image: 0x10 }\n`, /; put it in quotes$/],
+    [
+      'a number for a text, without its other spelling',
+      `${head}spec:\n  groups:\n    - { name: m, role: miner, image: 0x10 }\n`,
+      /; put it in quotes$/,
+    ],
     [
       'a value left empty, at its name',
       `${head}spec:\n  groups:\n`,

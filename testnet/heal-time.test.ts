@@ -18,6 +18,12 @@ const rare = testnetText({
   groups: [{ name: 'v', role: 'miner', count: 4 }],
 })
 
+const unknown = (promises: object) =>
+  testnetText({
+    chain: { protocol: 'exec', blockInterval: '1s', promises },
+    groups: [{ name: 'v', role: 'validator', count: 4, client: { exec: { command: ['node'], api: 'ethereum' } } }],
+  })
+
 const cut = (duration: string, at = '0s') => ({ name: `cut-${at}`, at, duration, partition: { shape: 'halves' } })
 const held = (...faults: object[]) => ({ injector: 'userspace', faults })
 
@@ -32,6 +38,10 @@ test.each([
   ['dropped packets wait for a retransmission', cometbft, { faults: [cut('30s')] }, 30 + 30],
   ['also after heavy loss', cometbft, { faults: [{ name: 'a', duration: '40s', loss: { percent: '90%' } }] }, 30 + 40],
   ['which comes after two minutes at the latest', cometbft, { faults: [cut('10m')] }, 787 + 120],
+  ['an unknown client may dial ever more rarely', unknown({ finality: 'none' }), { faults: [cut('40s')] }, 70 + 40],
+  ['so may one with a leader', unknown({ finality: 'instant', blocks: 'leader' }), { faults: [cut('40s')] }, 70 + 40],
+  // Polygon Edge connected again after 52 s, and the round that it was in then ended after 115 s.
+  ['and one with BFT waits for a long round', unknown({ finality: 'instant' }), { faults: [cut('40s')] }, 110 + 40],
   ['a slow chain needs time for a block', rare, held(cut('30s')), 20 * 12],
   ['the chain says', slow, { faults: [cut('30s')] }, 120 + 30],
   ['the experiment says', cometbft, { faults: [cut('10m')], heal: { within: '40s' } }, 40],

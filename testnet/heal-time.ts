@@ -71,7 +71,7 @@ function possibleLengths(values: Experiment): number[] {
 
 /** Returns the time that the slowest client or service may need after the faults. */
 function neededMs(values: Experiment, testnet: Testnet): number {
-  const { blocks, healsWithin = '0s', blockWithin = '0s' } = chainPromises(testnet)
+  const { blocks, finality, healsWithin = '0s', blockWithin = '0s' } = chainPromises(testnet)
   const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
   const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
   // TCP doubles its wait after each retransmission, so the next one comes at most as late again as packets were lost.
@@ -85,7 +85,10 @@ function neededMs(values: Experiment, testnet: Testnet): number {
       )
     : 0
   const silentMs = longestMs(values.faults, traits => traits.splitsNetwork || stopsNodes(traits) || traits.oneProcess)
-  const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
+  const network = {
+    hasSeeds: testnet.spec.groups.some(({ role }) => role === 'bootstrap'),
+    votesInRounds: finality === 'instant' && blocks !== 'leader',
+  }
   const { checkpointInterval } = testnet.spec.chain.finality
   const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * blockIntervalOf(testnet.spec) : 0
   // A node without data may have to wait for the next snapshot.
@@ -96,11 +99,11 @@ function neededMs(values: Experiment, testnet: Testnet): number {
     HEAL_BLOCKS * blockIntervalOf(testnet.spec),
   )
   const needs = clients.map(
-    client => Math.max(client.healMs(silentMs, hasSeeds), leastMs) + retransmitMs + votingMs + snapshotMs,
+    client => Math.max(client.healMs(silentMs, network), leastMs) + retransmitMs + votingMs + snapshotMs,
   )
   // A service may have to start again, and its connections wait for TCP like those of a client.
   for (const service of testnet.spec.services ?? [])
-    needs.push(serviceClient(service).client.healMs(silentMs, false) + retransmitMs)
+    needs.push(serviceClient(service).client.healMs(silentMs) + retransmitMs)
   return Math.max(0, ...needs)
 }
 

@@ -57,6 +57,6 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     endpoints: Object.fromEntries(Object.entries(endpoints).filter(([, url]) => url !== '')),
     ...(closedMethods && { closedMethods }),
     ...(accounts && { accounts: async () => accounts }),
-    healMs: (cutMs, hasSeeds) => base.healMs(cutMs, hasSeeds) + startMs,
+    healMs: (cutMs, network) => base.healMs(cutMs, network) + startMs,
   }
 }

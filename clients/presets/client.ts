@@ -141,7 +141,7 @@ export interface Client<Port extends string = never> {
   peerId(publicKey: string): string
   launch(node: ClientNode<Port>): Launch
   /** How long healthy nodes may need after a partition until all have a new block, by their own timers. Milliseconds. */
-  healMs(cutMs: number, hasSeeds: boolean): number
+  healMs(cutMs: number, network?: { readonly hasSeeds: boolean; readonly votesInRounds: boolean }): number
   /** Times of silence after which it treats a peer differently, in milliseconds. A search draws faults that end around them. */
   readonly timersMs?: readonly number[]
 }

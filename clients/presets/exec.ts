@@ -18,7 +18,8 @@ const withApi: Client = {
   endpoints: { rpc: 'http://{host}:{port.api}' },
   peerId: publicKey => publicKey,
   // Programs that dial less and less often wait at most as long as the peers were away.
-  healMs: cutMs => CATCH_UP_MS + cutMs,
+  // IBFT (EIP-650) and its relatives also double the timeout of each round, and may wait for the end of one after that.
+  healMs: (cutMs, network) => CATCH_UP_MS + cutMs + (network?.votesInRounds ? cutMs : 0),
   launch: () => ({ args: [], files: {}, genesis: CHAIN_FILE, initial: {} }),
 }
 

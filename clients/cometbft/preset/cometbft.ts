@@ -110,9 +110,9 @@ export const cometbft: GoPreset<'metrics'> = {
     // It needs the application e2e, so only the runs without `application` can have it.
     sync: { share: '80%', oneOf: { snapshot: { sync: 'snapshot' } } },
   },
-  healMs: (cutMs, hasSeeds) =>
+  healMs: (cutMs, network) =>
     CATCH_UP_MS +
-    (hasSeeds ? CRAWL_MS : 0) +
+    (network?.hasSeeds ? CRAWL_MS : 0) +
     (cutMs < SILENT_MS ? 0 : DIAL_MS + backoff(cutMs - SILENT_MS - QUICK_DIALS * DIALS_APART_MS)),
   peersOverUdp: ({ files }) => {
     const config = files['config/config.toml']
