@@ -47,7 +47,7 @@ export interface ClientBlock extends ValidatorReports {
   readonly equivocations?: readonly { readonly producer: string; readonly height: number }[]
 }
 
-export interface ClientIdentity {
+interface ClientIdentity {
   readonly peerId: string
   readonly validator: string
   /** 0 unless it is a validator; absent where the chain does not list its validators. */

@@ -1,14 +1,15 @@
 import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { DEVELOPER_MNEMONIC } from '../../api/access.ts'
 import { findProjectSecrets } from './project-secrets.ts'
 
 const key = (digit: number): string => String(digit).repeat(64)
 
 test('finds keys and mnemonics in what a project uses, and takes no hash for a key', () => {
-  using home = mkdtempDisposableSync(join(tmpdir(), 'trellis-secrets-'))
+  const home = mkdtempDisposableSync(join(tmpdir(), 'trellis-secrets-'))
+  onTestFinished(() => home.remove())
   const files = {
     'start.sh': `# the quick brown fox jumps over the lazy dog and then runs far away\nWORDS="${DEVELOPER_MNEMONIC}"`,
     'config/genesis.json': `"mixHash": "0x${key(1)}",\n"privateKey": "0x${key(2)}"`,

@@ -17,7 +17,7 @@ const KEY = /(?<![0-9a-f])[0-9a-f]{64}(?![0-9a-f])/gi
 const MNEMONIC = /(?<=^|["'=:] *)[a-z]{3,8}(?: [a-z]{3,8}){11}(?:(?: [a-z]{3,8}){12})?(?= *(?:["']|$))/gm
 
 /** Returns the secrets in the text of a file with this name. */
-export function secretsInText(text: string, name: string): string[] {
+function secretsInText(text: string, name: string): string[] {
   const lines = text.split('\n').filter(line => NAMES_KEY.test(name) || NAMES_KEY.test(line))
   return [...lines.flatMap(line => line.match(KEY) ?? []), ...(text.match(MNEMONIC) ?? [])]
 }
