@@ -23,6 +23,12 @@ export interface FoundChain {
 const isNamed = (pattern: RegExp, { service, image }: SourceMember): boolean =>
   pattern.test(`${service} ${image.split('/').at(-1)}`)
 
+/** From the format that most suggests the API of a chain, to the one that least does. */
+const FORMATS: readonly ProbedPort['format'][] = ['JSON-RPC', 'JSON', undefined, 'metrics']
+
+const likeliestFirst = (ports: readonly ProbedPort[]): ProbedPort[] =>
+  ports.toSorted((a, b) => FORMATS.indexOf(a.format) - FORMATS.indexOf(b.format))
+
 /** Returns each member with the first of its ports. */
 const firstOfEach = (all: readonly FoundNode[]): FoundNode[] =>
   all.filter((each, index) => all.findIndex(({ name }) => name === each.name) === index)
@@ -33,7 +39,7 @@ const firstOfEach = (all: readonly FoundNode[]): FoundNode[] =>
  */
 export function findChains(probed: readonly ProbedMember[]): FoundChain[] {
   const members = probed.toSorted((a, b) => compareNaturally(a.name, b.name))
-  const all = members.flatMap(member => member.ports.map(port => ({ ...member, ...port })))
+  const all = members.flatMap(member => likeliestFirst(member.ports).map(port => ({ ...member, ...port })))
   const unknown = all.filter(it => !it.node && !isNamed(BESIDE_CHAIN, it) && !isNamed(PROXY, it))
   const best = [
     ...apiProbes.map(probe => all.filter(({ node }) => node?.probe === probe)),

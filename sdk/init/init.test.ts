@@ -241,3 +241,15 @@ test('leaves three lines to fill in for an unknown API, also with several groups
   expect(text.match(/(?<=^ +)\w+(?=: .*FILL IN)/gm)).toEqual(['head', 'block', 'submit'])
   expect(text).toContain('# n2 listens on 9, 80 (https)')
 })
+
+test('takes the port with JSON-RPC for an unknown API, and not the lower one with metrics', async () => {
+  const url = 'http://127.0.0.1:1'
+  const ports = [
+    { port: 1, url, format: 'metrics' },
+    { port: 2, url },
+    { port: 3, url, format: 'JSON-RPC' },
+  ] as const
+  const { groups, text } = await init([{ ...member('a'), ports }])
+  expect(groups).toMatchObject([{ containers: { port: 3 }, client: { exec: { api: { block: { rpc: 'block' } } } } }])
+  expect(text).toContain('# a listens on 1 (metrics), 2 (http), 3 (JSON-RPC)')
+})

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { requestValue } from '../../clients/checks/user-requests.ts'
 import { type ApiProbe, apiProbes } from '../../clients/families/probes.ts'
 import { requestText } from '../../foundation/http-request.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 
 const LIMITS = { withinMs: 2_000, maxBytes: 1_024 * 1_024 }
 const MAX_PORTS = 32
@@ -25,6 +26,8 @@ export interface ProbedPort {
   /** Whether that URL leads through a tunnel, so that no certificate can name its host. */
   readonly isForwarded?: true
   readonly needsCredentials?: boolean
+  /** What a port without a standard API has answered, if that can be told. */
+  readonly format?: 'JSON-RPC' | 'JSON' | 'metrics' | undefined
   readonly node?: ProbedNode & { readonly probe: ApiProbe }
 }
 
@@ -66,5 +69,11 @@ async function askUrl(url: string, verify: boolean): Promise<Omit<ProbedPort, 'p
     const first = await ask(request)
     if (first) return { url, node: Object.assign({ probe }, first, ...(await Promise.all(further.map(ask)))) }
   }
-  return { url }
+  return { url, format: formatOf(answer.text) }
+}
+
+function formatOf(text: string): ProbedPort['format'] {
+  const json = tryParseJson(text)
+  if (typeof json === 'object' && json !== null) return 'jsonrpc' in json ? 'JSON-RPC' : 'JSON'
+  return /^# (HELP|TYPE) /m.test(text) ? 'metrics' : undefined
 }

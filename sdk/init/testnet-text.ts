@@ -18,6 +18,20 @@ const SPENT_PART = 100n
 /** `load.limit.fees` has at most 40 digits. */
 const MAX_FEES = 10n ** 30n
 
+/** The requests that the user replaces with those of an unknown API. */
+const SKELETON = {
+  rest: {
+    head: { get: '/status' },
+    block: { get: '/blocks/{height}' },
+    submit: { post: '/transactions', body: { data: '$transaction' } },
+  },
+  rpc: {
+    head: { rpc: 'status', params: [] },
+    block: { rpc: 'block', params: ['$height'] },
+    submit: { rpc: 'send', params: ['$transaction'] },
+  },
+}
+
 const inline = (value: unknown): string =>
   stringify(value, { collectionStyle: 'flow', lineWidth: 0, singleQuote: true }).trim()
 const line = (field: string, value: unknown, note?: string): string =>
@@ -162,13 +176,16 @@ function selectionLines(group: DraftGroup, { kind }: NodeSelection): string[] {
 /** Returns the lines below `client.exec`. */
 function execLines(draft: ChainDraft, { nodes: [first] }: DraftGroup, { kind }: NodeSelection): string[] {
   const { api, payer } = draft
-  const { needsCredentials, url = '' } = first
+  const { needsCredentials, url = '', format } = first
   const hasOwnUrl = kind !== 'urls' && (needsCredentials || url.startsWith('https'))
   const ownUrl = hasOwnUrl && {
     url: `${new URL(url).protocol}//${needsCredentials ? 'USER:PASSWORD@' : ''}{host}:{port}`,
   }
   const note = needsCredentials ? `${FILL_IN} the credentials in the URL` : undefined
-  if (!api) return skeletonLines(draft, ownUrl ? [line('url', ownUrl.url, note)] : [], kind === 'compose')
+  if (!api) {
+    const requests = format === 'JSON-RPC' ? SKELETON.rpc : SKELETON.rest
+    return skeletonLines(draft, requests, ownUrl ? [line('url', ownUrl.url, note)] : [], kind === 'compose')
+  }
   const { standard } = api
   const marked = note && `${note}; guessed: the API, from its port`
   const reading = ownUrl
@@ -182,16 +199,25 @@ function execLines(draft: ChainDraft, { nodes: [first] }: DraftGroup, { kind }: 
 }
 
 /** Returns a mapping whose paths and fields the user replaces. */
-function skeletonLines({ settings }: ChainDraft, url: readonly string[], maySend: boolean): string[] {
+function skeletonLines(
+  { settings }: ChainDraft,
+  requests: Readonly<Record<'head' | 'block' | 'submit', object>>,
+  url: readonly string[],
+  maySend: boolean,
+): string[] {
   const finalized = { instant: 'height', reported: 'finalized' }[String(settings.get('promises.finality')?.value)]
-  const submit = { post: '/transactions', body: { data: '$transaction' }, id: 'id' }
+  const submit = { ...requests.submit, id: 'id' }
   return [
     ...block('api: # see docs/guides/json-apis.md', [
       ...url,
-      line('head', { get: '/status', height: 'height', hash: 'hash', finalized }, `${FILL_IN} your request and fields`),
+      line(
+        'head',
+        { ...requests.head, height: 'height', hash: 'hash', finalized },
+        `${FILL_IN} your request and fields`,
+      ),
       line(
         'block',
-        { get: '/blocks/{height}', hash: 'hash', parent: 'parent', transactions: 'transactions' },
+        { ...requests.block, hash: 'hash', parent: 'parent', transactions: 'transactions' },
         `${FILL_IN} the same; \`transactions\` are their ids`,
       ),
     ]),
@@ -201,8 +227,8 @@ function skeletonLines({ settings }: ChainDraft, url: readonly string[], maySend
   ]
 }
 
-function portText({ port, url, needsCredentials, node }: ProbedPort): string {
+function portText({ port, url, needsCredentials, format, node }: ProbedPort): string {
   const scheme = url?.split(':')[0]
-  const speaks = node?.probe.title ?? (needsCredentials ? `${scheme} with credentials` : scheme)
+  const speaks = node?.probe.title ?? format ?? (needsCredentials ? `${scheme} with credentials` : scheme)
   return speaks ? `${port} (${speaks})` : `${port}`
 }
