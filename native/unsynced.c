@@ -265,11 +265,57 @@ static void sync_mapping(const struct tracee *tracee, struct mapping mapping) {
 
 static const char URING[] = "uses io_uring, whose syncs Trellis cannot see; turn that off in the client";
 
-/** Node.js batches its calls of epoll_ctl in a ring. Newer kernels list the requests that wait in a ring. */
+/** From the interface of io_uring: where its requests are mapped, their size, and the operation that is their first byte. */
+enum { REQUESTS_OFFSET = 0x10000000, REQUEST_BYTES = 64, EPOLL_OPERATION = 29 };
+
+/** Returns the number after a label in the text of an fdinfo, or 0. */
+static uint64_t info_number(const char *info, const char *label) {
+  const char *found = strstr(info, label);
+  return found ? strtoull(found + strlen(label), NULL, 0) : 0;
+}
+
+/** Returns the address at which the thread has mapped the requests of a ring, or 0. It remembers the last rings. */
+static uint64_t requests_of_ring(const struct tracee *tracee, uint64_t ring) {
+  static struct { uint64_t ring, address; } known[64];
+  size_t slot = ring % (sizeof known / sizeof *known);
+  if (known[slot].ring == ring) return known[slot].address;
+  char line[PATH_MAX + 128];
+  snprintf(line, sizeof line, "/proc/%d/maps", tracee->thread);
+  FILE *maps = fopen(line, "r");
+  if (!maps) return 0;
+  uint64_t address = 0, start, offset, inode;
+  while (!address && fgets(line, sizeof line, maps)) {
+    if (!strstr(line, "[io_uring]") || sscanf(line, "%lx-%*x %*s %lx %*s %lu", &start, &offset, &inode) != 3) continue;
+    if (inode == ring && offset == REQUESTS_OFFSET) address = start;
+  }
+  fclose(maps);
+  if (!address) return 0;
+  known[slot].ring = ring;
+  return known[slot].address = address;
+}
+
+/** Whether the next requests in the memory of a ring are all for epoll. Memory that cannot be read gives zeros. */
+static bool holds_only_epoll(const struct tracee *tracee, const char *info, uint32_t count) {
+  uint64_t head = info_number(info, "\nSqHead:"), mask = info_number(info, "\nSqMask:");
+  uint64_t requests = mask > 0 ? requests_of_ring(tracee, info_number(info, "\nino:")) : 0;
+  if (!requests || count > mask + 1) return false;
+  for (uint32_t index = 0; index < count; index++) {
+    uint8_t operation;
+    peek(tracee, requests + ((head + index) & mask) * REQUEST_BYTES, &operation, sizeof operation);
+    if (operation != EPOLL_OPERATION) return false;
+  }
+  return true;
+}
+
+/**
+ * Node.js batches its calls of epoll_ctl in a ring. Newer kernels list the requests that wait in a ring, but Linux 6.18
+ * lists none for a ring without an array of indexes, as Node.js makes it. Such a ring has them in order.
+ */
 static bool submits_only_epoll(const struct tracee *tracee) {
   static char info[1 << 16];
   uint32_t left = tracee->arguments[1];
   if (left > 0) read_text(info, sizeof info, "/proc/%d/fdinfo/%d", tracee->thread, (int)tracee->arguments[0]);
+  if (left > 0 && !strstr(info, "opcode:") && holds_only_epoll(tracee, info, left)) left = 0;
   for (const char *next = info; left > 0 && (next = strstr(next + 1, "opcode:")); left--)
     if (!starts_with(next, "opcode:EPOLL") && !starts_with(next, "opcode:29,")) return false;
   return left == 0 && !(tracee->arguments[3] & ENTER_SQ_WAKEUP);

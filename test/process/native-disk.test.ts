@@ -410,7 +410,23 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     expect([result, losePower(), read('f')]).toEqual(['EIO', { bytes: 1, files: ['f'] }, ''])
   })
 
+  test('goes on watching while Node.js changes its sockets through a ring', async () => {
+    const { losePower, read } = await run(`${SETUP}
+      const net = process.getBuiltinModule('net')
+      const server = net.createServer().listen(0, '127.0.0.1')
+      await once(server, 'listening')
+      net.connect(server.address().port, '127.0.0.1')
+      await once(server, 'connection')
+      fs.appendFileSync('g', '2')`)
+    expect([losePower(), read('g')]).toEqual([{ bytes: 1, files: ['g'] }, 'old'])
+  })
+
+  /** Perl makes a ring without an array of indexes, maps its requests, and submits one that is not for epoll. */
+  const ringUser = `$p = pack("L30", 0, 0, 0x10000); $ring = syscall(425, 4, $p);
+    syscall(${process.arch === 'x64' ? 9 : 222}, 0, 256, 3, 1, $ring, 0x10000000); syscall(426, $ring, 1, 0, 0, 0, 0)`
+
   test.each([
+    ['io_uring', `sh(${JSON.stringify(`perl -e '${ringUser}'`)})`],
     // This is io_submit without requests.
     ['Linux AIO', `sh('perl -e "syscall(${process.arch === 'x64' ? 209 : 2}, 0, 0, 0)"')`],
     [
