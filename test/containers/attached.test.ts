@@ -4,6 +4,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { parse } from 'yaml'
 import { $ } from 'zx'
 import { crashesOf } from '../../api/node-exit.ts'
 import type { Verdict } from '../../api/verdict.ts'
@@ -197,9 +198,13 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     const ran = await cli.shell(`${run?.replace('halves', shorter)} -o json`).ended
     expect(ran.stdout, ran.stderr).toContain('"result"')
     expectResult(JSON.parse(ran.stdout), 'passed')
-    expect(cli.read('new/testnet.yaml')).toMatch(
-      /compose\.override\.yml[\s\S]*role: validator # found.*\n.*node0, node1 \], port: 26657[\s\S]*role: full # found.*\n.*node2/,
-    )
+    expect(parse(cli.read('new/testnet.yaml')).spec).toMatchObject({
+      compose: { files: ['../compose.yaml', '../compose.override.yml'] },
+      groups: [
+        { role: 'validator', containers: { services: ['node0', 'node1'], port: 26_657 } },
+        { role: 'full', containers: { services: ['node2'] } },
+      ],
+    })
     expect(await states()).toEqual(untouched)
     expect((await cli.run('init', 'new', '--from', 'compose.yaml')).stderr).toContain('would overwrite')
   })
