@@ -823,3 +823,10 @@ test('the verdict counts the headers that were right, and names what it could no
   expect(findings.find(({ id }) => id === 'results')?.title).toBe('Right hashes (1 block) and same results')
   expect(JSON.stringify(remarks)).toContain('`root` of 1 block could not be checked')
 })
+
+test('errors about a block below the snapshot of a node do not count as not judged', () => {
+  const unjudged = (...changes: RecordChange[]) =>
+    checkLookups(historyWith(found, errs, ...changes)).figures?.cannotTell
+  expect(unjudged()).toBeGreaterThan(0)
+  expect(unjudged(synced)).toBe(0)
+})

@@ -20,7 +20,7 @@ import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, fails } from '../answer.ts'
 import { judgeLookupErrors } from './errors.ts'
 import { judgeImpliedExecutions } from './implied-executions.ts'
-import { indexLimitText, indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'
+import { indexLimitText, indexWasLate, mayLackBlock, owesIndex, symptomOfMiss } from './owed-index.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 
 type Lookup = OperationOf<'lookup'>
@@ -64,7 +64,15 @@ export function checkLookups(history: RunHistory): CheckResult {
       countFound(batch, block.results, batch.count)
     else tally.cannotTell(batch, block?.results ? 'branch' : 'unread', batch.count)
   }
-  tally.countErrors(single, isAnswer)
+  // An error is the right answer about a block that the node never had.
+  const isRightError = (lookup: Lookup): boolean => {
+    const executions = isAnswer(lookup) ? [] : (log.find(lookup.id)?.executions ?? [])
+    return executions.length > 0 && executions.every(({ block }) => mayLackBlock(history, lookup, block.height))
+  }
+  tally.countErrors(
+    single.filter(lookup => !isRightError(lookup)),
+    isAnswer,
+  )
   for (const lookup of single.filter(isAnswer)) {
     const executions = log.find(lookup.id)?.executions ?? []
     if (lookup.found !== 'block') for (const { block } of executions) answersOf(lookup.node, block).misses.push(lookup)

@@ -23,13 +23,20 @@ export function owesIndex(
   if (!isCertain || wasSlowed || !buildsOn(floor, block) || high - block.height >= indexDepth) return false
   // A chain that executes blocks some heights later cannot index them before that.
   if (block.height > low + 1) return false
-  const { excused, served, wipes } = holdingsOf(history)(node)
-  if (excused.some(({ at, height }) => at <= end && block.height <= height)) return false
+  if (mayLackBlock(history, { node, end }, block.height)) return false
   if (!prunes) return true
+  const { served, wipes } = holdingsOf(history)(node)
   // Only a later answer shows that a node which prunes still had the block.
   const next = served[lastIndexUpTo(served, ({ start }) => start, end) + 1]
   return next !== undefined && next.height <= block.height && !wipes.some(at => at > end && at < next.start)
 }
+
+/** Tells whether the node had started from a snapshot above this height, or may have lost the block to damage. */
+export const mayLackBlock = (
+  history: RunHistory,
+  { node, end }: Pick<Operation, 'node' | 'end'>,
+  height: number,
+): boolean => holdingsOf(history)(node).excused.some(excuse => excuse.at <= end && height <= excuse.height)
 
 /** Returns the rule for an index, as the limit of a finding. */
 export const indexLimitText = ({ record: { testnet } }: RunHistory): string =>
