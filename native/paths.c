@@ -8,9 +8,21 @@
 /** From the kernel's headers, which older systems lack. */
 enum { RESOLVE_IN_ROOT = 0x10, WITH_MOUNT = 0x1000 };
 
+/** Reads through /proc, which a tracer may do even where Docker's filter forbids `process_vm_readv`. */
+static ssize_t read_memory_file(const struct tracee *tracee, uint64_t address, void *target, size_t size) {
+  char path[MAX_LINK];
+  snprintf(path, sizeof path, "/proc/%d/mem", tracee->thread);
+  int file = open(path, O_RDONLY | O_CLOEXEC);
+  if (file < 0) return -1;
+  ssize_t count = pread(file, target, size, address);
+  close(file);
+  return count;
+}
+
 void peek(const struct tracee *tracee, uint64_t address, void *target, size_t size) {
   struct iovec own = {target, size}, other = {(void *)address, size};
   ssize_t count = process_vm_readv(tracee->thread, &own, 1, &other, 1, 0);
+  if (count < 0 && (errno == EPERM || errno == ENOSYS)) count = read_memory_file(tracee, address, target, size);
   if (count < 0) count = 0;
   memset((char *)target + count, 0, size - count);
 }
