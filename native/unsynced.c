@@ -314,10 +314,13 @@ static bool holds_only_epoll(const struct tracee *tracee, const char *info, uint
 static bool submits_only_epoll(const struct tracee *tracee) {
   static char info[1 << 16];
   uint32_t left = tracee->arguments[1];
-  if (left > 0) read_text(info, sizeof info, "/proc/%d/fdinfo/%d", tracee->thread, (int)tracee->arguments[0]);
-  if (left > 0 && !strstr(info, "opcode:") && holds_only_epoll(tracee, info, left)) left = 0;
-  for (const char *next = info; left > 0 && (next = strstr(next + 1, "opcode:")); left--)
-    if (!starts_with(next, "opcode:EPOLL") && !starts_with(next, "opcode:29,")) return false;
+  if (left > 0) {
+    read_text(info, sizeof info, "/proc/%d/fdinfo/%d", tracee->thread, (int)tracee->arguments[0]);
+    const char *next = strstr(info, "opcode:");
+    if (!next && holds_only_epoll(tracee, info, left)) left = 0;
+    for (; left > 0 && next; next = strstr(next + 1, "opcode:"), left--)
+      if (!starts_with(next, "opcode:EPOLL") && !starts_with(next, "opcode:29,")) return false;
+  }
   return left == 0 && !(tracee->arguments[3] & ENTER_SQ_WAKEUP);
 }
 
