@@ -26,7 +26,7 @@ export interface ProbedPort {
   /** Whether that URL leads through a tunnel, so that no certificate can name its host. */
   readonly isForwarded?: true
   readonly needsCredentials?: boolean
-  /** What a port without a standard API has answered, if that can be told. */
+  /** The format in which a port without a standard API has answered; absent for any other. */
   readonly format?: 'JSON-RPC' | 'JSON' | 'metrics' | undefined
   readonly node?: ProbedNode & { readonly probe: ApiProbe }
 }

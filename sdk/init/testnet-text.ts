@@ -71,7 +71,7 @@ export function testnetText(
 
 function testnetLines(draft: ChainDraft, selection: NodeSelection, groups: readonly DraftGroup[]): string[] {
   const readings = groups.map(group => execLines(draft, group, selection))
-  // Whoever corrects how the nodes are read should do so once.
+  // With a YAML anchor, the user corrects the requests of all groups in one place.
   const isShared = groups.length > 1 && new Set(readings.map(String)).size === 1 && (readings[0]?.length ?? 0) > 1
   const groupLines = groups.flatMap((group, index) => {
     const exec =
