@@ -2,6 +2,7 @@
 import { appendFileSync } from 'node:fs'
 import { PassThrough } from 'node:stream'
 import { finished } from 'node:stream/promises'
+import { stripVTControlCharacters } from 'node:util'
 import { OutputLines } from '../../runtime/supervisor/output-lines.ts'
 import { appendToLog } from '../log-file.ts'
 import { type Engine, engineMessage } from './engine.ts'
@@ -50,4 +51,12 @@ export async function copyContainerLog(
   } catch (error) {
     if (!signal.aborted) appendToLog(path, Date.now(), `the container's log cannot be read: ${engineMessage(error)}`)
   }
+}
+
+/** Returns the last `count` lines that a container has printed, without empty ones. */
+export async function lastPrintedLines({ docker }: Engine, id: string, count: number): Promise<string[]> {
+  const log = await docker.getContainer(id).logs({ stdout: true, stderr: true, tail: count })
+  // The engine begins each line with a header of eight bytes.
+  const text = stripVTControlCharacters(`${log}`.replace(/.\0\0\0..../gs, ''))
+  return text.split('\n').filter(Boolean)
 }

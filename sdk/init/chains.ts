@@ -9,6 +9,8 @@ const BESIDE_CHAIN = /prometheus|grafana|exporter|explorer|faucet|jaeger|postgre
 
 export interface ProbedMember extends SourceMember {
   readonly ports: readonly ProbedPort[]
+  /** The end of its output, if it listens on no port because it has ended with an error. */
+  readonly failedWith?: readonly string[] | undefined
 }
 
 /** A member with the port of its API. */
@@ -40,13 +42,16 @@ const firstOfEach = (all: readonly FoundNode[]): FoundNode[] =>
 export function findChains(probed: readonly ProbedMember[]): FoundChain[] {
   const members = probed.toSorted((a, b) => compareNaturally(a.name, b.name))
   const all = members.flatMap(member => likeliestFirst(member.ports).map(port => ({ ...member, ...port })))
-  const unknown = all.filter(it => !it.node && !isNamed(BESIDE_CHAIN, it) && !isNamed(PROXY, it))
+  const mayBeNode = (it: SourceMember): boolean => !isNamed(BESIDE_CHAIN, it) && !isNamed(PROXY, it)
+  const unknown = all.filter(it => !it.node && mayBeNode(it))
+  const silent = members.map((member): FoundNode => ({ ...member, port: 0 }))
   const best = [
     ...apiProbes.map(probe => all.filter(({ node }) => node?.probe === probe)),
     unknown.filter(it => it.needsCredentials),
     unknown.filter(it => it.url),
     unknown,
-    members.map((member): FoundNode => ({ ...member, port: 0 })),
+    silent.filter(mayBeNode),
+    silent,
   ].find(some => some.length > 0)
   const chains = Map.groupBy(firstOfEach(best ?? []), ({ node, image }) => (node ? node.network : image))
   return [...chains.values()]

@@ -3,8 +3,10 @@ import { randomBytes } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
 import { EngineAgent } from '../../local/containers/agent.ts'
 import { listContainers, selectsContainer } from '../../local/containers/attached/find.ts'
+import { SHOWN_LINES } from '../../local/containers/compose/command.ts'
 import { connectEngine, type Engine } from '../../local/containers/engine.ts'
 import { ownedLabels } from '../../local/containers/labels.ts'
+import { lastPrintedLines } from '../../local/containers/logs.ts'
 import { engineFailure } from '../../local/containers/testnet-engine.ts'
 import { findUsedFiles, mountsOf } from '../../local/containers/used-files.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'
@@ -39,8 +41,15 @@ export async function containerMember(
     const ports = hasOwnNetwork ? await agent.listeningPorts(name).catch((): number[] => []) : []
     return await probePorts(ports, port => forwarded.getOrInsertComputed(port, forward))
   }
+  async function failure(): Promise<string[] | undefined> {
+    const { State, RestartCount } = await engine.docker.getContainer(id).inspect()
+    const isDown = !State.Running || State.Restarting
+    // Between two failures, the engine shows a service with a restart policy as running.
+    if (isDown ? State.ExitCode === 0 : RestartCount === 0) return undefined
+    return await lastPrintedLines(engine, id, SHOWN_LINES)
+  }
   const mounts = await mountsOf(engine, id)
-  return { service, name, image, mounts, probe, usedFiles: () => findUsedFiles(engine, id, labels) }
+  return { service, name, image, mounts, probe, failure, usedFiles: () => findUsedFiles(engine, id, labels) }
 }
 
 /** Returns the running containers with these names, or with these labels, each separated by commas. @throws LocalError, UsageError */

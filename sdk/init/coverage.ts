@@ -2,11 +2,15 @@
 import { promisesOfProtocol } from '../../api/promises.ts'
 import { describeApi } from '../../clients/families/specs.ts'
 import { listed } from '../../foundation/listed.ts'
+import { abridged } from '../../foundation/truncated.ts'
 import { type CheckRow, missing, ok, without } from '../check/row.ts'
+import type { ProbedMember } from './chains.ts'
 import type { ChainDraft } from './draft.ts'
 import type { NodeSelection } from './source.ts'
 
 type Kind = NodeSelection['kind']
+
+const MAX_WORDS_CHARS = 200
 
 /** A row is `missing` if no run can pass before the user has acted. */
 export function coverageOf(draft: ChainDraft, { kind }: NodeSelection): CheckRow[] {
@@ -22,6 +26,15 @@ export function coverageOf(draft: ChainDraft, { kind }: NodeSelection): CheckRow
     wipeRow(draft, kind),
     workloadRow(draft, kind),
   ]
+}
+
+/** Returns a row for each service that has ended with an error, because it may have been a node. */
+export function failureRows(members: readonly ProbedMember[]): CheckRow[] {
+  return members.flatMap(({ name, failedWith }) => {
+    if (!failedWith) return []
+    const lastWords = failedWith.length > 0 ? `: ${abridged(failedWith.at(-1) ?? '', MAX_WORDS_CHARS)}` : ''
+    return without(name, `it ended with an error${lastWords}`, 'if it is a node, correct that and run init again')
+  })
 }
 
 /** Returns a promise of the file, or else that of its API or preset, with a mark if it is a guess. */

@@ -253,3 +253,10 @@ test('takes the port with JSON-RPC for an unknown API, and not the lower one wit
   expect(groups).toMatchObject([{ containers: { port: 3 }, client: { exec: { api: { block: { rpc: 'block' } } } } }])
   expect(text).toContain('# a listens on 1 (metrics), 2 (http), 3 (JSON-RPC)')
 })
+
+test('names a service that has ended with an error, because it may be a node', async () => {
+  const crashed = { ...member('v3'), ports: [], failedWith: ['starting', 'cannot open the key'] }
+  const { chains, roles } = await init([...ethereum('v1', 'v2'), crashed])
+  expect(roles).toEqual(['validator v1,v2'])
+  expect(chains[0]?.checks[0]).toMatchObject({ name: 'v3', found: 'it ended with an error: cannot open the key' })
+})

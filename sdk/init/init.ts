@@ -1,9 +1,12 @@
 // Finds the chains of a source, and writes a Testnet for each with which as many checks as possible work (ADR 150).
+import { listed } from '../../foundation/listed.ts'
+import { OUTSIDE_ADVICE } from '../../local/containers/compose/command.ts'
+import { LocalError } from '../../local/errors.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'
 import type { CheckRow } from '../check/row.ts'
 import { UsageError } from '../errors.ts'
 import { findChains, type ProbedMember } from './chains.ts'
-import { coverageOf } from './coverage.ts'
+import { coverageOf, failureRows } from './coverage.ts'
 import { draftChain } from './draft.ts'
 import type { ChainFindings } from './findings.ts'
 import type { Asker, InitAnswers } from './questions.ts'
@@ -34,7 +37,7 @@ export interface DescribedSource {
   }[]
 }
 
-/** Returns the file for the nodes of a source. It injects no fault and sends no transaction. @throws UsageError, the signal's reason */
+/** Returns the file for the nodes of a source. It injects no fault and sends no transaction. @throws LocalError, UsageError, the signal's reason */
 export async function describeSource(source: NodeSource, terms: WaitTerms & Answering): Promise<DescribedSource> {
   const members = await probeMembers(source, terms)
   const silent = source.selection.kind === 'urls' && members.findIndex(({ ports }) => !ports.some(({ url }) => url))
@@ -43,8 +46,21 @@ export async function describeSource(source: NodeSource, terms: WaitTerms & Answ
       `nothing answers at URL number ${silent + 1}`,
       'start that node, or correct its URL or its certificate',
     )
-  const findings = await Promise.all(findChains(members).map(chain => studyChain(chain, source, terms)))
+  const chains = findChains(members)
+  const failed = members.filter(({ failedWith }) => failedWith)
+  if (failed.length > 0 && chains[0]?.nodes[0].port === 0) throw nothingRunsError(failed)
+  const findings = await Promise.all(chains.map(chain => studyChain(chain, source, terms)))
   return await describeFindings(source, members, findings, terms)
+}
+
+function nothingRunsError(failed: readonly ProbedMember[]): LocalError {
+  const [first] = failed
+  return new LocalError(
+    'node-failed',
+    `no node listens on a port, and ${listed(failed.map(({ name }) => name))} ended with an error`,
+    `first run what the project needs before \`docker compose up\`, such as a script that makes folders or keys; ${OUTSIDE_ADVICE}. ${first?.name} printed:`,
+    first?.failedWith,
+  )
 }
 
 /** Does the same from what was seen, and has no I/O but the questions. @throws UsageError */
@@ -62,10 +78,10 @@ export async function describeFindings(
     return draftChain(chain, { name, selection, given: index === 0 ? given : {}, ask })
   })
   const text = testnetText(drafts, selection, members)
-  const chains = drafts.map(draft => ({
+  const chains = drafts.map((draft, index) => ({
     name: draft.name,
     nodeCount: draft.nodes.length,
-    checks: coverageOf(draft, selection),
+    checks: [...(index === 0 ? failureRows(members) : []), ...coverageOf(draft, selection)],
   }))
   const keyOrigins = drafts.flatMap(({ payer }) => (payer?.kind === 'accounts' ? payer.origin : []))
   return { text, isComplete: !text.includes(FILL_IN), keyOrigins, chains }

@@ -3,7 +3,7 @@ import { plural } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StepListener } from '../driver.ts'
 import type { ProbedMember } from './chains.ts'
-import type { NodeSource } from './source.ts'
+import type { NodeSource, OpenMember } from './source.ts'
 
 export const ROUND_MS = 1_000
 /** How long nothing must change before the probing ends: while a node may still be starting, and otherwise. */
@@ -38,6 +38,10 @@ export async function probeMembers(
       nodes.length > 0 ? nodes.some(node => node.image === image) : !ports.some(({ url }) => url),
     )
     const isQuiet = waitMs === undefined && Date.now() - last.at >= QUIET_MS[mayBeStarting ? 'starting' : 'settled']
-    if ((others.length === 0 && isConfirmed) || isQuiet || Date.now() >= deadline) return probed
+    if ((others.length === 0 && isConfirmed) || isQuiet || Date.now() >= deadline)
+      return await Promise.all(probed.map(withFailure))
   }
 }
+
+const withFailure = async (member: ProbedMember & OpenMember): Promise<ProbedMember> =>
+  member.ports.length > 0 ? member : { ...member, failedWith: await member.failure?.() }

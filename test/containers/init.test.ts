@@ -83,6 +83,19 @@ describe.skipIf('missing' in programs)('the file that `init` writes', () => {
     expect(tested).toEqual(expect.arrayContaining(['fork', 'state', 'validators', 'durability', 'transactions']))
   })
 
+  test('is not written if the nodes end with an error, which it shows', async () => {
+    const cli = newCommandLine()
+    const image = await testImage(own.engine, 'chain-debian')
+    const services = {
+      node: { image, restart: 'on-failure', entrypoint: ['sh', '-c', 'echo the genesis is missing; exit 1'] },
+      grafana: { image, entrypoint: ['node', '-e', 'require("net").createServer().listen(3000)'] },
+    }
+    cli.file('compose.yaml', JSON.stringify({ services }))
+    const { code, stderr } = await cli.run('init', '--from', 'compose.yaml', '--wait', '3s')
+    expect(stderr).toMatch(/no node listens on a port, and node ended with an error.*the genesis is missing/s)
+    expect(code).not.toBe(0)
+  })
+
   test('finds a broken quorum with the printed command, in a project with two chains', async () => {
     const cli = newCommandLine()
     const program = join(own.shared, 'chain.mjs')

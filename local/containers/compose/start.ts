@@ -1,11 +1,11 @@
 // Starts a private copy of a Compose project, with fresh data or with those that an earlier start has left.
 import { randomBytes } from 'node:crypto'
-import { stripVTControlCharacters } from 'node:util'
 import { listed } from '../../../foundation/listed.ts'
 import { LocalError } from '../../errors.ts'
 import { EngineAgent } from '../agent.ts'
 import { connectEngine, type Engine } from '../engine.ts'
 import { ownedLabels } from '../labels.ts'
+import { lastPrintedLines } from '../logs.ts'
 import { ensureImage, findImage } from '../pull.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { toolkitImage } from '../toolkit.ts'
@@ -85,12 +85,13 @@ export async function prepareProject(
 
 /** Returns the means to start the containers of a prepared project, which another process may have prepared. */
 export function openProject(
-  { docker, env }: Engine,
+  engine: Engine,
   { model, run }: ComposeProject,
   members: readonly ComposeMember[],
   { images, place }: PreparedProject,
   signal: AbortSignal,
 ) {
+  const { docker, env } = engine
   const list = () => docker.listContainers({ all: true, filters: { label: [`${PROJECT_LABEL}=${place.project}`] } })
   const ids = async () => new Map((await list()).map(({ Id, Labels }) => [Labels[SERVICE_LABEL]!, Id]))
 
@@ -104,15 +105,8 @@ export function openProject(
       ({ Names, Labels }) =>
         error.message.includes(Names[0]!.slice(1)) || error.message.includes(`"${Labels[SERVICE_LABEL]}"`),
     )
-    const log = failed && (await docker.getContainer(failed.Id).logs({ stdout: true, stderr: true, tail: SHOWN_LINES }))
-    // The engine begins each line with a header of eight bytes.
-    const text = stripVTControlCharacters(`${log ?? ''}`.replace(/.\0\0\0..../gs, ''))
-    throw new LocalError(
-      'node-failed',
-      error.message,
-      `${error.fix}; ${OUTSIDE_ADVICE}`,
-      text.split('\n').filter(Boolean),
-    )
+    const printed = failed ? await lastPrintedLines(engine, failed.Id, SHOWN_LINES) : []
+    throw new LocalError('node-failed', error.message, `${error.fix}; ${OUTSIDE_ADVICE}`, printed)
   }
 
   /** Runs `compose up`, and returns the ids of all containers by the keys of their members. @throws LocalError */
