@@ -59,6 +59,13 @@ testResult([
     testnet({ survivesCrash: 'nothing' }),
     killed,
   ],
+  [
+    'but not `finalized` where no block is final',
+    'inconclusive',
+    'protects no block',
+    testnet({ survivesCrash: 'finalized', finality: 'none' }),
+    killed,
+  ],
   ['a partition needs none', 'passed', '', unsaid],
   ['a partition does not test old blocks', 'passed', '', unread],
   ['a kill does', 'inconclusive', '`history` is not tested', unread, killed],

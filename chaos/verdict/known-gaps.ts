@@ -38,23 +38,34 @@ export const unmappedFinality: Gap = {
   fix: 'add `api.head.finalized`, which is the same as `height` if each block is final at once, or write `chain.promises.finality: none` if no block ever is',
 }
 
-export const unknownCrashPromise: Gap = {
+const unknownCrashPromise: Gap = {
   reason: 'the Testnet does not say which blocks survive a crash',
   fix: 'write `chain.promises.survivesCrash: blocks` if the nodes store their chain, or `finalized` if they may lose newer blocks, or `nothing` if they may lose all',
 }
 
+const emptyCrashPromise: Gap = {
+  reason: '`survivesCrash: finalized` protects no block of a chain with `finality: none`',
+  fix: 'write `chain.promises.survivesCrash: blocks` if the nodes store their chain, or `nothing` if they may lose all',
+}
+
+/** Returns the gap of a file that neither promises a block after a crash, nor says that there is no such promise. */
+export function findUnsaidCrashPromise({ survivesCrash, finality }: TestnetFacts): Gap | undefined {
+  if (survivesCrash === 'unknown') return unknownCrashPromise
+  return survivesCrash === 'finalized' && finality === 'none' ? emptyCrashPromise : undefined
+}
+
 /** Returns the gaps that every run on this testnet has in one check. */
 export function knownGaps(testnet: TestnetFacts, id: Finding['id']): Gap[] {
-  const { unreported = [], reportsDoubleSigning = false, finality, validators, survivesCrash } = testnet
+  const { unreported = [], reportsDoubleSigning = false, finality, validators } = testnet
   const unproven = {
     reason: 'the clients report no proofs of double signing',
     fix: `report \`doubleSigners\`${reportsDoubleSigning ? '' : ' and write `promises.reportsDoubleSigning: true`'}`,
     isPromised: reportsDoubleSigning,
   }
-  const all: [FindingId, applies: unknown, Gap][] = [
+  const all: [FindingId, applies: unknown, Gap | undefined][] = [
     ['fork', finality !== 'none' && unreported.includes('finalized'), unmappedFinality],
     ['signing', reportsDoubleSigning ? unreported.includes('doubleSigners') : isFinalByVotes(finality), unproven],
-    ['durability', survivesCrash === 'unknown', unknownCrashPromise],
+    ['durability', true, findUnsaidCrashPromise(testnet)],
     [
       'crash',
       !can(testnet, 'exits'),
@@ -63,5 +74,5 @@ export function knownGaps(testnet: TestnetFacts, id: Finding['id']): Gap[] {
     ['validators', unreported.includes('producer'), unnamedProducers(testnet)],
     ['validators', unreported.includes('validators') && validators === 'changing', unknownValidatorSet],
   ]
-  return all.flatMap(([name, applies, gap]) => (name === id && applies ? gap : []))
+  return all.flatMap(([name, applies, gap]) => (name === id && applies && gap ? gap : []))
 }

@@ -13,7 +13,7 @@ import { startedAgain } from '../../history/stops.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { writtenName } from '../../model/values.ts'
-import { unknownCrashPromise } from '../known-gaps.ts'
+import { findUnsaidCrashPromise } from '../known-gaps.ts'
 import { findLoneRestarts } from './lone-restarts.ts'
 import { hasEndedProcess } from './lost-blocks.ts'
 import { findRestarts, isSettledByDepth, judgeRestart, type RestartOnData, type RestartOutcome } from './restarts.ts'
@@ -25,9 +25,8 @@ const START_LATER = 'start the fault later with `at`'
 const severity = { shutdown: 0, kill: 1, 'power loss': 2 }
 
 /** Returns the gap of a chain that promises nothing about a crash, or does not say; undefined for any other. */
-export function findMissingCrashPromise({ survivesCrash, finality }: TestnetFacts): Gap | undefined {
-  if (survivesCrash === 'blocks' || (survivesCrash === 'finalized' && finality !== 'none')) return undefined
-  if (survivesCrash === 'unknown') return unknownCrashPromise
+export function findMissingCrashPromise(testnet: TestnetFacts): Gap | undefined {
+  if (testnet.survivesCrash !== 'nothing') return findUnsaidCrashPromise(testnet)
   const reason = 'this chain does not promise that blocks survive a crash'
   return { reason, fix: 'set `promises.survivesCrash: blocks` if they do', isPromised: false }
 }

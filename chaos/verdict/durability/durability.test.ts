@@ -139,8 +139,8 @@ describe('a restart counts only if a loss would have shown', () => {
     ],
     [
       'nothing ever is',
-      'unmeasured',
-      'does not promise',
+      'untested',
+      'protects no block',
       held(['b']),
       unfinal,
       testnet({ survivesCrash: 'finalized' }),
