@@ -42,7 +42,7 @@ interface DraftTerms {
 const found = <Value>(value: Value, why: string): Noted<Value> => ({ value, note: `found: ${why}` })
 const guessed = <Value>(value: Value, why: string): Noted<Value> => ({ value, note: `guessed: ${why}` })
 
-/** @throws UsageError when a flag names no node of the chain */
+/** @throws UsageError when a flag does not fit the chain */
 export async function draftChain(findings: ChainFindings, terms: DraftTerms): Promise<ChainDraft> {
   const { api, nodes, blocks } = findings
   const consensus = await settleConsensus(findings, terms)
@@ -54,7 +54,7 @@ export async function draftChain(findings: ChainFindings, terms: DraftTerms): Pr
   for (const [path, { value, why }] of Object.entries(api?.settings ?? {})) settings.set(path, guessed(value, why))
   if (consensus) for (const entry of promisesOf(consensus, findings, namesProducers)) settings.set(...entry)
 
-  const usual = promisesOfProtocol[api?.standard ?? 'exec']
+  const usual = { ...promisesOfProtocol[api?.standard ?? 'exec'], ...describeApi(api?.standard).weakens?.(false) }
   const promised = <Field extends 'finality' | 'blocks'>(field: Field) =>
     settings.get(`promises.${field}`)?.value ?? usual[field]
   // A few blocks say little about the mean of a lottery, and each run measures it.
@@ -140,6 +140,11 @@ function canNameProducers({ nodes, signs }: ChainFindings, validators: readonly 
 }
 
 async function settleCrashPromise(hasFinality: boolean, { name, given, ask }: DraftTerms): Promise<Noted> {
+  if (given.survivesCrash === 'finalized' && !hasFinality)
+    throw new UsageError(
+      `--survives-crash finalized would protect no block, because ${name} has no finality`,
+      'write `blocks` or `nothing`',
+    )
   const { finalized, nothing } = crashPromises
   const choices = hasFinality ? crashPromises : { blocks: 'every block that the nodes had agreed on remains', nothing }
   const guess = hasFinality ? 'finalized' : 'blocks'

@@ -3,6 +3,7 @@ import type { Testnet } from '../../api/testnet.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
 import { apiProbes } from '../../clients/families/probes.ts'
 import type { ConsensusSigns, Payer } from '../../clients/observer/api-study.ts'
+import { chainPromises } from '../../testnet/promises.ts'
 import { testnetKindIn } from '../presets.ts'
 import { findChains, type ProbedMember } from './chains.ts'
 import type { ChainFindings, StudiedNode } from './findings.ts'
@@ -174,6 +175,12 @@ describe('an Ethereum API that shows no consensus', () => {
     expect(chains[0]!.checks.at(-1)).toMatchObject({ name: 'workload', found: 'the key that you gave has no funds' })
   })
 
+  test('refuses to promise only final blocks where there are none', async () => {
+    await expect(init(members, { given: { consensus: 'work', survivesCrash: 'finalized' } })).rejects.toMatchObject({
+      fix: 'write `blocks` or `nothing`',
+    })
+  })
+
   test('refuses a flag that names no node', async () => {
     await expect(init(members, { given: { validators: 'validator3' } })).rejects.toMatchObject({
       fix: 'name some of validator1, validator2, watcher',
@@ -224,6 +231,14 @@ test('says that a service with another API may be a further chain', async () => 
   const { text } = await init([member('a', 'cometbft'), member('b', 'ethereum')])
   expect(text).toContain('guessed: there is no further chain')
 })
+
+test.each(apiProbes.map(({ standard, preset }) => standard ?? preset))(
+  'leaves no run on %s without a promise about crashes',
+  async api => {
+    const { spec } = await init([member('a', api)])
+    expect(chainPromises({ spec }).survivesCrash).toMatch(/^(blocks|finalized)$/)
+  },
+)
 
 test('asks for the credentials of a usual port', async () => {
   const ports = [{ port: 18_443, url: 'http://127.0.0.1:1', needsCredentials: true }]
