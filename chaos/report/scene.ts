@@ -12,4 +12,4 @@ export interface ShownScene {
 }
 
 /** It follows that command, and fits into one line of the summary. */
-export const RESTORE_NOTE = `starts the nodes again; the file has their keys, and stays ${FAILURE_DATA_DAYS} days`
+export const RESTORE_NOTE = `starts the nodes again; the file has their keys; kept up to ${FAILURE_DATA_DAYS} days`

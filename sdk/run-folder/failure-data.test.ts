@@ -48,15 +48,23 @@ test('its bound is a size', () => {
   expect(() => failureStoreOf({ TRELLIS_FAILURE_DATA: 'off' })).toThrow('TRELLIS_FAILURE_DATA is off, which is no size')
 })
 
-test.each<[string, number, Record<string, number>, string[]]>([
-  ['the oldest beyond the size', 25, { 'a.tgz': 3, 'b.tgz': 2, 'c.tgz': 1 }, ['b.tgz', 'c.tgz']],
-  ['a spare file before an older one', 25, { 'a.tgz': 3, 'b.tgz': 2, 'c.tgz.spare': 1 }, ['a.tgz', 'b.tgz']],
-  ['what is older than a week', 25, { 'a.tgz': 169, 'b.tgz': 167 }, ['b.tgz']],
-  ['only by age if saving is turned off', 0, { 'a.tgz': 169, 'b.tgz': 167 }, ['b.tgz']],
-  ['a draft only after its writer is gone', 5, { 'a.tgz.writing': 2, 'b.tgz.writing': 0 }, ['b.tgz.writing']],
-])('deletes %s', (_name, maxBytes, files, left) => {
+test.each<[string, Record<string, number>, string[]]>([
+  ['the oldest files', { 'a.tgz': 3, 'b.tgz': 2, 'c.tgz': 1 }, ['b.tgz', 'c.tgz']],
+  ['a spare file before an older one', { 'a.tgz': 3, 'b.tgz': 2, 'c.tgz.spare': 1 }, ['a.tgz', 'b.tgz']],
+])('to make room for a new file, deletes %s', async (_name, files, left) => {
   writeAged(files)
-  pruneFailureData({ ...store, maxBytes }, Date.now())
+  store = { ...store, maxBytes: 35 }
+  const file = await add(false)
+  expect(readdirSync(store.root)).toEqual([basename(file), ...left])
+})
+
+test.each<[string, Record<string, number>, string[]]>([
+  ['what is older than a week', { 'a.tgz': 169, 'b.tgz': 167 }, ['b.tgz']],
+  ['no file that was saved under a higher limit', { 'a.tgz': 1 }, ['a.tgz']],
+  ['a draft only after its writer is gone', { 'a.tgz.writing': 2, 'b.tgz.writing': 0 }, ['b.tgz.writing']],
+])('a run that saves nothing deletes %s', (_name, files, left) => {
+  writeAged(files)
+  pruneFailureData({ ...store, maxBytes: 5 }, Date.now())
   expect(readdirSync(store.root)).toEqual(left)
 })
 

@@ -83,7 +83,10 @@ function renameIfThere(from: string, to: string): void {
   }
 }
 
-/** Deletes the files beyond the bounds, but never `added`: spare ones first, and the oldest first. Other processes may do the same. */
+/**
+ * Deletes the files that are too old. To make room for `added`, it also deletes those beyond the size: spare ones first, and the
+ * oldest first. Other processes may do the same.
+ */
 export function pruneFailureData({ root, maxBytes }: FailureStore, now: number, added?: string): void {
   const files = (existsSync(root) ? readdirSync(root) : []).flatMap(name => {
     const path = join(root, name)
@@ -99,7 +102,7 @@ export function pruneFailureData({ root, maxBytes }: FailureStore, now: number, 
     }
     total += bytes
     if (path === added) continue
-    // A limit of 0 only turns the saving off, so it does not cost the data of earlier runs.
-    if (ageMs > MAX_AGE_MS || (maxBytes > 0 && total > maxBytes)) rmSync(path, { force: true })
+    // An earlier run may have had a higher limit, and a run that saves nothing must not cost its data.
+    if (ageMs > MAX_AGE_MS || (added !== undefined && total > maxBytes)) rmSync(path, { force: true })
   }
 }
