@@ -17,6 +17,11 @@ export const MAX_DUMP_CHARS = 4 * 1_024 ** 2
 
 export const DUMP_MARKS = { process: '# Process ', note: '# Note: ' } as const
 
+/** Ends the only frame of a thread whose stack is unknown, which is the function of the kernel in which it waits. */
+export const IN_KERNEL = ' (in the kernel)'
+/** That frame where the kernel does not name its function either. */
+export const UNKNOWN_PLACE = 'an unknown place'
+
 /** Returns the line that begins the part of a process. */
 export const processHeading = (pid: number, program: string): string => `${DUMP_MARKS.process}${pid}: ${program}\n`
 

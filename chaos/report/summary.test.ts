@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../api/log-line.ts'
+import { dumpNote, IN_KERNEL, threadText, UNKNOWN_PLACE } from '../../api/thread-dump.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import {
   aborted,
@@ -28,10 +29,23 @@ test('a failure begins with its cause, and has one line for what else failed', (
   expect(text).toMatch(/\nAlso +a limit was broken .*\nRun .*\n.*\nReport +runs\/1\/report.html\n/)
 })
 
+const stack = threadText('main', 'running', ['commit (store.js:12)'])
+const inKernel =
+  threadText('chain', 'sleeping', [`futex_wait${IN_KERNEL}`]) + threadText('chain', 'running', [UNKNOWN_PLACE])
+
+test.each([
+  [[stack + inKernel, inKernel], 'the report groups the stacks of 1 node'],
+  [[dumpNote('it keeps running') + inKernel, ''], "no stacks; the report has only the kernel's view of 1 node"],
+  [[dumpNote('it does not answer')], 'no node gave its stacks; the report says why'],
+])('only nodes that gave stacks count as such, %#', (texts, expected) => {
+  const threads = texts.map((text, index) => ({ node: `n${index}`, text }))
+  expect(expectOneScreen(judge(crashed()), { threads })).toContain(expected)
+})
+
 test('the scene of a failure takes the room of log lines, and warns of the keys', () => {
   const record = crashed()
   const logs = [...'abcdefghijklmnopqrstuvwxyz'].map(letter => line(29_000, 'd', `ERROR no ${letter.repeat(4)}z`))
-  const scene = { threads: [{ node: 'a', text: '' }], restore: 'trellis up --from 1.tgz' }
+  const scene = { threads: [{ node: 'a', text: stack }], restore: 'trellis up --from 1.tgz' }
   expect(expectOneScreen(judge(record), { record, logs, ...scene })).toMatch(
     /\nThreads +.* of 1 node\nData +trellis up --from 1.tgz\n +.*the file has their keys.*\nReport /,
   )

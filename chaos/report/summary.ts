@@ -2,6 +2,7 @@
 
 import { stripVTControlCharacters } from 'node:util'
 import type { LogLine } from '../../api/log-line.ts'
+import type { ThreadDump } from '../../api/thread-dump.ts'
 import type { Doubt, Finding, Verdict } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -18,6 +19,7 @@ import { groupedFindings, resultWords, unjudgedClause } from './outcome.ts'
 import { targetTexts } from './phase-table.ts'
 import { RESTORE_NOTE, type ShownScene } from './scene.ts'
 import { tellingLines } from './telling-lines.ts'
+import { depthOf } from './thread-groups.ts'
 
 export interface SummaryOptions extends LineOptions, ShownScene {
   /** With both, a run that did not pass shows the lines of the logs that may tell why. */
@@ -91,9 +93,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
       ['Spent from', verdict.payers ?? [], 2],
       ['Not tested', isAborted ? [] : untestedText(verdict), verdict.untestedNodes ? 3 : 2],
     ]),
-    ...linesOf([
-      ['Threads', threads[0] ? [`the report groups the stacks of ${plural(threads.length, 'node')}`] : [], 1],
-    ]),
+    ...linesOf([['Threads', threads[0] ? [threadsText(threads)] : [], 1]]),
     ...labelled('Data', restore ? [restore, ...fitted([RESTORE_NOTE], columns - LABEL_COLUMNS, 2)] : []),
     ...labelled('Report', report ? [report] : []),
     ...labelled('Folder', folder ? [folder] : []),
@@ -219,4 +219,11 @@ function logLines(
   })
   const which = shown.length < kinds.length ? `${shown.length} of ${kinds.length} kinds` : plural(kinds.length, 'kind')
   return ['', `New in the logs (${which} of lines)`, ...lines, '']
+}
+
+function threadsText(dumps: readonly ThreadDump[]): string {
+  const { stacks, kernel } = Object.groupBy(dumps, depthOf)
+  if (stacks) return `the report groups the stacks of ${plural(stacks.length, 'node')}`
+  if (kernel) return `no stacks; the report has only the kernel's view of ${plural(kernel.length, 'node')}`
+  return 'no node gave its stacks; the report says why'
 }

@@ -1,6 +1,6 @@
 // Reads the thread dumps of a run (api/thread-dump.ts), and groups the threads that have the same stack. Pure.
 
-import { DUMP_MARKS, type ThreadDump } from '../../api/thread-dump.ts'
+import { DUMP_MARKS, IN_KERNEL, type ThreadDump, UNKNOWN_PLACE } from '../../api/thread-dump.ts'
 
 export interface ThreadGroup {
   readonly program: string
@@ -66,6 +66,13 @@ export function groupThreads(dumps: readonly ThreadDump[], suspects: readonly st
       threadCountOf(b) - threadCountOf(a),
   )
   return { groups: ranked, notes }
+}
+
+/** Returns what a dump shows at best: the stacks of a program, only where the threads wait in the kernel, or no thread. */
+export function depthOf({ text }: ThreadDump): 'stacks' | 'kernel' | 'none' {
+  const frames = readDump(text).threads.flatMap(({ frames }) => frames)
+  if (frames.some(frame => frame !== UNKNOWN_PLACE && !frame.endsWith(IN_KERNEL))) return 'stacks'
+  return frames.length > 0 ? 'kernel' : 'none'
 }
 
 export const threadCountOf = ({ counts }: ThreadGroup): number => counts.values().reduce((sum, count) => sum + count, 0)

@@ -4,7 +4,7 @@
 import { readdirSync, readlinkSync } from 'node:fs'
 import { constants } from 'node:os'
 import { basename } from 'node:path'
-import { threadText } from '../../../api/thread-dump.ts'
+import { IN_KERNEL, threadText, UNKNOWN_PLACE } from '../../../api/thread-dump.ts'
 import { readProcFile, threadsOf } from '../../../foundation/process-usage.ts'
 import type { SocketEntry } from '../../../runtime/network/socket-table.ts'
 
@@ -54,7 +54,7 @@ export function kernelThreads(pid: number): string {
   const texts = threadsOf(pid).map(thread => {
     const letter = /^State:\s*(\w)/m.exec(readProcFile(pid, `task/${thread}/status`))?.[1] ?? ''
     const place = readProcFile(pid, `task/${thread}/wchan`)
-    const frame = /^0?$/.test(place) ? 'an unknown place' : `${place} (in the kernel)`
+    const frame = /^0?$/.test(place) ? UNKNOWN_PLACE : place + IN_KERNEL
     return threadText(threadName(pid, thread), stateWords[letter] ?? 'ending', [frame])
   })
   return texts.join('')
