@@ -13,7 +13,7 @@ import { nodeKey } from '../presets/secp256k1.ts'
 import { ethereumAnswers } from './answers.ts'
 import { ethereumAddress } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
-import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber, unlessRefused } from './rpc.ts'
+import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber, unlessRefused, ZEROS } from './rpc.ts'
 import { addressInKeyFile } from './seals.ts'
 import { EthereumValidators, type RawBlock } from './validators.ts'
 import { EthereumWallet } from './wallet/wallet.ts'
@@ -30,8 +30,6 @@ const blockSchema = z.object({
 const poolSchema = z.object({ pending: z.coerce.number(), queued: z.coerce.number() })
 type Block = z.infer<typeof blockSchema> & { readonly raw: RawBlock }
 const PUBLIC_KEY = /^[0-9a-f]{64}$/
-/** A client writes zeros for a producer or a state root that it does not name. */
-const ZEROS = /^(0x)?0*$/
 /** Each validator of a sealed chain has one vote, and so has one that Trellis knows only from its group. */
 const VOTE_WEIGHT = builtInSettings.weight
 
@@ -66,15 +64,14 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   }
 
   async function shown(block: Block): Promise<ClientBlock> {
-    const seal = await validators.sealOf(block.raw)
-    const producer = (seal ? seal.producer : block.miner) ?? ''
+    const producer = await validators.producerOf(block.raw)
     return {
       hash: block.hash,
       parent: block.number === 1 ? genesisHash : block.parentHash,
       height: block.number,
       timestamp: block.timestamp * 1_000,
-      producer: findValidator(producer) ?? '',
-      ...(ZEROS.test(producer) && { isAnonymous: true }),
+      producer: (producer && findValidator(producer)) ?? '',
+      ...(!producer && { isAnonymous: true }),
       transactionCount: block.transactions.length,
     }
   }

@@ -15,6 +15,8 @@ const limits = { withinMs: ETHEREUM_ANSWER_WITHIN_MS, maxBytes: 16 * 1_024 * 1_0
 const SECRET_FILE = 'data/geth/jwtsecret'
 
 export const ZERO_HASH = `0x${'0'.repeat(64)}`
+/** A client writes zeros for a field of a block that it does not fill, such as the producer or the state root. */
+export const ZEROS = /^(0x)?0*$/
 export const ethereumNumber = z
   .string()
   .regex(/^0x[0-9a-f]{1,13}$/)

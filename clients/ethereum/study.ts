@@ -49,11 +49,7 @@ async function readConsensus(node: ObservedNode, count: number): Promise<Consens
   const head = await blockAt('latest')
   const height = Number(head.number)
   const heights = Array.from({ length: Math.min(count, height) }, (_, index) => height - index).reverse()
-  const producers = await Array.fromAsync(heights, async each => {
-    const block = await blockAt(quantity(each))
-    const seal = await validators.sealOf(block)
-    return seal ? seal.producer : block.miner?.toLowerCase().replace(/^0x0*$/, '') || undefined
-  })
+  const producers = await Array.fromAsync(heights, async each => validators.producerOf(await blockAt(quantity(each))))
   const seal = await validators.sealOf(head)
   if (seal) {
     const kind = seal.consensus === 'Clique' ? 'authority' : 'bft'

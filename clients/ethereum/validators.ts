@@ -1,7 +1,7 @@
 // The validators of a chain whose headers are sealed (seals.ts), and which of them a node is (ADR 149).
 
 import { z } from 'zod'
-import { type EthereumRpc, unlessRefused } from './rpc.ts'
+import { type EthereumRpc, unlessRefused, ZEROS } from './rpc.ts'
 import { addressOfPublicKey, type BlockSeal, hasCliqueForm, isClique, readBftSeal, readCliqueSeal } from './seals.ts'
 
 const MAX_VALIDATORS = 4_096
@@ -22,6 +22,7 @@ const listingMethods: Readonly<Record<BlockSeal['consensus'], readonly string[]>
 /** A block as `eth_getBlockByNumber` gives it, with its numbers still in hex. */
 export interface RawBlock {
   readonly hash: string
+  readonly miner?: string | null | undefined
 }
 
 /** All addresses are in lower case. Every method rejects when the client does not answer. */
@@ -46,6 +47,13 @@ export class EthereumValidators {
       this.#isClique = isClique(genesis, first)
     }
     return this.#isClique ? readCliqueSeal(block) : undefined
+  }
+
+  /** Returns who has made a block, by its seal or else by its `miner`; undefined if it does not say. */
+  async producerOf(block: RawBlock): Promise<string | undefined> {
+    const seal = await this.sealOf(block)
+    const producer = (seal ? seal.producer : block.miner?.toLowerCase()) ?? ''
+    return ZEROS.test(producer) ? undefined : producer
   }
 
   /** Returns the validators at a block, from its header or else from the API; undefined if neither lists them. */
