@@ -40,3 +40,25 @@ test.each([
 ])('takes the producer of a block from %s', async (_, blockAt, producer) => {
   expect((await signsOf(blockAt)).producers).toEqual([producer])
 })
+
+test.each<[string, Header, string]>([
+  ['a difficulty and a nonce', { difficulty: '0x20000', nonce: '0x3fa9c2d41b770e15' }, 'work'],
+  ['their height as the difficulty', { difficulty: '0x200', nonce: '0x0000000000000000' }, 'bft'],
+  ['a difficulty, but no nonce', { difficulty: `0x${'f'.repeat(32)}` }, 'bft'],
+])('guesses that no block is final only for real work: blocks with %s', async (_, fields, kind) => {
+  expect(await signsOf(unsealed(fields))).toMatchObject({ kind, isCertain: false })
+})
+
+test('takes Clique for a chain without finality only if its API names no final block', async () => {
+  expect(await signsOf(sealed('GoQuorum with Clique'))).toMatchObject({ kind: 'authority', isCertain: true })
+  expect(await signsOf(sealed('GoQuorum with Clique', true))).toMatchObject({ kind: 'bft', isCertain: false })
+})
+
+test('does not take a fast chain for one whose head is final', async () => {
+  let height = 20
+  const blockAt = (tag: string) => {
+    height += tag.startsWith('0x') ? 1 : 0
+    return { hash: '0x1', number: String({ latest: height, finalized: height - 2 }[tag] ?? tag) }
+  }
+  expect((await signsOf(blockAt)).kind).toBe('later')
+})

@@ -7,7 +7,7 @@ import { keyFromSecret } from '../presets/private-keys.ts'
 import { ethereumAddress } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
 import { developerKeys } from './preset/keys.ts'
-import { EthereumRpc, unlessRefused } from './rpc.ts'
+import { EthereumRpc, unlessRefused, ZEROS } from './rpc.ts'
 import { addressInKeyFile } from './seals.ts'
 import { EthereumValidators } from './validators.ts'
 import { ethereumAmount } from './wallet/batches.ts'
@@ -47,27 +47,23 @@ async function readConsensus(node: ObservedNode, count: number): Promise<Consens
   const validators = new EthereumValidators(rpc)
   const blockAt = (tag: string) => rpc.ask(blockSchema, 'eth_getBlockByNumber', tag, false)
   const head = await blockAt('latest')
+  // This comes right after the head, so that it is lower if finality lags, and only then.
+  const final = await unlessRefused(rpc.ask(blockSchema.nullable(), 'eth_getBlockByNumber', 'finalized', false))
   const height = Number(head.number)
   const heights = Array.from({ length: Math.min(count, height) }, (_, index) => height - index).reverse()
   const producers = await Array.fromAsync(heights, async each => validators.producerOf(await blockAt(quantity(each))))
-  const seal = await validators.sealOf(head)
-  if (seal) {
-    const kind = seal.consensus === 'Clique' ? 'authority' : 'bft'
-    const evidence = `the headers are those of ${seal.consensus}`
-    return { kind, evidence, isCertain: true, producers, validators: await validators.listAtOrBefore(head) }
-  }
-  const suggested = (kind: ConsensusSigns['kind'], evidence: string) => ({
-    kind,
-    evidence,
-    isCertain: false,
-    producers,
-  })
-  // It is asked for after the head, so it is lower only if finality really lags.
-  const final = await unlessRefused(rpc.ask(blockSchema.nullable(), 'eth_getBlockByNumber', 'finalized', false))
+  const seen = { producers, validators: await validators.listAtOrBefore(head) }
+  const { consensus } = (await validators.sealOf(head)) ?? {}
+  const certain = { ...seen, evidence: `the headers are those of ${consensus}`, isCertain: true }
+  if (consensus && consensus !== 'Clique') return { ...certain, kind: 'bft' }
+  // Some chains seal their blocks as Clique does, and have their own rule for finality.
+  if (consensus && !Number(final?.number)) return { ...certain, kind: 'authority' }
+  const suggested = (kind: ConsensusSigns['kind'], evidence: string) => ({ ...seen, kind, evidence, isCertain: false })
   if (final && Number(final.number) >= height) return suggested('bft', 'the API names the head as final')
   if (final) return suggested('later', 'the API names an earlier block as final')
-  if (ethereumAmount.catch(0n).parse(head.difficulty) >= LEAST_WORK)
-    return suggested('work', 'blocks have a difficulty')
+  // Other chains use the difficulty too, for example for the height, but they search for no nonce.
+  if (ethereumAmount.catch(0n).parse(head.difficulty) >= LEAST_WORK && !ZEROS.test(String(head.nonce ?? '')))
+    return suggested('work', 'blocks have a difficulty and a nonce')
   return suggested('bft', 'blocks need no work, and the API names no final block')
 }
 
