@@ -58,7 +58,7 @@ test('reads the list of IBFT 2.0, whose round has four bytes', () => {
   const { validator, first } = chainOf('GoQuorum with QBFT')
   const list = [new Uint8Array(32), [validator, stranger], null, new Uint8Array(4), []]
   expect(readBftSeal({ ...first, extraData: `0x${RLP.encode(list).toHex()}` })).toEqual({
-    consensus: 'IBFT',
+    consensus: 'IBFT 2.0',
     producer: validator,
     validators: [validator, stranger],
   })

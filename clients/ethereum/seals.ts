@@ -49,7 +49,7 @@ type Header = z.infer<typeof headerSchema>
 
 /** All addresses are in lower case, with their `0x`. */
 export interface BlockSeal {
-  readonly consensus: 'Clique' | 'IBFT' | 'QBFT' | 'PolyBFT'
+  readonly consensus: 'Clique' | 'IBFT' | 'IBFT 2.0' | 'QBFT' | 'PolyBFT'
   /** Absent for the genesis. */
   readonly producer: string | undefined
   /** Empty where the header lists none, as between the checkpoints of Clique, or when a contract keeps the list. */
@@ -69,7 +69,7 @@ export function readBftSeal(block: unknown): BlockSeal | undefined {
   const [vanity, validators, , round] = decodeList(header.extraData)
   if (!(vanity instanceof Uint8Array && Array.isArray(validators))) return readIstanbulSeal(header)
   // IBFT 2.0 of Besu has the same list, but writes the round with four bytes.
-  return { consensus: round?.length === 4 ? 'IBFT' : 'QBFT', producer: miner, validators: addressesIn(validators) }
+  return { consensus: round?.length === 4 ? 'IBFT 2.0' : 'QBFT', producer: miner, validators: addressesIn(validators) }
 }
 
 /** Reads the first form of IBFT. Its `miner` is zero or a vote, so only the signature names the producer. */

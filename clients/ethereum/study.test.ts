@@ -62,3 +62,10 @@ test('does not take a fast chain for one whose head is final', async () => {
   }
   expect((await signsOf(blockAt)).kind).toBe('later')
 })
+
+test.each([
+  ['GoQuorum with QBFT', true],
+  ['Polygon Edge with BLS keys', false],
+])('knows whether two thirds of the votes are enough for %s', async (name, acceptsTwoThirds) => {
+  expect(await signsOf(sealed(name))).toMatchObject({ kind: 'bft', isCertain: true, acceptsTwoThirds })
+})

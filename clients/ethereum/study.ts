@@ -55,7 +55,9 @@ async function readConsensus(node: ObservedNode, count: number): Promise<Consens
   const seen = { producers, validators: await validators.listAtOrBefore(head) }
   const { consensus } = (await validators.sealOf(head)) ?? {}
   const certain = { ...seen, evidence: `the headers are those of ${consensus}`, isCertain: true }
-  if (consensus && consensus !== 'Clique') return { ...certain, kind: 'bft' }
+  // The quorum of these two is ceil(2n/3). The clients of the first IBFT differ in that.
+  const acceptsTwoThirds = consensus === 'QBFT' || consensus === 'IBFT 2.0'
+  if (consensus && consensus !== 'Clique') return { ...certain, kind: 'bft', acceptsTwoThirds }
   // Some chains seal their blocks as Clique does, and have their own rule for finality.
   if (consensus && !Number(final?.number)) return { ...certain, kind: 'authority' }
   const suggested = (kind: ConsensusSigns['kind'], evidence: string) => ({ ...seen, kind, evidence, isCertain: false })

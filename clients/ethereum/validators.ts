@@ -14,7 +14,8 @@ const nodeInfoSchema = z.object({ enode: z.string() })
 /** The methods that list the validators for the hash of a block, for headers that list none. */
 const listingMethods: Readonly<Record<BlockSeal['consensus'], readonly string[]>> = {
   Clique: ['clique_getSignersAtHash'],
-  IBFT: ['ibft_getValidatorsByBlockHash', 'istanbul_getValidatorsAtHash'],
+  IBFT: ['istanbul_getValidatorsAtHash'],
+  'IBFT 2.0': ['ibft_getValidatorsByBlockHash'],
   QBFT: ['qbft_getValidatorsByBlockHash', 'istanbul_getValidatorsAtHash'],
   PolyBFT: [],
 }

@@ -10,6 +10,8 @@ export interface ConsensusSigns {
   readonly evidence: string
   /** Otherwise the evidence only suggests it. */
   readonly isCertain: boolean
+  /** Whether exactly two thirds of the votes make a block final. Otherwise a BFT chain needs more than that. */
+  readonly acceptsTwoThirds?: boolean
   /** The validators, as the reader's `identity` names them; absent where the chain lists none. */
   readonly validators?: readonly string[] | undefined
   /** Who made each of the newest blocks, lowest first; undefined for a block that does not say. */

@@ -12,6 +12,8 @@ const NAMED_VALIDATOR = /valid|miner|sealer|signer|producer/i
 const NAMED_OTHER = /rpc|full|observer|watcher|sentry|seed|boot|archive|follower|replica/i
 /** A rotation shows only in so many blocks. */
 const LEAST_TURNS = 3
+/** Instant finality needs more than its quorum. More than this is at least two thirds, for up to 150 validators. */
+const BELOW_TWO_THIRDS = '66/100'
 
 /** A value of the file. Its note begins with `found:` or `guessed:`, and is absent for an answer of the user. */
 export interface Noted<Value = unknown> {
@@ -93,6 +95,11 @@ function promisesOf({ value, note }: Noted<ConsensusKind>, { signs }: ChainFindi
   const { finality, blocks, quorum } = consensusKinds[value]
   const entries: [string, Noted][] = [['promises.finality', { value: finality, note }]]
   if (quorum) entries.push(['finality.quorum', { value: quorum, note }])
+  const count = signs?.validators?.length
+  if (value === 'bft' && signs?.acceptsTwoThirds && count && count % 3 === 0) {
+    const why = `${signs.evidence}, for which ${(2 * count) / 3} of ${count} votes are enough`
+    entries.push(['finality.quorum', found(BELOW_TWO_THIRDS, why)])
+  }
   if (blocks !== 'turns') return blocks ? entries.concat([['promises.blocks', { value: blocks, note }]]) : entries
   // A run could never pass with turns that it cannot see, and IBFT can also be set to keep its proposer.
   const producers = signs?.isCertain && namesProducers ? signs.producers : []

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import type { Testnet } from '../../api/testnet.ts'
+import { fractionParts } from '../../api/units.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
+import { hasQuorum } from '../../chaos/model/quorum.ts'
 import { apiProbes } from '../../clients/families/probes.ts'
 import type { ConsensusSigns, Payer } from '../../clients/observer/api-study.ts'
 import { chainPromises } from '../../testnet/promises.ts'
@@ -124,6 +126,14 @@ describe('a chain whose headers are sealed', () => {
       finality: 'instant',
       survivesCrash: 'finalized',
     })
+  })
+
+  test.each([3, 4, 5, 6, 9, 150])('has the quorum of QBFT with %i validators', async count => {
+    const validators = Array.from({ length: count }, (_, index) => `0x${index}`)
+    const { chain } = (await init(members, { ...sealed, signs: { ...signs, validators, acceptsTwoThirds: true } })).spec
+    const facts = { finality: 'instant', quorum: fractionParts(chain.finality.quorum) } as const
+    const least = Math.ceil((2 * count) / 3)
+    expect([hasQuorum(least - 1, count, facts), hasQuorum(least, count, facts)]).toEqual([false, true])
   })
 
   test('needs a majority and has no finality with Clique', async () => {
