@@ -237,3 +237,19 @@ describe('phase limits', () => {
     expect(limitsWith(change)).toMatchObject({ passed: true })
   })
 })
+
+// On the left side, l21 appears 2 s after the cut, and l22 after 4 s.
+test.each([
+  ['the block that was under way at the cut', true, 21],
+  ['a block whose parent was made after the cut', false, 22],
+])('`stalls` with instant finality and %s', (_, passed, height) => {
+  const finalizesUpTo = (height: number, from: number, nodes: string[]): RecordChange =>
+    samplesOf(from, 50_000, nodes, status => {
+      status.finalized = { hash: `${height > 20 ? 'l' : 'm'}${height}`, height }
+    })
+  const isInstant: RecordChange = run => {
+    run.testnet = { ...run.testnet, finality: 'instant', checkpointInterval: 1 }
+  }
+  const changes = [isInstant, finalizesUpTo(20, 20_000, names), finalizesUpTo(height, 26_000, ['a', 'c'])]
+  expect(limitsWith(all(during('stalls'), ...changes)).passed).toBe(passed)
+})

@@ -125,6 +125,8 @@ function finalizedIn(history: RunHistory, spans: readonly TimeSpan[]): number | 
  */
 export function isOneEarlierCheckpoint(history: RunHistory, spans: readonly TimeSpan[], heights: number): boolean {
   const { rounds, blocks, checkpointBlocks: checkpointInterval } = history
+  if (history.record.testnet.finality === 'instant')
+    return heights <= 1 && spans.every(span => !blocksFinalizedIn(history, span).includes(true))
   // The votes that finalize a checkpoint are for the next one: when that was made in the time, so were they.
   const isVotedBefore = ({ from, to }: TimeSpan): boolean => {
     const final = highestFinalized(rounds.filter(({ at }) => at >= from && at < to))
@@ -138,11 +140,16 @@ export function isOneEarlierCheckpoint(history: RunHistory, spans: readonly Time
   )
 }
 
-/** Returns for each newest finalized block in the samples of a time whether it was made in that time; null when that is not known. */
-function blocksFinalizedIn({ rounds, blocks }: RunHistory, { from, to }: TimeSpan): (boolean | null)[] {
+/**
+ * Returns for each newest finalized block in the samples of a time whether it was proposed in that time; null when that is not known.
+ * With instant finality a block appears only after its votes, which may have been cast as soon as its parent was there.
+ */
+function blocksFinalizedIn({ rounds, blocks, record }: RunHistory, { from, to }: TimeSpan): (boolean | null)[] {
+  const isInstant = record.testnet.finality === 'instant'
   return rounds
     .filter(({ at }) => at >= from && at < to)
     .flatMap(({ digests }) => [...digests.values()].map(({ finalized }) => blocks.known.get(finalized.hash)))
+    .map(block => (block && isInstant ? blocks.known.get(block.parent) : block))
     .map(block => (block ? wasMadeAfter(block, from) : null))
 }
 
