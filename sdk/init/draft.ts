@@ -4,7 +4,7 @@ import { describeApi } from '../../clients/families/specs.ts'
 import type { ConsensusKind, Payer } from '../../clients/observer/api-study.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { UsageError } from '../errors.ts'
-import type { ChainFindings, StudiedNode } from './findings.ts'
+import type { BlockInterval, ChainFindings, StudiedNode } from './findings.ts'
 import { type Asker, consensusKinds, crashPromises, type InitAnswers } from './questions.ts'
 import type { NodeSelection } from './source.ts'
 
@@ -60,8 +60,8 @@ export async function draftChain(findings: ChainFindings, terms: DraftTerms): Pr
   const promised = <Field extends 'finality' | 'blocks'>(field: Field) =>
     settings.get(`promises.${field}`)?.value ?? usual[field]
   // A few blocks say little about the mean of a lottery, and each run measures it.
-  if (blocks?.intervalMs && promised('blocks') !== 'lottery' && !settings.has('blockInterval'))
-    settings.set('blockInterval', found(secondsText(blocks.intervalMs), 'the times of the newest blocks show it'))
+  if (blocks?.interval && promised('blocks') !== 'lottery' && !settings.has('blockInterval'))
+    settings.set('blockInterval', notedInterval(blocks.interval))
   const isUndeclared = !api?.preset && (!api || usual.survivesCrash === 'unknown')
   if (isUndeclared || terms.given.survivesCrash)
     settings.set('promises.survivesCrash', await settleCrashPromise(promised('finality') !== 'none', terms))
@@ -72,6 +72,11 @@ export async function draftChain(findings: ChainFindings, terms: DraftTerms): Pr
   if (payer && isIdle) settings.set('promises.emptyBlocks', guessed(false, 'it makes blocks only for transactions'))
   return { ...findings, name: terms.name, settings, validators, namesProducers, payer, hasEmptyAccount }
 }
+
+const notedInterval = ({ ms, isEven }: BlockInterval): Noted =>
+  isEven
+    ? found(secondsText(ms), 'the times of the newest blocks show it')
+    : guessed(secondsText(ms), 'the mean of blocks that came at uneven times')
 
 /** Returns undefined where the API or the preset has its own promises. */
 async function settleConsensus(

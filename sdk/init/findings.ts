@@ -7,6 +7,8 @@ import type { OwnData } from './own-files.ts'
 const LEAST_GAPS = 4
 /** A gap that is so many times the median is a pause, such as the wait for the other nodes at the start. */
 const PAUSE_FACTOR = 3
+/** Gaps that differ by at most this share count as equal. */
+const EVEN_SCATTER = 0.25
 /** Most timestamps have whole seconds. */
 const CLOCK_STEP_MS = 1_000
 /** Over this time, whole seconds and the slow first blocks change the mean by far less than a run tolerates. */
@@ -28,7 +30,7 @@ export interface ChainFindings extends Pick<FoundChain, 'api'> {
   /** Absent unless its blocks could be read. */
   readonly blocks?: {
     readonly isGrowing: boolean
-    readonly intervalMs: number | undefined
+    readonly interval: BlockInterval | undefined
     readonly hasStateRoot: boolean
   }
   readonly signs?: ConsensusSigns | undefined
@@ -39,12 +41,31 @@ export interface ChainFindings extends Pick<FoundChain, 'api'> {
   readonly problem?: string
 }
 
-/** Returns the mean time between blocks with these times, in milliseconds and with two digits; undefined if they are too few. */
-export function blockIntervalIn(times: readonly number[]): number | undefined {
+export interface BlockInterval {
+  /** The mean time between blocks, with two digits. */
+  readonly ms: number
+  /** Whether it is that of the newest blocks, which came at equal times. Otherwise a busy start may have made it too long. */
+  readonly isEven: boolean
+}
+
+/** Returns the interval of blocks with these times in milliseconds; undefined if they are too few. */
+export function blockIntervalIn(times: readonly number[]): BlockInterval | undefined {
   const gaps = times.slice(1).map((time, index) => time - (times[index] ?? time))
+  const evenFrom = gaps.findIndex((_, index) => areEven(gaps.slice(index)))
+  const evenMs = meanGap(gaps.slice(evenFrom))
+  if (evenMs) return { ms: evenMs, isEven: true }
   const median = gaps.toSorted((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? 0
-  const usual = gaps.filter(gap => gap >= 0 && gap <= PAUSE_FACTOR * Math.max(median, CLOCK_STEP_MS))
-  const total = usual.reduce((sum, gap) => sum + gap, 0)
-  if (usual.length < LEAST_GAPS || total < LEAST_TOTAL_MS) return undefined
-  return Number((total / usual.length).toPrecision(2))
+  const ms = meanGap(gaps.filter(gap => gap >= 0 && gap <= PAUSE_FACTOR * Math.max(median, CLOCK_STEP_MS)))
+  return ms ? { ms, isEven: false } : undefined
+}
+
+function areEven(gaps: readonly number[]): boolean {
+  const shortest = Math.min(...gaps)
+  return shortest >= 0 && Math.max(...gaps) - shortest <= Math.max(CLOCK_STEP_MS, EVEN_SCATTER * shortest)
+}
+
+function meanGap(gaps: readonly number[]): number | undefined {
+  const total = gaps.reduce((sum, gap) => sum + gap, 0)
+  if (gaps.length < LEAST_GAPS || total < LEAST_TOTAL_MS) return undefined
+  return Number((total / gaps.length).toPrecision(2))
 }

@@ -92,7 +92,7 @@ describe('a chain whose headers are sealed', () => {
   const sealed: Case = {
     signs,
     payer: funded,
-    blocks: { isGrowing: true, intervalMs: 2_000, hasStateRoot: true },
+    blocks: { isGrowing: true, interval: { ms: 2_000, isEven: true }, hasStateRoot: true },
     ofNode: name => ({
       data: { paths: [`/data/${name.at(-1)}`], isWipeable: true },
       ...(name !== 'node-3' && { validator: `0x${name.at(-1)}`, weight: 1, keyFile: `/data/${name.at(-1)}/key` }),
@@ -198,7 +198,7 @@ describe('an Ethereum API that shows no consensus', () => {
   })
 
   test('gets a workload throughout if no block came without one', async () => {
-    const blocks = { isGrowing: false, intervalMs: undefined, hasStateRoot: false }
+    const blocks = { isGrowing: false, interval: undefined, hasStateRoot: false }
     expect((await init(members, { blocks, payer: { kind: 'free' } })).spec.chain.promises?.emptyBlocks).toBe(false)
     expect((await init(members, { blocks })).lacked).toContain('blocks')
   })

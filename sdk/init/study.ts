@@ -8,7 +8,7 @@ import { createReader } from '../../clients/observer/listed/identify.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { UsedFiles } from '../../local/containers/used-files.ts'
 import type { FoundChain, FoundNode } from './chains.ts'
-import { blockIntervalIn, type ChainFindings, type StudiedNode } from './findings.ts'
+import { type BlockInterval, blockIntervalIn, type ChainFindings, type StudiedNode } from './findings.ts'
 import { findKeyFile, findOwnData } from './own-files.ts'
 import type { NodeSource } from './source.ts'
 import { ROUND_MS, type WaitTerms } from './wait.ts'
@@ -99,15 +99,15 @@ async function watchBlocks(
   const deadline = Date.now() + waitMs
   const before = await reader.head()
   let head = before
-  let intervalMs: number | undefined
+  let interval: BlockInterval | undefined
   while (Date.now() < deadline && !signal.aborted) {
     progress.update(`watching the chain, which is at height ${head.height}`)
     await pause(ROUND_MS, signal)
     head = await reader.head()
     if (head.height === before.height || head.height < wanted) continue
     const blocks = await reader.blocks(Math.max(2, head.height - MAX_BLOCKS + 1), head.height)
-    intervalMs = blockIntervalIn(blocks.flatMap(({ timestamp }) => timestamp ?? []))
-    if (intervalMs !== undefined || blocks.length === MAX_BLOCKS) break
+    interval = blockIntervalIn(blocks.flatMap(({ timestamp }) => timestamp ?? []))
+    if (interval?.isEven || blocks.length === MAX_BLOCKS) break
   }
-  return { isGrowing: head.height > before.height, intervalMs, hasStateRoot: head.state !== undefined }
+  return { isGrowing: head.height > before.height, interval, hasStateRoot: head.state !== undefined }
 }
