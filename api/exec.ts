@@ -195,7 +195,7 @@ export const execSettings = z.strictObject({
     .union([command, submitRequest], { error: 'expected a command as a list of words, or a request' })
     .optional()
     .describe(
-      'The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.',
+      'The command that sends the text `{transaction}` as a transaction and prints its id within 10 s, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.',
     ),
   lookup: lookupRequest
     .optional()

@@ -14,6 +14,8 @@ import { needsAnswer, wrongExpression } from './expressions.ts'
 import { readMappedField } from './mapped-api.ts'
 
 const MAX_RUNNING_COMMANDS = 8
+/** A wallet's command starts, decrypts its key and asks for fees before it sends, so it takes longer than one request. */
+const COMMAND_WITHIN_MS = 10_000
 /** By these statuses a server says that it has not acted. Any other error may follow the execution. */
 const REFUSING_STATUSES: readonly number[] = [400, 413, 422, 429]
 /** Some servers give every error the status 400. */
@@ -34,7 +36,7 @@ const unknownSend = (error: unknown): SentTransaction => ({
 
 /** A command that fails may have sent its transaction first, so it is never a definite refusal. */
 function byCommand(parts: ChainApiParts, command: readonly string[]): Send {
-  const run = commandRunner(parts)
+  const run = commandRunner(parts, COMMAND_WITHIN_MS)
   let running = 0
   return async variables => {
     if (running >= MAX_RUNNING_COMMANDS)
