@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Finding } from '../../api/verdict.ts'
-import { nodesToDump } from './thread-dumps.ts'
+import { nodesToDump, withoutValues } from './thread-dumps.ts'
 
 const nodes = ['a', 'b', 'c']
 const finding = (id: Finding['id'], passed: boolean | null, ...named: string[]) =>
@@ -24,4 +24,10 @@ test.each([
 test('of many nodes twelve are asked', () => {
   const many = Array.from({ length: 100 }, (_, index) => `v-${index}`)
   expect(nodesToDump(verdictOf(finding('responsive', false, 'v-99')), many)).toEqual(['v-99', ...many.slice(0, 11)])
+})
+
+test('a dump keeps the functions and their places, and none of the values', () => {
+  const places = '\t/src/sign.go:47 +0x7f\n\tat Chain.apply(Chain.java:12)\n'
+  const dump = `main.(*Signer).Sign(0xc0004ce090, {0x26, 0x7e, ...}, _, 0xc48?)\n${places}rax    0xca\nr8     0x0\n`
+  expect(withoutValues(dump)).toBe(`main.(*Signer).Sign(...)\n${places}`)
 })

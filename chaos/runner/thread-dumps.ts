@@ -22,6 +22,10 @@ export function nodesToDump(verdict: Pick<Verdict, 'findings' | 'cause'>, nodes:
   return [...new Set([...named, ...nodes])].slice(0, MAX_DUMPED_NODES)
 }
 
+/** Returns a dump without the arguments and registers that Go prints, because a key may be among them and CI uploads the dump. */
+export const withoutValues = (dump: string): string =>
+  dump.replace(/\([\da-fx{}?_., ]+\)$/gm, '(...)').replace(/^\w+ +0x[\da-f]+\n/gm, '')
+
 /** Returns the dumps, with the nodes named as in the logs. A node that gives none has a note with the reason. Never rejects. */
 export async function takeThreadDumps(
   targets: readonly Pick<ChaosTarget, 'testnet' | 'nodes'>[],
@@ -41,7 +45,7 @@ export async function takeThreadDumps(
     .filter(([node]) => chosen.includes(node))
     .map(async ([node, target]) => {
       const ask = async () =>
-        await new NodeClient(target.endpoint).threads(order, { signal, timeoutMs: DUMPS_WITHIN_MS })
+        withoutValues(await new NodeClient(target.endpoint).threads(order, { signal, timeoutMs: DUMPS_WITHIN_MS }))
       return { node, text: await ask().catch(error => dumpNote(`it gave no stacks: ${reasonOf(error)}`)) }
     })
   return await Promise.all(dumps)
