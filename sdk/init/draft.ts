@@ -178,8 +178,9 @@ async function settlePayer(
   // Trellis sends nothing to nodes that already run unless it has accounts.
   const payer = isCopy || usual?.kind === 'accounts' ? usual : undefined
   const text = `Which account of ${name} may pay for transactions? Give its private key or mnemonic, which goes into the file.`
-  const mayHaveAccounts = payerWith && !payer && seen?.kind !== 'free'
-  const secret = given.accountKey ?? (mayHaveAccounts ? await ask({ text, guess: '' }) : undefined)
+  if (given.accountKey !== undefined && !payerWith)
+    throw new UsageError(`Trellis cannot sign the transactions of ${name} with a key`, 'leave out --account-key')
+  const secret = given.accountKey ?? (payerWith && !payer ? await ask({ text, guess: '' }) : undefined)
   if (!secret) return { payer, hasEmptyAccount: false }
   const own = await payerWith?.(secret)
   return own?.kind === 'accounts' ? { payer: own, hasEmptyAccount: false } : { payer: undefined, hasEmptyAccount: true }

@@ -285,3 +285,9 @@ test('names a service that has ended with an error, because it may be a node', a
   expect(roles).toEqual(['validator v1,v2'])
   expect(chains[0]?.checks[0]).toMatchObject({ name: 'v3', found: 'it ended with an error: cannot open the key' })
 })
+
+test('refuses a key for a chain whose transactions Trellis cannot sign', async () => {
+  await expect(init([member('a', 'bitcoin')], { given: { accountKey: '0x01' } })).rejects.toMatchObject({
+    fix: 'leave out --account-key',
+  })
+})

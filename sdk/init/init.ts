@@ -48,16 +48,18 @@ export async function describeSource(source: NodeSource, terms: WaitTerms & Answ
     )
   const chains = findChains(members)
   const failed = members.filter(({ failedWith }) => failedWith)
-  if (failed.length > 0 && chains[0]?.nodes[0].port === 0) throw nothingRunsError(failed)
+  // Without a known API, a few services that run beside more that have failed are more likely helpers than nodes.
+  const running = chains[0]?.nodes.filter(({ port }) => port > 0) ?? []
+  if (!chains[0]?.api && failed.length > running.length) throw failedNodesError(failed)
   const findings = await Promise.all(chains.map(chain => studyChain(chain, source, terms)))
   return await describeFindings(source, members, findings, terms)
 }
 
-function nothingRunsError(failed: readonly ProbedMember[]): LocalError {
+function failedNodesError(failed: readonly ProbedMember[]): LocalError {
   const [first] = failed
   return new LocalError(
     'node-failed',
-    `no node listens on a port, and ${listed(failed.map(({ name }) => name))} ended with an error`,
+    `no standard API answers, and ${listed(failed.map(({ name }) => name))} ended with an error`,
     `first run what the project needs before \`docker compose up\`, such as a script that makes folders or keys; ${OUTSIDE_ADVICE}. ${first?.name} printed:`,
     first?.failedWith,
   )

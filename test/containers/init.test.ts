@@ -92,7 +92,7 @@ describe.skipIf('missing' in programs)('the file that `init` writes', () => {
     }
     cli.file('compose.yaml', JSON.stringify({ services }))
     const { code, stderr } = await cli.run('init', '--from', 'compose.yaml', '--wait', '3s')
-    expect(stderr).toMatch(/no node listens on a port, and node ended with an error.*the genesis is missing/s)
+    expect(stderr).toMatch(/no standard API answers, and node ended with an error.*the genesis is missing/s)
     expect(code).not.toBe(0)
   })
 
