@@ -87,9 +87,13 @@ export const readVolume = (helper: Dockerode.Container, key: string) =>
   helper.getArchive({ path: `${VOLUMES_FOLDER}/${key}` })
 
 /** Unpacks such an archive, with its owners and modes. */
-export async function fillVolume(helper: Dockerode.Container, archive: NodeJS.ReadableStream): Promise<void> {
+export async function fillVolume(
+  helper: Dockerode.Container,
+  archive: NodeJS.ReadableStream,
+  signal?: AbortSignal,
+): Promise<void> {
   const body = new PassThrough()
   const over = new AbortController()
   const options = { path: VOLUMES_FOLDER, copyUIDGID: false, abortSignal: over.signal }
-  await Promise.all([pipeline(archive, body), helper.putArchive(body, options)]).finally(() => over.abort())
+  await Promise.all([pipeline(archive, body, { signal }), helper.putArchive(body, options)]).finally(() => over.abort())
 }

@@ -8,8 +8,9 @@ import { readdir, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
-import { create, Parser, type ReadEntry, Unpack } from 'tar'
+import { Parser, type ReadEntry, Unpack } from 'tar'
 import { fromSystemError, LocalError } from '../errors.ts'
+import { packFiles } from '../pack-files.ts'
 import { manifestSchema, type SavedFile } from './manifest.ts'
 
 const MANIFEST = 'manifest.json'
@@ -41,7 +42,7 @@ export async function measureFolder(folder: string): Promise<{ bytes: number; ch
 export async function packArchive(staging: string, { path, manifest }: SavedFile, signal: AbortSignal): Promise<void> {
   await writeFile(join(staging, MANIFEST), JSON.stringify(manifest, null, 2))
   await pipeline(
-    create({ cwd: staging, portable: true }, [MANIFEST, 'nodes', ...(manifest.others ? ['others'] : [])]),
+    packFiles([MANIFEST, 'nodes', ...(manifest.others ? ['others'] : [])], { cwd: staging, portable: true }),
     createGzip({ level: constants.Z_BEST_SPEED }),
     createWriteStream(path, { flags: 'wx', mode: 0o600, flush: true }),
     { signal },

@@ -2,7 +2,7 @@
 
 import { realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { create } from 'tar'
+import { packFiles } from '../../pack-files.ts'
 import type { Engine } from '../engine.ts'
 import { defaultSockets, engineAddresses } from '../engine-address.ts'
 import { type ContainerFile, putFiles } from '../files.ts'
@@ -13,6 +13,8 @@ import type { BindSource, FreshVolume } from './mounts.ts'
 
 /** The volume with the configurations and the folders of the supervisors. */
 const STATE_VOLUME = 'state'
+/** A copy that takes longer gets a line that says so. */
+const SLOW_COPY_MS = 10_000
 
 export function bindSourceAt(path: string): BindSource {
   try {
@@ -36,7 +38,12 @@ export const putState = (engine: Engine, writer: string, files: readonly Contain
   putFiles(engine, writer, `${VOLUMES_FOLDER}/${STATE_VOLUME}`, files)
 
 /** Returns the volumes, and the container through which `putState` writes. Those with `from` get their copy. */
-export async function createData(engine: Engine, own: TestnetVolumes, wanted: readonly FreshVolume[]) {
+export async function createData(
+  engine: Engine,
+  own: TestnetVolumes,
+  wanted: readonly FreshVolume[],
+  { signal, progress }: { readonly signal: AbortSignal; readonly progress: (line: string) => void },
+) {
   const created = [...wanted, { key: STATE_VOLUME }].map(async ({ key }) => [key, await own.ensure(key)] as const)
   const volumes = Object.fromEntries(await Promise.all(created))
   const copies = wanted.flatMap(({ key, from }) => (from ? { key, from } : []))
@@ -50,16 +57,25 @@ export async function createData(engine: Engine, own: TestnetVolumes, wanted: re
       // The engine would create a volume that is missing.
       if (kind === 'volume') await engine.docker.getVolume(path).inspect()
       else if (!engine.isRootless)
-        return await fillVolume(writer, create({ cwd, prefix: key }, [`./${entry}`]) as never)
+        return await fillVolume(writer, packFiles([`./${entry}`], { cwd, prefix: key }) as never, signal)
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error
     }
     // Only the engine can read the keys that a container has made, and knows the owners in a user namespace.
     const reader = await own.open([], [`${path}:${join(VOLUMES_FOLDER, key, entry)}:ro`])
-    await fillVolume(writer, await readVolume(reader, key))
+    await fillVolume(writer, await readVolume(reader, key), signal)
   }
 
   // The engine locks a container for each archive.
-  for (const { key, from } of copies) await copy(key, from).catch(engineFailure(`copy ${from.path}`))
+  for (const { key, from } of copies) {
+    const note = `still copying ${from.path}: each run copies it, unless all mounts of it and of its parts have :ro`
+    const timer = setTimeout(progress, SLOW_COPY_MS, note)
+    await copy(key, from)
+      .finally(() => {
+        clearTimeout(timer)
+        signal.throwIfAborted()
+      })
+      .catch(error => (signal.aborted ? Promise.reject(error) : engineFailure(`copy ${from.path}`)(error)))
+  }
   return { volumes, writer: writer.id }
 }

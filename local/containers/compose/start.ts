@@ -78,7 +78,7 @@ export async function prepareProject(
       'undo that change, or delete the kept data with `trellis down` and start a new chain without --from',
     )
   const wanted = kept ? plan.volumes.map(({ key }) => ({ key })) : plan.volumes
-  const { volumes, writer } = await createData(engine, new TestnetVolumes(engine, labels), wanted)
+  const { volumes, writer } = await createData(engine, new TestnetVolumes(engine, labels), wanted, { signal, progress })
   const setupStandIn = kept && (await toolkitImage(engine))
   return { images, writer, place: { project, labels, volumes, connectOutside, setupStandIn } }
 }
