@@ -23,6 +23,9 @@ import { checkTexts } from './placeholders.ts'
 const STANDARD_FIELDS = ['url', 'headers', 'tls', 'cookieFile', 'notReady', 'head', 'block', 'compare']
 /** Its reader finds blocks by these, so they cannot be replaced. */
 const FIXED_FIELDS = ['height', 'hash', 'parent', 'absent']
+/** These expressions test each answer, so a request in them would have to be tested again. */
+const ANSWER_TESTS = ['notReady', 'absent']
+const REQUEST_FUNCTIONS = ['rpc', 'get', 'post']
 
 const violation = (path: Path, message: string, fix: string): RuleViolation[] => [{ path, message, fix }]
 
@@ -193,6 +196,13 @@ export function checkExpression(path: Path, text: string, known: readonly string
     // A number is valid with and without quotes. Its length keeps the positions in an error.
     loadJsonata()(fill(text, name => '1'.repeat(name.length + 2)))
     const nodes = syntaxNodesOf(loadJsonata()(fill(text, () => '1')))
+    const sender = nodes.map(({ procedure }) => String(procedure?.value)).find(name => REQUEST_FUNCTIONS.includes(name))
+    if (sender && ANSWER_TESTS.includes(String(path.at(-1))))
+      return violation(
+        path,
+        `cannot send a request with \`$${sender}\``,
+        'test only the answer itself, and choose a request whose answer shows it',
+      )
     if (!nodes.some(({ value }) => isRounded(value))) return []
     return violation(
       path,
