@@ -52,6 +52,7 @@ export const doubtKinds = [
   'no-steady-state',
   'failed-command',
   'changed-testnet',
+  'service-ended',
   'interrupted',
   'aborted',
   'internal-error',

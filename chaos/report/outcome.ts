@@ -36,6 +36,7 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   'no-steady-state': 'no steady state',
   'failed-command': 'a step or check gave no result',
   'changed-testnet': 'the testnet was changed',
+  'service-ended': 'a service ended',
   interrupted: 'the platform interrupted a node',
   aborted: 'the run was aborted',
   'internal-error': 'a bug in Trellis',

@@ -49,6 +49,7 @@ const advice: Readonly<Record<Doubt, string>> = {
     'see with `trellis status` and `trellis logs` why the nodes do not follow one chain; if they only need more time, raise `steadyState.within`',
   'failed-command': 'fix the step, the check or the workload, and run it again',
   'changed-testnet': 'run it again, and leave the testnet alone meanwhile',
+  'service-ended': 'see in its log why it ended; if its work was done, list it in `spec.compose.allowExits`',
   interrupted:
     'remove the cause that is named, such as too little memory, a drained machine or no `storage`, and run it again',
   aborted: 'run it again, and let it finish',

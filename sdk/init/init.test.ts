@@ -80,6 +80,12 @@ test.each<[string, ProbedMember[], ...string[]]>([
   expect((await init(members)).roles).toEqual(roles)
 })
 
+test('allows the end of services that are named like jobs, and of no node', async () => {
+  const others = ['checks', 'smoke-test', 'test-db', 'latest'].map(name => member(name))
+  const { spec } = await init([...ethereum('test1', 'test2'), ...others])
+  expect(spec.compose?.allowExits).toEqual(['checks', 'smoke-test'])
+})
+
 describe('a chain whose headers are sealed', () => {
   const members = ethereum('node-1', 'node-2', 'node-3')
   const signs: ConsensusSigns = {

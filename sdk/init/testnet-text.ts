@@ -12,6 +12,8 @@ import type { NodeSelection } from './source.ts'
 
 /** Marks what the user must complete before the file works. */
 export const FILL_IN = 'FILL IN'
+/** The names of services that end when their work is done. */
+const JOB = /(?<![a-z])(check(s|er)?|test(s|er)?|e2e|smoke|bench(mark)?|load(gen|test)|spam(mer)?|job)\d*$/i
 const LOAD = { rate: 5 }
 /** A run on nodes of others may spend this part of the funds. */
 const SPENT_PART = 100n
@@ -47,9 +49,11 @@ export function testnetText(
   members: readonly ProbedMember[],
 ): string {
   const isIn = ({ nodes }: ChainDraft, { name }: ProbedMember) => nodes.some(node => node.name === name)
+  const jobs = members.filter(member => JOB.test(member.service) && !drafts.some(draft => isIn(draft, member)))
   const documents = drafts.map(draft => {
     const outside = members.filter(member => !isIn(draft, member))
-    return testnetLines(draft, selection, groupNodes(draft, selection, outside)).join('\n')
+    const own = draft === drafts[0] ? jobs : []
+    return testnetLines(draft, selection, groupNodes(draft, selection, outside), own).join('\n')
   })
   const known = drafts[0]?.nodes[0].node?.probe
   const others = members.filter(member => !known || !drafts.some(draft => isIn(draft, member)))
@@ -69,7 +73,12 @@ export function testnetText(
   return `${[documents.join('\n---\n'), ...remarks.map(remark => `# ${remark}`)].join('\n')}\n`
 }
 
-function testnetLines(draft: ChainDraft, selection: NodeSelection, groups: readonly DraftGroup[]): string[] {
+function testnetLines(
+  draft: ChainDraft,
+  selection: NodeSelection,
+  groups: readonly DraftGroup[],
+  jobs: readonly ProbedMember[],
+): string[] {
   const readings = groups.map(group => execLines(draft, group, selection))
   // With a YAML anchor, the user corrects the requests of all groups in one place.
   const isShared = groups.length > 1 && new Set(readings.map(String)).size === 1 && (readings[0]?.length ?? 0) > 1
@@ -95,7 +104,7 @@ function testnetLines(draft: ChainDraft, selection: NodeSelection, groups: reado
     'kind: Testnet',
     line('metadata', { name: draft.name }),
     ...block('spec:', [
-      ...(selection.kind === 'compose' ? [line('compose', selection.compose)] : []),
+      ...(selection.kind === 'compose' ? [composeLine(selection.compose, jobs)] : []),
       ...block('chain:', chainLines(draft.settings, selection)),
       ...loadLines(draft, selection),
       ...block(
@@ -104,6 +113,12 @@ function testnetLines(draft: ChainDraft, selection: NodeSelection, groups: reado
       ),
     ]),
   ]
+}
+
+function composeLine(compose: object, jobs: readonly ProbedMember[]): string {
+  if (jobs.length === 0) return line('compose', compose)
+  const allowExits = [...new Set(jobs.map(({ service }) => service))]
+  return line('compose', { ...compose, allowExits }, 'guessed: `allowExits` are jobs that may end, from their names')
 }
 
 function chainLines(settings: ReadonlyMap<string, Noted>, { kind }: NodeSelection): string[] {

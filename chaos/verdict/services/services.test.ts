@@ -263,7 +263,7 @@ const downUntil =
 testFinding('service-indexer', [
   ['a task that may end', 'passed', 'ended 1 time', unlisted([], true, true), finishesAt(30_000)],
   ['a service that may crash', 'passed', 'allowExits', unlisted([], false, true), crashes],
-  ['another service that does so in a fault', 'missing-data', 'allowExits', unlisted([], true), finishesAt(30_000)],
+  ['another service that does so in a fault', 'service-ended', 'allowExits', unlisted([], true), finishesAt(30_000)],
   ['one that does so before the faults', 'passed', 'finished with exit code 0', unlisted([], true), finishesAt(15_000)],
   ['a task that ended earlier', 'absent', '', unlisted([], true), downFrom(0)],
   ['a service that was given up earlier', 'unmeasured', 'did not run', unlisted(['b']), downFrom(0)],

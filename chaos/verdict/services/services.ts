@@ -48,7 +48,7 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
     const text = `${name} finished with exit code 0 ${moment(own, end.at)}`
     // A daemon that gives up because of a fault may end in the same way.
     const doubt = `${text}, perhaps because of a fault; ${ALLOW_EXITS}`
-    return { answers: [end.at < faults.from ? passes(text) : doubts('missing-data', doubt)] }
+    return { answers: [end.at < faults.from ? passes(text) : doubts('service-ended', doubt)] }
   }
   const hasRun = exits.length > 0 || own.rounds.some(({ digests }) => digests.has(name))
   if (service.mayFinish && !hasRun) return { answers: [] }

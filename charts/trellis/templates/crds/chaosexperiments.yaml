@@ -1906,6 +1906,7 @@ spec:
                         - no-steady-state
                         - failed-command
                         - changed-testnet
+                        - service-ended
                         - interrupted
                         - aborted
                         - internal-error
