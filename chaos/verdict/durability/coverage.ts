@@ -67,7 +67,7 @@ export function measureCoverage(history: RunHistory, restarts: readonly RestartO
 /** Returns the gap that a restart leaves, with a reason that follows the node's name. */
 function explainUnchecked(
   history: RunHistory,
-  { outcome, last, after, start }: RestartOnData & { readonly outcome: RestartOutcome },
+  { node, outcome, last, after, start }: RestartOnData & { readonly outcome: RestartOutcome },
   hasCheckedOthers: boolean,
 ): Gap | undefined {
   if (outcome === 'kept' || outcome === 'together') return undefined
@@ -96,7 +96,12 @@ function explainUnchecked(
       reason: 'came back too far ahead to compare the old blocks',
       fix: can(history.record.testnet, 'starts') ? ADD_STORED : 'let the nodes make blocks more slowly',
     }
-  return hiddenLoss(history.record.testnet)
+  const { testnet } = history.record
+  const { reason, fix } = hiddenLoss(testnet)
+  const needed = (testnet.services ?? []).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
+  const hadNoHold = start?.ranOut && start.heldMs === 0
+  if (!hadNoHold || needed.length === 0) return { reason, fix }
+  return { reason: `${reason} (Trellis holds back no traffic of a node that needs ${listed(needed)})`, fix }
 }
 
 const hiddenLoss = (testnet: TestnetFacts): Gap => ({

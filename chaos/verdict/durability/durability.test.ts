@@ -37,6 +37,23 @@ describe('a node keeps its final blocks', () => {
     heldMs: 2_000,
     ranOut: true,
   })
+  const unheld = withEvent('b', {
+    kind: 'start',
+    at: 55_000,
+    launchedAt: 55_000,
+    data: 'kept',
+    heldMs: 0,
+    ranOut: true,
+  })
+  const db = {
+    name: 'db',
+    peerId: 'db',
+    host: 'db',
+    uses: ['b'],
+    hasProgress: false,
+    hasCompare: false,
+    neededBy: ['b'],
+  }
   const rolledBack = (node: string, blocks?: number | 'all') =>
     stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 }, ...(blocks && { loses: { blocks } }) }, [node], 54_800)
   const commandFailed: RecordChange = run => {
@@ -51,6 +68,7 @@ describe('a node keeps its final blocks', () => {
     ['only its start shows the loss', 'proof', lost, back, startedWith(12)],
     ['a start with all that it had', 'passed', '', back, startedWith(36)],
     ['a start whose peers could not be held back', 'unmeasured', 'b may have synced', back, startedWith(36), ranOut],
+    ['a node that needs a service', 'unmeasured', 'that needs db', back, unheld, testnet({ services: [db] })],
     ['the start of the first process', 'passed', '', startedWith(12)],
     ['after a wipe', 'passed', '', lower(), killed('b', true)],
     ['after a wipe of another node', 'proof', lost, lower(), killed('a', true)],
@@ -137,14 +155,7 @@ describe('a restart counts only if a loss would have shown', () => {
       neverFinal,
       testnet({ survivesCrash: 'finalized' }),
     ],
-    [
-      'nothing ever is',
-      'untested',
-      'protects no block',
-      held(['b']),
-      unfinal,
-      testnet({ survivesCrash: 'finalized' }),
-    ],
+    ['nothing ever is', 'untested', 'protects no block', held(['b']), unfinal, testnet({ survivesCrash: 'finalized' })],
     ['without finality, it has its chain', 'passed', '1 of 1 restart checked', held(['b']), unfinal],
     ['it is empty, and its peers are not', 'untested', 'hit all nodes', held(['b']), unfinal, empty(['b'])],
     ['all are empty, and make the same blocks again', 'untested', 'lost blocks', allEmpty],
