@@ -18,7 +18,7 @@ import {
   type LaunchedAgent,
   launchAgent,
 } from './agent/launch.ts'
-import { AGENT_HEARTBEAT_MS, ANY_NODE, type HoldKind, joinStreams } from './agent/protocol.ts'
+import { AGENT_HEARTBEAT_MS, ANY_NODE, type GateTerms, type HoldKind, joinStreams } from './agent/protocol.ts'
 import { type Engine, engineMessage, unlessMissing } from './engine.ts'
 import { OWNER_LABEL, removeOwned } from './labels.ts'
 
@@ -46,7 +46,7 @@ export interface EngineAgentOptions extends AgentLaunch {
 
 interface Tracked {
   readonly id: string
-  readonly gatePorts: readonly number[] | undefined
+  readonly gate: GateTerms | undefined
   /** Resolves with the life of the container in whose network the agent is. */
   readonly entered: Promise<string | undefined>
 }
@@ -102,11 +102,11 @@ export class EngineAgent {
   }
 
   /** Follows the node's container, by its full id, through all its starts. If it runs, this resolves when the agent is in its network. */
-  async track(node: string, id: string, options: { readonly gatePorts?: readonly number[] } = {}): Promise<void> {
+  async track(node: string, id: string, options: { readonly gate?: GateTerms | undefined } = {}): Promise<void> {
     const known = this.#tracked.get(node)
-    const gatePorts = options.gatePorts ?? known?.gatePorts
-    const entry = Promise.resolve(known?.entered).then(before => this.#enter(node, id, gatePorts, before))
-    this.#tracked.set(node, { id, gatePorts, entered: entry.catch(() => undefined) })
+    const gate = options.gate ?? known?.gate
+    const entry = Promise.resolve(known?.entered).then(before => this.#enter(node, id, gate, before))
+    this.#tracked.set(node, { id, gate, entered: entry.catch(() => undefined) })
     await entry
   }
 
@@ -290,12 +290,7 @@ export class EngineAgent {
   }
 
   /** Starts a process that is in the container's network and that the agent can see. The agent opens its namespace and ends it. */
-  async #enter(
-    node: string,
-    id: string,
-    gatePorts: Tracked['gatePorts'],
-    before?: string,
-  ): Promise<string | undefined> {
+  async #enter(node: string, id: string, gate: GateTerms | undefined, before?: string): Promise<string | undefined> {
     const { docker } = this.#engine
     const { rpc, image, labels, container } = this.#agent
     const inspect = () => unlessMissing(docker.getContainer(id).inspect())
@@ -324,7 +319,7 @@ export class EngineAgent {
         token,
         startedAt,
         published,
-        gatePorts,
+        gate,
         relayPorts: this.#options.relayPorts,
         refusal: refusalOf(info),
       })

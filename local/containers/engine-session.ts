@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs'
 import type { NodeRecord } from '../record.ts'
 import type { NodeSite, SiteOptions } from '../site.ts'
 import { engineFolder } from '../state-folder.ts'
+import type { GateTerms } from './agent/protocol.ts'
 import { EngineAgent, type EngineAgentOptions, type EngineEventDetails } from './agent.ts'
 import type { Engine } from './engine.ts'
 import { importVolumes, keepAddedFiles, returnAddedFiles } from './kept-data.ts'
@@ -14,8 +15,8 @@ import { TestnetVolumes } from './volumes.ts'
 interface SessionTerms extends Pick<EngineAgentOptions, 'claims' | 'nodesAwaitRules'> {
   /** Whether Trellis creates the containers, which then need its tools, and whose data it keeps. */
   readonly ownsNodes?: boolean
-  /** Returns the ports at which the gate holds the peers of a starting client; undefined for a node without a gate. */
-  readonly gatePorts?: (node: string) => number[] | undefined
+  /** Returns undefined for a node without a gate. */
+  readonly gateOf?: (node: string) => GateTerms | undefined
 }
 
 export class EngineSession {
@@ -75,8 +76,7 @@ export class EngineSession {
 
   /** Resolves when the node's rules are installed in this container. */
   async track(node: string, id: string): Promise<void> {
-    const gatePorts = this.#terms.gatePorts?.(node)
-    await this.agent.track(node, id, gatePorts ? { gatePorts } : {})
+    await this.agent.track(node, id, { gate: this.#terms.gateOf?.(node) })
   }
 
   /** Serves these ports of the node's container at the ports of the same names in its record. */

@@ -14,12 +14,14 @@ export const REMOVE_GATE = `add table ${TABLE}\ndelete table ${TABLE}\n`
  * their first bytes again.
  * @param ports those at which clients listen for peers; without any, all but DNS is held
  * @param until when the gate stops taking orders, milliseconds since the epoch
+ * @param spared the IPv4 addresses whose packets always pass
  */
-export function gateScript(ports: readonly number[], until: number): string {
+export function gateScript(ports: readonly number[], until: number, spared: readonly string[] = []): string {
   const order = (content: string): string =>
     `ip daddr ${GATE.host} udp dport ${GATE.port} udp length ${UDP_HEADER_BYTES + content.length}`
   const withPeers = (end: string): string =>
     `meta l4proto { tcp, udp } th ${ports.length > 0 ? `${end} { ${[...new Set(ports)].join(', ')} }` : 'sport != 53'}`
+  const passing = ['iif lo', ...spared.map(host => `ip saddr ${host}`)]
   return `add table ${TABLE}
 add set ${TABLE} closed { type ipv4_addr; flags dynamic, timeout; size 8; }
 add chain ${TABLE} orders { type filter hook output priority filter; policy accept; }
@@ -28,7 +30,7 @@ flush chain ${TABLE} orders
 flush chain ${TABLE} in
 add rule ${TABLE} orders ${order(GATE.open)} delete @closed { ${ANY} }
 add rule ${TABLE} orders ${order(GATE.close)} meta time < ${Math.ceil(until / 1_000)} update @closed { ${ANY} timeout ${GATE.closedForMs}ms } drop
-add rule ${TABLE} in iif lo accept
+${passing.map(match => `add rule ${TABLE} in ${match} accept`).join('\n')}
 add rule ${TABLE} in tcp flags & (syn | rst) != 0 accept
 add rule ${TABLE} in ${withPeers('dport')} ${ANY} @closed drop
 add rule ${TABLE} in ${withPeers('sport')} ${ANY} @closed drop

@@ -16,7 +16,14 @@ import { writtenName } from '../../model/values.ts'
 import { findUnsaidCrashPromise } from '../known-gaps.ts'
 import { findLoneRestarts } from './lone-restarts.ts'
 import { hasEndedProcess } from './lost-blocks.ts'
-import { findRestarts, isSettledByDepth, judgeRestart, type RestartOnData, type RestartOutcome } from './restarts.ts'
+import {
+  findRestarts,
+  isSettledByDepth,
+  judgeRestart,
+  type RestartOnData,
+  type RestartOutcome,
+  servicesNeededBy,
+} from './restarts.ts'
 
 const HIT_ALL = 'let the fault hit all nodes together'
 const ADD_STORED = "add `client.exec.stored`, a command that prints the height in a stopped node's data"
@@ -98,10 +105,9 @@ function explainUnchecked(
     }
   const { testnet } = history.record
   const { reason, fix } = hiddenLoss(testnet)
-  const needed = (testnet.services ?? []).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
-  const hadNoHold = start?.ranOut && start.heldMs === 0
-  if (!hadNoHold || needed.length === 0) return { reason, fix }
-  return { reason: `${reason} (Trellis holds back no traffic of a node that needs ${listed(needed)})`, fix }
+  const needed = servicesNeededBy(history, node)
+  if (needed.length === 0) return { reason, fix }
+  return { reason: `${reason} (Trellis holds back no traffic of ${listed(needed)}, which it needs)`, fix }
 }
 
 const hiddenLoss = (testnet: TestnetFacts): Gap => ({

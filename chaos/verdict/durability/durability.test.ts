@@ -37,23 +37,6 @@ describe('a node keeps its final blocks', () => {
     heldMs: 2_000,
     ranOut: true,
   })
-  const unheld = withEvent('b', {
-    kind: 'start',
-    at: 55_000,
-    launchedAt: 55_000,
-    data: 'kept',
-    heldMs: 0,
-    ranOut: true,
-  })
-  const db = {
-    name: 'db',
-    peerId: 'db',
-    host: 'db',
-    uses: ['b'],
-    hasProgress: false,
-    hasCompare: false,
-    neededBy: ['b'],
-  }
   const rolledBack = (node: string, blocks?: number | 'all') =>
     stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 }, ...(blocks && { loses: { blocks } }) }, [node], 54_800)
   const commandFailed: RecordChange = run => {
@@ -68,7 +51,6 @@ describe('a node keeps its final blocks', () => {
     ['only its start shows the loss', 'proof', lost, back, startedWith(12)],
     ['a start with all that it had', 'passed', '', back, startedWith(36)],
     ['a start whose peers could not be held back', 'unmeasured', 'b may have synced', back, startedWith(36), ranOut],
-    ['a node that needs a service', 'unmeasured', 'that needs db', back, unheld, testnet({ services: [db] })],
     ['the start of the first process', 'passed', '', startedWith(12)],
     ['after a wipe', 'passed', '', lower(), killed('b', true)],
     ['after a wipe of another node', 'proof', lost, lower(), killed('a', true)],
@@ -124,7 +106,14 @@ describe('a restart counts only if a loss would have shown', () => {
   const tooEarly = all(held(['b']), finalizedAt(0, 55_000, ['b'], 'm0', 0), testnet({ survivesCrash: 'finalized' }))
   const heldAfterKill = late(['a'], { ranOut: false }, 'kill')
   const wiped = stoppedBy({ kind: 'kill', wipe: true }, ['b'], 54_900)
+  const db = { name: 'db', peerId: 'db', host: 'db', uses: names, hasProgress: false, hasCompare: false }
+  const needsDb = testnet({ services: [{ ...db, neededBy: names }] })
+  const backAt = (node: string, height: number) =>
+    all(held([node]), headAt(55_000, 55_600, [node], `m${height}`, height))
   testFinding('durability', [
+    ['a service that it needs may have sent it blocks', 'untested', 'no traffic of db', needsDb, backAt('b', 45)],
+    ['it came back behind its peers, so none did', 'passed', '1 of 1 restart checked', needsDb, backAt('b', 40)],
+    ['but another node got a new block', 'untested', 'no traffic of db', needsDb, backAt('b', 40), backAt('a', 46)],
     ['the peers were held back', 'passed', '1 of 1 restart checked', held(['b'])],
     ['a block that became final after the last sample is gone', 'proof', 'instead of 41', held(['b']), finalAt(54_790)],
     ['it became final at a peer', 'passed', '', held(['b']), finalAt(54_790, 'a')],

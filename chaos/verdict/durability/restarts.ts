@@ -6,10 +6,10 @@ import type { BlockRef, ClientStart } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
 import { ancestorAt, headOfChain } from '../../history/blocks.ts'
 import { areOnOneChain, chainContains } from '../../history/chains.ts'
-import { DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
+import { CLOCK_MS, DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
-import { highestFinalized } from '../../history/rounds.ts'
+import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import type { ProcessStop } from '../../history/stops.ts'
 import { mayHaveLostWrites, type NodeAnswer, type NodeTimeline, timelineOf } from '../../history/timeline.ts'
 import { heightBelow } from '../../model/convergence.ts'
@@ -100,7 +100,9 @@ export function judgeRestart(
   const isStored = isInStoredData(history, restart)
   const isBack = startsWith(history, restart, stake)
   const isLost = isStored === false || isBack === false
-  if (!isLost && (isStored || wasHeld(history, restart))) return isStored || isBack ? 'kept' : 'unlinked'
+  const isIsolated =
+    wasHeld(history, restart) && (servicesNeededBy(history, restart.node).length === 0 || sendNoBlocks(history, all))
+  if (!isLost && (isStored || isIsolated)) return isStored || isBack ? 'kept' : 'unlinked'
   // No peer may have come through the same time with its memory, or after a power loss with its unsynced writes.
   const openedAt = answers[0]!.status.startedAt + (start?.heldMs ?? 0)
   const isShared = ({ how, from, to, data }: ProcessStop): boolean =>
@@ -146,6 +148,26 @@ export function isInStoredData(history: RunHistory, { start, stake }: RestartOnD
 function wasHeld({ record, events }: RunHistory, { node, start }: RestartOnData): boolean {
   if (!can(record.testnet, 'starts')) return false
   return start ? start.data === 'kept' && !start.ranOut : !events('start').some(each => each.node === node)
+}
+
+/** Returns the services of a Compose project that the node needs. Their traffic is not held at its start. */
+export const servicesNeededBy = ({ record }: RunHistory, node: string): string[] =>
+  (record.testnet.services ?? []).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
+
+/**
+ * Returns whether the restarts show that no such service sends blocks to a starting node: one node came back behind its peers,
+ * and none came back with a block that was made while it was down.
+ */
+function sendNoBlocks(history: RunHistory, all: readonly RestartOnData[]): boolean {
+  const held = all.filter(each => wasHeld(history, each) && servicesNeededBy(history, each.node).length > 0)
+  const isBehind = ({ answers: [first] }: RestartOnData): boolean =>
+    first !== undefined && first.chain.height < heightAt(history.rounds, first.status.startedAt)
+  function hasNewBlock({ answers: [first], last, stops }: RestartOnData): boolean {
+    const downAt = Math.max(last.at, ...stops.map(({ from }) => from))
+    const head = first && history.blocks.known.get(headOfChain(first.chain).hash)
+    return head !== undefined && head.notBefore > downAt + CLOCK_MS
+  }
+  return held.some(isBehind) && !held.some(hasNewBlock)
 }
 
 /** Returns whether the first chain of the new process has the block. Only a later answer may reach down to it. */

@@ -32,6 +32,14 @@ export interface EngineAgentSettings {
   readonly hasTools: boolean
 }
 
+/** What the gate of a node holds while its client starts. */
+export interface GateTerms {
+  /** The ports at which clients listen for peers. Without any, it holds all ports. */
+  readonly ports: readonly number[]
+  /** The tracked containers whose traffic always passes, by their names. */
+  readonly spared?: readonly string[]
+}
+
 /** What the agent needs to enter the network of a container that has started. */
 export interface NetworkEntry {
   /** The process with this text in its environment is in the container's network. */
@@ -42,7 +50,7 @@ export interface NetworkEntry {
   /** Why no rule may be written in its network. */
   readonly refusal: string | undefined
   /** If present, it gets the gate of runtime/network/gate.ts. */
-  readonly gatePorts: readonly number[] | undefined
+  readonly gate: GateTerms | undefined
   /** The ports on its loopback that lead to other testnets. */
   readonly relayPorts?: readonly number[] | undefined
 }

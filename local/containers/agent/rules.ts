@@ -89,8 +89,11 @@ export class ContainerRules implements RowHolder {
       network.addresses = await readDeviceAddresses(network.file)
       this.#takeAddresses(network)
       // The gate holds only IPv4. Without one, the verdict knows that a starting node may have synced.
-      if (network.gatePorts && !this.#hasIpv6())
-        await toolsIn(network.file)('nft', ['-f', '-'], gateScript(network.gatePorts, Date.now() + GATE_LASTS_MS))
+      if (network.gate && !this.#hasIpv6()) {
+        const { ports, spared = [] } = network.gate
+        const hosts = [...this.#all].flatMap(([name, rules]) => (spared.includes(name) ? rules.#hosts : []))
+        await toolsIn(network.file)('nft', ['-f', '-'], gateScript(ports, Date.now() + GATE_LASTS_MS, hosts))
+      }
       if (getsRows) this.#kernel ??= await this.#startKernel(network)
     })
   }

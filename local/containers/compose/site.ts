@@ -33,6 +33,7 @@ import {
 } from '../../state-folder.ts'
 import { programOutput } from '../../supervised-node.ts'
 import { withAddedFiles } from '../added-files.ts'
+import type { GateTerms } from '../agent/protocol.ts'
 import { EngineSession } from '../engine-session.ts'
 import { readSmallFile } from '../files.ts'
 import { ensureImage } from '../pull.ts'
@@ -92,14 +93,14 @@ export function composeSite(options: SiteOptions): NodeSite {
       .flatMap(({ nodes }) => nodes)
       .find(node => node.name === name)
   const memberOf = (name: string) => members.find(member => member.name === name)!
-  // The gate holds all traffic of a starting node, which may give up when its signer, its database or another chain is silent.
-  const needsService = (node: string): boolean =>
-    testnet.spec.dependsOn !== undefined ||
-    testnet.spec.compose!.others!.some(
-      it => it.neededBy.includes(node) && handles.get(it.name)!.status.state !== 'stopped',
-    )
-  const gatePorts = (name: string) => (nodeOf(name) && !needsService(name) ? [] : undefined)
-  const session = new EngineSession(options, { ownsNodes: true, gatePorts })
+  const session = new EngineSession(options, { ownsNodes: true, gateOf })
+
+  /** A starting node may give up when its signer, its database or another chain is silent, so the gate holds none of these. */
+  function gateOf(node: string): GateTerms | undefined {
+    if (!nodeOf(node) || testnet.spec.dependsOn) return undefined
+    const needed = testnet.spec.compose!.others!.filter(({ neededBy }) => neededBy.includes(node))
+    return { ports: [], spared: needed.map(({ name }) => name) }
+  }
 
   function portsOf(member: ComposeMember) {
     const shift = PORT_STEP * members.filter(({ namespace }) => namespace === member.namespace).indexOf(member)
@@ -290,7 +291,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         .open(ids.get(member.key)!)
         .catch(engineFailure(`start ${member.service}`))
     }
-    // The states of the services decide which nodes get a gate.
+    // The gate of a node needs the addresses of its services.
     await Promise.all(record.nodes.filter(({ name }) => !nodeOf(name)).map(connect))
     await Promise.all(record.nodes.filter(({ name }) => nodeOf(name)).map(connect))
     await trackNeighbours(ids)

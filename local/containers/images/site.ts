@@ -67,11 +67,11 @@ export class ImageSite implements NodeSite {
     this.#network = `trellis-${record.name}-${record.engine!.owner}`
     const gated = record.engine!.appliesLinks ? expand(this.#testnet).nodes : []
     const ports = [...new Set(gated.flatMap(({ client }) => peerPortsOf(client!)))]
-    const gatePorts = (node: string) => (gated.some(({ name }) => name === node) ? ports : undefined)
+    const gateOf = (node: string) => (gated.some(({ name }) => name === node) ? { ports } : undefined)
     this.#session = new EngineSession(options, {
       ownsNodes: true,
       nodesAwaitRules: true,
-      gatePorts,
+      gateOf,
     })
     this.links = this.#session.links
   }
