@@ -107,7 +107,9 @@ describe('a restart counts only if a loss would have shown', () => {
   const heldAfterKill = late(['a'], { ranOut: false }, 'kill')
   const wiped = stoppedBy({ kind: 'kill', wipe: true }, ['b'], 54_900)
   const db = { name: 'db', peerId: 'db', host: 'db', uses: names, hasProgress: false, hasCompare: false }
-  const needsDb = testnet({ services: [{ ...db, neededBy: names }] })
+  const needsDb: RecordChange = run => {
+    for (const node of run.testnet.nodes) node.services = [{ ...db, neededBy: names }]
+  }
   const backAt = (node: string, height: number) =>
     all(held([node]), headAt(55_000, 55_600, [node], `m${height}`, height))
   testFinding('durability', [

@@ -13,6 +13,7 @@ import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import type { ProcessStop } from '../../history/stops.ts'
 import { mayHaveLostWrites, type NodeAnswer, type NodeTimeline, timelineOf } from '../../history/timeline.ts'
 import { heightBelow } from '../../model/convergence.ts'
+import { servicesOf } from '../../model/testnet-facts.ts'
 
 export interface RestartOnData {
   readonly node: string
@@ -151,8 +152,8 @@ function wasHeld({ record, events }: RunHistory, { node, start }: RestartOnData)
 }
 
 /** Returns the services of a Compose project that the node needs. Their traffic is not held at its start. */
-export const servicesNeededBy = ({ record }: RunHistory, node: string): string[] =>
-  (record.testnet.services ?? []).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
+export const servicesNeededBy = ({ nodes }: RunHistory, node: string): string[] =>
+  servicesOf(nodes).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
 
 /**
  * Returns whether the restarts show that no such service sends blocks to a starting node: one node came back behind its peers,
