@@ -2,7 +2,7 @@
 import { type ApiProbe, apiProbes } from '../../clients/families/probes.ts'
 import { compareNaturally } from '../../testnet/selected.ts'
 import type { ProbedPort } from './probe.ts'
-import type { SourceMember } from './source.ts'
+import { programOf, type SourceMember } from './source.ts'
 
 const PROXY = /nginx|proxy|envoy|traefik|caddy|socat|gateway|balancer/i
 const BESIDE_CHAIN = /prometheus|grafana|exporter|explorer|faucet|jaeger|postgres|redis/i
@@ -26,7 +26,7 @@ const isNamed = (pattern: RegExp, { service, image }: SourceMember): boolean =>
   pattern.test(`${service} ${image.split('/').at(-1)}`)
 
 /** From the format that most suggests the API of a chain, to the one that least does. */
-const FORMATS: readonly ProbedPort['format'][] = ['JSON-RPC', 'JSON', undefined, 'metrics']
+const FORMATS: readonly ProbedPort['format'][] = ['JSON-RPC', 'JSON', undefined, 'web page', 'metrics', 'profiler']
 
 const likeliestFirst = (ports: readonly ProbedPort[]): ProbedPort[] =>
   ports.toSorted((a, b) => FORMATS.indexOf(a.format) - FORMATS.indexOf(b.format))
@@ -36,8 +36,8 @@ const firstOfEach = (all: readonly FoundNode[]): FoundNode[] =>
   all.filter((each, index) => all.findIndex(({ name }) => name === each.name) === index)
 
 /**
- * Returns the chains of one API, the largest first. Without a known API it returns one chain, of the members that have
- * the commonest image.
+ * Returns the chains of one API, the largest first. Without a known API it returns one chain, of the members that run
+ * the commonest program.
  */
 export function findChains(probed: readonly ProbedMember[]): FoundChain[] {
   const members = probed.toSorted((a, b) => compareNaturally(a.name, b.name))
@@ -53,7 +53,7 @@ export function findChains(probed: readonly ProbedMember[]): FoundChain[] {
     silent.filter(mayBeNode),
     silent,
   ].find(some => some.length > 0)
-  const chains = Map.groupBy(firstOfEach(best ?? []), ({ node, image }) => (node ? node.network : image))
+  const chains = Map.groupBy(firstOfEach(best ?? []), it => (it.node ? it.node.network : programOf(it)))
   return [...chains.values()]
     .sort((a, b) => b.length - a.length)
     .flatMap((chain, index) => {
@@ -71,7 +71,7 @@ function withoutProxies(chain: readonly FoundNode[]): FoundNode[] {
   return chain.filter(it => {
     const id = it.node?.id
     if (id) return sorted.find(({ node }) => node?.id === id) === it
-    return surest && (it.image === surest.image || suspicion(it) === suspicion(surest))
+    return surest && (programOf(it) === programOf(surest) || suspicion(it) === suspicion(surest))
   })
 }
 

@@ -1,6 +1,7 @@
 // Starts a private copy of a Compose project, at which `init` looks.
 import { basename, dirname, relative, resolve } from 'node:path'
 import type { ComposeFiles } from '../../local/containers/compose/command.ts'
+import { recipeOf } from '../../local/containers/compose/model.ts'
 import { tryProject } from '../../local/containers/compose/start.ts'
 import { containerMember } from './container-source.ts'
 import { findProjectSecrets } from './project-secrets.ts'
@@ -23,10 +24,11 @@ export async function composeSource(
   )
   const home = dirname(resolve(given.files[0] ?? '.'))
   try {
+    const members = await Promise.all(project.containers.map(container => containerMember(project, container)))
     return {
       title: basename(home),
       selection: { kind: 'compose', compose: placed(path => relative(folder, path)) },
-      members: await Promise.all(project.containers.map(container => containerMember(project, container))),
+      members: members.map(member => ({ ...member, recipe: recipeOf(project.model, member.image) })),
       secrets: () => findProjectSecrets(project.model, home),
       close: project.close,
     }

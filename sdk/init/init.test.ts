@@ -5,6 +5,7 @@ import { parseResources } from '../../chaos/experiment/resources.ts'
 import { hasQuorum } from '../../chaos/model/quorum.ts'
 import { apiProbes } from '../../clients/families/probes.ts'
 import type { ConsensusSigns, Payer } from '../../clients/observer/api-study.ts'
+import { composeMembers, recipeOf } from '../../local/containers/compose/model.ts'
 import { chainPromises } from '../../testnet/promises.ts'
 import { testnetKindIn } from '../presets.ts'
 import { findChains, type ProbedMember } from './chains.ts'
@@ -283,6 +284,22 @@ test('takes the port with JSON-RPC for an unknown API, and not the lower one wit
   const { groups, text } = await init([{ ...member('a'), ports }])
   expect(groups).toMatchObject([{ containers: { port: 3 }, client: { exec: { api: { block: { rpc: 'block' } } } } }])
   expect(text).toContain('# a listens on 1 (metrics), 2 (http), 3 (JSON-RPC)')
+})
+
+test('takes all services that are built from one Dockerfile, although their images have different names', async () => {
+  const services = {
+    a: { build: { context: '/src', args: { NAME: 'a' } } },
+    b: { build: { context: '/src', args: { NAME: 'b' } } },
+    c: { image: 'net-a' },
+    site: { build: { context: '/src', target: 'site' } },
+  }
+  const model = { name: 'net', services }
+  const members = composeMembers(model).map(({ name, image }) => ({
+    ...member(name),
+    image,
+    recipe: recipeOf(model, image),
+  }))
+  expect((await init(members)).roles).toEqual(['validator a,b,c'])
 })
 
 test('names a service that has ended with an error, because it may be a node', async () => {

@@ -7,6 +7,13 @@ import { tryParseJson } from '../../foundation/json.ts'
 
 const LIMITS = { withinMs: 2_000, maxBytes: 1_024 * 1_024 }
 const MAX_PORTS = 32
+const METRICS = /^# (HELP|TYPE) /m
+/** What a node often serves besides its API. A web application answers every path with its page. */
+const SIDE_PAGES = [
+  { path: '/debug/pprof/', pattern: /Types of profiles available/, format: 'profiler' },
+  { path: '/metrics', pattern: METRICS, format: 'metrics' },
+  { path: '/', pattern: /^\s*<(!doctype html|html)/i, format: 'web page' },
+] as const
 
 const probedNodeSchema = z.object({
   id: z.string().optional(),
@@ -27,7 +34,7 @@ export interface ProbedPort {
   readonly isForwarded?: true
   readonly needsCredentials?: boolean
   /** The format in which a port without a standard API has answered; absent for any other. */
-  readonly format?: 'JSON-RPC' | 'JSON' | 'metrics' | undefined
+  readonly format?: 'JSON-RPC' | 'JSON' | 'web page' | 'metrics' | 'profiler' | undefined
   readonly node?: ProbedNode & { readonly probe: ApiProbe }
 }
 
@@ -69,11 +76,20 @@ async function askUrl(url: string, verify: boolean): Promise<Omit<ProbedPort, 'p
     const first = await ask(request)
     if (first) return { url, node: Object.assign({ probe }, first, ...(await Promise.all(further.map(ask)))) }
   }
-  return { url, format: formatOf(answer.text) }
+  return { url, format: formatOf(answer.text) ?? (await findSidePage(url, verify)) }
+}
+
+async function findSidePage(url: string, verify: boolean): Promise<ProbedPort['format']> {
+  const options = { ...LIMITS, headers: { connection: 'close' }, tls: { rejectUnauthorized: verify } }
+  for (const { path, pattern, format } of SIDE_PAGES) {
+    const answer = await requestText(new URL(path, url).href, options).catch(() => undefined)
+    if (answer?.status === 200 && pattern.test(answer.text)) return format
+  }
+  return undefined
 }
 
 function formatOf(text: string): ProbedPort['format'] {
   const json = tryParseJson(text)
   if (typeof json === 'object' && json !== null) return 'jsonrpc' in json ? 'JSON-RPC' : 'JSON'
-  return /^# (HELP|TYPE) /m.test(text) ? 'metrics' : undefined
+  return METRICS.test(text) ? 'metrics' : undefined
 }

@@ -18,9 +18,14 @@ export interface SourceMember {
   /** Its name in faults and verdicts. */
   readonly name: string
   readonly image: string
+  /** Equal for the services that Compose builds from one Dockerfile. Each of their images has another name. */
+  readonly recipe?: string | undefined
   readonly labels?: Readonly<Record<string, string>> | undefined
   readonly mounts?: readonly ContainerMount[]
 }
+
+/** Returns a text that is equal for members which run the same program. */
+export const programOf = ({ recipe, image }: SourceMember): string => recipe ?? image
 
 export interface OpenMember extends SourceMember {
   /** Asks each of its ports what it speaks. */

@@ -3,7 +3,7 @@ import { plural } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StepListener } from '../driver.ts'
 import type { ProbedMember } from './chains.ts'
-import type { NodeSource, OpenMember } from './source.ts'
+import { type NodeSource, type OpenMember, programOf } from './source.ts'
 
 export const ROUND_MS = 1_000
 /** How long nothing must change before the probing ends: while a node may still be starting, and otherwise. */
@@ -34,8 +34,8 @@ export async function probeMembers(
     // A node that has just started may miss one request, and so seem to have another role.
     const isConfirmed = text === last.text
     if (!isConfirmed) last = { text, at: Date.now() }
-    const mayBeStarting = others.some(({ image, ports }) =>
-      nodes.length > 0 ? nodes.some(node => node.image === image) : !ports.some(({ url }) => url),
+    const mayBeStarting = others.some(other =>
+      nodes.length > 0 ? nodes.some(node => programOf(node) === programOf(other)) : !other.ports.some(({ url }) => url),
     )
     const isQuiet = waitMs === undefined && Date.now() - last.at >= QUIET_MS[mayBeStarting ? 'starting' : 'settled']
     if ((others.length === 0 && isConfirmed) || isQuiet || Date.now() >= deadline)

@@ -119,6 +119,15 @@ export const imageBuilders = (model: ComposeModel): Pick<ComposeMember, 'service
     .filter(([, written]) => written.build)
     .map(([service, written]) => ({ service, image: imageOf(model, service), written }))
 
+/** Returns a text that is equal for the images of one Dockerfile and stage; undefined for one that the project does not build. */
+export function recipeOf(model: ComposeModel, image: string): string | undefined {
+  const builder = imageBuilders(model).find(each => each.image === image)
+  if (!builder) return undefined
+  // The arguments are left out, because they often name the node.
+  const { context, dockerfile, dockerfile_inline, target } = builder.written.build as Record<string, unknown>
+  return JSON.stringify([context, dockerfile, dockerfile_inline, target])
+}
+
 /** Returns the containers that the project starts. None gets the name of a group. */
 export function composeMembers(
   model: ComposeModel,

@@ -1,0 +1,31 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { expect, test } from 'vitest'
+import { findChains } from './chains.ts'
+import { probePorts } from './probe.ts'
+
+/** By port: the one path that it serves, and the text there. */
+const pages: Record<number, readonly [string, string]> = {
+  1: ['/debug/pprof/', '<html>Types of profiles available:'],
+  2: ['/metrics', '# HELP up Whether it runs.'],
+  3: ['/', '<!DOCTYPE html>'],
+  4: ['/v1/height', '{}'],
+}
+
+test('prefers a port that shows nothing to those of a profiler, of metrics and of a web page', async ({
+  onTestFinished,
+}) => {
+  async function serve(port: number): Promise<number> {
+    const [path, text] = pages[port] ?? []
+    const server = createServer(({ method, url }, response) =>
+      method === 'GET' && url === path ? response.end(text) : response.writeHead(404).end('not found'),
+    )
+    onTestFinished(() => void server.close())
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    return (server.address() as AddressInfo).port
+  }
+  const ports = await probePorts([1, 2, 3, 4], serve)
+  expect(ports.map(({ format }) => format)).toEqual(['profiler', 'metrics', 'web page', undefined])
+  expect(findChains([{ service: 'a', name: 'a', image: 'a', ports }])).toMatchObject([{ nodes: [{ port: 4 }] }])
+})
