@@ -38,6 +38,12 @@ testFinding('fork', [
     /forked .*: a finalized m12 .* b finalized other/,
     finalizes('b', 50_000, 'other', 12),
   ],
+  [
+    'the same on one node',
+    'proof',
+    /a finalized m12 at height 12, and also other/,
+    finalizes('a', 50_000, 'other', 12),
+  ],
   ['final blocks of two branches', 'proof', 'on another branch', finalizes('b', 50_000, 'r25', 25)],
   ['a lower final block', 'proof', 'b went back to the final height 12 instead of 36, 14.8 s after', lower(56_000)],
   ['in one sample only', 'missing-data', 'in one sample', lower(55_500)],

@@ -112,10 +112,9 @@ export function finalityReports({ events, rounds }: RunHistory): FinalityReport[
 function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
   const conflict = (a: FinalityReport, b: FinalityReport): Violation => {
     const at = Math.max(a.at, b.at)
-    const [first, second] = [a, b].map(
-      ({ node, hash, height }) => `${node} finalized ${shortHash(hash)} at height ${height}`,
-    )
-    const text = `the chain forked ${moment(history, at)}: ${first}, and ${second} on another branch`
+    const [first, second] = [a, b].map(({ hash, height }) => `${shortHash(hash)} at height ${height}`)
+    const other = a.node === b.node ? 'also' : `${b.node} finalized`
+    const text = `the chain forked ${moment(history, at)}: ${a.node} finalized ${first}, and ${other} ${second} on another branch`
     return { at, nodes: [a.node, b.node], text }
   }
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
