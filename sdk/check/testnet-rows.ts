@@ -13,6 +13,7 @@ import { blockTimeLagMs } from '../../chaos/history/block-interval.ts'
 import { INCLUDING_BLOCKS } from '../../chaos/history/constants.ts'
 import type { RunHistory } from '../../chaos/history/history.ts'
 import { highestFinalized, problemTexts } from '../../chaos/history/rounds.ts'
+import { workloadOf } from '../../chaos/history/workload.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { isOneHead } from '../../chaos/model/convergence.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
@@ -37,7 +38,11 @@ const fixes = {
   submit: '`exec.submit` must give the id that the block then lists in `transactions`',
   loading: 'let `exec.status` fail, or `api.notReady` be true, while the client loads its chain',
   bridge: 'correct `bridges`, or what relays the transfers (docs/guides/several-chains.md)',
-  crash: 'let the client keep its chain in `{home}`, or promise less in `promises.survivesCrash`',
+  crash: 'let the client store each block before it reports it, or promise less in `promises.survivesCrash`',
+  crashOutsideHome: 'let the client keep its chain in `{home}`, or promise less in `promises.survivesCrash`',
+  fork: 'correct `promises.finality` or `chain.finality.quorum`',
+  afterLoss: 'look at `crash` first, because the lost blocks may explain this',
+  inclusion: 'see in the logs why the nodes left them out, or correct `promises.losesTransactionsOn`',
   promiseCrash: 'if the nodes keep their blocks, say so in `promises.survivesCrash`',
 } as const
 
@@ -168,8 +173,8 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...intervalRow(record, verdict),
     timesRow(seen),
     ...restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`'),
-    ...(finalityRow(seen) ?? restate('finality', 'fork', 'correct `promises.finality` or `chain.finality.quorum`')),
-    ...restate('transactions', 'transactions', fixes.submit),
+    ...(finalityRow(seen) ?? restate('finality', 'fork', hasLost ? fixes.afterLoss : fixes.fork)),
+    ...restate('transactions', 'transactions', transactionsFix(seen, hasLost)),
     ...restate('lookups', 'lookups', 'correct `exec.lookup`, `promises.indexWithin` or `promises.indexDepth`'),
     ...restate('reads', 'reads', 'correct `exec.read`, `promises.readLag` or `promises.freshReads`'),
     ...restate('state', 'state', 'report as `stateRoot` the state after the head'),
@@ -177,7 +182,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...restate('alarms', 'alarms', 'fix the client, or set `exec.alarms`').filter(({ state }) => state === 'missing'),
     ...stop,
     ...loading,
-    ...(hasStopped || hasLost ? restate('crash', 'durability', fixes.crash) : []),
+    ...(hasStopped || hasLost ? restate('crash', 'durability', crashFix(seen)) : []),
     ...storedRow(seen),
     ...laterGapRows('crash of one', record, foreseeHiddenLoss(seen)),
     ...gaps.flatMap(gap => (shown.has(gap.id) ? [] : gapRow(gap.id, gap))),
@@ -195,6 +200,18 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
   const found = others.map(({ value }) => value).join('; ')
   return [...rows, missing('recovery', found, 'look into it with `trellis up` and examples/chaos/restart-all.yaml')]
 }
+
+/** Once a block has listed one id, `exec.submit` is right. */
+function transactionsFix(seen: RunHistory, hasLost: boolean): string {
+  const { log } = workloadOf(seen)
+  const hasListed = log.sent.some(({ executions }) => executions.length > 0)
+  if (!hasListed) return fixes.submit
+  return hasLost ? fixes.afterLoss : fixes.inclusion
+}
+
+/** Only nodes that Trellis has configured have a `{home}`. */
+const crashFix = ({ record }: RunHistory): string =>
+  can(record.testnet, 'members') ? fixes.crashOutsideHome : fixes.crash
 
 /** Returns the lines for a run without faults on all testnets. It is steady only once a transfer has crossed each bridge. */
 export function bridgeRows({ result, reason, cause, findings }: Verdict): CheckRow[] {

@@ -120,6 +120,22 @@ test('what the judge could not measure has a line with its fix', () => {
   })
 })
 
+test('lost blocks are named as the likely cause of a fork and of missing transactions', () => {
+  const run = healthyRun()
+  const verdict = judge(run)
+  const failed = (['durability', 'fork', 'transactions'] as const).map(id => ({
+    ...verdict.findings[0]!,
+    id,
+    passed: false,
+  }))
+  const ofCompose = { ...run, testnet: { ...run.testnet, lacks: lacksAt('compose') } }
+  const rows = testnetRows(ofCompose, { ...verdict, gaps: [], findings: failed })
+  const fixOf = (name: string) => rows.find(row => row.name === name)?.fix
+  expect(fixOf('finality')).toContain('look at `crash` first')
+  expect(fixOf('transactions')).toContain('look at `crash` first')
+  expect(fixOf('crash')).not.toContain('{home}')
+})
+
 test('the check of attached nodes foresees that a restart of one would hide a loss', () => {
   const run = healthyRun()
   expect(rowOf(run, 'crash of one')).toBeUndefined()
