@@ -1,5 +1,7 @@
 // Says which checks a run on the written Testnet will make, and what each of the others needs. Pure.
 import { promisesOfProtocol } from '../../api/promises.ts'
+import { fractionParts } from '../../api/units.ts'
+import { hasQuorum } from '../../chaos/model/quorum.ts'
 import { describeApi } from '../../clients/families/specs.ts'
 import { listed } from '../../foundation/listed.ts'
 import { abridged } from '../../foundation/truncated.ts'
@@ -93,11 +95,23 @@ function durabilityRow(draft: ChainDraft, kind: Kind): CheckRow {
   )
 }
 
-function wipeRow({ nodes }: ChainDraft, kind: Kind): CheckRow {
+/** Whether blocks need a quorum that the other validators lack without one of them. It takes their weights as equal. */
+function needsAllValidators(draft: ChainDraft): boolean {
+  if (promiseOf(draft, 'finality').value !== 'instant') return false
+  const count = draft.validators.value.length
+  const quorum = fractionParts(String(draft.settings.get('finality.quorum')?.value ?? '2/3'))
+  return count > 0 && !hasQuorum(count - 1, count, { finality: 'instant', quorum })
+}
+
+function wipeRow(draft: ChainDraft, kind: Kind): CheckRow {
+  const { nodes } = draft
   if (kind !== 'compose')
     return without('wipe', 'Trellis deletes no data of nodes that already run', 'let it start them from a Compose file')
   const unknown = nodes.flatMap(({ name, data }) => (data?.isWipeable ? [] : name))
-  if (unknown.length === 0) return ok('wipe', 'a node must sync again after it has lost its data')
+  const remark = needsAllValidators(draft)
+    ? '; only in your own experiments, because the quorum can spare no validator'
+    : ''
+  if (unknown.length === 0) return ok('wipe', `a node must sync again after it has lost its data${remark}`)
   return without('wipe', `the data of ${listed(unknown)} were not found`, 'name their folders in `client.dataPaths`')
 }
 

@@ -302,6 +302,22 @@ test('takes all services that are built from one Dockerfile, although their imag
   expect((await init(members)).roles).toEqual(['validator a,b,c'])
 })
 
+test.each([
+  ['bft', 3, true],
+  ['bft', 4, false],
+  ['raft', 3, false],
+  ['work', 2, false],
+] as const)(
+  'says whether the library can wipe a validator of a %s chain with %i',
+  async (consensus, count, isTooSmall) => {
+    const members = Array.from({ length: count }, (_, index) => member(`v${index}`))
+    const ofNode = () => ({ data: { paths: [], isWipeable: true } })
+    const { chains } = await init(members, { given: { consensus }, ofNode })
+    const row = chains[0]?.checks.find(({ name }) => name === 'wipe')
+    expect(row?.found.includes('can spare no validator')).toBe(isTooSmall)
+  },
+)
+
 test('names a service that has ended with an error, because it may be a node', async () => {
   const crashed = { ...member('v3'), ports: [], failedWith: ['starting', 'cannot open the key'] }
   const { chains, roles } = await init([...ethereum('v1', 'v2'), crashed])
