@@ -61,9 +61,10 @@ export const unreadPart = oncePerHistory(history => {
   const firstAt = log.sent[0]?.sends[0]?.start ?? Infinity
   const fromHeight = history.record.workload?.fromHeight ?? chain.find(({ results }) => results)?.height ?? 0
   const last = chain.findLast(({ results }) => results)
-  // A reorg can replace the blocks below the first one that was read.
+  // A reorg can replace the blocks below the first one that was read. The genesis has no transaction of the workload.
   const unread = chain.filter(
-    ({ results, height, seenAt }) => !results && seenAt >= firstAt + (height < fromHeight ? SPELL_MS : -CLOCK_MS),
+    ({ results, height, seenAt }) =>
+      !results && height > 0 && seenAt >= firstAt + (height < fromHeight ? SPELL_MS : -CLOCK_MS),
   )
   const holes = unread.filter(({ height }) => height < (last?.height ?? Infinity))
   // The newest blocks are always still to be read.

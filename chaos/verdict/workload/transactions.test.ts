@@ -36,6 +36,11 @@ const every = (fields = {}) =>
   all(withoutTransactions, ...names.map(node => sending(`of-${node}`, { node, ...fields })))
 const refusing = (count: number) =>
   all(...Array.from({ length: count }, () => sending(undefined, { ...refusal, start: 51_000 })))
+/** The first transaction was sent before any block was seen. */
+const sendingFromGenesis: RecordChange = run => {
+  const first = run.operations?.find(({ kind }) => kind === 'send')
+  Object.assign(first ?? {}, { start: -10_000 })
+}
 const unread =
   (from: number, to = from): RecordChange =>
   run => {
@@ -157,6 +162,7 @@ testFinding('transactions', [
   ['nor do unread blocks at the end', 'missing-data', 'not read', lost, unread(42, 50)],
   ['an unread block gives no pass', 'untested', 'the first at height 35', unread(35), unlimited],
   ['blocks before the sending hide nothing', 'promise', 'is lost', lost, unread(0, 20)],
+  ['the genesis need not be read', 'passed', '', unread(0), sendingFromGenesis, unlimited],
   ['the newest block is not read yet', 'passed', '4 of 4', unread(49, 50)],
 
   ['one is lost', 'promise', /x, which a took .* is lost, although .* at height 23/, lost, executing('x', 'r23')],
