@@ -5,6 +5,7 @@ import { parseResources } from '../../chaos/experiment/resources.ts'
 import { hasQuorum } from '../../chaos/model/quorum.ts'
 import { apiProbes } from '../../clients/families/probes.ts'
 import type { ConsensusSigns, Payer } from '../../clients/observer/api-study.ts'
+import { composeMembers, recipeOf } from '../../local/containers/compose/model.ts'
 import { chainPromises } from '../../testnet/promises.ts'
 import { testnetKindIn } from '../presets.ts'
 import { findChains, type ProbedMember } from './chains.ts'
@@ -284,6 +285,38 @@ test('takes the port with JSON-RPC for an unknown API, and not the lower one wit
   expect(groups).toMatchObject([{ containers: { port: 3 }, client: { exec: { api: { block: { rpc: 'block' } } } } }])
   expect(text).toContain('# a listens on 1 (metrics), 2 (http), 3 (JSON-RPC)')
 })
+
+test('takes all services that are built from one Dockerfile, although their images have different names', async () => {
+  const services = {
+    a: { build: { context: '/src', args: { NAME: 'a' } } },
+    b: { build: { context: '/src', args: { NAME: 'b' } } },
+    c: { image: 'net-a' },
+    site: { build: { context: '/src', target: 'site' } },
+  }
+  const model = { name: 'net', services }
+  const members = composeMembers(model).map(({ name, image }) => ({
+    ...member(name),
+    image,
+    recipe: recipeOf(model, image),
+  }))
+  expect((await init(members)).roles).toEqual(['validator a,b,c'])
+})
+
+test.each([
+  ['bft', 3, true],
+  ['bft', 4, false],
+  ['raft', 3, false],
+  ['work', 2, false],
+] as const)(
+  'says whether the library can wipe a validator of a %s chain with %i',
+  async (consensus, count, isTooSmall) => {
+    const members = Array.from({ length: count }, (_, index) => member(`v${index}`))
+    const ofNode = () => ({ data: { paths: [], isWipeable: true } })
+    const { chains } = await init(members, { given: { consensus }, ofNode })
+    const row = chains[0]?.checks.find(({ name }) => name === 'wipe')
+    expect(row?.found.includes('can spare no validator')).toBe(isTooSmall)
+  },
+)
 
 test('names a service that has ended with an error, because it may be a node', async () => {
   const crashed = { ...member('v3'), ports: [], failedWith: ['starting', 'cannot open the key'] }
