@@ -7,12 +7,13 @@ import { askCometbft } from '../cometbft/rpc.ts'
 import type { ApiStudy, KnownSecret, Payer } from '../observer/api-study.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
-import { keyFromSecret } from '../presets/private-keys.ts'
 import { STAKING_PARAMETERS } from './given-accounts.ts'
-import { bech32Address, cosmosPublicKey, USER_PATH } from './preset/accounts.ts'
+import { accountsOfSecret } from './secret-accounts.ts'
 import { balanceIn, balanceRequest } from './wallet.ts'
 
 const PREFIX = { path: '/cosmos.auth.v1beta1.Query/Bech32Prefix' }
+/** The module of cosmos/evm, whose type of key the wallet can sign with. */
+const EVM_PARAMETERS = { path: '/cosmos.evm.vm.v1.Query/Params' }
 /** Each account sends one transaction after the other, so a few make a better workload than one. */
 const MAX_ACCOUNTS = 4
 
@@ -26,7 +27,7 @@ async function findPayer({ client }: ObservedNode, secrets: readonly KnownSecret
     const { code, value } = (await askCometbft(apiTargetOf(client), 'abci_query', request)).response
     return code === 0 && value?.length ? value : undefined
   }
-  const [staking, auth] = await Promise.all([query(STAKING_PARAMETERS), query(PREFIX)])
+  const [staking, auth, evm] = await Promise.all([STAKING_PARAMETERS, PREFIX, EVM_PARAMETERS].map(query))
   // Any other application gets the transactions `key=value`.
   if (!staking && !auth) return { kind: 'free' }
   if (!staking || !auth) return undefined
@@ -34,12 +35,12 @@ async function findPayer({ client }: ObservedNode, secrets: readonly KnownSecret
   const { bech32Prefix } = Bech32PrefixResponse.decode(auth)
   const funded = new Map<string, { privateKey: string; origin: string; balance: bigint }>()
   for (const { secret, origin } of secrets) {
-    const key = funded.size < MAX_ACCOUNTS && keyFromSecret(secret, `${USER_PATH}/0`)
-    if (!key) continue
-    const address = bech32Address(cosmosPublicKey(key), bech32Prefix)
-    const answer = await query(balanceRequest(address, bondDenom))
-    const balance = BigInt(answer ? balanceIn(answer) : 0)
-    if (balance > 0n) funded.getOrInsert(address, { privateKey: key.toHex(), origin, balance })
+    if (funded.size >= MAX_ACCOUNTS) break
+    for (const { address, privateKey } of accountsOfSecret(secret, bech32Prefix, evm !== undefined)) {
+      const answer = await query(balanceRequest(address, bondDenom))
+      const balance = BigInt(answer ? balanceIn(answer) : 0)
+      if (balance > 0n) funded.getOrInsert(address, { privateKey, origin, balance })
+    }
   }
   const [first] = funded.values()
   const accounts = [...funded].map(([address, { privateKey }]) => ({ address, privateKey }))
