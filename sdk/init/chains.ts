@@ -11,6 +11,8 @@ export interface ProbedMember extends SourceMember {
   readonly ports: readonly ProbedPort[]
   /** The end of its output, if it listens on no port because it has ended with an error. */
   readonly failedWith?: readonly string[] | undefined
+  /** The same if it has ended with code 0, as a failed node does behind `| tee`. */
+  readonly endedWith?: readonly string[] | undefined
 }
 
 /** A member with the port of its API. */

@@ -41,15 +41,15 @@ export async function containerMember(
     const ports = hasOwnNetwork ? await agent.listeningPorts(name).catch((): number[] => []) : []
     return await probePorts(ports, port => forwarded.getOrInsertComputed(port, forward))
   }
-  async function failure(): Promise<string[] | undefined> {
+  async function ending() {
     const { State, RestartCount } = await engine.docker.getContainer(id).inspect()
     const isDown = !State.Running || State.Restarting
     // Between two failures, the engine shows a service with a restart policy as running.
-    if (isDown ? State.ExitCode === 0 : RestartCount === 0) return undefined
-    return await lastPrintedLines(engine, id, SHOWN_LINES)
+    if (!isDown && RestartCount === 0) return undefined
+    return { lines: await lastPrintedLines(engine, id, SHOWN_LINES), isError: !isDown || State.ExitCode !== 0 }
   }
   const mounts = await mountsOf(engine, id)
-  return { service, name, image, mounts, probe, failure, usedFiles: () => findUsedFiles(engine, id, labels) }
+  return { service, name, image, mounts, probe, ending, usedFiles: () => findUsedFiles(engine, id, labels) }
 }
 
 /** Returns the running containers with these names, or with these labels, each separated by commas. @throws LocalError, UsageError */

@@ -9,7 +9,7 @@ import { chainPromises } from '../../testnet/promises.ts'
 import { testnetKindIn } from '../presets.ts'
 import { findChains, type ProbedMember } from './chains.ts'
 import type { ChainFindings, StudiedNode } from './findings.ts'
-import { describeFindings } from './init.ts'
+import { describeFindings, describeSource } from './init.ts'
 import type { InitAnswers, InitQuestion } from './questions.ts'
 import type { NodeSelection } from './source.ts'
 
@@ -296,4 +296,15 @@ test('refuses a key for a chain whose transactions Trellis cannot sign', async (
   await expect(init([member('a', 'bitcoin')], { given: { accountKey: '0x01' } })).rejects.toMatchObject({
     fix: 'leave out --account-key',
   })
+})
+
+test('shows the last lines of nodes that have all ended with code 0', async () => {
+  const ending = async () => ({ lines: ['invalid configuration'], isError: false })
+  const members = ['v1', 'v2'].map(name => ({ ...member(name), probe: async () => [], ending }))
+  const source = { title: 'net', selection: compose, members, close: async () => {} }
+  const progress = { update() {} } as never
+  const terms = { waitMs: 0, progress, signal: new AbortController().signal, given: {}, ask: async () => undefined }
+  const error = await describeSource(source, terms).catch(thrown => thrown)
+  expect(error.message).toContain('v1, v2 ended with code 0')
+  expect(JSON.stringify(error)).toContain('invalid configuration')
 })

@@ -50,18 +50,20 @@ export async function describeSource(source: NodeSource, terms: WaitTerms & Answ
   const failed = members.filter(({ failedWith }) => failedWith)
   // Without a known API, a few services that run beside more that have failed are more likely helpers than nodes.
   const running = chains[0]?.nodes.filter(({ port }) => port > 0) ?? []
-  if (!chains[0]?.api && failed.length > running.length) throw failedNodesError(failed)
+  if (!chains[0]?.api && failed.length > running.length) throw endedNodesError(failed, 'with an error')
+  const ended = members.filter(({ endedWith }) => endedWith)
+  if (ended.length > 0 && !chains[0]?.api && running.length === 0) throw endedNodesError(ended, 'with code 0')
   const findings = await Promise.all(chains.map(chain => studyChain(chain, source, terms)))
   return await describeFindings(source, members, findings, terms)
 }
 
-function failedNodesError(failed: readonly ProbedMember[]): LocalError {
-  const [first] = failed
+function endedNodesError(ended: readonly ProbedMember[], how: string): LocalError {
+  const [first] = ended
   return new LocalError(
     'node-failed',
-    `no standard API answers, and ${listed(failed.map(({ name }) => name))} ended with an error`,
+    `no standard API answers, and ${listed(ended.map(({ name }) => name))} ended ${how}`,
     `first run what the project needs before \`docker compose up\`, such as a script that makes folders or keys; ${OUTSIDE_ADVICE}. ${first?.name} printed:`,
-    first?.failedWith,
+    first?.failedWith ?? first?.endedWith,
   )
 }
 

@@ -26,8 +26,8 @@ export interface OpenMember extends SourceMember {
   /** Asks each of its ports what it speaks. */
   probe(): Promise<ProbedPort[]>
   usedFiles?(): Promise<UsedFiles>
-  /** Returns the end of its output if it has ended with an error, and otherwise undefined. */
-  failure?(): Promise<string[] | undefined>
+  /** Returns the end of its output if it has ended, and otherwise undefined. */
+  ending?(): Promise<{ readonly lines: string[]; readonly isError: boolean } | undefined>
 }
 
 export interface NodeSource {

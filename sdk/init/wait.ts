@@ -39,9 +39,12 @@ export async function probeMembers(
     )
     const isQuiet = waitMs === undefined && Date.now() - last.at >= QUIET_MS[mayBeStarting ? 'starting' : 'settled']
     if ((others.length === 0 && isConfirmed) || isQuiet || Date.now() >= deadline)
-      return await Promise.all(probed.map(withFailure))
+      return await Promise.all(probed.map(withEnding))
   }
 }
 
-const withFailure = async (member: ProbedMember & OpenMember): Promise<ProbedMember> =>
-  member.ports.length > 0 ? member : { ...member, failedWith: await member.failure?.() }
+async function withEnding(member: ProbedMember & OpenMember): Promise<ProbedMember> {
+  const ending = member.ports.length > 0 ? undefined : await member.ending?.()
+  if (!ending) return member
+  return ending.isError ? { ...member, failedWith: ending.lines } : { ...member, endedWith: ending.lines }
+}
