@@ -403,6 +403,7 @@ test.each<[string, boolean, RecordChange]>([
     all(lost, losing('full-mempool'), fullPool(30_000), withWorkload({})),
   ],
   ['lost with its node', false, all(lost, restart)],
+  ['lost with its node, with no success since', true, all(lost, restart, withWorkload({}))],
   ['lost with its node, where a limit counts it', true, all(lost, restart, mayLose(0), short)],
 ])('for a transaction that is %s, the runner waits: %s', (_, isOpen, change) =>
   expect(openFindings(historyWith(change)).includes('transactions')).toBe(isOpen),

@@ -35,6 +35,7 @@ const fateTexts: Readonly<Record<Fate, string>> = {
 const RAISE_FEE = 'let the workload offer a higher fee, for example with `spec.chain.cosmos.gasPrice`'
 const harmless: readonly Fate[] = ['outbid', 'blocked', 'recent']
 const failing: readonly Fate[] = ['lost', 'overdue']
+const replaced: readonly Fate[] = ['full-mempool', 'restart']
 const undecided: readonly Fate[] = ['waiting', 'unclear']
 
 export function checkTransactions(history: RunHistory): CheckResult {
@@ -60,8 +61,8 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const gap = answers.every(({ holds }) => holds) && (isUseless ? uselessTransactions : findGap(history, counts))
   if (gap) {
     const isOpen = count(undecided) > 0
-    // The workload replaces what a full mempool has lost, and then gets through.
-    const isJammed = byFate.has('full-mempool') && counts.lastSuccessSentAt < faults.to && !record.workload?.stopped
+    // The workload replaces what a mempool has lost, and then gets through. Until then, all its accounts may be waiting.
+    const isJammed = count(replaced) > 0 && counts.lastSuccessSentAt < faults.to && !record.workload?.stopped
     // For a pass, a limit of the user must be measured, and a load that the file asks for must have begun.
     const isOwed = lostTransactions !== undefined || (sent === 0 && record.testnet.load.rate && record.workload?.rate)
     if (!isOwed && !isOpen) return { answers: [...answers, passes(gap.reason, isJammed)], gaps: [gap] }
