@@ -13,7 +13,7 @@ import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import type { ProcessStop } from '../../history/stops.ts'
 import { mayHaveLostWrites, type NodeAnswer, type NodeTimeline, timelineOf } from '../../history/timeline.ts'
 import { heightBelow } from '../../model/convergence.ts'
-import { servicesOf } from '../../model/testnet-facts.ts'
+import { servicesOf } from '../../model/select.ts'
 
 export interface RestartOnData {
   readonly node: string
