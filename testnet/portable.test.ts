@@ -11,7 +11,9 @@ import { readExperiment, readTestnet } from '../sdk/documents.ts'
 import { UnfitError } from '../sdk/errors.ts'
 import { planRuns } from '../sdk/experiment-plan.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
+import { expand } from './expand.ts'
 import { experimentOn } from './heal-time.ts'
+import { storagePromises } from './portable.ts'
 
 const library = new Map(globSync('examples/chaos/*.yaml').map(file => [basename(file, '.yaml'), readExperiment(file)]))
 
@@ -164,4 +166,10 @@ test('a second chain in the file, which promises nothing, changes nothing about 
       return typeof plan !== 'string' && plan.warnings.every(({ fatal }) => !fatal)
     })
   expect(runnable(both)).toEqual(runnable(chains.cometbft))
+})
+
+test("a client with CometBFT's API bounds the lag of clocks, as its preset does", () => {
+  const boundsLag = (testnet: Testnet) => storagePromises(testnet, expand(testnet)).boundsClockLag
+  expect(boundsLag(testnetOf({ protocol: 'exec' }, 4, { exec: { command: ['chaind'], api: 'cometbft' } }))).toBe(true)
+  expect(boundsLag(exec({}, 4))).toBe(false)
 })

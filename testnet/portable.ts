@@ -1,5 +1,6 @@
 // Fits an experiment with `portable: true` to the chain on which it runs, or says why it does not fit (ADR 69).
 
+import { apiSettingsOf } from '../api/client-api.ts'
 import { isFinalByVotes } from '../api/promises.ts'
 import { blockKeepers, hasStateSync, prunesBlocks } from '../api/state-sync.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
@@ -17,7 +18,7 @@ import { usualObserveMs, usualSteadyMs } from '../chaos/model/run-length.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../chaos/model/timeline.ts'
 import { type Experiment, type ExperimentFault, writtenName } from '../chaos/model/values.ts'
-import { describeProtocol } from '../clients/families/specs.ts'
+import { describeApi, describeProtocol } from '../clients/families/specs.ts'
 import { lacksOf } from './abilities.ts'
 import { expand } from './expand.ts'
 import { plannedFacts, testnetFacts } from './facts.ts'
@@ -37,7 +38,9 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
         !spec.groups.some(({ client }) => client?.exec?.command ?? client?.exec?.processes),
       repairs: [],
       signsSafelyAfterWipe: false,
-      boundsClockLag: describeProtocol(spec.chain.protocol).boundsClockLag,
+      boundsClockLag:
+        describeProtocol(spec.chain.protocol).boundsClockLag ??
+        spec.groups.some(({ client }) => describeApi(apiSettingsOf(client?.exec?.api).standard).boundsClockLag),
       keepsAbsentValidators: nodes.every(({ client }) => client?.client.keepsAbsentValidators?.(client.settings)),
       startsAlone: describeProtocol(spec.chain.protocol).startsAlone,
       needsPower: hasStateSync(spec),

@@ -70,6 +70,7 @@ export const cometbftProtocol = {
 
 export const cometbftApiSpec = {
   promises: cometbftConsensus.promises,
+  boundsClockLag: cometbftConsensus.boundsClockLag,
   blockRequest: { rpc: 'block', params: { height: '{height}' } },
   statusRequest: { rpc: 'status', params: {} },
   keep: ['config', 'priv_validator_state.json'],

@@ -48,6 +48,8 @@ type StandardRequest = { readonly rpc: string; readonly params: object } | { rea
 
 /** An API for which Trellis has a reader. An absent property does not apply. */
 export interface ApiSpec {
+  /** Whether its chains assume that the clock of every node is at most a minute behind. */
+  readonly boundsClockLag?: true
   /** The fields of `exec.api` that only its reader takes. */
   readonly fields?: readonly string[]
   /** The request for the block with `$height` and `$hash`, from whose answer a file can replace fields. */
