@@ -1,7 +1,8 @@
 // Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
 import { can } from '../../../api/abilities.ts'
-import { isMaskedByLeakCheck, shutdownOf } from '../../../api/node-exit.ts'
+import { isCrash, isMaskedByLeakCheck, shutdownOf } from '../../../api/node-exit.ts'
+import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { withoutAbsent } from '../../history/newcomers.ts'
 import { crashText } from '../../history/process-lines.ts'
@@ -39,11 +40,18 @@ export function checkCrash(history: RunHistory): CheckResult {
       : proofsOf(timelines.flatMap(own => unexplainedRestarts(history, own)))),
   ]
   return {
-    answers: orPasses(answers, 'no process ended by itself, and no shutdown failed'),
+    answers: orPasses(answers, passText(history)),
     limit: 'only faults end processes',
     checked: { count: withoutAbsent(history.names, history.newcomers).length, unit: 'node' },
     figures: { crashes: crashesIn(history).length },
   }
+}
+
+/** A node may end by itself while its disk fails or a service is away, and at the halt for an upgrade. */
+function passText({ record, names }: RunHistory): string {
+  const ended = names.filter(name => record.exits?.some(exit => exit.node === name && isCrash(exit)))
+  if (ended.length === 0) return 'no process ended by itself, and no shutdown failed'
+  return `${listed(ended)} ended only when a fault allowed it, and no other process ended by itself`
 }
 
 /** `crashes`: those of one node. The first names the cause. */
