@@ -1374,7 +1374,7 @@ export interface TestnetDocument {
                     }
                   }
               /**
-               * The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.
+               * The command that sends the text `{transaction}` as a transaction and prints its id within 10 s, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.
                */
               submit?:
                 | string[]

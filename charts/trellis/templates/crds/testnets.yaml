@@ -2045,7 +2045,7 @@ spec:
                                     type: string
                                     minLength: 1
                                     maxLength: 4096
-                                description: "The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions."
+                                description: "The command that sends the text `{transaction}` as a transaction and prints its id within 10 s, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions."
                               lookup:
                                 description: "The request that finds the transaction `$id`, and expressions for its answer (docs/guides/workload.md). Default: that of the standard API."
                                 type: object
