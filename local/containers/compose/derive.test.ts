@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { API_VERSION } from '../../../api/metadata.ts'
 import { testnetSchema } from '../../../api/testnet.ts'
 import { secretsIn } from '../../../foundation/secret-fields.ts'
@@ -7,6 +8,7 @@ import { dropUnneeded } from './dropped.ts'
 import { isolationProblems } from './isolation.ts'
 import { type ComposeModel, composeMembers, parseComposeModel, printComposeModel, projectSecrets } from './model.ts'
 import { type BindSource, dataLayoutOf, movedData, namedDataPaths, planMounts, writablePaths } from './mounts.ts'
+import { projectRefusal } from './problems.ts'
 import { withComposeMembers } from './resolve.ts'
 import { effectiveProcess } from './supervised-service.ts'
 
@@ -160,6 +162,7 @@ test.each<[Services, string, string[]?]>([
   [{ a: { pre_stop: [{ command: 'flush' }] } }, 'has `pre_stop`'],
   [{ a: { stop_signal: 'SIGWINCH' } }, 'cannot send'],
   [{ a: { volumes_from: ['container:x'] } }, 'no part of the project'],
+  [{ a: { ipc: 'container:x' } }, 'shares memory with `container:x`'],
   [{ a: {}, b: { network_mode: 'service:a' } }, 'no fault could part them', ['a', 'b']],
   [{ a: { command: ['host.docker.internal:9'], ports: [{ target: 1, published: '9' }] } }, 'publishes no ports'],
 ])('refuses %j', (services, why, nodes) => {
@@ -243,4 +246,32 @@ test.each([
     sockets: ['/home/me/engine/api.sock'],
   }
   expect(isolationProblems(model, machine).some(({ what }) => what.includes("the engine's socket"))).toBe(hasSocket)
+})
+
+/** Returns the file that the refusal of these services prints. */
+function overrideFor(services: Services) {
+  const problems = isolationProblems(planOf(services).model, { sourceAt, sockets: [] })
+  return parse(projectRefusal(problems).detail.join('\n'), { logLevel: 'error' })
+}
+
+test('the printed file replaces each refused mount of a service', () => {
+  const targets = ['/', '/var/run', '/run/docker.sock']
+  const volumes = targets.map(target => ({ type: 'bind', source: target, target, read_only: true }))
+  expect(overrideFor({ a: { volumes, scale: 2 } })).toEqual({
+    services: { a: { volumes: targets.map(target => ({ type: 'tmpfs', target })) } },
+  })
+})
+
+test.each([
+  ['10.5.0.5 10.5.0.6', '10.5.0.0/24'],
+  ['10.5.0.5 10.5.1.5', '10.5.0.0/23'],
+  ['172.20.9.2 172.20.3.2 172.20.4.2', '172.20.0.0/20'],
+])('the printed file gives the fixed addresses %s the subnet %s', (addresses, subnet) => {
+  const services = addresses.split(' ').map((ipv4_address, at) => [`s${at}`, { networks: { net: { ipv4_address } } }])
+  expect(overrideFor(Object.fromEntries(services)).networks.net.ipam.config).toEqual([{ subnet }])
+})
+
+test('the printed file removes a fixed IPv6 address in an external network', () => {
+  const { services } = overrideFor({ a: { networks: { net: { ipv6_address: 'fd00::5' } } } })
+  expect(services).toHaveProperty('a.networks.net.ipv6_address')
 })

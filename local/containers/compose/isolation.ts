@@ -32,7 +32,7 @@ export function isolationProblems(model: ComposeModel, machine: ComposeMachine):
 }
 
 function* fieldProblems({ service, written }: ComposeMember): Generator<Finding> {
-  const { volumes_from = [], provider, stop_signal: signal } = written
+  const { volumes_from = [], provider, ipc, stop_signal: signal } = written
   const finding = (what: string, fields: Record<string, unknown>) => ({ what, fix: inService(service, fields) })
   if (provider) yield finding('has a `provider`, which acts outside of the engine', { scale: 0 })
   const { foreign, own = [] } = Object.groupBy(volumes_from, each =>
@@ -42,6 +42,8 @@ function* fieldProblems({ service, written }: ComposeMember): Generator<Finding>
     yield finding(`has the volumes of \`${foreign[0]}\`, which is no part of the project`, {
       volumes_from: replacing(own),
     })
+  if (ipc?.startsWith('container:'))
+    yield finding(`shares memory with \`${ipc}\`, which is no part of the project`, { ipc: reset() })
   for (const hook of ['post_start', 'pre_stop'])
     if (written[hook])
       yield finding(`has \`${hook}\`, which Trellis would not run when it restarts the program`, { [hook]: reset() })
@@ -73,12 +75,17 @@ function* networkProblems(
       }
     if (external && joined?.ipv4_address) {
       // Other files may have that address, so it stays, and the copy gets a subnet for it.
-      const subnet = joined.ipv4_address.replace(/\d+$/, '0/24')
+      const subnet = subnetAround(Object.values(services).flatMap(it => it.networks?.[name]?.ipv4_address ?? []))
       yield {
         what: `has a fixed address in the external network ${name}`,
         fix: [{ path: ['networks', name], value: { external: false, ipam: { config: [{ subnet }] } } }],
       }
     }
+    if (external && joined?.ipv6_address)
+      yield {
+        what: `has a fixed IPv6 address in the external network ${name}`,
+        fix: [{ path: ['services', service, 'networks', name, 'ipv6_address'], value: reset() }],
+      }
   }
   for (const [address, port] of wordsOf(written).matchAll(/host\.(?:docker|containers)\.internal:(\d+)/g))
     for (const [other, { ports = [] }] of Object.entries(services))
@@ -87,6 +94,15 @@ function* networkProblems(
           what: `reaches the project at ${address}, but Trellis publishes no ports`,
           fix: `write ${other}:${target} in its place`,
         }
+}
+
+/** Returns the smallest subnet of at least 256 addresses that has all of these. A bridge takes only one subnet. */
+function subnetAround(addresses: readonly string[]): string {
+  const numbers = addresses.map(address => address.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0))
+  const lowest = Math.min(...numbers)
+  const prefix = Math.min(24, Math.clz32(lowest ^ Math.max(...numbers)))
+  const first = lowest - (lowest % 2 ** (32 - prefix))
+  return `${[24, 16, 8, 0].map(shift => (first >>> shift) & 255).join('.')}/${prefix}`
 }
 
 function* socketProblems(

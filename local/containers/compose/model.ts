@@ -12,6 +12,12 @@ export interface ComposeMount {
   readonly volume?: { readonly subpath?: string; readonly nocopy?: boolean }
 }
 
+interface JoinedNetwork {
+  readonly aliases?: string[]
+  readonly ipv4_address?: string
+  readonly ipv6_address?: string
+}
+
 export interface ComposeService {
   readonly [field: string]: unknown
   readonly image?: string
@@ -22,7 +28,8 @@ export interface ComposeService {
   readonly container_name?: string
   readonly hostname?: string
   readonly network_mode?: string
-  readonly networks?: Readonly<Record<string, { readonly aliases?: string[]; readonly ipv4_address?: string } | null>>
+  readonly networks?: Readonly<Record<string, JoinedNetwork | null>>
+  readonly ipc?: string
   readonly ports?: readonly { readonly target: number; readonly published?: string }[]
   readonly volumes?: readonly ComposeMount[]
   readonly volumes_from?: readonly string[]

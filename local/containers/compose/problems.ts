@@ -28,10 +28,13 @@ const USE_FILE =
 
 function overrideLines(overrides: readonly ComposeOverride[]): string[] {
   const file = new Document({})
+  const byPath = new Map<string, ComposeOverride>()
   for (const { path, value } of overrides) {
-    const earlier = file.getIn(path)
-    file.setIn(path, Array.isArray(earlier) ? earlier.concat(value) : value)
+    const key = JSON.stringify(path)
+    const earlier = byPath.get(key)?.value
+    byPath.set(key, { path, value: Array.isArray(earlier) ? earlier.concat(value) : value })
   }
+  for (const { path, value } of byPath.values()) file.setIn(path, value)
   return file.toString().trimEnd().split('\n')
 }
 
