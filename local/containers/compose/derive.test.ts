@@ -82,6 +82,12 @@ test('the derived project has nothing that another copy could have too, and keep
   })
 })
 
+test('the derived project has no link to a service that is turned off', () => {
+  const { model, plan } = planOf({ a: { links: ['off', 'off:alias', 'b:db'] }, b: {}, off: { scale: 0 } })
+  const derived = deriveProject(model, plan, { project: 'run', labels: {}, volumes: {} })
+  expect(derived.services.a?.links).toEqual(['b:db'])
+})
+
 test('only setup services reach the outside, unless the user allows it for all', () => {
   const networks = { net: null }
   const depends_on = { setup: { condition: 'service_completed_successfully' } }

@@ -62,7 +62,7 @@ export function deriveProject(
 
   function serviceOf(member: ComposeMember): ComposeService {
     const { written, hostNames, image } = member
-    const { networks, depends_on = {}, deploy } = written
+    const { networks, depends_on = {}, deploy, links } = written
     const needed = members.filter(({ service }) => Object.hasOwn(depends_on, service))
     const awaited = Object.fromEntries(needed.map(({ key, service }) => [key, depends_on[service]!]))
     // It stays in the project, because the order of the other services may depend on it.
@@ -88,6 +88,8 @@ export function deriveProject(
         },
       }),
       depends_on: awaited,
+      // A service with `scale: 0` is no part of the derived project, so Compose would refuse a link to it.
+      ...(links && { links: links.filter(link => members.some(({ key }) => key === link.split(':')[0])) }),
       volumes: plan.mounts.get(member)!.map(mountOf),
     }
   }

@@ -30,6 +30,7 @@ export interface ComposeService {
   readonly network_mode?: string
   readonly networks?: Readonly<Record<string, JoinedNetwork | null>>
   readonly ipc?: string
+  readonly links?: readonly string[]
   readonly ports?: readonly { readonly target: number; readonly published?: string }[]
   readonly volumes?: readonly ComposeMount[]
   readonly volumes_from?: readonly string[]
