@@ -19,8 +19,8 @@ export class UnfitError extends UsageError {
   override readonly name = 'UnfitError'
   /** The sentence about the chain. */
   readonly reason: string
-  constructor(experiment: string, testnet: string, reason: string) {
-    super(`${experiment} does not fit ${testnet}: ${reason}`, 'choose another experiment or testnet')
+  constructor(experiment: string, testnet: string, reason: string, fix = 'choose another experiment or testnet') {
+    super(`${experiment} does not fit ${testnet}: ${reason}`, fix)
     this.reason = reason
   }
 }

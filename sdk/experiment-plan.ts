@@ -29,6 +29,9 @@ import { unusedFieldsText } from './model/unused-fields.ts'
 /** A transaction beside its payload: sender, recipient, amount, nonce and signature. */
 const TRANSACTION_BYTES = 180
 
+const CHOOSE_AMONG_SEVERAL =
+  'choose another experiment, or another Testnet of the file: move that to the top, or start the file with `trellis up` and write `--on NAME`'
+
 /** Returns a warning that names the limits which a portable experiment has lost on this chain, if there are any. */
 function leftOut({ spec }: ChaosExperiment, { limits = [], heal }: Experiment): Warning[] {
   const names: string[] = (spec.limits ?? [])
@@ -120,7 +123,7 @@ export function planRuns(
     planned.push({ ...run, testnet: varied.value, plan: { ...plan, warnings } })
     return []
   })
-  if (misfits.length > 0) throw unfitError(value, misfits)
+  if (misfits.length > 0) throw unfitError(value, misfits, chosen)
   const mistakes = [...checkSeriesAbility(value, lacksOf(chosen, place.world)), ...violations]
   if (mistakes.length > 0) refuse(document, [...mistakes, ...obstaclesAsViolations(planned)])
   return planned
@@ -159,11 +162,13 @@ interface Misfit {
   readonly reason: string
 }
 
-function unfitError({ metadata }: ChaosExperiment, misfits: readonly Misfit[]): UnfitError {
+function unfitError({ metadata, spec }: ChaosExperiment, misfits: readonly Misfit[], chosen: Testnet): UnfitError {
   const nameOf = ({ part }: Misfit): string => part.testnet.metadata.name
   const names = [...new Set(misfits.map(nameOf))]
   const reasons = misfits.map(each => (names.length > 1 ? `on ${nameOf(each)}, ${each.reason}` : each.reason))
-  return new UnfitError(metadata.name, listed(names), [...new Set(reasons)].join('; '))
+  const hasChoice = chosen.others && spec.testnet !== chosen.metadata.name
+  const fix = hasChoice ? CHOOSE_AMONG_SEVERAL : undefined
+  return new UnfitError(metadata.name, listed(names), [...new Set(reasons)].join('; '), fix)
 }
 
 /** Returns all reasons why a portable experiment with this plan does not fit. A fault with a warning would prove nothing. */

@@ -173,3 +173,11 @@ test("a client with CometBFT's API bounds the lag of clocks, as its preset does"
   expect(boundsLag(testnetOf({ protocol: 'exec' }, 4, { exec: { command: ['chaind'], api: 'cometbft' } }))).toBe(true)
   expect(boundsLag(exec({}, 4))).toBe(false)
 })
+
+test('an experiment that does not fit the first chain of a file says how to choose another', () => {
+  const root = { ...exec({ finality: 'none' }, 1), metadata: { name: 'root' } }
+  const testnet = joinTestnets([root, chains.cometbft])
+  expect(() => planRuns(library.get('halves')!, { testnet, world: 'cluster' }, 0)).toThrow(
+    expect.objectContaining({ fix: expect.stringContaining('move that to the top') }),
+  )
+})
