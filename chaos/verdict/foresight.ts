@@ -9,7 +9,7 @@ import type { IntendedRun, RunObstacle } from '../model/intended-run.ts'
 import { servicesOf } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { findMissingCrashPromise, foreseeDurabilityGaps } from './durability/coverage.ts'
-import { acceptanceOf, gapSentence, judgeGap } from './gaps.ts'
+import { acceptanceOf, gapSentence, judgeGap, testsOnChain } from './gaps.ts'
 import { knownGaps } from './known-gaps.ts'
 import { foreseeValidatorGaps } from './liveness/validators.ts'
 import { foreseeForkGaps } from './safety/fork.ts'
@@ -23,7 +23,7 @@ export function foreseeGaps(
   steady?: RunHistory,
 ): JudgedGap[] {
   const faults = compiled.filter(({ isOnServices }) => !isOnServices)
-  const traits = faults.map(fault => fault.traits)
+  const traits = testsOnChain(compiled, testnet)
   const judged = (id: Finding['id'], gaps: readonly Gap[]) => gaps.map(gap => judgeGap(id, gap, testnet, traits))
   // The later faults of a script may close the gaps that its first one leaves.
   const settled = isScripted ? [] : faults

@@ -3,6 +3,8 @@
 import { type Finding, type FindingId, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { FEWEST_FOR_SHARE, UNJUDGED_SHARE } from '../history/constants.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { servicesOf } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { type FaultTraits, restartPromises } from '../model/traits.ts'
 import { doubts, type NamedResult } from './answer.ts'
@@ -13,6 +15,12 @@ type Faults = readonly Pick<FaultTraits, 'tests'>[]
 /** Returns whether one of the faults tests the promise. Every run tests the user's own services and checks. */
 export const isTestedBy = (id: Finding['id'], faults: Faults): boolean =>
   !findingIds.includes(id as FindingId) || faults.some(({ tests }) => tests?.includes(id as FindingId))
+
+/** Returns what each fault tests of the chain. The nodes of a Compose project may need any of its services, such as a signer. */
+export function testsOnChain(faults: readonly CompiledFault[], { nodes }: TestnetFacts): Faults {
+  const mayNeedServices = servicesOf(nodes).some(({ neededBy }) => neededBy)
+  return faults.map(({ isOnServices, traits }) => (isOnServices ? { tests: mayNeedServices ? ['fork'] : [] } : traits))
+}
 
 /** Returns the setting that accepts these gaps. A list in a file replaces that of its preset, so it must name all. */
 export const acceptanceOf = (ids: readonly string[]): string => `\`chain.promises.acceptGaps: [${ids.join(', ')}]\``

@@ -29,7 +29,7 @@ import { chainHistories } from './chains/upstream.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import type { Premise } from './excuses.ts'
-import { withGapsJudged } from './gaps.ts'
+import { testsOnChain, withGapsJudged } from './gaps.ts'
 import { knownFinds, unlessKnown, withoutKnown } from './known-bugs.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { checkOwnWorkload } from './limits/own-workload.ts'
@@ -214,7 +214,8 @@ export function judgeChain(
   const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))
   const settled = (answer: Answer): Answer =>
     wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer) : answer
-  const faults = history.windows.map(({ compiled }) => compiled.traits)
+  const injected = history.windows.map(({ compiled }) => compiled)
+  const faults = [...testsOnChain(injected, record.testnet)]
   // A fault on a chain also tests those that had to wait for it.
   if (record.upstream?.waits[0]) faults.push({ tests: consensusPromises })
   const judged = results.map(result =>

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import {
   all,
   anotherFault,
+  finalizedAt,
   judgeWith,
   killedForGood,
   lastWindow,
@@ -9,12 +10,16 @@ import {
   runWith,
   silent,
   slightDelay,
+  testnet,
+  withoutEvents,
 } from '../../../test/fixtures/chaos/record-changes.ts'
-import { healthySample, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { healthySample, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { compile } from '../../faults/compile.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import type { RecordedReading } from '../../journal/record.ts'
 import type { RunService } from '../../model/testnet-facts.ts'
+import { foreseeGaps } from '../foresight.ts'
 import { openFindings } from '../judge.ts'
 
 /** `heal.within` is over at 50.15 s, and the run at 60 s. */
@@ -305,4 +310,26 @@ test('a node must recover only if its service does', () => {
   const resultWith = (fault: RecordChange) => judgeWith(unlisted(['b']), fault, silent(23_000, Infinity, ['b'])).result
   expect(resultWith(outage)).toBe('failed')
   expect(resultWith(anotherFault({ kind: 'kill' }, ['indexer'], 22_000))).toBe('inconclusive')
+})
+
+const withoutFirstFault: RecordChange = run => {
+  run.experiment = { ...run.experiment, faults: run.experiment.faults.slice(1) }
+  run.windows.shift()
+}
+const unknownFinality = all(
+  testnet({ finality: 'reported' }),
+  finalizedAt(0, Infinity, names, 'm0', 0),
+  withoutEvents('finalized'),
+)
+
+test.each([
+  ['a service that nodes may need', 'blocking', unlisted([])],
+  ['a service that only uses the nodes', 'no-fault', indexer()],
+])('with a fault only on %s, untested forks are a gap with the status %s', (_, status, service) => {
+  const changes = [service, outage, withoutFirstFault, unknownFinality]
+  expect(judgeWith(...changes).gaps).toContainEqual(expect.objectContaining({ id: 'fork', status }))
+  const record = runWith(...changes)
+  const { experiment, testnet: facts } = record
+  const run = { experiment, testnet: facts, compiled: compile(experiment, facts.nodes) }
+  expect(foreseeGaps(run, historyOf(record)).some(({ id }) => id === 'fork')).toBe(status === 'blocking')
 })
