@@ -27,7 +27,7 @@ export async function composeSource(
     const members = await Promise.all(project.containers.map(container => containerMember(project, container)))
     return {
       title: basename(home),
-      selection: { kind: 'compose', compose: placed(path => relative(folder, path)) },
+      selection: { kind: 'compose', compose: placed(path => relative(folder, path)), model: project.model },
       members: members.map(member => ({ ...member, recipe: recipeOf(project.model, member.image) })),
       secrets: () => findProjectSecrets(project.model, home),
       close: project.close,

@@ -1,5 +1,6 @@
 // Where `init` looks for nodes: in a Compose project, in containers or pods that run, or at URLs.
 import type { KnownSecret } from '../../clients/observer/api-study.ts'
+import type { ComposeModel } from '../../local/containers/compose/model.ts'
 import type { ContainerMount, UsedFiles } from '../../local/containers/used-files.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'
 import { UsageError } from '../errors.ts'
@@ -7,7 +8,7 @@ import { type ProbedPort, probeUrl } from './probe.ts'
 
 /** How the Testnet names the nodes. `compose` is the field of that name, and `labels` select all pods. */
 export type NodeSelection =
-  | { readonly kind: 'compose'; readonly compose: object }
+  | { readonly kind: 'compose'; readonly compose: object; readonly model?: ComposeModel }
   | { readonly kind: 'containers' | 'urls' }
   | { readonly kind: 'pods'; readonly labels: Readonly<Record<string, string>> }
 

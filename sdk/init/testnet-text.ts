@@ -9,6 +9,7 @@ import type { StudiedNode } from './findings.ts'
 import { type DraftGroup, groupNodes } from './groups.ts'
 import type { ProbedPort } from './probe.ts'
 import type { NodeSelection } from './source.ts'
+import { type ChainTies, findTies } from './ties.ts'
 
 /** Marks what the user must complete before the file works. */
 export const FILL_IN = 'FILL IN'
@@ -50,10 +51,12 @@ export function testnetText(
 ): string {
   const isIn = ({ nodes }: ChainDraft, { name }: ProbedMember) => nodes.some(node => node.name === name)
   const jobs = members.filter(member => JOB.test(member.service) && !drafts.some(draft => isIn(draft, member)))
+  const chains = drafts.map(({ name, nodes }) => ({ name, nodes: [...new Set(nodes.map(({ service }) => service))] }))
+  const ties = selection.kind === 'compose' && selection.model ? findTies(selection.model, chains) : undefined
   const documents = drafts.map(draft => {
     const outside = members.filter(member => !isIn(draft, member))
     const own = draft === drafts[0] ? jobs : []
-    return testnetLines(draft, selection, groupNodes(draft, selection, outside), own).join('\n')
+    return testnetLines(draft, selection, groupNodes(draft, selection, outside), own, ties?.get(draft.name)).join('\n')
   })
   const known = drafts[0]?.nodes[0].node?.probe
   const others = members.filter(member => !known || !drafts.some(draft => isIn(draft, member)))
@@ -67,7 +70,9 @@ export function testnetText(
       ? ['guessed: there is no further chain; each needs its own Testnet (docs/guides/several-chains.md)']
       : []),
     ...(drafts.length > 1
-      ? ['guessed: the chains are independent; otherwise add `bridges` or `dependsOn` (docs/guides/several-chains.md)']
+      ? [
+          'guessed: nothing else connects the chains; otherwise add `bridges` or `dependsOn` (docs/guides/several-chains.md)',
+        ]
       : []),
   ]
   return `${[documents.join('\n---\n'), ...remarks.map(remark => `# ${remark}`)].join('\n')}\n`
@@ -78,6 +83,7 @@ function testnetLines(
   selection: NodeSelection,
   groups: readonly DraftGroup[],
   jobs: readonly ProbedMember[],
+  ties?: ChainTies,
 ): string[] {
   const readings = groups.map(group => execLines(draft, group, selection))
   // With a YAML anchor, the user corrects the requests of all groups in one place.
@@ -104,7 +110,7 @@ function testnetLines(
     'kind: Testnet',
     line('metadata', { name: draft.name }),
     ...block('spec:', [
-      ...(selection.kind === 'compose' ? [composeLine(selection.compose, jobs)] : []),
+      ...(selection.kind === 'compose' ? composeLines(selection.compose, jobs, ties) : []),
       ...block('chain:', chainLines(draft.settings, selection)),
       ...loadLines(draft, selection),
       ...block(
@@ -115,10 +121,18 @@ function testnetLines(
   ]
 }
 
-function composeLine(compose: object, jobs: readonly ProbedMember[]): string {
-  if (jobs.length === 0) return line('compose', compose)
+function composeLines(compose: object, jobs: readonly ProbedMember[], ties?: ChainTies): string[] {
+  const { services = [], dependsOn = [] } = ties ?? {}
   const allowExits = [...new Set(jobs.map(({ service }) => service))]
-  return line('compose', { ...compose, allowExits }, 'guessed: `allowExits` are jobs that may end, from their names')
+  const fields = { ...compose, ...(allowExits.length > 0 && { allowExits }), ...(services.length > 0 && { services }) }
+  const guesses = [
+    ...(allowExits.length > 0 ? ['`allowExits` are jobs that may end, from their names'] : []),
+    ...(services.length > 0 ? ['`services` belong to this chain'] : []),
+  ]
+  return [
+    line('compose', fields, guesses.length > 0 ? `guessed: ${guesses.join('; ')}` : undefined),
+    ...(dependsOn.length > 0 ? [line('dependsOn', dependsOn, 'found: the Compose file shows that it needs them')] : []),
+  ]
 }
 
 function chainLines(settings: ReadonlyMap<string, Noted>, { kind }: NodeSelection): string[] {

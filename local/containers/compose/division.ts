@@ -11,7 +11,18 @@ const LIST_IT = 'in `spec.compose.services` of the Testnet to which it belongs'
 type Refuse = (what: string, fix: string) => void
 const nodeServices = ({ spec }: Testnet): string[] => spec.groups.flatMap(({ containers }) => containers!.services!)
 
-/** Returns the testnet that starts the project, that of each member, what each relayer uses, and the problems. */
+/** A member of the testnet `owner` that `dependsOn` of `testnet` must name. */
+interface LackingDependency {
+  readonly testnet: string
+  readonly owner: string
+  readonly member: ComposeMember
+  readonly isNode: boolean
+}
+
+/**
+ * Returns the testnet that starts the project, that of each member, what each relayer uses, and the problems. Among those are the
+ * services that are `unclear`, and the dependencies that are `lacking`.
+ */
 export function divideProject(testnets: readonly Testnet[], members: readonly ComposeMember[]) {
   const problems: ComposeProblem[] = []
   const refuse: Refuse = (what, fix) => problems.push({ what, fix })
@@ -63,9 +74,14 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
       })
 
   const fullName = (member: ComposeMember): string => `${owners.get(member)}/${member.name}`
+  const lacking: LackingDependency[] = []
   for (const { metadata, spec } of testnets) {
     const { name } = metadata
     const { dependsOn = [] } = spec
+    function refuseWithout(member: ComposeMember, what: string, fix: string): void {
+      lacking.push({ testnet: name, owner: owners.get(member)!, member, isNode: nodes.includes(member) })
+      refuse(what, fix)
+    }
     const foreign = running.filter(member => (owners.get(member) ?? name) !== name)
     const known = foreign.map(fullName)
     for (const unknown of dependsOn.filter(each => !known.includes(each)))
@@ -76,7 +92,8 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
     for (const node of nodes.filter(member => !foreign.includes(member)))
       for (const service of foreign.filter(member => services.includes(member) && needsMember(node, member)))
         if (!dependsOn.includes(fullName(service)))
-          refuse(
+          refuseWithout(
+            service,
             `${fullName(node)} needs ${fullName(service)}, a service of another testnet`,
             `add that to \`spec.dependsOn\` of ${name}, or list ${service.service} ${LIST_IT}`,
           )
@@ -86,7 +103,8 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
       for (const to of running.filter(member => dialsMember(from, member)))
         if (!foreign.includes(to)) dialled.add(to)
         else if (!upstream.get(name)!.includes(owners.get(to)!))
-          refuse(
+          refuseWithout(
+            to,
             `${fullName(from)} dials ${fullName(to)}, so its chain may wait for that`,
             `add it to \`spec.dependsOn\` of ${name}`,
           )
@@ -120,7 +138,7 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
     )
   const usesOf = (service: ComposeMember): string[] =>
     used.get(service)!.map(member => (owners.get(member) === owners.get(service) ? member.name : fullName(member)))
-  return { startedBy: order[0]!, owners, usesOf, problems }
+  return { startedBy: order[0]!, owners, usesOf, problems, unclear, lacking }
 }
 
 /** Returns the testnet of each member that a Testnet names. */
