@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import { expect, test } from 'vitest'
 import { findChains } from './chains.ts'
 import { probePorts } from './probe.ts'
@@ -28,4 +28,20 @@ test('prefers a port that shows nothing to those of a profiler, of metrics and o
   const ports = await probePorts([1, 2, 3, 4], serve)
   expect(ports.map(({ format }) => format)).toEqual(['profiler', 'metrics', 'web page', undefined])
   expect(findChains([{ service: 'a', name: 'a', image: 'a', ports }])).toMatchObject([{ nodes: [{ port: 4 }] }])
+})
+
+test('sends no JSON to a port that does not answer in HTTP', async ({ onTestFinished }) => {
+  const received: string[] = []
+  const server = createTcpServer(socket =>
+    socket
+      .on('error', () => {})
+      .on('data', chunk => {
+        received.push(chunk.toString())
+        socket.end()
+      }),
+  )
+  onTestFinished(() => void server.close())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  await probePorts([1], async () => (server.address() as AddressInfo).port)
+  expect(received.find(text => text.startsWith('POST'))).toMatch(/\r\n\r\n$/)
 })

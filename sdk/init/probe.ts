@@ -63,6 +63,9 @@ export const probeUrl = async (url: string): Promise<ProbedPort> => ({
 async function askUrl(url: string, verify: boolean): Promise<Omit<ProbedPort, 'port'> | undefined> {
   const headers = { connection: 'close', 'content-type': 'application/json' }
   const options = { ...LIMITS, method: 'POST', body: '{}', headers, tls: { rejectUnauthorized: verify } }
+  // A port for peers may take a JSON body for a message, so only one that has answered in HTTP gets a body.
+  const greeting = await requestText(url, { ...options, body: '' }).catch(() => undefined)
+  if (!greeting) return undefined
   const answer = await requestText(url, options).catch(() => undefined)
   if (!answer) return undefined
   if (answer.status === 401) return { url, needsCredentials: true }
