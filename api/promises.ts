@@ -13,7 +13,7 @@ const blockSchedules = ['lottery', 'turns', 'slots', 'duties', 'leader', 'unknow
 /** With `reported`, the clients name final blocks, by rules that only they know. */
 const finalityKinds = ['checkpoints', 'instant', 'reported', 'none'] as const
 export type FinalityKind = (typeof finalityKinds)[number]
-const lossCauses = ['restart', 'full-mempool', 'reorg'] as const
+const lossCauses = ['restart', 'full-mempool', 'reorg', 'expiry'] as const
 export type LossCause = (typeof lossCauses)[number]
 
 const MAX_PATTERN_CHARS = 200
@@ -90,7 +90,7 @@ export const promiseFields = {
     .max(lossCauses.length)
     .optional()
     .describe(
-      'What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, all three with `api: bitcoin`, otherwise `[restart]`.',
+      'What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault delayed this one. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`.',
     ),
   offersTransactionsOnce: z
     .boolean()

@@ -227,6 +227,8 @@ testFinding('transactions', [
     losing('full-mempool'),
     nodeA({ weight: 0 }),
   ],
+  ['it may expire while a fault delays it', 'passed', '1 expired during a fault', lost, losing('expiry')],
+  ['but not long before a fault', 'promise', 'is lost', lostAt(500), losing('expiry')],
   ['its node reverted blocks', 'passed', '1 lost in a reorg', sending('x', { node: 'b' }), losing('reorg')],
   ['the chain must bring it back', 'promise', 'in no block', sending('x', { node: 'b' }), unlimited],
   ['only other nodes did', 'promise', 'in no block', missing, losing('reorg')],

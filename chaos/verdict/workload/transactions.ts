@@ -22,6 +22,7 @@ const fateTexts: Readonly<Record<Fate, string>> = {
   restart: 'lost with a node that a fault stopped',
   'full-mempool': 'lost to a full mempool',
   reorg: 'lost in a reorg',
+  expiry: 'expired during a fault',
   'offered-once': 'not offered again after a fault',
   lost: 'lost',
   overdue: 'in no block',
@@ -35,7 +36,7 @@ const fateTexts: Readonly<Record<Fate, string>> = {
 const RAISE_FEE = 'let the workload offer a higher fee, for example with `spec.chain.cosmos.gasPrice`'
 const harmless: readonly Fate[] = ['outbid', 'blocked', 'recent']
 const failing: readonly Fate[] = ['lost', 'overdue']
-const replaced: readonly Fate[] = ['full-mempool', 'restart']
+const replaced: readonly Fate[] = ['full-mempool', 'restart', 'expiry']
 const undecided: readonly Fate[] = ['waiting', 'unclear']
 
 export function checkTransactions(history: RunHistory): CheckResult {

@@ -154,6 +154,7 @@ const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
     ['restart', causes.includes('restart') ? [...ends, ...forGood] : forGood],
     ['full-mempool', causes.includes('full-mempool') ? (relays ? fullPools(history) : own(fullPools(history))) : []],
     ['reorg', causes.includes('reorg') ? reorgs : []],
+    ['expiry', causes.includes('expiry') ? anyTrouble(history) : []],
     ['offered-once', isOnce ? (relays ? anyTrouble(history) : ends) : []],
   ]
   return all.map(([excuse, spans]) => [excuse, unionOf(spans.map(({ from, to }) => ({ from, to: to + 1 })))])

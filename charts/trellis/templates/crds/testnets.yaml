@@ -309,8 +309,8 @@ spec:
                           description: "Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft, otherwise `false`."
                           type: boolean
                         losesTransactionsOn:
-                          description: "What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, all three with `api: bitcoin`, otherwise `[restart]`. At most 3 items."
-                          maxItems: 3
+                          description: "What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault delayed this one. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`. At most 4 items."
+                          maxItems: 4
                           type: array
                           items:
                             type: string
@@ -318,6 +318,7 @@ spec:
                               - restart
                               - full-mempool
                               - reorg
+                              - expiry
                         offersTransactionsOnce:
                           description: "Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`."
                           type: boolean
