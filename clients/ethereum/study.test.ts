@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { configAt } from '../observer/listed/configs.ts'
 import { ethereumStudy } from './study.ts'
 
@@ -14,12 +14,13 @@ const recorded: Record<string, { validator: string; genesis: Header; first: Head
 
 /** Returns what `init` sees of a node that has these blocks, by their tags. */
 async function signsOf(blockAt: (tag: string) => Header | undefined) {
-  await using server = createServer(async (request, response) => {
+  const server = createServer(async (request, response) => {
     const { id, method, params } = (await json(request)) as { id: number; method: string; params: [string] }
     const block = method === 'eth_getBlockByNumber' && blockAt(params[0])
     const result = block ? { logsBloom: `0x${'00'.repeat(256)}`, ...block } : null
     response.setHeader('connection', 'close').end(JSON.stringify({ jsonrpc: '2.0', id, result }))
   })
+  onTestFinished(() => void server.close())
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   return await ethereumStudy.consensus!(configAt('a', { standard: 'ethereum', url }), 10)
