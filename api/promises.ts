@@ -90,7 +90,7 @@ export const promiseFields = {
     .max(lossCauses.length)
     .optional()
     .describe(
-      'What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault delayed this one. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`.',
+      'What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault on any node may have delayed this one. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`.',
     ),
   offersTransactionsOnce: z
     .boolean()

@@ -12,7 +12,7 @@ const NAMED_VALIDATOR = /valid|miner|sealer|signer|producer/i
 const NAMED_OTHER = /rpc|full|observer|watcher|sentry|seed|boot|archive|follower|replica/i
 /** A rotation shows only in so many blocks. */
 const LEAST_TURNS = 3
-/** Instant finality needs more than its quorum. More than this is at least two thirds, for up to 150 validators. */
+/** The quorum for a chain on which exactly two thirds are enough. A block needs more votes than the quorum, so it is a little lower. That holds for up to 150 validators. */
 const BELOW_TWO_THIRDS = '66/100'
 
 /** A value of the file. Its note begins with `found:` or `guessed:`, and is absent for an answer of the user. */

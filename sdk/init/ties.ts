@@ -16,7 +16,7 @@ export interface ChainTies {
   readonly dependsOn: string[]
 }
 
-/** Returns the ties of each chain, by its name. A service that shows no chain goes to the first. */
+/** Returns the ties of each chain, by its name. A service that is connected to no chain is given to the first one. */
 export function findTies(model: ComposeModel, chains: readonly ChainOfProject[]): ReadonlyMap<string, ChainTies> {
   const ties = new Map<string, ChainTies>()
   const tiesOf = (name: string): ChainTies => ties.getOrInsert(name, { services: [], dependsOn: [] })

@@ -110,12 +110,27 @@ describe('a restart counts only if a loss would have shown', () => {
   const needsDb: RecordChange = run => {
     for (const node of run.testnet.nodes) node.services = [{ ...db, neededBy: names }]
   }
+  const ownServices: RecordChange = run => {
+    for (const node of run.testnet.nodes) node.services = [{ ...db, name: `db-${node.name}`, neededBy: [node.name] }]
+  }
+  const noServiceRan: RecordChange = run => {
+    run.services = { samples: [], events: [], readings: [] }
+  }
   const backAt = (node: string, height: number) =>
     all(held([node]), headAt(55_000, 55_600, [node], `m${height}`, height))
   testFinding('durability', [
     ['a service that it needs may have sent it blocks', 'untested', 'no traffic of db', needsDb, backAt('b', 45)],
     ['it came back behind its peers, so none did', 'passed', '1 of 1 restart checked', needsDb, backAt('b', 40)],
     ['but another node got a new block', 'untested', 'no traffic of db', needsDb, backAt('b', 40), backAt('a', 46)],
+    [
+      'only a node with another service came back behind',
+      'untested',
+      ': a may',
+      ownServices,
+      backAt('b', 40),
+      backAt('a', 45),
+    ],
+    ['the service never ran', 'passed', '1 of 1 restart checked', needsDb, noServiceRan, backAt('b', 45)],
     ['the peers were held back', 'passed', '1 of 1 restart checked', held(['b'])],
     ['a block that became final after the last sample is gone', 'proof', 'instead of 41', held(['b']), finalAt(54_790)],
     ['it became final at a peer', 'passed', '', held(['b']), finalAt(54_790, 'a')],

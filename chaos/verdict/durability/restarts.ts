@@ -4,6 +4,7 @@ import { can } from '../../../api/abilities.ts'
 import { type LostData, MAX_NAMED_FILES } from '../../../api/host-faults.ts'
 import type { BlockRef, ClientStart } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
+import { serviceHistoryOf } from '../../faults/history-of.ts'
 import { ancestorAt, headOfChain } from '../../history/blocks.ts'
 import { areOnOneChain, chainContains } from '../../history/chains.ts'
 import { CLOCK_MS, DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
@@ -102,7 +103,8 @@ export function judgeRestart(
   const isBack = startsWith(history, restart, stake)
   const isLost = isStored === false || isBack === false
   const isIsolated =
-    wasHeld(history, restart) && (servicesNeededBy(history, restart.node).length === 0 || sendNoBlocks(history, all))
+    wasHeld(history, restart) &&
+    servicesNeededBy(history, restart.node).every(service => sendsNoBlocks(history, service, all))
   if (!isLost && (isStored || isIsolated)) return isStored || isBack ? 'kept' : 'unlinked'
   // No peer may have come through the same time with its memory, or after a power loss with its unsynced writes.
   const openedAt = answers[0]!.status.startedAt + (start?.heldMs ?? 0)
@@ -151,24 +153,32 @@ function wasHeld({ record, events }: RunHistory, { node, start }: RestartOnData)
   return start ? start.data === 'kept' && !start.ranOut : !events('start').some(each => each.node === node)
 }
 
-/** Returns the services of a Compose project that the node needs. Their traffic is not held at its start. */
-export const servicesNeededBy = ({ nodes }: RunHistory, node: string): string[] =>
-  servicesOf(nodes).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
+/** Returns the services of a Compose project that the node needs, unless they never ran. Their traffic is not held at its start. */
+export function servicesNeededBy(history: RunHistory, node: string): string[] {
+  const mayHaveRun = (name: string): boolean =>
+    !history.record.services || serviceHistoryOf(history).rounds.some(({ digests }) => digests.has(name))
+  return servicesOf(history.nodes).flatMap(({ name, neededBy }) =>
+    neededBy?.includes(node) && mayHaveRun(name) ? name : [],
+  )
+}
 
 /**
- * Returns whether the restarts show that no such service sends blocks to a starting node: one node came back behind its peers,
- * and none came back with a block that was made while it was down.
+ * Returns whether the restarts of the nodes that need a service show that it sends no blocks to a starting node. One of them must
+ * have come back no higher than it was, although its peers were ahead, and none with a block that was made while it was down.
  */
-function sendNoBlocks(history: RunHistory, all: readonly RestartOnData[]): boolean {
-  const held = all.filter(each => wasHeld(history, each) && servicesNeededBy(history, each.node).length > 0)
-  const isBehind = ({ answers: [first] }: RestartOnData): boolean =>
-    first !== undefined && first.chain.height < heightAt(history.rounds, first.status.startedAt)
+function sendsNoBlocks(history: RunHistory, service: string, all: readonly RestartOnData[]): boolean {
+  const held = all.filter(each => wasHeld(history, each) && servicesNeededBy(history, each.node).includes(service))
+  const hasStayedBehind = ({ answers: [first], last }: RestartOnData): boolean =>
+    first !== undefined &&
+    first.chain.height <= last.chain.height &&
+    first.chain.height < heightAt(history.rounds, first.status.startedAt)
   function hasNewBlock({ answers: [first], last, stops }: RestartOnData): boolean {
+    if (!first || first.chain.height <= last.chain.height) return false
     const downAt = Math.max(last.at, ...stops.map(({ from }) => from))
-    const head = first && history.blocks.known.get(headOfChain(first.chain).hash)
-    return head !== undefined && head.notBefore > downAt + CLOCK_MS
+    const head = history.blocks.known.get(headOfChain(first.chain).hash)
+    return !head || head.notBefore > downAt + CLOCK_MS
   }
-  return held.some(isBehind) && !held.some(hasNewBlock)
+  return held.some(hasStayedBehind) && !held.some(hasNewBlock)
 }
 
 /** Returns whether the first chain of the new process has the block. Only a later answer may reach down to it. */

@@ -240,9 +240,9 @@ describe('phase limits', () => {
 
 // On the left side, l21 appears 2 s after the cut, and l22 after 4 s.
 test.each([
-  ['the block that was under way at the cut', true, 21],
-  ['a block whose parent was made after the cut', false, 22],
-])('`stalls` with instant finality and %s', (_, passed, height) => {
+  ['holds although the block that was under way at the cut becomes final', true, 21],
+  ['is broken by a block whose parent was made after the cut', false, 22],
+])('with instant finality, `stalls` %s', (_, passed, height) => {
   const finalizesUpTo = (height: number, from: number, nodes: string[]): RecordChange =>
     samplesOf(from, 50_000, nodes, status => {
       status.finalized = { hash: `${height > 20 ? 'l' : 'm'}${height}`, height }

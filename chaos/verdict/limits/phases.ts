@@ -2,7 +2,7 @@
 
 import type { PhaseFigures } from '../../../api/verdict.ts'
 import { meanOf } from '../../../foundation/significance.ts'
-import { type BlockFacts, lastChain } from '../../history/blocks.ts'
+import { type BlockFacts, lastChain, proposedAfter } from '../../history/blocks.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { heightAt, highestFinalized } from '../../history/rounds.ts'
@@ -145,12 +145,14 @@ export function isOneEarlierCheckpoint(history: RunHistory, spans: readonly Time
  * With instant finality a block appears only after its votes, which may have been cast as soon as its parent was there.
  */
 function blocksFinalizedIn({ rounds, blocks, record }: RunHistory, { from, to }: TimeSpan): (boolean | null)[] {
-  const isInstant = record.testnet.finality === 'instant'
+  const wasProposedInside = (block: BlockFacts): boolean | null =>
+    record.testnet.finality === 'instant'
+      ? proposedAfter({ blocks, record }, block) > from + CLOCK_MS
+      : wasMadeAfter(block, from)
   return rounds
     .filter(({ at }) => at >= from && at < to)
     .flatMap(({ digests }) => [...digests.values()].map(({ finalized }) => blocks.known.get(finalized.hash)))
-    .map(block => (block && isInstant ? blocks.known.get(block.parent) : block))
-    .map(block => (block ? wasMadeAfter(block, from) : null))
+    .map(block => (block ? wasProposedInside(block) : null))
 }
 
 /** Whether a block was made after a time; null when the record does not show it. */

@@ -303,7 +303,7 @@ testFinding('crash', [
   [
     'a pass names the node that ended with a full disk',
     'passed',
-    'b ended only when a fault allowed it',
+    'b ended only when a fault or an interruption explained it',
     anotherFault({ kind: 'disk', full: true, delayMs: 0, errors: 0 }, ['b'], 25_000, 30_000),
     ends(['b'], 27_000),
   ],

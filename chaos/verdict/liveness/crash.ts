@@ -51,7 +51,7 @@ export function checkCrash(history: RunHistory): CheckResult {
 function passText({ record, names }: RunHistory): string {
   const ended = names.filter(name => record.exits?.some(exit => exit.node === name && isCrash(exit)))
   if (ended.length === 0) return 'no process ended by itself, and no shutdown failed'
-  return `${listed(ended)} ended only when a fault allowed it, and no other process ended by itself`
+  return `${listed(ended)} ended only when a fault or an interruption explained it, and no other process ended by itself`
 }
 
 /** `crashes`: those of one node. The first names the cause. */

@@ -142,8 +142,8 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
   const isFinal = wasFinal(history, transaction)
   const accepted = transaction.sends.filter(({ outcome }) => outcome === 'ok')
   const excuseOf = (send: OperationOf<'send'>): LossExcuse | undefined =>
-    lossExcuses(history, send, readyTime(history, transaction, send)).find(
-      excuse => excuse !== 'restart' || !(isPooled || wasDropped(history, transaction, send)),
+    lossExcuses(history, send, readyTime(history, transaction, send)).find(excuse =>
+      excuse === 'restart' ? !(isPooled || wasDropped(history, transaction, send)) : excuse !== 'expiry' || !isPooled,
     )
   // Each node that accepted it needs an excuse.
   const unexcused = accepted.find(send => isFinal || !excuseOf(send))

@@ -228,6 +228,7 @@ testFinding('transactions', [
     nodeA({ weight: 0 }),
   ],
   ['it may expire while a fault delays it', 'passed', '1 expired during a fault', lost, losing('expiry')],
+  ['one that is still in a mempool has not expired', 'promise', 'in no block', waiting, losing('expiry')],
   ['but not long before a fault', 'promise', 'is lost', lostAt(500), losing('expiry')],
   ['its node reverted blocks', 'passed', '1 lost in a reorg', sending('x', { node: 'b' }), losing('reorg')],
   ['the chain must bring it back', 'promise', 'in no block', sending('x', { node: 'b' }), unlimited],
