@@ -114,7 +114,7 @@ describe('a restart counts only if a loss would have shown', () => {
     for (const node of run.testnet.nodes) node.services = [{ ...db, name: `db-${node.name}`, neededBy: [node.name] }]
   }
   const noServiceRan: RecordChange = run => {
-    run.services = { samples: [], events: [], readings: [] }
+    run.services = { samples: [], events: [], readings: [], gaps: [], usage: [] }
   }
   const backAt = (node: string, height: number) =>
     all(held([node]), headAt(55_000, 55_600, [node], `m${height}`, height))
