@@ -2,17 +2,15 @@
 import { type ApiProbe, apiProbes } from '../../clients/families/probes.ts'
 import { compareNaturally } from '../../testnet/selected.ts'
 import type { ProbedPort } from './probe.ts'
-import { programOf, type SourceMember } from './source.ts'
+import { type MemberEnding, programOf, type SourceMember } from './source.ts'
 
 const PROXY = /nginx|proxy|envoy|traefik|caddy|socat|gateway|balancer/i
 const BESIDE_CHAIN = /prometheus|grafana|exporter|explorer|faucet|jaeger|postgres|redis/i
 
 export interface ProbedMember extends SourceMember {
   readonly ports: readonly ProbedPort[]
-  /** The end of its output, if it listens on no port because it has ended with an error. */
-  readonly failedWith?: readonly string[] | undefined
-  /** The same if it has ended with code 0, as a failed node does behind `| tee`. */
-  readonly endedWith?: readonly string[] | undefined
+  /** Present if it listens on no port because it has ended. */
+  readonly ending?: MemberEnding | undefined
 }
 
 /** A member with the port of its API. */

@@ -12,7 +12,7 @@ import { findUsedFiles, mountsOf } from '../../local/containers/used-files.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'
 import { UsageError } from '../errors.ts'
 import { probePorts } from './probe.ts'
-import { type NodeSource, type OpenMember, parseLabels } from './source.ts'
+import { type MemberEnding, type NodeSource, type OpenMember, parseLabels } from './source.ts'
 
 interface EngineAccess {
   readonly engine: Engine
@@ -41,7 +41,7 @@ export async function containerMember(
     const ports = hasOwnNetwork ? await agent.listeningPorts(name).catch((): number[] => []) : []
     return await probePorts(ports, port => forwarded.getOrInsertComputed(port, forward))
   }
-  async function ending() {
+  async function readEnding(): Promise<MemberEnding | undefined> {
     const { State, RestartCount } = await engine.docker.getContainer(id).inspect()
     const isDown = !State.Running || State.Restarting
     // Between two failures, the engine shows a service with a restart policy as running.
@@ -49,7 +49,7 @@ export async function containerMember(
     return { lines: await lastPrintedLines(engine, id, SHOWN_LINES), isError: !isDown || State.ExitCode !== 0 }
   }
   const mounts = await mountsOf(engine, id)
-  return { service, name, image, mounts, probe, ending, usedFiles: () => findUsedFiles(engine, id, labels) }
+  return { service, name, image, mounts, probe, readEnding, usedFiles: () => findUsedFiles(engine, id, labels) }
 }
 
 /** Returns the running containers with these names, or with these labels, each separated by commas. @throws LocalError, UsageError */

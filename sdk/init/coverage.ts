@@ -32,9 +32,10 @@ export function coverageOf(draft: ChainDraft, { kind }: NodeSelection): CheckRow
 
 /** Returns a row for each service that has ended with an error, because it may have been a node. */
 export function failureRows(members: readonly ProbedMember[]): CheckRow[] {
-  return members.flatMap(({ name, failedWith }) => {
-    if (!failedWith) return []
-    const lastWords = failedWith.length > 0 ? `: ${abridged(failedWith.at(-1) ?? '', MAX_WORDS_CHARS)}` : ''
+  return members.flatMap(({ name, ending }) => {
+    if (!ending?.isError) return []
+    const lastLine = ending.lines.at(-1)
+    const lastWords = lastLine ? `: ${abridged(lastLine, MAX_WORDS_CHARS)}` : ''
     return without(name, `it ended with an error${lastWords}`, 'if it is a node, correct that and run init again')
   })
 }

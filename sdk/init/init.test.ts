@@ -319,7 +319,7 @@ test.each([
 )
 
 test('names a service that has ended with an error, because it may be a node', async () => {
-  const crashed = { ...member('v3'), ports: [], failedWith: ['starting', 'cannot open the key'] }
+  const crashed = { ...member('v3'), ports: [], ending: { lines: ['starting', 'cannot open the key'], isError: true } }
   const { chains, roles } = await init([...ethereum('v1', 'v2'), crashed])
   expect(roles).toEqual(['validator v1,v2'])
   expect(chains[0]?.checks[0]).toMatchObject({ name: 'v3', found: 'it ended with an error: cannot open the key' })
@@ -332,8 +332,8 @@ test('refuses a key for a chain whose transactions Trellis cannot sign', async (
 })
 
 test('shows the last lines of nodes that have all ended with code 0', async () => {
-  const ending = async () => ({ lines: ['invalid configuration'], isError: false })
-  const members = ['v1', 'v2'].map(name => ({ ...member(name), probe: async () => [], ending }))
+  const readEnding = async () => ({ lines: ['invalid configuration'], isError: false })
+  const members = ['v1', 'v2'].map(name => ({ ...member(name), probe: async () => [], readEnding }))
   const source = { title: 'net', selection: compose, members, close: async () => {} }
   const progress = { update() {} } as never
   const terms = { waitMs: 0, progress, signal: new AbortController().signal, given: {}, ask: async () => undefined }

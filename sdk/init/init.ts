@@ -5,7 +5,7 @@ import { LocalError } from '../../local/errors.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'
 import type { CheckRow } from '../check/row.ts'
 import { UsageError } from '../errors.ts'
-import { findChains, type ProbedMember } from './chains.ts'
+import { type FoundChain, findChains, type ProbedMember } from './chains.ts'
 import { coverageOf, failureRows } from './coverage.ts'
 import { draftChain } from './draft.ts'
 import type { ChainFindings } from './findings.ts'
@@ -47,14 +47,20 @@ export async function describeSource(source: NodeSource, terms: WaitTerms & Answ
       'start that node, or correct its URL or its certificate',
     )
   const chains = findChains(members)
-  const failed = members.filter(({ failedWith }) => failedWith)
-  // Without a known API, a few services that run beside more that have failed are more likely helpers than nodes.
-  const running = chains[0]?.nodes.filter(({ port }) => port > 0) ?? []
-  if (!chains[0]?.api && failed.length > running.length) throw endedNodesError(failed, 'with an error')
-  const ended = members.filter(({ endedWith }) => endedWith)
-  if (ended.length > 0 && !chains[0]?.api && running.length === 0) throw endedNodesError(ended, 'with code 0')
+  refuseEndedNodes(members, chains[0])
   const findings = await Promise.all(chains.map(chain => studyChain(chain, source, terms)))
   return await describeFindings(source, members, findings, terms)
+}
+
+/** @throws LocalError if no standard API answers, and the members that have ended are more likely the nodes than those that run */
+function refuseEndedNodes(members: readonly ProbedMember[], largest: FoundChain | undefined): void {
+  if (largest?.api) return
+  const running = largest?.nodes.filter(({ port }) => port > 0) ?? []
+  const ended = members.filter(({ ending }) => ending)
+  const failed = ended.filter(({ ending }) => ending?.isError)
+  // A few services that run beside more that have failed are more likely helpers than nodes.
+  if (failed.length > running.length) throw endedNodesError(failed, 'with an error')
+  if (ended.length > 0 && running.length === 0) throw endedNodesError(ended, 'with code 0')
 }
 
 function endedNodesError(ended: readonly ProbedMember[], how: string): LocalError {
@@ -63,7 +69,7 @@ function endedNodesError(ended: readonly ProbedMember[], how: string): LocalErro
     'node-failed',
     `no standard API answers, and ${listed(ended.map(({ name }) => name))} ended ${how}`,
     `first run what the project needs before \`docker compose up\`, such as a script that makes folders or keys; ${OUTSIDE_ADVICE}. ${first?.name} printed:`,
-    first?.failedWith ?? first?.endedWith,
+    first?.ending?.lines,
   )
 }
 

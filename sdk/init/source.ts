@@ -28,12 +28,19 @@ export interface SourceMember {
 /** Returns a text that is equal for members which run the same program. */
 export const programOf = ({ recipe, image }: SourceMember): string => recipe ?? image
 
+/** How a service has ended. A node that fails behind `| tee` ends without an error. */
+export interface MemberEnding {
+  /** The end of its output. */
+  readonly lines: readonly string[]
+  readonly isError: boolean
+}
+
 export interface OpenMember extends SourceMember {
   /** Asks each of its ports what it speaks. */
   probe(): Promise<ProbedPort[]>
   usedFiles?(): Promise<UsedFiles>
-  /** Returns the end of its output if it has ended, and otherwise undefined. */
-  ending?(): Promise<{ readonly lines: string[]; readonly isError: boolean } | undefined>
+  /** Returns undefined while it runs. */
+  readEnding?(): Promise<MemberEnding | undefined>
 }
 
 export interface NodeSource {

@@ -43,8 +43,5 @@ export async function probeMembers(
   }
 }
 
-async function withEnding(member: ProbedMember & OpenMember): Promise<ProbedMember> {
-  const ending = member.ports.length > 0 ? undefined : await member.ending?.()
-  if (!ending) return member
-  return ending.isError ? { ...member, failedWith: ending.lines } : { ...member, endedWith: ending.lines }
-}
+const withEnding = async (member: ProbedMember & OpenMember): Promise<ProbedMember> =>
+  member.ports.length > 0 ? member : { ...member, ending: await member.readEnding?.() }
