@@ -153,14 +153,16 @@ function wasHeld({ record, events }: RunHistory, { node, start }: RestartOnData)
   return start ? start.data === 'kept' && !start.ranOut : !events('start').some(each => each.node === node)
 }
 
-/** Returns the services of a Compose project that the node needs, unless they never ran. Their traffic is not held at its start. */
-export function servicesNeededBy(history: RunHistory, node: string): string[] {
+/** Returns the services of a Compose project, without those that never ran. */
+const composeServices = oncePerHistory(history => {
   const mayHaveRun = (name: string): boolean =>
     !history.record.services || serviceHistoryOf(history).rounds.some(({ digests }) => digests.has(name))
-  return servicesOf(history.nodes).flatMap(({ name, neededBy }) =>
-    neededBy?.includes(node) && mayHaveRun(name) ? name : [],
-  )
-}
+  return servicesOf(history.nodes).filter(({ name, neededBy }) => neededBy && mayHaveRun(name))
+})
+
+/** Returns those of them that the node needs. Their traffic is not held at its start. */
+export const servicesNeededBy = (history: RunHistory, node: string): string[] =>
+  composeServices(history).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
 
 /**
  * Returns whether the restarts of the nodes that need a service show that it sends no blocks to a starting node. One of them must
