@@ -1,16 +1,15 @@
 // Derives the accounts that a private key or a mnemonic may have on a Cosmos SDK chain. Pure.
 import { bech32 } from '@scure/base'
-import { ethereumAddress } from '../ethereum/preset/accounts.ts'
+import { ethereumAddress, ethereumKeyPath } from '../ethereum/preset/accounts.ts'
 import { keyFromSecret } from '../presets/private-keys.ts'
 import { bech32Address, cosmosPublicKey, USER_PATH } from './preset/accounts.ts'
 import type { CosmosAccount } from './transfer.ts'
 
 const COSMOS_PATH = `${USER_PATH}/0`
-const ETHEREUM_PATH = "m/44'/60'/0'/0/0"
 
 /** A chain with an EVM also has Ethereum's addresses, and its tools combine either path with either kind of address. */
 export function accountsOfSecret(secret: string, prefix: string, hasEvm: boolean): CosmosAccount[] {
-  const paths = hasEvm ? [ETHEREUM_PATH, COSMOS_PATH] : [COSMOS_PATH]
+  const paths = hasEvm ? [ethereumKeyPath(0), COSMOS_PATH] : [COSMOS_PATH]
   const accounts = new Map<string, string>()
   for (const key of paths.flatMap(path => keyFromSecret(secret, path) ?? [])) {
     if (hasEvm)

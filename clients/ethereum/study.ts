@@ -4,7 +4,7 @@ import { z } from 'zod'
 import type { ApiStudy, ConsensusSigns, KnownSecret, Payer } from '../observer/api-study.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
 import { keyFromSecret } from '../presets/private-keys.ts'
-import { ethereumAddress } from './preset/accounts.ts'
+import { ethereumAddress, ethereumKeyPath } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
 import { developerKeys } from './preset/keys.ts'
 import { EthereumRpc, unlessRefused, ZEROS } from './rpc.ts'
@@ -12,7 +12,6 @@ import { addressInKeyFile } from './seals.ts'
 import { EthereumValidators } from './validators.ts'
 import { ethereumAmount } from './wallet/batches.ts'
 
-const HD_PATH = "m/44'/60'/0'/0/0"
 /** A thousandth of an ether. With less, an account only has what others have left. */
 const LEAST_BALANCE_WEI = 10n ** 15n
 /** Chains that seal their blocks use the difficulty for small numbers, such as 1 and 2. Work needs more. */
@@ -74,7 +73,7 @@ async function findPayer(node: ObservedNode, secrets: readonly KnownSecret[]): P
   const balanceOf = async (address: string): Promise<bigint> =>
     (await unlessRefused(rpc.ask(ethereumAmount, 'eth_getBalance', address, 'latest'))) ?? 0n
   for (const { secret, origin } of secrets) {
-    const key = keyFromSecret(secret, HD_PATH)
+    const key = keyFromSecret(secret, ethereumKeyPath(0))
     if (!key) continue
     const account = { address: ethereumAddress(key), privateKey: `0x${key.toHex()}` }
     const balance = await balanceOf(account.address)

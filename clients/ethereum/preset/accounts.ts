@@ -28,6 +28,9 @@ export function ethereumAddress(key: Uint8Array): string {
   return address
 }
 
+/** Returns the path on which wallets derive an account from a mnemonic (BIP 44). The first has the index 0. */
+export const ethereumKeyPath = (index: number): string => `m/44'/60'/0'/0/${index}`
+
 /** Without a key, the client signs. */
 export interface EthereumAccount {
   readonly address: string

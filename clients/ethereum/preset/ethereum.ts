@@ -2,7 +2,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../../api/access.ts'
 import type { ClientNode } from '../../presets/client.ts'
-import { COUNTER_CODE, deriveEthereumAccounts, ethereumAddress } from './accounts.ts'
+import { COUNTER_CODE, deriveEthereumAccounts, ethereumAddress, ethereumKeyPath } from './accounts.ts'
 import { systemContracts } from './contracts.ts'
 import { developerKeys } from './keys.ts'
 
@@ -46,7 +46,7 @@ export const developerAccounts = (): ApplicationAccount[] =>
     address: ethereumAddress(keyBytes(privateKey)),
     privateKey,
     mnemonic: DEVELOPER_MNEMONIC,
-    hdPath: `m/44'/60'/0'/0/${index}`,
+    hdPath: ethereumKeyPath(index),
   }))
 
 export function ethereumGenesis(chain: ClientNode['chain']) {
