@@ -46,8 +46,12 @@ test('only the modules of faults ask for the kind of a fault; other code asks fo
   expect(lines.filter(line => asksForKind.test(line))).toEqual([])
 })
 
+/** Each stands for an event in the life of a chain. One fault causes it, and the judge and the search must know of it. */
+const lifeTraits = ['advancesTime']
+
 test('at least two faults set each trait', () => {
-  const traits = [...read('chaos/model/traits.ts').matchAll(/^ {2}readonly (\w+)\?/gm)].map(([, name]) => name)
+  const all = [...read('chaos/model/traits.ts').matchAll(/^ {2}readonly (\w+)\?/gm)].map(([, name = '']) => name)
+  const traits = all.filter(name => !lifeTraits.includes(name))
   const declared = (source: string): string => /^( +)traits: .*\n(\1[ }].*\n)*/m.exec(source)?.[0] ?? ''
   // A module sets `oneProcess` through `onOneProcess`.
   const modules = sourcesIn('chaos/faults')

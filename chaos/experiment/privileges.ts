@@ -35,6 +35,7 @@ export const harmlessFields = [
   'faults[].select.process',
   'faults[].select.testnet',
   'faults[].link.to',
+  'faults[].timeJump.to',
   'faults[].partition.groups',
   'faults[].twins.with',
   'limits[].name',

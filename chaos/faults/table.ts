@@ -26,6 +26,7 @@ import { reorgFault } from './reorg/reorg.ts'
 import { replaceFault } from './replace.ts'
 import { restartFault } from './restart.ts'
 import { runStepFault } from './run.ts'
+import { timeJumpFault } from './time-jump/time-jump.ts'
 import { twinsFault } from './twins/twins.ts'
 import { upgradeFault } from './upgrade/upgrade.ts'
 
@@ -50,6 +51,7 @@ const faultTypes = {
   upgrade: upgradeFault,
   link: linkFault,
   run: runStepFault,
+  timeJump: timeJumpFault,
 }
 type FaultTypes = typeof faultTypes
 

@@ -71,6 +71,8 @@ export interface FaultTraits {
    * stopped. `beside-nodes`: it does nothing to nodes by itself, and ends with its command.
    */
   readonly commands?: 'in-nodes' | 'beside-nodes'
+  /** It moves the clocks of all nodes ahead together, and they stay there. */
+  readonly advancesTime?: boolean
 
   /** The abilities that it needs besides those that follow from its other traits (faults/needs.ts). */
   readonly needs?: readonly Ability[]

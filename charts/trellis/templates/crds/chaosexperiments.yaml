@@ -1028,18 +1028,40 @@ spec:
                           - rule: has(self.image)
                             message: "is missing: in a cluster, name the image in which the command runs"
                             fieldPath: .image
+                      timeJump:
+                        description: Moves the wall clocks of all nodes ahead at the same moment, for good. Needs either `by` or `to`. Not with `select` or `duration`.
+                        type: object
+                        properties:
+                          by:
+                            description: How far the clocks jump. Not with `to`. A duration, from `1s` to `87600h`.
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1s')
+                                message: must be at least 1s
+                              - rule: duration(self) <= duration('87600h')
+                                message: must be at most 87600h
+                          to:
+                            description: An entry of `chain.calendar` that counts time. The clocks jump to a few block intervals before its next boundary, or just past the time that it `lasts`. Not with `by`. For example `unbonding`.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: has(self.by) != has(self.to)
+                            message: "the clocks jump either by a time or to an entry of the calendar: give one of by and to"
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.link), has(self.run)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, link, run"
+                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.link), has(self.run), has(self.timeJump)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, link, run, timeJump"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
-                      - rule: has(self.duration) || has(self.reorg) || has(self.run) || has(self.kill) || has(self.pause) || has(self.replace) || has(self.upgrade)
+                      - rule: has(self.duration) || has(self.reorg) || has(self.run) || has(self.timeJump) || has(self.kill) || has(self.pause) || has(self.replace) || has(self.upgrade)
                         message: "only kill, pause, replace, upgrade may last until the end of the run: add a duration"
                         fieldPath: .duration
-                      - rule: "!has(self.repeat) || ((has(self.duration) || has(self.reorg) || has(self.run)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.reorg) ? (has(self.duration) ? self.duration : '5m') : has(self.run) ? self.run.timeout : self.duration) : has(self.when) && has(self.when.event)))"
+                      - rule: "!has(self.repeat) || ((has(self.duration) || has(self.reorg) || has(self.run) || has(self.timeJump)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.reorg) ? (has(self.duration) ? self.duration : '5m') : has(self.run) ? self.run.timeout : has(self.timeJump) ? '1s' : self.duration) : has(self.when) && has(self.when.event)))"
                         message: needs a duration, and a longer period in every; only with when.event the period may be omitted
                         fieldPath: .repeat
                       - rule: "!has(self.select) || !has(self.select.pick) || self.select.pick != 'event-node' || (has(self.when) && has(self.when.event))"
@@ -1054,7 +1076,10 @@ spec:
                       - rule: "!has(self.run) || !has(self.duration)"
                         message: "does not apply to a step, which ends with its command: remove it, or set run.timeout"
                         fieldPath: .duration
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+                      - rule: "!has(self.timeJump) || !(has(self.duration) || has(self.select))"
+                        message: "a jump moves all clocks for good: remove duration and select"
+                        fieldPath: .timeJump
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
