@@ -6,6 +6,7 @@ import { familyFields } from '../clients/families/specs.ts'
 import { listedNodesSchema, nodeCommandsSchema } from './attached.ts'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
 import { bridgeSchema, MAX_BRIDGES } from './bridge.ts'
+import { calendarSchema } from './calendar.ts'
 import { exposeSchema } from './expose.ts'
 import { RATE_MEANING } from './link.ts'
 import { API_VERSION, documentHeader, leadingName, objectName } from './metadata.ts'
@@ -124,6 +125,7 @@ const chain = z.strictObject({
     .describe('The first block, and the accounts that it funds.'),
   ...familyFields,
   promises: promisesSpec.optional(),
+  calendar: calendarSchema.optional(),
   maxBlockBytes: bytes({ min: '1KiB', max: '4MiB' })
     .default('1MiB')
     .describe('Maximum size of a block. geth needs at least 512KiB.'),

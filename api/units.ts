@@ -7,6 +7,7 @@ export const MAX_UNIT_CHARS = 32
 
 // Without look-around: the API server's regular expressions (RE2) have none.
 const durationPattern = /^(\d+(\.\d+)?(ms|s|m|h))+$/
+const longDurationPattern = /^(\d+(\.\d+)?(ms|s|m|h|d))+$/
 const bytesPattern = /^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$/
 const ratePattern = /^\d+(\.\d+)?(bit|kbit|Mbit|Gbit|B|kB|KB|MB|GB|KiB|MiB|GiB)\/s$/
 const fractionPattern = /^[1-9]\d{0,5}\/[1-9]\d{0,5}$/
@@ -17,6 +18,7 @@ const factors: Readonly<Record<string, number>> = {
   s: 1_000,
   m: 60_000,
   h: 3_600_000,
+  d: 86_400_000,
   '': 1,
   B: 1,
   k: 1e3,
@@ -56,10 +58,10 @@ const scaled = (text: string): number => {
   return Number(digits) * (factors[unit] ?? Number.NaN)
 }
 
-/** Milliseconds of a duration such as `200ms`, `5s`, `1m30s` or `2h`, to the nearest microsecond. Throws UnitError. */
+/** Milliseconds of a duration such as `200ms`, `5s`, `1m30s`, `2h` or `21d`, to the nearest microsecond. Throws UnitError. */
 export function milliseconds(text: string): number {
-  matched(text, durationPattern, 'a duration')
-  const total = (text.match(/[\d.]+(ms|[hms])/g) ?? []).reduce((sum, part) => sum + scaled(part), 0)
+  matched(text, longDurationPattern, 'a duration')
+  const total = (text.match(/[\d.]+(ms|[dhms])/g) ?? []).reduce((sum, part) => sum + scaled(part), 0)
   return Math.round(total * 1_000) / 1_000
 }
 
@@ -115,6 +117,19 @@ const unit = (pattern: RegExp, parse: (text: string) => number, name: UnitName, 
 
 export const duration = (range: Range = {}) =>
   unit(durationPattern, milliseconds, 'duration', ['200ms', '5s', '1m30s'], { max: '168h', ...range })
+
+/** A duration that may count days. An API server cannot compare those, so there only the operator checks the range. */
+export const longDuration = (range: Range = {}) => {
+  const { min = '0s', max = '3650d' } = range
+  const isValid = (text: string): boolean => longDurationPattern.test(text)
+  return z
+    .string()
+    .max(MAX_UNIT_CHARS)
+    .regex(longDurationPattern, 'expected a duration')
+    .refine(text => !isValid(text) || milliseconds(text) >= milliseconds(min), `must be at least ${min}`)
+    .refine(text => !isValid(text) || milliseconds(text) <= milliseconds(max), `must be at most ${max}`)
+    .meta({ title: 'a duration', examples: ['90s', '24h', '21d'] })
+}
 
 export const rate = (range: Range = {}) =>
   unit(ratePattern, bytesPerSecond, 'rate', ['10Mbit/s', '1MiB/s'], { max: '100Gbit/s', ...range })

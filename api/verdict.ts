@@ -200,6 +200,17 @@ export interface AssertionState {
   readonly at?: number
 }
 
+/** What a run has met of a period or a fork in the chain's calendar. */
+export interface CalendarReport {
+  readonly name: string
+  /** How often the chain crossed a boundary of it during the run. */
+  readonly crossings: number
+  /** The last of those, for people; absent without any. */
+  readonly last?: string
+  /** Its next boundary after the last fault, for people, if the run did not reach that. */
+  readonly unreached?: string
+}
+
 /** The worst first. */
 const results = ['failed', 'inconclusive', 'passed'] as const
 export type Result = (typeof results)[number]
@@ -233,6 +244,8 @@ export interface Verdict {
   readonly gaps?: readonly JudgedGap[] | undefined
   /** The nodes that join too late for the run, each with a sentence that says so; absent without any. */
   readonly untestedNodes?: readonly { readonly node: string; readonly text: string }[] | undefined
+  /** Absent when the chain's calendar had no boundary during the run or after it. */
+  readonly calendar?: readonly CalendarReport[] | undefined
   /** The user's accounts from which Trellis has spent, for people; absent without any. */
   readonly payers?: readonly string[] | undefined
   /** The known bugs that the run met; absent without any. Their checks have no finding that passed. */

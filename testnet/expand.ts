@@ -1,5 +1,6 @@
 // Expands a Testnet to its nodes. Pure: the same document gives the same result, byte for byte, on every machine.
 
+import { resolveCalendar } from '../api/calendar.ts'
 import { expectedJoinMs } from '../api/join-time.ts'
 import { isOpen } from '../api/link.ts'
 import type { Genesis } from '../api/node-config.ts'
@@ -120,6 +121,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     return { seed: key, address: publicKey }
   })
   const blockIntervalFrom = blockIntervalSource(testnet)
+  const calendar = resolveCalendar(spec.chain.calendar)
   const snapshotHeight = firstSnapshotHeight(spec)
   const ownGenesis = (): Genesis => {
     const validators = nodes.flatMap(({ validator, weight }) =>
@@ -137,6 +139,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     seed,
     protocol: protocolOf(spec),
     promises: chainPromises(testnet),
+    ...(calendar.length > 0 && { calendar }),
     ...(blockIntervalFrom && { blockIntervalFrom }),
     ...(snapshotHeight && { firstSnapshotHeight: snapshotHeight }),
     genesis,

@@ -47,6 +47,7 @@ export function testnetFacts(
     seed,
     protocol,
     promises,
+    calendar,
     blockIntervalFrom,
     genesis,
     nodes,
@@ -94,6 +95,7 @@ export function testnetFacts(
     quorum:
       protocol !== 'trellis' && 2 * quorum.numerator === quorum.denominator ? { ...quorum, isMajority: true } : quorum,
     ...promises,
+    ...(calendar && { calendar }),
     load,
     ...(uses && { uses: [...uses] }),
     triggersBlocks:

@@ -2,6 +2,7 @@
 
 import type { NodeCommands } from '../api/attached.ts'
 import type { Defences } from '../api/attack.ts'
+import type { CalendarEntry } from '../api/calendar.ts'
 import type { Link } from '../api/link.ts'
 import type { Genesis, NodeConfig } from '../api/node-config.ts'
 import type { FreezeLimit } from '../api/pod-members.ts'
@@ -105,6 +106,8 @@ export interface ExpandedTestnet extends FamilySettings {
   readonly seed: string
   readonly protocol: Protocol
   readonly promises: ChainPromises
+  /** Absent without any entry. */
+  readonly calendar?: CalendarEntry[]
   readonly blockIntervalFrom?: TestnetFacts['blockIntervalFrom']
   /** Present where clients start from snapshots. */
   readonly firstSnapshotHeight?: number

@@ -7,6 +7,7 @@ import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
 import { checkAttached } from './attached.ts'
 import { checkAttackers } from './attackers.ts'
+import { checkCalendar } from './calendar.ts'
 import { checkChain } from './chain.ts'
 import { checkExec } from './exec.ts'
 import { checkExecution } from './execution.ts'
@@ -36,7 +37,9 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     const own = checkAttached(testnet)
     // The rules of a topology need the number of nodes.
     const ofTopology = groups.every(({ nodes }) => nodes) ? [checkNetwork, checkPeers] : []
-    return own.length > 0 ? own : [checkGroups, ...ofTopology, checkProtocol].flatMap(check => check(testnet))
+    return own.length > 0
+      ? own
+      : [checkGroups, ...ofTopology, checkProtocol, checkCalendar].flatMap(check => check(testnet))
   }
   return [
     ...checkGroups(testnet),
@@ -49,6 +52,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkAttackers(testnet),
     ...checkTwins(testnet),
     ...checkChain(testnet),
+    ...checkCalendar(testnet),
     ...checkPeers(testnet),
     ...checkProtocol(testnet),
     ...checkFamilyFields(testnet),

@@ -42,15 +42,23 @@ const failpointFieldsOf: Partial<Record<TriggerEvent, string[]>> = {
 
 function whenRules({ at, when }: FaultSpec): FaultRule[] {
   if (!when) return []
-  const { height, event, after, nodes, within } = when
+  const { height, boundary, blocks, event, after, nodes, within } = when
+  const awaited = height ?? boundary ?? event
   const allowed = (event && failpointFieldsOf[event]) || []
   const misplaced = Object.keys(failpointFields).find(field => field in when && !allowed.includes(field))
   return [
     [at !== undefined, 'when', 'cannot be combined with `at`', 'keep one of the two'],
-    [!(height ?? event ?? after), 'when', 'does not say what to wait for', 'add `height`, `event` or `after`'],
+    [!(awaited ?? after), 'when', 'does not say what to wait for', 'add `height`, `boundary`, `event` or `after`'],
     [height && event, 'when.event', 'cannot be combined with `height`', 'keep one of the two'],
+    [
+      boundary && (height ?? event),
+      'when.boundary',
+      `cannot be combined with \`${height ? 'height' : 'event'}\``,
+      'keep one of the two',
+    ],
+    [blocks !== undefined && !boundary, 'when.blocks', 'applies only to a `boundary`', 'remove it, or add `boundary`'],
     [nodes && !event, 'when.nodes', 'applies only to an `event`', 'remove it, or name the targets in `select`'],
-    [within && !(height ?? event), 'when.within', 'applies only to a `height` or an `event`', 'remove it'],
+    [within && !awaited, 'when.within', 'applies only to a `height`, a `boundary` or an `event`', 'remove it'],
     [
       misplaced,
       `when.${misplaced}`,
@@ -96,7 +104,12 @@ function repeatRules(fault: FaultSpec, all: readonly FaultSpec[]): FaultRule[] {
   const namesake = all.find(other => names.includes(other.name))
   return [
     [duration === undefined, 'repeat', 'needs a fault that ends', 'add a `duration`'],
-    [every === undefined && !when?.event, 'repeat', 'needs a period', 'add for example `every: 10s`'],
+    [
+      every === undefined && !(when?.event ?? when?.boundary),
+      'repeat',
+      'needs a period',
+      'add for example `every: 10s`',
+    ],
     [
       every && duration && milliseconds(every) <= milliseconds(duration),
       'repeat.every',

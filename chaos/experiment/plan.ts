@@ -233,10 +233,11 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
   const byName = new Map(all.map(compiled => [compiled.fault.name, compiled]))
   const clockOf = ({ fault }: CompiledFault): string =>
     clocks.getOrInsertComputed(fault.name, () => {
-      const { after, height, event, halt } = fault.when ?? {}
+      const { after, height, boundary, event, halt } = fault.when ?? {}
       const before = after && byName.get(after.fault)
       if (
         event ||
+        boundary ||
         halt ||
         fault.select.pick === 'next-proposer' ||
         (before && (height || staggerOf(before) > 0 || before.traits.commands === 'beside-nodes'))

@@ -29,6 +29,7 @@ export const harmlessFields = [
   'testnetVersion',
   'faults[].name',
   'faults[].when.after',
+  'faults[].when.boundary',
   ...['faults[].when.nodes', 'faults[].select', 'limits[].select'].flatMap(criteria =>
     ['groups', 'roles', 'regions', 'names'].map(field => `${criteria}.${field}`),
   ),

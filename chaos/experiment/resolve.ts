@@ -55,8 +55,8 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
 function seenFrom(spec: ChaosExperiment['spec'], fault: ExperimentFault): ExperimentFault {
   const { testnet = spec.testnet } = spec.faults.find(({ name }) => name === writtenName(fault))!.select ?? {}
   if (testnet === spec.testnet) return fault
-  const { after, delayMs = 0, height, event, withinMs } = fault.when ?? {}
-  const awaits = (height ?? event) !== undefined && { awaits: { withinMs } }
+  const { after, delayMs = 0, height, boundary, event, withinMs } = fault.when ?? {}
+  const awaits = (height ?? boundary ?? event) !== undefined && { awaits: { withinMs } }
   const action: ElsewhereAction = { kind: 'elsewhere', does: fault.action, ...awaits }
   return {
     ...fault,
@@ -104,7 +104,7 @@ function repetitionsOf(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFa
     const own = { ...fault, name: repetitionName(name, before + 1), repetition }
     if (before === 0 || !isChained) return { ...own, atMs: atMs + before * periodMs }
     const after = { fault: repetitionName(name, before), periodMs }
-    return { ...own, when: when?.event ? { ...when, after } : { after, delayMs: 0 } }
+    return { ...own, when: when && (when.event ?? when.boundary) ? { ...when, after } : { after, delayMs: 0 } }
   })
 }
 

@@ -2,6 +2,7 @@
 // The schema keeps units as text; `resolveExperiment` (experiment-values.ts) turns a checked document into values.
 
 import { z } from 'zod'
+import { calendarName } from '../../api/calendar.ts'
 import { criteriaFields } from '../../api/criteria.ts'
 import { failpointFields } from '../../api/failpoints.ts'
 import { documentHeader } from '../../api/metadata.ts'
@@ -74,14 +75,27 @@ const when = z.strictObject({
   after: name
     .optional()
     .describe(
-      'The name of another fault. This one waits until that has ended, with all its repetitions, and only then for a `height` or an `event`. An `upgrade` ends when all its targets are upgraded.',
+      'The name of another fault. This one waits until that has ended, with all its repetitions, and only then for a `height`, a `boundary` or an `event`. An `upgrade` ends when all its targets are upgraded.',
     ),
   height: z
     .int()
     .min(1)
     .max(1_000_000_000)
     .optional()
-    .describe('Waits until any node has reached this block height. Not with `event`.'),
+    .describe('Waits until any node has reached this block height. Not with `boundary` or `event`.'),
+  boundary: calendarName
+    .optional()
+    .describe(
+      'Waits for the next boundary of this period or fork in `chain.calendar` of the Testnet (docs/guides/calendar.md). Not with `height` or `event`.',
+    ),
+  blocks: z
+    .int()
+    .min(-100_000)
+    .max(100_000)
+    .optional()
+    .describe(
+      'Begins the fault so many blocks after the `boundary`, or with a negative number before it. With `-1` it begins while the block at the boundary is being made. For a boundary in time, it counts block intervals. Default: `0`, which is when the first node has that block.',
+    ),
   event: z
     .enum(triggerEvents)
     .optional()
@@ -95,11 +109,13 @@ const when = z.strictObject({
     .describe('The nodes at which the `event` counts. Default: all nodes.'),
   delay: duration({ max: '1h' })
     .optional()
-    .describe('How long after the height, the event or the other fault this fault begins. Default: `0s`.'),
+    .describe(
+      'How long after the height, the boundary, the event or the other fault this fault begins. Default: `0s`.',
+    ),
   within: duration({ min: '1s', max: '24h' })
     .optional()
     .describe(
-      'Time limit for the wait for the `height` or the `event`, after which the run is inconclusive. Default: twice the usual time to that height; for an event 64 block intervals, 8 checkpoints or `1m`, whichever is longest, and without `after` also the time of the faults that have no `when`.',
+      'Time limit for the wait for the `height`, the `boundary` or the `event`, after which the run is inconclusive. Default: twice the usual time to that height; for a boundary that of an event, plus twice its period in blocks or up to `1h` of its period in time; for an event 64 block intervals, 8 checkpoints or `1m`, whichever is longest, and without `after` also the time of the faults that have no `when`.',
     ),
 })
 
@@ -108,7 +124,7 @@ const repeat = z.strictObject({
   every: duration({ min: '200ms', max: '24h' })
     .optional()
     .describe(
-      'Time from one start to the next; longer than `duration`. With `when.event` each repetition waits for a new event, so this is only a minimum, and you may omit it.',
+      'Time from one start to the next; longer than `duration`. With `when.event` or `when.boundary` each repetition waits for a new one, so this is only a minimum, and you may omit it.',
     ),
   targets: z
     .enum(['new', 'same'])
@@ -139,7 +155,7 @@ const fault = z.strictObject({
   when: when
     .optional()
     .describe(
-      'Begins the fault at a height, at an event or after another fault (docs/guides/timing.md). Not with `at`.',
+      'Begins the fault at a height, at a boundary, at an event or after another fault (docs/guides/timing.md). Not with `at`.',
     ),
   repeat: repeat
     .optional()

@@ -67,13 +67,15 @@ const rules: readonly Rule[] = [
   },
   {
     path: `${FAULT}.when`,
-    rule: 'has(self.height) ? !has(self.event) : has(self.event) || has(self.after)',
-    message: 'a fault waits for a height or an event, for the end of another fault (after), or for both in turn',
+    rule: '[has(self.height), has(self.boundary), has(self.event)].filter(given, given).size() in (has(self.after) ? [0, 1] : [1])',
+    message:
+      'a fault waits for a height, a boundary or an event, for the end of another fault (after), or for both in turn',
   },
   {
     path: FAULT,
-    rule: `!has(self.repeat) || ((${ends}) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(${length}) : has(self.when) && has(self.when.event)))`,
-    message: 'needs a duration, and a longer period in every; only with when.event the period may be omitted',
+    rule: `!has(self.repeat) || ((${ends}) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(${length}) : has(self.when) && (has(self.when.event) || has(self.when.boundary))))`,
+    message:
+      'needs a duration, and a longer period in every; only with when.event or when.boundary the period may be omitted',
     fieldPath: '.repeat',
   },
   {

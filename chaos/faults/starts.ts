@@ -13,10 +13,11 @@ import type { ExperimentFault } from '../model/values.ts'
 const startOf = ({ record }: RunHistory, window: Window): FaultStart | undefined =>
   record.starts?.find(({ fault }) => fault === window.record.fault)
 
-/** Returns `began 12 ms after miner-0 signed, at height 40`; undefined for a fault that waited for no event. */
+/** Returns `began 12 ms after miner-0 signed, at height 40`; undefined for a fault that waited for no event and no boundary. */
 export function causeText(history: RunHistory, window: Window): string | undefined {
   const event = window.compiled.fault.when?.event
   const cause = startOf(history, window)?.cause
+  if (cause?.boundary) return `began at height ${cause.height}, aimed at ${cause.boundary}`
   if (!event || !cause) return undefined
   const laterMs = Math.max(0, window.from - cause.at)
   const did = cause.heldAt ? `was held ${cause.heldAt}` : eventTypes[event].did

@@ -160,9 +160,15 @@ const windowSchema = z.object({
 /** How a fault with `when` or `select.pick` began, as far as it has. */
 const startSchema = z.object({
   fault: text,
-  /** What set it off: when that happened, and for an event the node and its height. `heldAt`: the place of a failpoint. */
+  /** What set it off: when that happened, and for an event the node and its height. `heldAt`: the place of a failpoint. `boundary`: for people. */
   cause: z
-    .object({ at: millis, node: node.optional(), height: height.optional(), heldAt: message.optional() })
+    .object({
+      at: millis,
+      node: node.optional(),
+      height: height.optional(),
+      heldAt: message.optional(),
+      boundary: message.optional(),
+    })
     .optional(),
   /** `height`: of the block that a next proposer was to propose. */
   picked: z.object({ nodes: z.array(node).max(MAX_RUN_NODES), height: height.optional() }).optional(),

@@ -2,11 +2,12 @@
 
 import type { TransferLimit } from '../../api/bridge.ts'
 import { hasRotation } from '../../api/promises.ts'
+import { hasBoundaries } from './calendar.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
 import { type CompiledFault, endOf, untilHealOf } from './link-rules.ts'
 import { stagesOf, timeInStage } from './stages.ts'
 import type { Pace, TestnetFacts } from './testnet-facts.ts'
-import type { Experiment } from './values.ts'
+import type { Experiment, Trigger } from './values.ts'
 
 /** Longest fault: nodes refuse link rows that end later. */
 export const MAX_FAULT_MS = 24 * 3_600_000
@@ -26,6 +27,10 @@ const CERTAIN_CHECKPOINTS = 8
 const EVENT_BLOCKS = 64
 /** The longest observation, in block intervals. So many show that one of eight equal miners has stopped. */
 const DOUBTFUL_BLOCKS = 128
+/** The greatest `heal.observe`. */
+export const LONGEST_OBSERVE_MS = 3_600_000
+/** A run waits for a boundary that is this near, however fast its blocks come. */
+const NEAR_BOUNDARY_MS = 120_000
 /** A fault may outlive its planned end by this much: time to inject the last target and to lift the fault in order. */
 export const ALLOWANCE_MS = 4_000
 
@@ -80,15 +85,35 @@ export function settleMs(experiment: Pick<Experiment, 'heal' | 'steadyState'>, p
   )
 }
 
+/** Returns how far after the last fault a boundary of the calendar may lie for the run to go on beyond it, in milliseconds. */
+export const boundaryReachMs = (
+  { heal }: { readonly heal: Pick<Experiment['heal'], 'observeMs'> },
+  pace: Pace,
+): number => Math.max(NEAR_BOUNDARY_MS, DOUBTFUL_BLOCKS * pace.blockIntervalMs, heal.observeMs ?? 0)
+
+/** Returns the longest time that the wait for boundaries adds to a run, in milliseconds. */
+const boundariesMs = (experiment: Pick<Experiment, 'heal'>, pace: Pace): number =>
+  pace.calendar?.some(hasBoundaries) ? LATE_HEIGHT_FACTOR * boundaryReachMs(experiment, pace) : 0
+
 /** Returns the default time limit for an event, and that for the turn of a proposer, in milliseconds. */
 export const usualWaitMs = (pace: Pace): number =>
   Math.max(MIN_WAIT_MS, Math.max(EVENT_BLOCKS, CERTAIN_CHECKPOINTS * checkpointBlocks(pace)) * pace.blockIntervalMs)
 
-/** Returns how long a fault waits for its height or its event, in milliseconds. */
+/** Returns the default time limit for a boundary, in milliseconds. One in time that is far away needs a jump of the clocks. */
+function boundaryWithinMs({ boundary, blocks = 0 }: Trigger, pace: Pace): number {
+  const { unit, every = 0, at = 0 } = pace.calendar?.find(({ name }) => name === boundary) ?? {}
+  const untilMs =
+    unit === 'blocks' ? Math.max(every, at) * pace.blockIntervalMs : Math.min(every || Infinity, LONGEST_OBSERVE_MS)
+  const usualMs = untilMs + Math.max(0, blocks) * pace.blockIntervalMs
+  return Math.min(MAX_FAULT_MS, usualWaitMs(pace) + (unit === 'blocks' ? LATE_HEIGHT_FACTOR : 1) * usualMs)
+}
+
+/** Returns how long a fault waits for its height, its boundary or its event, in milliseconds. */
 export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number {
   const { after, height, event, withinMs } = fault.when ?? {}
   if (height !== undefined)
     return withinMs ?? Math.min(MAX_FAULT_MS, height * pace.blockIntervalMs * LATE_HEIGHT_FACTOR)
+  if (fault.when?.boundary !== undefined) return withinMs ?? boundaryWithinMs(fault.when, pace)
   if (event === undefined) return 0
   // Other faults may have to cause the event.
   const timed = after ? [] : all.filter(other => !other.fault.when && other.fault.stage?.number === fault.stage?.number)
@@ -143,6 +168,7 @@ export function runLength(
       endOf(compiled) +
       waits +
       healLimitMs(experiment, pace) +
+      boundariesMs(experiment, pace) +
       settleMs(experiment, pace) +
       checksMs(experiment) +
       (experiment.othersMs ?? 0),

@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { lacksSchema } from '../../api/abilities.ts'
+import { calendarEntrySchema, MAX_CALENDAR_ENTRIES } from '../../api/calendar.ts'
 import { joinTimeSchema } from '../../api/join-time.ts'
 import { promiseFields } from '../../api/promises.ts'
 import { MAX_COMPOSE_SERVICES } from '../../api/selection.ts'
@@ -70,6 +71,8 @@ export const testnetFactsSchema = z.object({
   /** `isMajority`: it takes more than this half of the weight, whatever the kind of finality. */
   quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1), isMajority: z.literal(true).optional() }),
   ...promiseFields,
+  /** The periods and forks of the chain; absent without any. */
+  calendar: z.array(calendarEntrySchema).max(MAX_CALENDAR_ENTRIES).optional(),
   /** The abilities that Trellis lacks where the nodes run. Ask for one with `can`. */
   lacks: lacksSchema,
   load: loadFactsSchema,
@@ -106,4 +109,4 @@ export type TestnetFacts = z.infer<typeof testnetFactsSchema>
 
 /** The properties of a testnet that the length of a run depends on. */
 export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
-  Partial<Pick<TestnetFacts, 'blocks' | 'finality'>>
+  Partial<Pick<TestnetFacts, 'blocks' | 'finality' | 'calendar'>>

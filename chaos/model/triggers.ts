@@ -1,10 +1,12 @@
 // What a fault can wait for, and how it picks its targets when it begins: one entry for each event. Pure.
 
+import { didYouMean } from '../../api/explain.ts'
 import { failpointText } from '../../api/failpoints.ts'
 import type { NodeEvent } from '../../api/observation.ts'
 import { hasSignatureOf } from '../../api/signers.ts'
-import { span } from '../../foundation/format.ts'
+import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import { hasBoundaries } from './calendar.ts'
 import type { CompiledFault } from './link-rules.ts'
 import { matchingNodes } from './select.ts'
 import { timeInStage } from './stages.ts'
@@ -98,6 +100,10 @@ const unknownProposers: Partial<Record<TestnetFacts['blocks'], string>> = {
 /** Returns why the fault can never begin on this testnet, with the fix; undefined when it can. */
 export function whyNeverBegins(fault: ExperimentFault, testnet: TestnetFacts): string | undefined {
   const { when, select } = fault
+  if (when?.boundary !== undefined) {
+    const why = whyNoBoundary(when.boundary, testnet)
+    if (why) return why
+  }
   if (when?.event) {
     const watched = watchedNodes(fault, testnet.nodes)
     if (watched.length === 0) return 'no node matches both `when.nodes` and `select`: remove some of their criteria'
@@ -111,6 +117,17 @@ export function whyNeverBegins(fault: ExperimentFault, testnet: TestnetFacts): s
     return `\`${select.pick}\` is a validator, and \`select\` matches none: change its criteria`
   const why = select.pick === 'next-proposer' && unknownProposers[testnet.blocks]
   return why ? `the next proposer cannot be picked: ${why}` : undefined
+}
+
+function whyNoBoundary(name: string, { calendar = [] }: TestnetFacts): string | undefined {
+  const entry = calendar.find(each => each.name === name)
+  if (entry)
+    return hasBoundaries(entry)
+      ? undefined
+      : `\`${name}\` is a wait without a fixed boundary: name a period or a fork, or wait with \`when.after\` and \`when.delay\``
+  const names = calendar.filter(hasBoundaries).map(each => each.name)
+  const fix = didYouMean(name, names) ?? `declare it in \`spec.chain.calendar\`, such as \`${name}: { every: 50 }\``
+  return `the calendar of the testnet has no \`${name}\`: ${fix}`
 }
 
 /** Returns `200 ms after miner-0 restarted, once down has ended`, or the like; empty for a fault that begins at a time of the first stage. */
@@ -128,11 +145,17 @@ function whenText(fault: ExperimentFault, when: Trigger, nodes: readonly RunNode
   const ended = after && `${after.fault} has ended`
   const awaited = event
     ? `${watchedText(fault, nodes, 'any node', 'one of')} ${isFailpoint(when) ? `is held ${failpointText(when)}` : eventTypes[event].did}`
-    : height && `height ${height} is reached`
+    : (aimText(when) ?? (height && `height ${height} is reached`))
   const text = awaited ? `${first} ${awaited}${ended ? `, once ${ended}` : ''}` : ended && `${first} ${ended}`
   if (!halt) return text ?? ''
   const start = text ?? (delayMs > 0 && `after ${span(delayMs)}`)
   return start ? `${start}, and once its targets have halted` : 'when its targets have halted'
+}
+
+function aimText({ boundary, blocks = 0 }: Trigger): string | undefined {
+  if (boundary === undefined) return undefined
+  const place = blocks === 0 ? 'at' : `${plural(Math.abs(blocks), 'block')} ${blocks < 0 ? 'before' : 'past'}`
+  return `the chain is ${place} the next boundary of ${boundary}`
 }
 
 /** Names the nodes at which the fault's event counts: one by its name, `all` for the whole testnet, or else `some` and a list. */

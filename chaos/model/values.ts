@@ -7,16 +7,19 @@ import type { Limit } from './limits.ts'
 import type { ProcessAim } from './process-names.ts'
 import type { Select } from './select.ts'
 
-/** What a fault waits for, in this order: the end of another fault, a height or an event, and a delay. */
+/** What a fault waits for, in this order: the end of another fault, a height, a boundary or an event, and a delay. */
 export interface Trigger extends FailpointTerms {
   /** `periodMs`: the least time since that fault began. */
   readonly after?: { readonly fault: string; readonly periodMs?: number | undefined } | undefined
   /** The height of the highest head. */
   readonly height?: number | undefined
+  /** An entry of the chain's calendar, and the number of blocks after its next boundary; negative for blocks before it. */
+  readonly boundary?: string | undefined
+  readonly blocks?: number | undefined
   readonly event?: TriggerEvent | undefined
   /** Where the event counts. */
   readonly nodes?: Select | undefined
-  /** Time limit for the height or the event. */
+  /** Time limit for the height, the boundary or the event. */
   readonly withinMs?: number | undefined
   readonly delayMs: number
   /** After all that, it waits until its targets halt for an upgrade. */

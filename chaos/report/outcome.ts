@@ -73,20 +73,29 @@ export function groupedFindings({
     .filter(group => group.findings.length > 0)
 }
 
-/** Returns a text for each known bug, each remark, each gap that has no finding, each untested node and each payer. */
+/** Returns a text for each known bug, each remark, each gap that has no finding, each untested node, the calendar and each payer. */
 export const remarkTexts = ({
   known = [],
   remarks,
   gaps = [],
   untestedNodes = [],
+  calendar = [],
   payers = [],
-}: Pick<Verdict, 'known' | 'remarks' | 'gaps' | 'untestedNodes' | 'payers'>): string[] => [
+}: Pick<Verdict, 'known' | 'remarks' | 'gaps' | 'untestedNodes' | 'calendar' | 'payers'>): string[] => [
   ...known.map(knownSentence),
   ...remarks.map(({ text }) => text),
   ...gaps.filter(({ status }) => status !== 'blocking').map(gapSentence),
   ...untestedNodes.map(({ text }) => text),
+  ...crossedTexts({ calendar }).map(text => `the chain crossed ${text}`),
+  ...calendar.flatMap(({ unreached }) => (unreached ? `the run did not reach ${unreached}` : [])),
   ...payers.map(payer => `Trellis spent from ${payer}`),
 ]
+
+/** Returns `epoch at height 100 (2 times in all)` for each period and fork that the run crossed. */
+export const crossedTexts = ({ calendar = [] }: Pick<Verdict, 'calendar'>): string[] =>
+  calendar.flatMap(({ last, crossings }) =>
+    last ? `${last}${crossings > 1 ? ` (${crossings} times in all)` : ''}` : [],
+  )
 
 /** Returns a figure of a finding; undefined when the run did not measure it. */
 export const figureOf = ({ findings }: Pick<Verdict, 'findings'>, id: FindingId, name: string): number | undefined =>

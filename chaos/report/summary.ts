@@ -15,7 +15,7 @@ import { fidelityDetails } from './fidelity.ts'
 import { type LineOptions, page, resultTones } from './lines.ts'
 import { logEntriesOf } from './log-kinds.ts'
 import { proofLines } from './operation-text.ts'
-import { groupedFindings, resultWords, unjudgedClause } from './outcome.ts'
+import { crossedTexts, groupedFindings, resultWords, unjudgedClause } from './outcome.ts'
 import { targetTexts } from './phase-table.ts'
 import { RESTORE_NOTE, type ShownScene } from './scene.ts'
 import { tellingLines } from './telling-lines.ts'
@@ -86,11 +86,15 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
     ...linesOf([['Known bug', knownTexts(verdict, columns - LABEL_COLUMNS), 2]]),
     ...linesOf(result === 'passed' ? passRows(verdict) : causeRows(verdict, lead, columns - LABEL_COLUMNS)),
   ]
+  const crossed = crossedTexts(verdict)
+  const unreached = (verdict.calendar ?? []).flatMap(report => report.unreached ?? [])
   const tail = [
     ...linesOf([
       ['Run', [`${experiment} on ${testnet}`], 1],
       [simulation ? 'Simulated' : 'Time', [fidelityDetails(verdict).slice('; '.length)], 1],
       ['Faults', isAborted ? [] : [targetTexts(verdict).join('; ')], 1],
+      ['Crossed', crossed[0] ? [crossed.join('; ')] : [], 2],
+      ['Not reached', verdict.result === 'passed' ? unreached : [], 3],
       ['Spent from', verdict.payers ?? [], 2],
       ['Not tested', isAborted ? [] : untestedText(verdict), verdict.untestedNodes ? 3 : 2],
     ]),

@@ -7,12 +7,14 @@ import { listed } from '../../foundation/listed.ts'
 import type { Severity } from '../../foundation/log-message.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
 import { testnetLinkOf } from '../faults/link.ts'
+import { crossingsOf } from '../history/boundaries.ts'
 import { commandEndText, commandRunOf } from '../history/command-runs.ts'
 import type { RunHistory } from '../history/history.ts'
 import { interruptionText, isAddressChange, platformReasonText } from '../history/interruptions.ts'
 import { processEntries } from '../history/process-lines.ts'
 import { sentenceOf, timePhrasesOf } from '../history/wording.ts'
 import type { FaultWindow, Interruption, PhaseName, RouteRecord } from '../journal/record.ts'
+import { boundaryText } from '../model/calendar.ts'
 import { healSteps } from '../verdict/liveness/heal-steps.ts'
 import { eventTexts } from './event-text.ts'
 import { entriesOfNewKinds, type LogEntry } from './log-kinds.ts'
@@ -79,6 +81,11 @@ function nodeEntries(history: RunHistory): RunEntry[] {
   const { record } = history
   const textOf = eventTexts(record.testnet)
   return [
+    ...crossingsOf(history).map(({ at, boundary }) => ({
+      at,
+      kind: 'boundary',
+      text: `the chain crosses ${boundaryText(boundary)}`,
+    })),
     ...history.interruptions.flatMap(interruptionEntries),
     ...lifeEntries(history),
     ...(record.services ? lifeEntries(serviceHistoryOf(history)) : []),

@@ -1,16 +1,17 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
-import type { Finding } from '../../api/verdict.ts'
 import { pause } from '../../foundation/pause.ts'
 import { historySince } from '../faults/history-of.ts'
+import { type BoundaryWait, boundaryWaitOf } from '../history/boundaries.ts'
 import { followsWithinMs, healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { oncePerHistory } from '../history/once.ts'
+import { boundaryText } from '../model/calendar.ts'
 import { firstStable, type SampleRound } from '../model/convergence.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { observeMs, settleMs } from '../model/run-length.ts'
 import { endsProcess } from '../model/traits.ts'
-import { hasFailedBeforeHeal, judgeStage, openFindings } from '../verdict/judge.ts'
+import { hasFailedBeforeHeal, judgeStage, type OpenQuestion, openFindings } from '../verdict/judge.ts'
 import { readHistory, targetsFirst, withinPhase } from './history.ts'
 import type { OwnWorkload } from './own-workload.ts'
 import type { Session } from './session.ts'
@@ -25,10 +26,10 @@ const DRAIN_BLOCKS = 2
 const PROBED_NODES = 8
 
 /** These findings need what the runner reads at the end, which takes many requests. */
-const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'reads', 'lookups', 'history']
+const readAtTheEnd: readonly OpenQuestion[] = ['transactions', 'reads', 'lookups', 'history']
 
 /** What the runner usually waits for while a finding is open. */
-const awaited: Readonly<Partial<Record<Finding['id'], string>>> = {
+const awaited: Readonly<Partial<Record<OpenQuestion, string>>> = {
   fork: 'a final block',
   state: 'the state of every node',
   answers: 'the answers of every node about old blocks',
@@ -40,8 +41,9 @@ const awaited: Readonly<Partial<Record<Finding['id'], string>>> = {
 }
 
 /** Names the first two things that are missing. While `healed` is open it hides the others, which mostly close in that time. */
-function awaitedText(open: readonly Finding['id'][]): string {
+function awaitedText(open: readonly OpenQuestion[], wait?: BoundaryWait): string {
   if (open.includes('healed')) return 'the nodes to stay on one chain'
+  if (wait && open.includes('calendar')) return `the chain to get past ${boundaryText(wait.boundary)}`
   if (open.length === 0) return 'the last transactions and reads'
   return open
     .slice(0, 2)
@@ -181,7 +183,10 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
     const { deadline } = history
     const heal = staysApart ? undefined : healOf(history)
     // A script may go on long after its last fault, and the last transactions are sent only then.
-    const since = Math.max(Math.min(deadline, heal?.last.at ?? deadline), session.enteredAt('heal')!, settledAt)
+    const healedAt = Math.max(Math.min(deadline, heal?.last.at ?? deadline), session.enteredAt('heal')!, settledAt)
+    // What goes wrong at a boundary gets as much time to show as what the faults have caused.
+    const boundaries = boundaryWaitOf(history)
+    const since = Math.max(healedAt, boundaries?.crossedBy ?? 0)
     // Only readings from after the deadline show that a service has missed it.
     const latest = Math.max(
       deadline,
@@ -194,11 +199,12 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
     const missing = open.filter(id => !readAtTheEnd.includes(id))
     const isNearlyOver = missing.length === 0
     // Few runs come near the limit of the observation, so it is shown only when they need more than the usual time.
-    if (heal) session.waitUntil(now() < enough || isNearlyOver ? null : latest, awaitedText(missing))
+    const watchedUntil = Math.max(enough, boundaries?.observedUntil ?? 0)
+    if (heal) session.waitUntil(now() < watchedUntil || isNearlyOver ? null : latest, awaitedText(missing, boundaries))
     // The time of the heal is over, and a second countdown would look like more of it.
     else if (now() >= deadline) session.waitUntil(null, 'the last evidence')
     // Without transactions, a chain that makes no empty blocks could not show the rest.
-    const drainsAt = (heal && testnet.emptyBlocks ? enough : latest) - DRAIN_BLOCKS * testnet.blockIntervalMs
+    const drainsAt = (heal && testnet.emptyBlocks ? watchedUntil : latest) - DRAIN_BLOCKS * testnet.blockIntervalMs
     const nodes = heal ? targetsFirst(session).slice(0, PROBED_NODES) : []
     const last = { since, nodes: nodes.map(({ name }) => name) }
     const isDraining = isNearlyOver || now() >= drainsAt

@@ -14,6 +14,7 @@ import { eventTypes, holdsNode, isSynced, watchedNodes, watchedText } from '../m
 import { type ExperimentFault, isFailpoint, type Trigger } from '../model/values.ts'
 import type { Failpoint } from './failpoint.ts'
 import type { Session } from './session.ts'
+import { waitForBoundary } from './start-at-boundary.ts'
 
 /** An event that recurs is skipped at this age: its node was paused, or its stream was broken. */
 const STALE_MS = 2_000
@@ -90,6 +91,7 @@ async function waitForCause(
   const { height, event } = when
   const { testnet, now } = session
   const withinMs = longestWaitMs(compiled, session.compiled, testnet)
+  if (when.boundary !== undefined) return await waitForBoundary(session, compiled.fault.name, when, withinMs)
   const deadline = now() + withinMs
   const waitFor = <T>(what: string, wait: Promise<T>): Promise<T> =>
     session.showWait(`${what}, to begin ${compiled.fault.name}`, deadline, wait)

@@ -14,6 +14,7 @@ import { serviceHistoryOf } from '../faults/history-of.ts'
 import { testnetLinkOf } from '../faults/link.ts'
 import { powerLossClause } from '../faults/missing-syncs.ts'
 import { recordedPayers } from '../faults/payers.ts'
+import { boundaryWaitOf } from '../history/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
 import { processLines } from '../history/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
@@ -22,6 +23,7 @@ import { servicesOf } from '../model/select.ts'
 import { consensusPromises } from '../model/traits.ts'
 import type { NamedResult } from './answer.ts'
 import { type Answer, type CheckResult, doubts, fails, unlessExcused } from './answer.ts'
+import { boundaryClause, calendarReports } from './calendar.ts'
 import { caveatsOf } from './caveats.ts'
 import { checkBridges } from './chains/bridge.ts'
 import { combineVerdicts } from './chains/combine.ts'
@@ -168,11 +170,14 @@ export function judgeStage(history: RunHistory, ids: readonly FindingId[] = judg
   return { hasFailed: answers.some(isFinalFailure), open: open.map(({ text }) => text) }
 }
 
+/** A finding, or `calendar` for the time until the chain has been observed beyond its next boundaries. */
+export type OpenQuestion = Finding['id'] | 'calendar'
+
 /**
  * Returns the findings that a longer observation can change. With none, the evidence suffices and the run can end. A failure
  * that cannot change ends it too: a crash, an alarm or a fork immediately, and any other once the network has healed or its time is over.
  */
-export function openFindings(history: RunHistory): Finding['id'][] {
+export function openFindings(history: RunHistory): OpenQuestion[] {
   const isHealing = resultOf(history, 'healed').answers.some(({ isOpen }) => isOpen)
   const isEarly = isHealing && history.lastRoundAt < history.deadline
   // A fault that could not be lifted may leave no node to judge, and then no evidence is to come.
@@ -180,7 +185,9 @@ export function openFindings(history: RunHistory): Finding['id'][] {
   const ids = isEarly ? judgedBeforeHeal : findingIds
   const all = [...ids.map(id => ({ id, ...resultOf(history, id) })), ...(isEarly ? [] : checkServices(history))]
   if (all.some(({ answers }) => answers.some(isFinalFailure))) return []
-  return isEarly ? ['healed'] : all.flatMap(({ id, answers }) => (answers.some(({ isOpen }) => isOpen) ? id : []))
+  if (isEarly) return ['healed']
+  const open = all.flatMap(({ id, answers }) => (answers.some(({ isOpen }) => isOpen) ? id : []))
+  return history.lastRoundAt < (boundaryWaitOf(history)?.observedUntil ?? 0) ? [...open, 'calendar'] : open
 }
 
 /** Returns the verdict on a run. `own`: findings of the user's checks, which count like the others. */
@@ -225,6 +232,7 @@ export function judgeChain(
   const known = results.flatMap(knownFinds)
   const untestedNodes = untestedNewcomers(history)
   const caveats = caveatsOf({ known, gaps, untestedNodes })
+  const calendar = calendarReports(history)
   const payers = recordedPayers(record, routes)
   const findings = [
     ...judged.flatMap(result => findingOf(result) ?? []),
@@ -259,6 +267,7 @@ export function judgeChain(
     findings,
     ...(gaps.length > 0 && { gaps }),
     ...(untestedNodes.length > 0 && { untestedNodes }),
+    ...(calendar.length > 0 && { calendar }),
     ...(payers.length > 0 && { payers }),
     ...(known.length > 0 && { known }),
     remarks: [...remarks, ...measured.remarks],
@@ -327,5 +336,6 @@ function conclude(
   if (!first) return { result: 'passed', reason: (healed ?? 'the testnet ran well with no faults') + caveats }
   const cause = { finding: first.id, kind: first.cause! }
   if (first.passed === null) return { result: 'inconclusive', reason: sentenceOf(first), cause }
-  return { result: 'failed', reason: sentenceOf(first) + powerLossClause(history, first), cause }
+  const reason = sentenceOf(first) + powerLossClause(history, first) + boundaryClause(history, first)
+  return { result: 'failed', reason, cause }
 }

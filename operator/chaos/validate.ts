@@ -1,6 +1,7 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
 
 import { MAX_TESTNETS } from '../../api/bridge.ts'
+import { resolveCalendar } from '../../api/calendar.ts'
 import { selectsPods } from '../../api/pod-members.ts'
 import { joinTestnets, namedTestnets } from '../../api/several-testnets.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
@@ -153,7 +154,13 @@ function planOn(
 ): RunPlan & { faults: TimetableEntry[] } {
   const compiled = compile(values, placements(testnetDocument(testnet)))
   const { checkpointInterval } = testnet.spec.chain.finality
-  const pace = { ...chainPromises(testnet), blockIntervalMs: blockIntervalOf(testnet.spec), checkpointInterval }
+  const calendar = resolveCalendar(testnet.spec.chain.calendar)
+  const pace = {
+    ...chainPromises(testnet),
+    blockIntervalMs: blockIntervalOf(testnet.spec),
+    checkpointInterval,
+    calendar,
+  }
   const interval = { ...pace, blockIntervalFrom: blockIntervalSource(testnet) }
   const slowest = { ...pace, blockIntervalMs: longestIntervalMs(interval, values.steadyState.withinMs) }
   const healMs = healLimitMs(values, slowest)

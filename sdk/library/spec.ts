@@ -378,6 +378,25 @@ export interface TestnetDocument {
         acceptGaps?: string[]
       }
       /**
+       * The periods and forks of the chain, each under a name of your choice, such as `epoch: { every: 50 }`. A run goes on beyond their next boundaries, and faults can aim at them (docs/guides/calendar.md).
+       */
+      calendar?: {
+        [k: string]: {
+          /**
+           * The length of a period, such as an epoch. An integer counts blocks, so `50` has its boundaries at the heights 50, 100 and so on. A duration counts from 1970, so `24h` turns at midnight in UTC. A number of blocks or a duration, such as `50` or `24h`. At most 32 characters.
+           */
+          every?: number | string
+          /**
+           * The height or the time of a fork, which comes only once. With `every`, it is the first boundary of the period. A height or a time, such as `120` or `2030-01-01T00:00:00Z`. At most 20 characters.
+           */
+          at?: number | string
+          /**
+           * The length of a wait or a sliding window, such as the unbonding time. It has no fixed boundary, because a transaction or a fault starts it. Not with `every` or `at`. A number of blocks or a duration, such as `50` or `24h`. At most 32 characters.
+           */
+          lasts?: number | string
+        }
+      }
+      /**
        * Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`.
        */
       maxBlockBytes?: number | string
@@ -2753,17 +2772,25 @@ export interface ExperimentDocument {
        */
       at?: string
       /**
-       * Begins the fault at a height, at an event or after another fault (docs/guides/timing.md). Not with `at`.
+       * Begins the fault at a height, at a boundary, at an event or after another fault (docs/guides/timing.md). Not with `at`.
        */
       when?: {
         /**
-         * The name of another fault. This one waits until that has ended, with all its repetitions, and only then for a `height` or an `event`. An `upgrade` ends when all its targets are upgraded. For example `halves`. At most 63 characters.
+         * The name of another fault. This one waits until that has ended, with all its repetitions, and only then for a `height`, a `boundary` or an `event`. An `upgrade` ends when all its targets are upgraded. For example `halves`. At most 63 characters.
          */
         after?: string
         /**
-         * Waits until any node has reached this block height. Not with `event`. From 1 to 1000000000.
+         * Waits until any node has reached this block height. Not with `boundary` or `event`. From 1 to 1000000000.
          */
         height?: number
+        /**
+         * Waits for the next boundary of this period or fork in `chain.calendar` of the Testnet (docs/guides/calendar.md). Not with `height` or `event`. For example `epoch`. At most 40 characters.
+         */
+        boundary?: string
+        /**
+         * Begins the fault so many blocks after the `boundary`, or with a negative number before it. With `-1` it begins while the block at the boundary is being made. For a boundary in time, it counts block intervals. Default: `0`, which is when the first node has that block. From -100000 to 100000.
+         */
+        blocks?: number
         /**
          * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held.
          */
@@ -2797,11 +2824,11 @@ export interface ExperimentDocument {
          */
         nodes?: SpecFaultsWhenNodes
         /**
-         * How long after the height, the event or the other fault this fault begins. Default: `0s`. A duration, at most `1h`.
+         * How long after the height, the boundary, the event or the other fault this fault begins. Default: `0s`. A duration, at most `1h`.
          */
         delay?: string
         /**
-         * Time limit for the wait for the `height` or the `event`, after which the run is inconclusive. Default: twice the usual time to that height; for an event 64 block intervals, 8 checkpoints or `1m`, whichever is longest, and without `after` also the time of the faults that have no `when`. A duration, from `1s` to `24h`.
+         * Time limit for the wait for the `height`, the `boundary` or the `event`, after which the run is inconclusive. Default: twice the usual time to that height; for a boundary that of an event, plus twice its period in blocks or up to `1h` of its period in time; for an event 64 block intervals, 8 checkpoints or `1m`, whichever is longest, and without `after` also the time of the faults that have no `when`. A duration, from `1s` to `24h`.
          */
         within?: string
       }
@@ -2814,7 +2841,7 @@ export interface ExperimentDocument {
          */
         times: number
         /**
-         * Time from one start to the next; longer than `duration`. With `when.event` each repetition waits for a new event, so this is only a minimum, and you may omit it. A duration, from `200ms` to `24h`.
+         * Time from one start to the next; longer than `duration`. With `when.event` or `when.boundary` each repetition waits for a new one, so this is only a minimum, and you may omit it. A duration, from `200ms` to `24h`.
          */
         every?: string
         /**

@@ -29,7 +29,7 @@ test.each<[z.ZodType, string]>([
 /** Makes all fields required, so that a missing one is an error. zod's input types of `client` and `place` are wider. */
 type Complete<T> = T extends object
   ? string extends keyof T
-    ? T
+    ? Record<string, Complete<T[string & keyof T]>>
     : { [Key in keyof T]-?: Key extends 'client' | 'place' ? true : Complete<Exclude<T[Key], undefined>> }
   : T
 

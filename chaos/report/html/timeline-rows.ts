@@ -23,7 +23,7 @@ export interface TimelineData {
 
 /** The checkboxes of the timeline, with the kinds of their entries. All other kinds belong to `other events`. */
 export const rowGroups: Readonly<Record<string, readonly string[]>> = {
-  faults: ['fault', 'phase', 'change'],
+  faults: ['fault', 'phase', 'change', 'boundary'],
   findings: ['finding', 'alarm', 'operation'],
   processes: ['process', 'status'],
   blocks: ['block'],

@@ -24,6 +24,7 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
     all.flatMap(it => of(it) ?? [])
   const gaps = mergeGaps(chains)
   const untestedNodes = gather(it => it.untestedNodes)
+  const calendar = gather(it => it.calendar)
   const payers = gather(it => it.payers)
   const known = gather(it => it.known)
   const processes = gather(it => it.processes)
@@ -64,6 +65,7 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
     remarks: gather(it => it.remarks),
     ...(gaps.length > 0 && { gaps }),
     ...(untestedNodes.length > 0 && { untestedNodes }),
+    ...(calendar.length > 0 && { calendar }),
     ...(payers.length > 0 && { payers }),
     ...(known.length > 0 && { known }),
     ...(images.length > 0 && { images }),
@@ -123,6 +125,11 @@ function withTestnetNamed(verdict: Verdict, isOther: boolean): Verdict {
     })),
     remarks: remarks.map(it => ({ ...it, text: on(it.text) })),
     untestedNodes: untestedNodes?.map(({ node, text }) => ({ node: asInLogs([node])[0]!, text: on(text) })),
+    calendar: verdict.calendar?.map(({ last, unreached, ...report }) => ({
+      ...report,
+      ...(last && { last: `${last} on ${testnet}` }),
+      ...(unreached && { unreached: on(unreached) }),
+    })),
     payers: payers?.map(payer => `${payer} (${testnet})`),
     known: known?.map(it => ({ ...it, nodes: asInLogs(it.nodes) })),
     images: images?.map(it => ({ ...it, users: qualified(it.users) })),

@@ -159,19 +159,29 @@ spec:
                           - rule: duration(self) <= duration('24h')
                             message: must be at most 24h
                       when:
-                        description: Begins the fault at a height, at an event or after another fault (docs/guides/timing.md). Not with `at`.
+                        description: Begins the fault at a height, at a boundary, at an event or after another fault (docs/guides/timing.md). Not with `at`.
                         type: object
                         properties:
                           after:
-                            description: The name of another fault. This one waits until that has ended, with all its repetitions, and only then for a `height` or an `event`. An `upgrade` ends when all its targets are upgraded. For example `halves`.
+                            description: The name of another fault. This one waits until that has ended, with all its repetitions, and only then for a `height`, a `boundary` or an `event`. An `upgrade` ends when all its targets are upgraded. For example `halves`.
                             type: string
                             maxLength: 63
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           height:
-                            description: Waits until any node has reached this block height. Not with `event`. From 1 to 1000000000.
+                            description: Waits until any node has reached this block height. Not with `boundary` or `event`. From 1 to 1000000000.
                             type: integer
                             minimum: 1
                             maximum: 1000000000
+                          boundary:
+                            description: Waits for the next boundary of this period or fork in `chain.calendar` of the Testnet (docs/guides/calendar.md). Not with `height` or `event`. For example `epoch`.
+                            type: string
+                            maxLength: 40
+                            pattern: ^[a-z][-a-z0-9]*$
+                          blocks:
+                            description: "Begins the fault so many blocks after the `boundary`, or with a negative number before it. With `-1` it begins while the block at the boundary is being made. For a boundary in time, it counts block intervals. Default: `0`, which is when the first node has that block. From -100000 to 100000."
+                            type: integer
+                            minimum: -100000
+                            maximum: 100000
                           event:
                             description: "Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held."
                             type: string
@@ -260,7 +270,7 @@ spec:
                                   minLength: 1
                                   maxLength: 253
                           delay:
-                            description: "How long after the height, the event or the other fault this fault begins. Default: `0s`. A duration, at most `1h`."
+                            description: "How long after the height, the boundary, the event or the other fault this fault begins. Default: `0s`. A duration, at most `1h`."
                             type: string
                             maxLength: 32
                             pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -268,7 +278,7 @@ spec:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
                           within:
-                            description: "Time limit for the wait for the `height` or the `event`, after which the run is inconclusive. Default: twice the usual time to that height; for an event 64 block intervals, 8 checkpoints or `1m`, whichever is longest, and without `after` also the time of the faults that have no `when`. A duration, from `1s` to `24h`."
+                            description: "Time limit for the wait for the `height`, the `boundary` or the `event`, after which the run is inconclusive. Default: twice the usual time to that height; for a boundary that of an event, plus twice its period in blocks or up to `1h` of its period in time; for an event 64 block intervals, 8 checkpoints or `1m`, whichever is longest, and without `after` also the time of the faults that have no `when`. A duration, from `1s` to `24h`."
                             type: string
                             maxLength: 32
                             pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -278,8 +288,8 @@ spec:
                               - rule: duration(self) <= duration('24h')
                                 message: must be at most 24h
                         x-kubernetes-validations:
-                          - rule: "has(self.height) ? !has(self.event) : has(self.event) || has(self.after)"
-                            message: a fault waits for a height or an event, for the end of another fault (after), or for both in turn
+                          - rule: "[has(self.height), has(self.boundary), has(self.event)].filter(given, given).size() in (has(self.after) ? [0, 1] : [1])"
+                            message: a fault waits for a height, a boundary or an event, for the end of another fault (after), or for both in turn
                       repeat:
                         description: Injects the fault several times, as `NAME-1`, `NAME-2` and so on. A run can have at most 256 faults, repetitions included.
                         type: object
@@ -290,7 +300,7 @@ spec:
                             maximum: 256
                             description: How often the fault is injected in all. From 1 to 256.
                           every:
-                            description: Time from one start to the next; longer than `duration`. With `when.event` each repetition waits for a new event, so this is only a minimum, and you may omit it. A duration, from `200ms` to `24h`.
+                            description: Time from one start to the next; longer than `duration`. With `when.event` or `when.boundary` each repetition waits for a new one, so this is only a minimum, and you may omit it. A duration, from `200ms` to `24h`.
                             type: string
                             maxLength: 32
                             pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1061,8 +1071,8 @@ spec:
                       - rule: has(self.duration) || has(self.reorg) || has(self.run) || has(self.timeJump) || has(self.kill) || has(self.pause) || has(self.replace) || has(self.upgrade)
                         message: "only kill, pause, replace, upgrade may last until the end of the run: add a duration"
                         fieldPath: .duration
-                      - rule: "!has(self.repeat) || ((has(self.duration) || has(self.reorg) || has(self.run) || has(self.timeJump)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.reorg) ? (has(self.duration) ? self.duration : '5m') : has(self.run) ? self.run.timeout : has(self.timeJump) ? '1s' : self.duration) : has(self.when) && has(self.when.event)))"
-                        message: needs a duration, and a longer period in every; only with when.event the period may be omitted
+                      - rule: "!has(self.repeat) || ((has(self.duration) || has(self.reorg) || has(self.run) || has(self.timeJump)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.reorg) ? (has(self.duration) ? self.duration : '5m') : has(self.run) ? self.run.timeout : has(self.timeJump) ? '1s' : self.duration) : has(self.when) && (has(self.when.event) || has(self.when.boundary))))"
+                        message: needs a duration, and a longer period in every; only with when.event or when.boundary the period may be omitted
                         fieldPath: .repeat
                       - rule: "!has(self.select) || !has(self.select.pick) || self.select.pick != 'event-node' || (has(self.when) && has(self.when.event))"
                         message: "event-node needs an event: add when.event"

@@ -448,6 +448,34 @@ spec:
                             maxLength: 80
                             pattern: ^(fork|state|signing|results|answers|reads|durability|history|transactions|lookups|crash|alarms|halt|responsive|healed|finalizing|validators|pace|attack|limits|conditions|effect|(service|check)-.+)$
                       description: What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin`, `respondsWithin` and `acceptGaps`.
+                    calendar:
+                      type: object
+                      additionalProperties:
+                        type: object
+                        properties:
+                          every:
+                            description: The length of a period, such as an epoch. An integer counts blocks, so `50` has its boundaries at the heights 50, 100 and so on. A duration counts from 1970, so `24h` turns at midnight in UTC. A number of blocks or a duration, such as `50` or `24h`.
+                            minimum: 1
+                            maximum: 1000000000
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h|d))+$
+                            x-kubernetes-int-or-string: true
+                          at:
+                            description: The height or the time of a fork, which comes only once. With `every`, it is the first boundary of the period. A height or a time, such as `120` or `2030-01-01T00:00:00Z`.
+                            minimum: 1
+                            maximum: 1000000000
+                            maxLength: 20
+                            pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$
+                            x-kubernetes-int-or-string: true
+                          lasts:
+                            description: The length of a wait or a sliding window, such as the unbonding time. It has no fixed boundary, because a transaction or a fault starts it. Not with `every` or `at`. A number of blocks or a duration, such as `50` or `24h`.
+                            minimum: 1
+                            maximum: 1000000000
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h|d))+$
+                            x-kubernetes-int-or-string: true
+                      description: "The periods and forks of the chain, each under a name of your choice, such as `epoch: { every: 50 }`. A run goes on beyond their next boundaries, and faults can aim at them (docs/guides/calendar.md)."
+                      maxProperties: 32
                     maxBlockBytes:
                       default: 1MiB
                       description: "Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`."

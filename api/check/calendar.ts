@@ -1,0 +1,33 @@
+// Rules between the fields of an entry in a chain's calendar.
+
+import type { WrittenCalendarEntry } from '../calendar.ts'
+import type { RuleViolation } from '../errors.ts'
+import type { Testnet } from '../testnet.ts'
+
+export function checkCalendar({ spec }: Testnet): RuleViolation[] {
+  return Object.entries(spec.chain.calendar ?? {}).flatMap(([name, entry]) => {
+    const violation = checkEntry(entry)
+    return violation ? { ...violation, path: ['spec', 'chain', 'calendar', name, ...violation.path] } : []
+  })
+}
+
+function checkEntry({ every, at, lasts }: WrittenCalendarEntry): RuleViolation | undefined {
+  const boundary = every ?? at
+  if (boundary === undefined && lasts === undefined)
+    return {
+      path: [],
+      message: 'does not say when it comes',
+      fix: 'write `every: 50` for a period, `at: 120` for a fork, or `lasts: 21d` for a wait',
+    }
+  if (boundary !== undefined && lasts !== undefined)
+    return {
+      path: ['lasts'],
+      message: 'cannot be combined with `every` or `at`, because a wait has no fixed boundary',
+      fix: 'move it into an entry of its own',
+    }
+  if (every !== undefined && at !== undefined && typeof every !== typeof at)
+    return typeof every === 'number'
+      ? { path: ['at'], message: 'is a time, but `every` counts blocks', fix: 'write the height of the first boundary' }
+      : { path: ['at'], message: 'is a height, but `every` is a duration', fix: 'write the time of the first boundary' }
+  return undefined
+}

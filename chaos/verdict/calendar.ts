@@ -1,0 +1,50 @@
+// What a verdict says about the chain's calendar: the boundaries that the run crossed, and those that it did not reach.
+
+import type { CalendarReport, Finding } from '../../api/verdict.ts'
+import { crossingsOf, type OwedBoundary, owedBoundaries, positionAt } from '../history/boundaries.ts'
+import type { RunHistory } from '../history/history.ts'
+import { boundaryText, distanceText, movedBy, msUntil, nextBoundaries } from '../model/calendar.ts'
+import { LONGEST_OBSERVE_MS } from '../model/run-length.ts'
+
+/** A chain halts at the block before one that it cannot make, and nodes may disagree only about the block after it. */
+const NEAR_BLOCKS = 2
+
+/** Returns an item for each period and each fork that the run has crossed or still had ahead. */
+export function calendarReports(history: RunHistory): CalendarReport[] {
+  const crossings = Map.groupBy(crossingsOf(history), ({ boundary }) => boundary.name)
+  const missed = owedBoundaries(history).filter(({ crossedAt }) => crossedAt === undefined)
+  return (history.record.testnet.calendar ?? []).flatMap(({ name }) => {
+    const own = crossings.get(name) ?? []
+    const last = own.at(-1)
+    const owed = missed.find(({ boundary }) => boundary.name === name)
+    if (!last && !owed) return []
+    return {
+      name,
+      crossings: own.length,
+      ...(last && { last: boundaryText(last.boundary) }),
+      ...(owed && { unreached: unreachedText(history, owed) }),
+    }
+  })
+}
+
+function unreachedText(history: RunHistory, { boundary, isInReach }: OwedBoundary): string {
+  const position = positionAt(history, history.lastRoundAt)
+  const text = `${boundaryText(boundary)}, ${distanceText(boundary, position)} after the end of the run`
+  if (isInReach) return text
+  const afterFaults = positionAt(history, history.faults?.to ?? history.lastRoundAt)
+  const waitMs = msUntil(boundary, afterFaults, history.record.testnet.blockIntervalMs)
+  if (waitMs <= LONGEST_OBSERVE_MS) return `${text}; write \`heal.observe: ${Math.ceil(waitMs / 60_000)}m\` to reach it`
+  return boundary.unit === 'ms'
+    ? `${text}; the fault \`timeJump: { to: ${boundary.name} }\` reaches it`
+    : `${text}; give the testnet a nearer one, or run a soak test`
+}
+
+/** Returns the end of the sentence of a failure that began at a boundary; empty for any other. */
+export function boundaryClause(history: RunHistory, { at }: Pick<Finding, 'at'>): string {
+  const { calendar, blockIntervalMs } = history.record.testnet
+  if (at === undefined || !calendar) return ''
+  const position = positionAt(history, at)
+  const [boundary] = nextBoundaries(calendar, movedBy(position, -NEAR_BLOCKS - 1, blockIntervalMs), blockIntervalMs)
+  const isNear = boundary && msUntil(boundary, position, blockIntervalMs) <= NEAR_BLOCKS * blockIntervalMs
+  return isNear ? `; that was at the boundary ${boundaryText(boundary)}` : ''
+}
