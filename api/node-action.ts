@@ -1,5 +1,6 @@
 // The actions on the process of a node. The runner, the supervisors, the agents and the simulator all use these words.
 import type { FileLoss, LostData } from './host-faults.ts'
+import type { ReleaseName } from './releases.ts'
 
 export type NodeAction =
   /** Ends the process immediately (SIGKILL), and keeps the node down. For a node that is down, it only changes the end. */
@@ -25,6 +26,8 @@ export const undoesAction = (action: NodeAction): boolean =>
 
 /** Another build of a node, for `replace` and `upgrade`. What is absent stays as it is. */
 export interface OtherBuild {
+  /** One of `spec.releases`. The site of the node derives the other fields from its testnet. */
+  readonly release?: ReleaseName | undefined
   /** The program of a process. */
   readonly command?: string | undefined
   /** The image of a container. */

@@ -34,6 +34,7 @@ export type ReleasedProgram = (typeof releasedPrograms)[number]
 export const isReleased = (name: unknown): name is ReleasedProgram => releasedPrograms.includes(name as ReleasedProgram)
 /** A version as Go writes it. */
 export const RELEASE_PATTERN = /^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/
+export const releaseVersion = z.string().max(64).regex(RELEASE_PATTERN, 'expected a version such as v1.2.3')
 
 /** The clients that execute the blocks of Trellis' own chain: see `chain.execution`. */
 export const executionClients = namesIn(executionSpecs)
@@ -82,10 +83,7 @@ const clientSettings = z.strictObject({
     .describe(
       'Another build of the program of the preset or of `exec.command`: a name in PATH, or a path relative to this file. Default: that program.',
     ),
-  version: z
-    .string()
-    .max(64)
-    .regex(RELEASE_PATTERN, 'expected a version such as v1.2.3')
+  version: releaseVersion
     .optional()
     .describe(
       'Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. For processes Trellis builds it once, with Go. For containers and pods it replaces the tag of the image. Not with `command`.',

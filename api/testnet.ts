@@ -15,6 +15,7 @@ import { podSchema, runnerPodSchema } from './pod-options.ts'
 import { image, podSettings } from './pod-settings.ts'
 import { promisesSpec } from './promises.ts'
 import { client, executionClients, type Protocol, protocols } from './protocols.ts'
+import { releaseName, releasesSchema } from './releases.ts'
 import { roleNames } from './roles.ts'
 import { scriptsSchema } from './scripts.ts'
 import { composeSchema, containerSelectionSchema, podSelectionSchema } from './selection.ts'
@@ -296,6 +297,11 @@ const group = z.strictObject({
     ),
   image: image.optional().describe('The container image of this group. Default: `spec.image`.'),
   client: client.optional(),
+  release: releaseName
+    .optional()
+    .describe(
+      'Which of `spec.releases` the nodes start with. With `joins`, `next` makes a new node sync the old history with the new release. Default: `previous`.',
+    ),
   ...nodeSettings,
   ...podSettings,
   pod,
@@ -380,6 +386,11 @@ export const testnetSpecSchema = z.strictObject({
     .min(1)
     .max(MAX_GROUPS)
     .describe('The nodes, in groups that share a role and settings. At least one group must produce blocks.'),
+  releases: releasesSchema
+    .optional()
+    .describe(
+      'The previous and the next release of the client, and how a network may change from one to the other. The faults `replace` and `upgrade` then need no paths (docs/guides/upgrades.md).',
+    ),
   services: z
     .array(serviceSchema)
     .max(MAX_SERVICES)

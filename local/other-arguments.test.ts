@@ -16,7 +16,7 @@ spec:
   const testnet = parseDocuments(text, 't.yaml', [testnetKind])[0]!.value
   const address = { host: '127.0.0.9', p2p: 1, http: 2, admin: 3, client: clientPorts(expand(testnet))('a-0') }
   const record = { testnet, file: '/project/t.yaml', nodes: [{ name: 'a-0', address }] } as TestnetRecord
-  return otherArguments('/t', record, args).get('a-0')!
+  return otherArguments('/t', record, { args }).get('a-0')!
 }
 
 test.each([

@@ -1,7 +1,8 @@
-// The arguments that `replace.args` gives each client: those it would have if the testnet's file named them.
+// The arguments that another build gives each client: those it would have if the testnet's file named that build.
 
+import type { OtherBuild } from '../api/node-action.ts'
 import type { Testnet } from '../api/testnet.ts'
-import { withClientArguments } from '../testnet/client-arguments.ts'
+import { withBuild } from '../testnet/client-arguments.ts'
 import { expand } from '../testnet/expand.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
 import { relayedTestnet } from './other-testnets/plan.ts'
@@ -13,9 +14,9 @@ import { absoluteWord } from './relative-words.ts'
 export function otherArguments(
   folder: string,
   record: TestnetRecord,
-  args: readonly string[],
+  build: OtherBuild,
 ): Map<string, readonly string[]> {
-  const testnet = withClientArguments(record.testnet as Testnet, args)
+  const testnet = withBuild(record.testnet as Testnet, build)
   const configs = processConfigs(expand(relayedTestnet({ ...record, testnet })), {
     ...placesOf(folder, record),
     commandOf: (_, command) => command.map(word => absoluteWord(word, record.file)),

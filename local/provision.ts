@@ -8,6 +8,7 @@ import { hasListedNodes, isAttached } from '../api/attached.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { milliCores } from '../api/quantity.ts'
+import type { ReleaseName } from '../api/releases.ts'
 import { isService } from '../api/roles.ts'
 import { testnetsIn, type UsedProcess } from '../api/several-testnets.ts'
 import { type Testnet, testnetSchema } from '../api/testnet.ts'
@@ -17,6 +18,7 @@ import { exclusively, LockBusy } from '../foundation/exclusively.ts'
 import { lacksOf } from '../testnet/abilities.ts'
 import { selectedPorts } from '../testnet/attached.ts'
 import { chainTermsOf } from '../testnet/chain-terms.ts'
+import { withBuild } from '../testnet/client-arguments.ts'
 import { expand } from '../testnet/expand.ts'
 import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
 import { namesImages, usesEngine } from '../testnet/images.ts'
@@ -104,6 +106,7 @@ export async function provision(
   images?.checkForContainers(testnet, expanded)
   for (const node of images || attaching ? [] : processesIn(expanded))
     for (const program of programsOf(node)) clientCommand(node, [program])
+  const releasePrograms = images ? undefined : releaseProgramsOf(testnet, clientCommand)
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)
   const engine = usesEngine(testnet.spec)
     ? await (await import('./containers/engine.ts')).connectEngine(env)
@@ -128,6 +131,7 @@ export async function provision(
         portsOf: name => (name === RELAYS ? relayPorts(used) : portsOf(name)),
       })
       const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
+      for (const node of chosen.nodes) node.releasePrograms = releasePrograms?.get(node.name)
       const owner = kept?.engine?.owner ?? randomBytes(6).toString('hex')
       if (engine) chosen.engine = { host: engine.host, owner, appliesLinks: direct || attaching !== undefined }
       if (used[0]) Object.assign(chosen, planRelays(chosen, used, addresses.get(RELAYS)!))
@@ -327,6 +331,21 @@ function writeConfigs(
 /** What a node needs to be installed. */
 const programsOf = ({ client }: ProcessSpec): string[] =>
   client ? [client.settings.command ?? client.client.program, ...(client.client.otherPrograms ?? [])] : []
+
+/** Finds the program of each node in both releases, so that a missing one shows before the start. */
+function releaseProgramsOf(testnet: Testnet, commandOf: ProvisionOptions['clientCommand']) {
+  if (!testnet.spec.releases) return undefined
+  const programsIn = (release: ReleaseName): string[] =>
+    expand(withBuild(testnet, { release })).nodes.map(node => commandOf(node, programsOf(node).slice(0, 1))[0] ?? '')
+  const previous = programsIn('previous')
+  const next = programsIn('next')
+  return new Map(
+    expand(testnet).nodes.map(({ name }, index) => [
+      name,
+      { previous: previous[index] ?? '', next: next[index] ?? '' },
+    ]),
+  )
+}
 
 /** Hosts of other testnets that may be running. */
 export function usedHosts(root: string, except: string): Set<string> {

@@ -7,6 +7,7 @@ import { valueAt } from '../api/explain.ts'
 import { type JoinTime, joinTimeSchema } from '../api/join-time.ts'
 import { linkSchema } from '../api/link.ts'
 import { exitSchema } from '../api/node-exit.ts'
+import { releaseName } from '../api/releases.ts'
 import { isService } from '../api/roles.ts'
 import { type TestnetRelay, testnetRelaySchema, usedProcessSchema } from '../api/several-testnets.ts'
 import { interruptionSchema } from '../chaos/journal/record.ts'
@@ -86,6 +87,10 @@ const node = z.object({
   interruptions: z.array(interruptionSchema).max(MAX_RECORDED_EXITS).optional(),
   /** Program and first arguments of its process, where they are not those of the testnet's nodes. */
   program: z.array(z.string()).min(1).optional(),
+  /** For a process: the absolute path of its client's program in each of `spec.releases`. */
+  releasePrograms: z.record(releaseName, z.string()).optional(),
+  /** The release that a fault has given it. */
+  release: releaseName.optional(),
   /** `resources.limits`, as Kubernetes quantities. */
   limits: z.object({ cpu: z.string().optional(), memory: z.string().optional() }).optional(),
   /** The time that its client may take to shut down; absent without a client. */

@@ -143,6 +143,7 @@ export class SupervisedNode {
       reason,
       restarts,
       process,
+      release: status.build?.release,
     })
     if (state === 'running') void this.#watchReady(status)
   }

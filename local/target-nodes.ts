@@ -1,6 +1,6 @@
 // The nodes of a testnet on this machine, as a run reaches them: through the testnet's supervisor and the record that it keeps.
 
-import type { ActionOptions } from '../api/node-action.ts'
+import type { ActionOptions, OtherBuild } from '../api/node-action.ts'
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import { addressChangeAt, changeAt } from '../chaos/history/interruptions.ts'
 import type { Interruption } from '../chaos/journal/record.ts'
@@ -24,16 +24,19 @@ interface RunningTestnet {
 
 /** Returns the nodes and the services of the testnet. */
 export function localNodes({ folder, record, readLatest, stopsWithinMs }: RunningTestnet): TargetNode[] {
-  // By the list of a fault, which is the same for all its targets.
-  const allArguments = new WeakMap<readonly string[], ReturnType<typeof otherArguments>>()
-  const argumentsOf = (node: string, args: readonly string[]) =>
-    allArguments.getOrInsertComputed(args, () => otherArguments(folder, record, args)).get(node)
+  // By the build of a fault, which is the same for all its targets.
+  const allArguments = new Map<string, ReturnType<typeof otherArguments>>()
+  const argumentsOf = (node: string, build: OtherBuild) =>
+    allArguments.getOrInsertComputed(JSON.stringify(build), () => otherArguments(folder, record, build)).get(node)
 
   /** Returns the options with their build in the form that the supervisor takes. */
-  function forSupervisor(node: string, options: ActionOptions): ActionOptions {
+  function forSupervisor({ name, releasePrograms }: NodeRecord, options: ActionOptions): ActionOptions {
     if (!options.build) return options
-    const { command, image, args, keep } = options.build
-    const build = record.engine ? { image, args, keep } : { command, args: args && argumentsOf(node, args), keep }
+    const { release, image, args, keep } = options.build
+    const command = release ? releasePrograms?.[release] : options.build.command
+    const build = record.engine
+      ? { release, image, args, keep }
+      : { release, command, args: (release ?? args) && argumentsOf(name, { release, args }), keep }
     // The duration of the fault begins when its last target has shut down.
     return { ...options, build, until: options.until && options.until + stopsWithinMs }
   }
@@ -45,7 +48,7 @@ export function localNodes({ folder, record, readLatest, stopsWithinMs }: Runnin
       name,
       endpoint: endpointOf(folder, node),
       lacks: node.lacks,
-      act: async (action, options = {}) => await controlNode(folder, name, action, forSupervisor(name, options)),
+      act: async (action, options = {}) => await controlNode(folder, name, action, forSupervisor(node, options)),
       exec: record.engine && node.origin !== undefined ? execInAttached(record, latest) : undefined,
       log: async () => tailLog(nodeLogFile(folder, name), LOG_TAIL_LINES),
       exits: () => latest().exits ?? [],

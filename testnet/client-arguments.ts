@@ -1,16 +1,20 @@
-// What `replace.args` and `upgrade.args` mean. Pure.
+// What the `release` and the `args` of another build mean. Pure.
 
 import { placeholdersOf } from '../api/check/exec.ts'
 import type { RuleViolation } from '../api/errors.ts'
+import type { OtherBuild } from '../api/node-action.ts'
 import { placeholdersIn } from '../api/placeholders.ts'
 import { presetAlone } from '../api/protocols.ts'
+import { withRelease } from '../api/releases.ts'
 import { serviceCommand } from '../api/service.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { typesIn, writtenTraits } from '../chaos/faults/table.ts'
 
-/** Returns the testnet as it would be if its file gave these arguments to every client and service. */
-export function withClientArguments(testnet: Testnet, args: readonly string[]): Testnet {
+/** Returns the testnet as it would be if its file gave this release to every group, and these arguments to every client and service. */
+export function withBuild(given: Testnet, { release, args }: OtherBuild): Testnet {
+  const testnet = release ? { ...given, spec: withRelease(given.spec, release) } : given
+  if (!args) return testnet
   const groups = testnet.spec.groups.map(({ client = presetAlone, ...group }) => ({
     ...group,
     client: { ...client, args: [...args] },

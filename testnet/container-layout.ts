@@ -1,6 +1,7 @@
 // Where the scripts and the processes of a node are in its pod, or in its containers on one machine (ADR 86). Pure.
 import { pathWordsOf } from '../api/check/scripts.ts'
 import { LAYOUT_VARIABLE, type PodLayout, SCRIPTS_FOLDER } from '../api/pod-layout.ts'
+import { startingClient } from '../api/releases.ts'
 import { pathParts, type ShippedScript } from '../api/scripts.ts'
 import type { Testnet, TestnetGroup } from '../api/testnet.ts'
 import { ADOPTED_VARIABLE } from '../foundation/adopted.ts'
@@ -24,7 +25,7 @@ const scriptsHome = (scripts: readonly ShippedScript[]): string => `${SCRIPTS_FO
 /** Returns the variables from which the sidecar learns where commands run, and where their scripts are. */
 export function layoutVariables(spec: Spec, group: TestnetGroup): Record<string, string> {
   const scripts = scriptsOf(spec, group.name)
-  const { command, exec } = group.client ?? {}
+  const { command, exec } = startingClient(spec, group) ?? {}
   const main = command ?? clientOf({ spec }, group)?.client.program
   const containers = (exec?.processes ?? []).flatMap(({ name, image, command: [program] }) =>
     image === undefined ? [] : [{ process: name, ...(program !== main && { program: program! }) }],

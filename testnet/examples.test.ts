@@ -15,7 +15,10 @@ const files = ['', 'chaos/', 'attacks/'].flatMap(sub =>
     .filter(file => file.endsWith('.yaml'))
     .map(file => `${sub}${file}`),
 )
-const documents = new Map(files.map(file => [file, parseResources(readFileSync(new URL(file, folder), 'utf8'), file)]))
+const ofLibrary = ['clients/releases.yaml', 'cosmos/releases.yaml']
+const documents = new Map(
+  [...files, ...ofLibrary].map(file => [file, parseResources(readFileSync(new URL(file, folder), 'utf8'), file)]),
+)
 const everything = [...documents.values()].flat().map(({ value }) => value)
 
 test('there are examples of both kinds', () => {

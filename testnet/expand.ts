@@ -6,6 +6,7 @@ import { isOpen } from '../api/link.ts'
 import type { Genesis } from '../api/node-config.ts'
 import { clientNameOf, presetAlone } from '../api/protocols.ts'
 import { regionLink } from '../api/regions.ts'
+import { startingClient } from '../api/releases.ts'
 import { isProducer, isTwin, type Role } from '../api/roles.ts'
 import { usedNodesOf } from '../api/service.ts'
 import { builtInSettingsOf, mergeSettings, type Settings } from '../api/settings.ts'
@@ -111,6 +112,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
       ...(group.reachable === false && { reachable: false }),
       ...(group.peers && { peerGroups: group.peers }),
       ...(group.joins && { joins: group.joins }),
+      ...(group.release && { release: group.release }),
       ...(group.nodes && attachedFields(group, group.nodes[index]!, weight)),
     }
   })
@@ -145,6 +147,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     genesis,
     load: loadFactsOf(testnet, nodes, genesis.blockIntervalMs),
     ...pickFamilySettings(spec.chain),
+    ...(spec.releases && { releases: spec.releases }),
     ...(spec.network.defences && { defences: spec.network.defences }),
     ...(spec.chaos?.watchWrites && { watchWrites: true }),
     regions,
@@ -164,9 +167,10 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
 /** The program of a group's nodes, or their execution client; undefined for our own chain without one. */
 export function clientOf(
   { spec }: Pick<Testnet, 'spec'>,
-  { client, service }: ProcessGroup,
+  group: ProcessGroup,
 ): Omit<NonNullable<NodeSpec['client']>, 'publicKey'> | undefined {
-  if (service) return serviceClient(service)
+  if (group.service) return serviceClient(group.service)
+  const client = startingClient(spec, group)
   const settings = client ?? presetAlone
   const name = clientNameOf(spec.chain, client)
   return name && { client: withExec(name === 'exec' ? anyProgram(settings) : clients[name], settings.exec), settings }
@@ -230,6 +234,7 @@ export function placements(testnet: Testnet): (SelectableNode & { role: Role })[
     role: group.role,
     region,
     ...(group.role === 'attacker' && group.weight !== undefined && { weight: group.weight }),
+    ...(group.release && { release: group.release }),
     ...(twins.has(name) && { twin: { name: twins.get(name)! } }),
     ...servicesUsing(name, services),
     ...processes.get(group.name),

@@ -4,6 +4,7 @@ import type { Lacks } from '../api/abilities.ts'
 import { isHonest } from '../api/attack.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { joinTimeOf } from '../api/join-time.ts'
+import type { ReleaseFacts, Releases } from '../api/releases.ts'
 import { usedNodesOf } from '../api/service.ts'
 import { MAX_LISTED_VALIDATORS, validatorPositions } from '../api/signers.ts'
 import type { Testnet } from '../api/testnet.ts'
@@ -25,6 +26,8 @@ function getsGuessedTransactions({ client }: NodeSpec): boolean {
   const api = apiSettingsOf(exec?.api).standard ?? client?.client.api
   return Boolean(describeApi(api).guessesTransactions && !exec?.submit && (command ?? image ?? exec?.command))
 }
+
+const releaseFactsOf = ({ previous: _, next: __, ...promises }: Releases): ReleaseFacts => promises
 
 /** Returns the fields that no mapping has. What a script or a standard API reports shows only in a run. */
 const unreportedBy = (nodes: readonly NodeSpec[]) =>
@@ -55,6 +58,7 @@ export function testnetFacts(
     links,
     load,
     uses,
+    releases,
   }: ExpandedTestnet,
   lacks: Lacks,
   hostOf: (node: string) => string,
@@ -98,6 +102,7 @@ export function testnetFacts(
     ...(calendar && { calendar }),
     load,
     ...(uses && { uses: [...uses] }),
+    ...(releases && { releases: releaseFactsOf(releases) }),
     triggersBlocks:
       protocol === 'trellis' ||
       (promises.blocks === 'lottery' &&
@@ -128,6 +133,7 @@ export function testnetFacts(
           ...(validator !== undefined && { validator }),
           ...(validator && positions.size > MAX_LISTED_VALIDATORS && { validatorIndex: positions.get(validator)! }),
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
+          ...(node.release && { release: node.release }),
           ...(peers && { peers }),
           ...(node.attached && !node.attached.source && { lacks: lacksOfCommands(group, node.attached.commands) }),
           ...(node.attached?.freezeLimit && { lacks: lacksOfProbe(name, node.attached.freezeLimit) }),

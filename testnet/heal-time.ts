@@ -11,6 +11,7 @@ import type { FaultTraits } from '../chaos/model/traits.ts'
 import { stopsNodes } from '../chaos/model/traits.ts'
 import type { Experiment, ExperimentFault } from '../chaos/model/values.ts'
 import { clientOf } from './expand.ts'
+import { withImpliedUpgrades } from './implied-upgrades.ts'
 import { fitToChain } from './portable.ts'
 import { blockIntervalSource, chainPromises } from './promises.ts'
 import { serviceClient } from './services.ts'
@@ -29,7 +30,8 @@ const LENGTH_STEP = 1.2
  * is portable, or does not fix `heal.within`, gives clients of other projects the time that they need by their own timers.
  */
 export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
-  const written = resolveExperiment(document, isFinalByVotes(chainPromises(testnet).finality))
+  const resolved = resolveExperiment(document, isFinalByVotes(chainPromises(testnet).finality))
+  const written = withImpliedUpgrades(resolved, testnet)
   const { portable, heal } = document.spec
   if (heal.within !== undefined && !portable && !heal.mayGrow) return written
   const values = portable ? fitToChain(written, testnet) : written

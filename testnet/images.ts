@@ -1,5 +1,7 @@
 // The images of a testnet, and whether they make it run in containers on one machine (ADR 115). Pure.
 import { hasListedNodes } from '../api/attached.ts'
+import { hasTwoBuilds } from '../api/check/releases.ts'
+import { releaseName, startingClient } from '../api/releases.ts'
 import type { Testnet, TestnetGroup } from '../api/testnet.ts'
 import { findGenesisFile } from '../clients/families/specs.ts'
 import { clientOf } from './expand.ts'
@@ -9,12 +11,14 @@ type Spec = Testnet['spec']
 
 const AS_PROCESSES = 'set TRELLIS_PROCESSES=1 to run the programs of this machine instead of the images'
 
-const namedImage = (spec: Spec, group: TestnetGroup) => group.client?.image ?? group.image ?? spec.image
+const namedImage = (spec: Spec, group: TestnetGroup) => startingClient(spec, group)?.image ?? group.image ?? spec.image
+
+const namesReleaseImage = ({ releases }: Spec): boolean => releaseName.options.some(name => releases?.[name]?.image)
 
 /** Returns the image that the Testnet names for the group, or else the one that the client's makers publish, or else `usual`. */
 export function groupImage(spec: Spec, group: TestnetGroup, usual?: string): string | undefined {
   const image = namedImage(spec, group) ?? clientOf({ spec }, group)?.client.image ?? usual
-  const tag = group.client?.version
+  const tag = startingClient(spec, group)?.version
   return image && tag ? `${image.replace(/(:[^/:@]+)?(@.*)?$/, '')}:${tag}` : image
 }
 
@@ -25,7 +29,8 @@ export const processImages = ({ client }: TestnetGroup) =>
 /** Whether the Testnet itself names an image for something that Trellis starts. */
 export const namesImages = (spec: Spec): boolean =>
   !hasListedNodes(spec) &&
-  processGroupsOf(spec).some(group => namedImage(spec, group) || processImages(group).length > 0)
+  (namesReleaseImage(spec) ||
+    processGroupsOf(spec).some(group => namedImage(spec, group) || processImages(group).length > 0))
 
 /** Whether its nodes are containers on one machine. */
 export const usesEngine = (spec: Spec): boolean => namesImages(spec) || spec.groups.some(group => group.containers)
@@ -38,7 +43,7 @@ export const hasFixedSubnets = (spec: Spec): boolean => Boolean(spec.compose?.su
 
 /** Returns why a testnet that names images cannot run in containers on one machine. */
 export function whyNoContainers(spec: Spec): [reason: string, fix: string] | undefined {
-  const hasNodeImage = spec.groups.some(group => namedImage(spec, group))
+  const hasNodeImage = namesReleaseImage(spec) || spec.groups.some(group => namedImage(spec, group))
   const bare = processGroupsOf(spec).find(
     group => !(group.service ? group.image : hasNodeImage && groupImage(spec, group)),
   )
@@ -56,6 +61,9 @@ export function whyNoContainers(spec: Spec): [reason: string, fix: string] | und
 export function withoutImages(given: Spec): Spec {
   const spec = structuredClone(given)
   const ofGroups = spec.groups.flatMap(group => [group, group.client, ...(group.client?.exec?.processes ?? [])])
-  for (const holder of [spec, ...ofGroups, ...(spec.services ?? [])]) delete holder?.image
+  const ofReleases = releaseName.options.map(name => spec.releases?.[name])
+  for (const holder of [spec, ...ofGroups, ...ofReleases, ...(spec.services ?? [])]) delete holder?.image
+  // Releases that differ only in their images cannot be tested as processes.
+  if (!hasTwoBuilds(spec)) delete spec.releases
   return spec
 }

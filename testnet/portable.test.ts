@@ -55,7 +55,9 @@ function planOf(name: string, chain: Chain, testnet = chains[chain]) {
   }
 }
 
-const elsewhere = ['stay-apart', 'three-regions-loss', 'twins']
+const sideBySide = ['downgrade', 'mixed-releases', 'rolling-upgrade', 'sync-old-history']
+const coordinated = ['coordinated-upgrade', 'sync-across-upgrade']
+const elsewhere = ['stay-apart', 'three-regions-loss', 'twins', ...sideBySide, ...coordinated]
 const onClients = [...elsewhere, 'bootstrap-gone', 'disk-damage', 'groups']
 const needSpare = ['back-without-data', 'clock-ahead', 'clock-behind', 'disk-errors', 'disk-full', 'gone-for-good']
 const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', 'rolling-kills']

@@ -8,6 +8,7 @@ import type { Genesis, NodeConfig } from '../api/node-config.ts'
 import type { FreezeLimit } from '../api/pod-members.ts'
 import type { ChainPromises } from '../api/promises.ts'
 import type { ClientSettings, Protocol } from '../api/protocols.ts'
+import type { ReleaseName, Releases } from '../api/releases.ts'
 import type { Role, SERVICE_ROLE } from '../api/roles.ts'
 import type { OtherService } from '../api/selection.ts'
 import type { ServiceSettings } from '../api/service.ts'
@@ -21,6 +22,8 @@ import type { Client } from '../clients/presets/client.ts'
 import type { StackParameters } from './stack-parameters.ts'
 
 export interface NodeSpec {
+  /** The release that it starts with, where its group names one. */
+  readonly release?: ReleaseName
   /** `<group>-<index>` */
   readonly name: string
   readonly group: string
@@ -102,6 +105,7 @@ export interface RegionLink {
 }
 
 export interface ExpandedTestnet extends FamilySettings {
+  readonly releases?: Releases
   readonly name: string
   readonly seed: string
   readonly protocol: Protocol

@@ -85,7 +85,7 @@ const checkEngineCommands = ({ command }: ExecSettings): RuleViolation[] =>
     fix: 'write the image into `client.image`, and here the command inside it (docs/guides/containers.md)',
   })
 
-function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] {
+export function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] {
   if (!client.version) return []
   if (client.command) return [refused(['version'], 'command', 'remove one of them')]
   const program = client.exec?.command?.[0] ?? clientNameOf(chain, client)
@@ -211,7 +211,7 @@ export const placeholdersOf = (client: ClientSettings, spec: Spec): string[] => 
   ...foreignPlaceholders(client, spec),
 ]
 
-function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] {
+export function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] {
   const { exec = {}, args, env, files } = client
   const ofNode = placeholdersOf(client, spec)
   const ofPeer = [...peerPlaceholders, ...portPlaceholders(client, spec)]

@@ -5,6 +5,7 @@ import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { commandIn } from '../exec.ts'
 import { placeholdersIn } from '../placeholders.ts'
+import { releaseName } from '../releases.ts'
 import { isAmongScripts, isPathWord, MAX_SCRIPTS_BYTES, pathParts, SCRIPT_NAME } from '../scripts.ts'
 import type { Testnet } from '../testnet.ts'
 
@@ -20,7 +21,7 @@ export interface PathWord {
 }
 
 /** Returns the words of all commands that are paths relative to the Testnet's file. */
-export function pathWordsOf({ groups, services = [], bridges = [] }: Spec): PathWord[] {
+export function pathWordsOf({ groups, services = [], bridges = [], releases }: Spec): PathWord[] {
   const found: PathWord[] = []
   /** `first`: the position of the first of these words in its command. */
   const scan = (owner: string, path: Path, words: readonly string[] = [], first = 0): void => {
@@ -35,9 +36,16 @@ export function pathWordsOf({ groups, services = [], bridges = [] }: Spec): Path
     const { command, args, exec = {} } = client ?? {}
     if (command) scan(name, [...at, 'command'], [command])
     scan(name, [...at, 'args'], args, 1)
+    for (const release of releaseName.options) {
+      const build = releases?.[release]
+      if (build?.command) scan(name, ['releases', release, 'command'], [build.command])
+      scan(name, ['releases', release, 'args'], build?.args, 1)
+    }
+    scan(name, ['releases', 'halt', 'command'], releases?.halt?.command)
     // `client.command` takes the place of that program.
+    const isReplaced = releaseName.options.every(release => releases?.[release]?.command ?? command)
     const own = (field: Path, words: readonly string[] = []): void => {
-      const skipped = command && words[0] === exec.command?.[0] ? 1 : 0
+      const skipped = isReplaced && words[0] === exec.command?.[0] ? 1 : 0
       scan(name, [...at, 'exec', ...field], words.slice(skipped), skipped)
     }
     for (const field of ['command', 'status', 'watch', 'stored'] as const) own([field], exec[field])

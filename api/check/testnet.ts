@@ -19,6 +19,7 @@ import { checkPeers } from './peers.ts'
 import { checkPlatform } from './platform.ts'
 import { checkFamilyFields, checkProtocol } from './protocol.ts'
 import { checkReachable } from './reachable.ts'
+import { checkReleases } from './releases.ts'
 import { checkResolved } from './resolved.ts'
 import { checkScripts } from './scripts.ts'
 import { checkServiceSettings } from './services.ts'
@@ -58,6 +59,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkFamilyFields(testnet),
     ...checkExec(testnet),
     ...checkExecution(testnet),
+    ...checkReleases(testnet),
     ...checkServiceSettings(testnet),
     ...checkForeignFields(testnet),
     ...checkScripts(testnet),

@@ -2,7 +2,8 @@ import { didYouMean } from '../../api/explain.ts'
 import { failpointFields } from '../../api/failpoints.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
-import { typesIn, writtenTraits } from '../faults/table.ts'
+import { writtenTraits } from '../faults/table.ts'
+import { isOverOnceInjected } from '../model/traits.ts'
 import { repetitionName, type TriggerEvent } from '../model/values.ts'
 import { type ChaosExperiment, durationOf, type FaultSpec, MAX_FAULT_NAME } from './schema.ts'
 
@@ -14,13 +15,16 @@ export const timeRules = (fault: FaultSpec, { faults, expect }: ChaosExperiment[
   ...pickRules(fault),
 ]
 
+/** Without a `duration`, such a fault is over when all its targets have it. */
+const changesForGood = (fault: FaultSpec): boolean => isOverOnceInjected(writtenTraits(fault))
+
 function stageRules(fault: FaultSpec, faults: readonly FaultSpec[], expect: string): FaultRule[] {
   const { name, stage = 1, when } = fault
   const later = faults.find(other => (other.stage ?? 1) > stage)
   const awaited = faults.find(other => other.name === when?.after)
   return [
     [
-      later && durationOf(fault) === undefined,
+      later && durationOf(fault) === undefined && !changesForGood(fault),
       '',
       `\`${name}\` lasts until the end of the run, so the stage of \`${later?.name}\` could never begin`,
       'give it a `duration`, or move it to the last stage',
@@ -81,7 +85,7 @@ function afterRules(fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[]
   return [
     [!awaited, 'when.after', `there is no fault \`${after}\``, didYouMean(after, names) ?? 'name another fault'],
     [
-      awaited && durationOf(awaited) === undefined && !typesIn(awaited)[0]?.trigger,
+      awaited && durationOf(awaited) === undefined && !changesForGood(awaited),
       'when.after',
       `\`${after}\` lasts until the end of the run`,
       'give it a `duration`',

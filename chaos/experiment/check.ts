@@ -9,10 +9,11 @@ import { milliseconds } from '../../api/units.ts'
 import { plural, secondsText } from '../../foundation/format.ts'
 import { seededRng } from '../../foundation/random.ts'
 import { compile, servicesNamedBy } from '../faults/compile.ts'
+import { comesAfter } from '../faults/families/releases.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
 import { testnetLinkOf } from '../faults/link.ts'
 import { faultTypeOf } from '../faults/table.ts'
-import { actsOnLinks, type CompiledFault, endOf, lengthOf, staggerOf } from '../model/link-rules.ts'
+import { actsOnLinks, type CompiledFault, endOf, isLasting, lengthOf, staggerOf } from '../model/link-rules.ts'
 import { MAX_FAULT_MS } from '../model/run-length.ts'
 import { matchingNodes, type SelectableNode, servicesOf } from '../model/select.ts'
 import { MAX_RUN_NODES } from '../model/testnet-facts.ts'
@@ -251,9 +252,13 @@ function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
       const { from, to } = plannedSpan(other)
       if (other === fault || node === undefined || to <= time.from || time.to <= from) return []
       const theirs = other.traits
+      const isLater = isLasting(fault) && comesAfter(other, fault, all)
+      // A pod returns to the build of its testnet when a `replace` ends, and not to that of an earlier fault.
+      const isSequence = isLater || (isLasting(fault) && comesAfter(fault, other, all))
+      const replacesForGood = isSequence && isLasting(other) && !fault.fault.when?.halt && !other.fault.when?.halt
       const clashes =
-        (theirs.process === 'replace' && position > index) ||
-        (theirs.process === 'pause' && (from <= time.from || time.to < to)) ||
+        (theirs.process === 'replace' && (position > index || isLater) && !replacesForGood) ||
+        (theirs.process === 'pause' && !isLater && (from <= time.from || time.to < to)) ||
         // What replaces a killed node by itself, as Kubernetes does with a pod, has the build of the testnet.
         (theirs.process === 'kill' && theirs.ends === 'by-itself')
       if (!clashes) return []

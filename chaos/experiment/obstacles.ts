@@ -5,6 +5,7 @@ import { type Ability, can, type Lacks, refusalsOf, refusalText, type SiteRefusa
 import type { Path, RuleViolation } from '../../api/errors.ts'
 import { hasSlots } from '../../api/promises.ts'
 import { plural, span } from '../../foundation/format.ts'
+import { whyNotWithReleases } from '../faults/families/releases.ts'
 import { needsOf } from '../faults/needs.ts'
 import { meetingOf } from '../faults/partition/effect.ts'
 import { faultTypeOf } from '../faults/table.ts'
@@ -42,6 +43,7 @@ export const whyImpossible = (compiled: CompiledFault, run: IntendedRun): string
     ...refusalsOfFault(compiled, run).map(refusalText),
     whyNeverBegins(compiled.fault, run.testnet),
     faultTypeOf(compiled.fault.action).whyNotOnChain?.(compiled, run.testnet),
+    whyNotWithReleases(compiled, run.compiled, run.testnet),
     whyNoPartition(compiled, run.testnet),
     // A script may lift its earlier faults at any time.
     run.isScripted ? undefined : whyCertainlyDown(compiled, run.compiled),

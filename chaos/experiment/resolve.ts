@@ -14,7 +14,7 @@ import { repetitionName, writtenName } from '../model/values.ts'
 import { type ChaosExperiment, durationOf, type FaultSpec, USUAL_HEAL_MS } from './schema.ts'
 
 /** Two samples are the fewest that show a heal. */
-const LEAST_HEAL_MS = 500
+export const LEAST_HEAL_MS = 500
 
 export const healWithinMs = ({ heal }: Pick<ChaosExperiment['spec'], 'heal'>): number =>
   heal.within === undefined ? USUAL_HEAL_MS : milliseconds(heal.within)

@@ -10,7 +10,7 @@ import { canSpare, isSafeWith, votingPower } from '../model/quorum.ts'
 import { stagesOf } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../model/timeline.ts'
-import { actsOnProcesses, endsProcess } from '../model/traits.ts'
+import { actsOnProcesses, endsProcess, isOverOnceInjected } from '../model/traits.ts'
 import { watchedNodes } from '../model/triggers.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
@@ -28,7 +28,8 @@ export function whyBeyondFaultModel(
 ): string | undefined {
   // The network heals between two stages. But a chain may remove a validator that has signed twice for good.
   const gone = new Set<string>()
-  for (const stage of stagesOf(faults)) {
+  // The upgrade of a wiped node is part of its way back.
+  for (const stage of stagesOf(faults.filter(({ fault }) => !fault.isImplied))) {
     const why = whyBeyond(stage, gone, testnet, storage)
     if (why) return why
     for (const { twinNodes, selected } of stage)
@@ -57,7 +58,7 @@ function whyBeyond(
   if (lack) return lack
   if (isLossBehindCut(faults, testnet, storage)) return undefined
   // A node that is down tells no wrong time, and the chain has to go on only once all clocks are right again.
-  for (const isLeftOut of [isLasting, hasWrongClock]) {
+  for (const isLeftOut of [disturbsForGood, hasWrongClock]) {
     const counted = faultyUnder(faults.filter(fault => !isLeftOut(fault)))
     if (!canSpare(counted, testnet)) return whyNotSpared(counted, faults, testnet)
   }
@@ -81,7 +82,7 @@ function whyBeyond(
     if (forgets(compiled) && others.some(other => isNearWipe(other, compiled, testnet)))
       return 'a validator without its data may sign twice, unless the chain moves on and it can catch up'
   }
-  return whyNotStoppedForGood(faults.filter(isLasting), testnet, storage)
+  return whyNotStoppedForGood(faults.filter(disturbsForGood), testnet, storage)
 }
 
 /** Returns why a node of a testnet with snapshots or pruning might not get what it needs to catch up. */
@@ -140,8 +141,12 @@ function makesFaulty(compiled: CompiledFault, testnet: TestnetFacts): boolean {
     traits.loses === 'chain' ||
     traits.loses === 'integrity' ||
     (mayForgetBlocks(testnet) && endsProcess(traits))
-  return isLasting(compiled) || Boolean(forgets || compiled.twinNodes || hasWrongClock(compiled))
+  return disturbsForGood(compiled) || Boolean(forgets || compiled.twinNodes || hasWrongClock(compiled))
 }
+
+/** A node that has got another build for good has to work on. */
+const disturbsForGood = (compiled: CompiledFault): boolean =>
+  isLasting(compiled) && !isOverOnceInjected(compiled.traits)
 
 /** Only the run shows at which node an event comes first. */
 const mayHit = ({ fault, selected }: CompiledFault, { nodes }: TestnetFacts): string[] =>

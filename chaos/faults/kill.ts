@@ -27,6 +27,8 @@ type KillAction = Stagger & {
   readonly how?: 'pod' | undefined
   /** Absent when the node keeps its chain. */
   readonly wipe?: true | undefined
+  /** Present when the wiped node must begin again with this release (testnet/implied-upgrades.ts). */
+  readonly release?: 'previous'
 }
 
 export const killFault: FaultType<typeof schema, KillAction> = {
@@ -56,10 +58,11 @@ export const killFault: FaultType<typeof schema, KillAction> = {
   mayLast: true,
   suitsServices: true,
   onOneProcess: 'kill',
-  traits: ({ staggerMs, how, wipe }) => ({
+  traits: ({ staggerMs, how, wipe, release }) => ({
     tests: wipe ? resyncPromises : restartPromises,
     process: 'kill',
     staggerMs,
+    release,
     // A new pod may have no data.
     ...(how === 'pod' && { loses: Infinity, ends: 'by-itself', needs: ['deletePod'] }),
     ...(wipe && { loses: 'chain', standsAlone: true, searchKind: 'wipe' }),

@@ -3,14 +3,21 @@
 
 import { z } from 'zod'
 import type { OtherBuild } from '../../api/node-action.ts'
+import { releaseName } from '../../api/releases.ts'
+import { isLasting } from '../model/link-rules.ts'
 import { restartPromises } from '../model/traits.ts'
-import { buildFields, haltStory, namesBuild, needsOfBuild, withBuildPrograms } from './families/builds.ts'
+import { buildFields, buildText, haltStory, namesBuild, needsOfBuild, withBuildPrograms } from './families/builds.ts'
 import { processEffect } from './families/process-effect.ts'
 import { holdProcesses, type Stagger, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
 
 const schema = z.strictObject({
   stagger,
+  release: releaseName
+    .optional()
+    .describe(
+      "One of the Testnet's `releases`, in place of `command`, `image` and `args`. Without a `duration` the nodes keep it, also in later stages.",
+    ),
   ...buildFields,
   keep: z
     .boolean()
@@ -22,7 +29,7 @@ const schema = z.strictObject({
 
 export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { readonly kind: 'replace' }> = {
   meaning:
-    'Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.',
+    'Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `release`, `command`, `image` or `args`.',
   page: {
     title: 'rolling upgrade or downgrade',
     finds:
@@ -46,16 +53,23 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
     process: 'replace',
     needs: keep ? [...needsOfBuild(build), 'keepBuild'] : needsOfBuild(build),
     clientArguments: build.args,
+    release: build.release,
     staggerMs,
     ...(keep && { ends: 'never' }),
-    ...(when?.height !== undefined && { halt: { height: when.height } }),
+    ...(when?.height !== undefined && !build.release && { halt: { height: when.height } }),
   }),
   rules: (build, { duration }) => [
     [
-      !namesBuild(build),
+      !namesBuild(build) && !build.release,
       'replace',
       'does not name the other build',
-      'write `command: ./build/node`, or `image: NAME` for containers',
+      'write `release: next`, `command: ./build/node`, or `image: NAME` for containers',
+    ],
+    [
+      build.release && (namesBuild(build) || build.keep !== undefined),
+      'replace.release',
+      'cannot be combined with `command`, `image`, `args` or `keep`',
+      'write the build into `spec.releases` of the Testnet',
     ],
     [
       build.keep && duration,
@@ -67,16 +81,19 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
   withPrograms: withBuildPrograms,
   act: (compiled, run) => {
     const { action } = compiled.fault
+    // The previous release may be unable to start on the data of the next one, so the end of the run does not undo that change.
+    const keep = action.keep || (action.release !== undefined && isLasting(compiled))
     return holdProcesses(compiled, run, {
-      inject: (node, until) => run.processes.replace(node, until, action),
-      prolong: action.keep ? undefined : (node, until) => run.processes.extendBuild(node, until),
+      inject: (node, until) => run.processes.replace(node, until, { ...action, keep }),
+      prolong: keep ? undefined : (node, until) => run.processes.extendBuild(node, until),
       lift: async node => (action.keep ? undefined : await run.processes.restore(node)),
     })
   },
   effect: (history, window) => {
     const effect = processEffect(history, window)
-    const story = haltStory(history, window)
-    return effect.holds && story ? { ...effect, text: `${effect.text}: ${story}` } : effect
+    const { action } = window.compiled.fault
+    const detail = action.release ? `they got ${buildText(action)}` : haltStory(history, window)
+    return effect.holds && detail ? { ...effect, text: `${effect.text}: ${detail}` } : effect
   },
   search: { extras: ['stagger'] },
 }

@@ -6,6 +6,7 @@ import type { TimeSpan } from '../model/connectivity.ts'
 import { MAX_LAG_BLOCKS } from '../model/convergence.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
+import type { FaultTraits } from '../model/traits.ts'
 import { ENDING_MS, POLL_MS, SPELL_MS } from './constants.ts'
 
 /** The time in which a node waited for its next release. `to` is Infinity while nothing has ended it. */
@@ -39,13 +40,13 @@ export function haltsOf(record: RunRecord, faults: readonly CompiledFault[]): Ha
     const near = answered.findIndex(({ status }) => status.head.height >= height - unseenBlocks(record.testnet))
     return near === 0 ? 0 : (answered[near]?.at ?? Infinity) - SPELL_MS
   })
-  return [...Map.groupBy(answered, ({ node }) => node)].flatMap(([node, answers]) => {
-    const swaps = swapsOf(record, faults, node)
-    const signs = signsOf(record, node, answers).filter(({ at }) => swaps.every(it => at <= it.from || at > it.to))
+  const byNode = Map.groupBy(answered, ({ node }) => node)
+  const climbs = record.testnet.nodes.flatMap(({ name }) => climbsOf(record, faults, name, byNode.get(name) ?? []))
+  return climbs.flatMap(({ node, answers, swaps, signs }) => {
     const halts: Halt[] = []
     for (const [index, height] of heights.entries()) {
       const since = Math.max(farUntil[index]!, halts.at(-1)?.to ?? 0)
-      const sign = signs.find(each => each.at >= since && showsHalt(each, answers, height, record.testnet))
+      const sign = signs.find(each => each.at >= since && showsHalt(each, { answers, swaps }, height, record.testnet))
       if (!sign) continue
       // A release that ends gives no answers while it shuts down.
       const last = answers.findLast(({ at }) => at <= sign.at)
@@ -85,6 +86,34 @@ interface Sign {
   readonly isClean?: boolean
 }
 
+/** One way of a node up the chain, on which it can halt once at each height. */
+interface Climb {
+  readonly node: string
+  readonly answers: readonly SampledStatus[]
+  readonly swaps: readonly (TimeSpan & { readonly fault: string })[]
+  readonly signs: readonly Sign[]
+}
+
+/** Divides the record of a node at each wipe after which it begins again with the previous release. */
+function climbsOf(
+  record: RunRecord,
+  faults: readonly CompiledFault[],
+  node: string,
+  all: readonly SampledStatus[],
+): Climb[] {
+  const wipes = hitsOf(record, faults, node, ({ loses, release }) => loses === 'chain' && release === 'previous')
+  const allSwaps = hitsOf(record, faults, node, ({ process }) => process === 'replace')
+  return [{ from: -Infinity, to: -Infinity }, ...wipes].map((wipe, index) => {
+    const end = wipes[index]?.from ?? Infinity
+    const answers = all.filter(({ at }) => wipe.to < at && at <= end)
+    const swaps = allSwaps.filter(({ from }) => wipe.from < from && from <= end)
+    // What another build says is no halt.
+    const isOwn = ({ at }: Sign): boolean =>
+      wipe.from < at && at <= end && swaps.every(({ from, to }) => at <= from || at > to)
+    return { node, answers, swaps, signs: signsOf(record, node, answers).filter(isOwn) }
+  })
+}
+
 /** Returns the problems that the node reported, its panics, and the ends that it made itself, in order. */
 function signsOf({ events, exits = [] }: RunRecord, node: string, answers: readonly SampledStatus[]): Sign[] {
   const signs: Sign[] = [
@@ -99,21 +128,34 @@ function signsOf({ events, exits = [] }: RunRecord, node: string, answers: reado
   return signs.sort((a, b) => a.at - b.at)
 }
 
-/** Returns the times in which a fault had given the node another build, in order. What that build says is no halt. */
-const swapsOf = ({ windows }: RunRecord, faults: readonly CompiledFault[], node: string) =>
+/** Returns the times in which the node had a fault with such traits, in order. */
+const hitsOf = (
+  { windows }: RunRecord,
+  faults: readonly CompiledFault[],
+  node: string,
+  counts: (traits: FaultTraits) => boolean,
+) =>
   windows
-    .filter(window => faults.some(({ fault, traits }) => fault.name === window.fault && traits.process === 'replace'))
+    .filter(window => faults.some(({ fault, traits }) => fault.name === window.fault && counts(traits)))
     .flatMap(({ fault, hits = [] }) =>
       hits.flatMap(hit => (hit.node === node ? { fault, from: hit.at, to: hit.until ?? Infinity } : [])),
     )
     .sort((a, b) => a.from - b.from)
 
 /** Whether the sign has the words of a halt and its height, or is a clean end with one of the last two blocks. */
-function showsHalt(sign: Sign, answers: readonly SampledStatus[], height: number, testnet: TestnetFacts): boolean {
+function showsHalt(
+  sign: Sign,
+  { answers, swaps }: Pick<Climb, 'answers' | 'swaps'>,
+  height: number,
+  testnet: TestnetFacts,
+): boolean {
   const { haltMessage = '\\b(halt|upgrade)' } = testnet
   const isNamed = new RegExp(haltMessage, 'i').test(sign.words) && sign.words.split(/\W+/).includes(String(height))
   if (!isNamed && !sign.isClean) return false
-  const head = (answers.findLast(({ at }) => at <= sign.at) ?? answers[0]!).status.head.height
+  // A node that syncs may reach the halt before its first answer.
+  const swappedAt = swaps.find(({ from }) => from >= sign.at)?.from ?? Infinity
+  const nearest = answers.findLast(({ at }) => at <= sign.at) ?? answers.find(({ at }) => at < swappedAt)
+  const head = nearest?.status.head.height ?? 0
   if (head > highestHaltedHead(height, testnet)) return false
   if (isNamed || head >= height - 1) return true
   // It may have ended before a sample showed its last block. The data with which its next process starts then decides.

@@ -1,6 +1,7 @@
 // Selects the nodes that a fault is aimed at.
 
 import type { Criteria } from '../../api/criteria.ts'
+import type { ReleaseName } from '../../api/releases.ts'
 import { roleWords } from '../../api/roles.ts'
 import { shareOf } from '../../api/shares.ts'
 import { type Rng, sampleInOrder } from '../../foundation/random.ts'
@@ -13,6 +14,8 @@ export interface NamedProcess {
 
 /** The properties of a node that a selection can use. */
 export interface SelectableNode {
+  /** The release that it starts with, where its group names one. */
+  readonly release?: ReleaseName | undefined
   readonly name: string
   readonly group: string
   readonly role: string

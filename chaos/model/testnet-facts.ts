@@ -5,6 +5,7 @@ import { lacksSchema } from '../../api/abilities.ts'
 import { calendarEntrySchema, MAX_CALENDAR_ENTRIES } from '../../api/calendar.ts'
 import { joinTimeSchema } from '../../api/join-time.ts'
 import { promiseFields } from '../../api/promises.ts'
+import { releaseFactsSchema, releaseName } from '../../api/releases.ts'
 import { MAX_COMPOSE_SERVICES } from '../../api/selection.ts'
 import { loadFactsSchema } from './load.ts'
 import { millis, recordedName as node, text } from './record-fields.ts'
@@ -51,6 +52,8 @@ const runNodeSchema = z.object({
     .optional(),
   /** Present for nodes that join later; they may have joined before the run. */
   joins: joinTimeSchema.optional(),
+  /** The release that it has when the run begins; `previous` when absent. */
+  release: releaseName.optional(),
   /** The node with the same validator key. It is not among `nodes`, so it is neither sampled nor judged. */
   twin: z
     .object({ name: node, peerId: text, host: text, peers: z.array(node).max(MAX_RUN_NODES).optional() })
@@ -87,6 +90,8 @@ export const testnetFactsSchema = z.object({
     .optional(),
   /** Present when the sidecars can propose an upgrade, and vote on it. */
   takesProposals: z.literal(true).optional(),
+  /** What `spec.releases` promises; absent without that field. */
+  releases: releaseFactsSchema.optional(),
   /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
   latencyMs: millis.optional(),
   /** The nodes and services of other testnets that it uses. `by`: the service that does; absent where the chain depends on it. */
@@ -109,4 +114,4 @@ export type TestnetFacts = z.infer<typeof testnetFactsSchema>
 
 /** The properties of a testnet that the length of a run depends on. */
 export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
-  Partial<Pick<TestnetFacts, 'blocks' | 'finality' | 'calendar'>>
+  Partial<Pick<TestnetFacts, 'blocks' | 'finality' | 'calendar' | 'releases'>>

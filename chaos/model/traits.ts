@@ -4,6 +4,7 @@
 import type { Ability } from '../../api/abilities.ts'
 import type { Link } from '../../api/link.ts'
 import { openLink, whyKernelOnly } from '../../api/link.ts'
+import type { ReleaseName } from '../../api/releases.ts'
 import type { SearchKind } from '../../api/search.ts'
 import type { FindingId } from '../../api/verdict.ts'
 import type { ProcessAim } from './process-names.ts'
@@ -64,6 +65,8 @@ export interface FaultTraits {
    * by themselves, and have that long for it.
    */
   readonly halt?: { readonly height?: number; readonly backWithinMs?: number }
+  /** The one of `spec.releases` with which its targets start next. */
+  readonly release?: ReleaseName | undefined
   /** Its targets get these in place of the arguments that the testnet's file gives their client. */
   readonly clientArguments?: readonly string[] | undefined
   /**
@@ -112,6 +115,9 @@ export const keepsNodesDown = (traits: FaultTraits): boolean => stopsNodes(trait
 
 /** True when its targets have no process until it ends. */
 export const keepsNodesDead = (traits: FaultTraits): boolean => keepsNodesDown(traits) && endsProcess(traits)
+
+/** True when the chain has to work on under it. Without a duration, other faults can then follow once all its targets have it. */
+export const isOverOnceInjected = ({ process, ends }: FaultTraits): boolean => process === 'replace' || ends === 'never'
 
 /** True when it acts only for a moment, so that its duration may be too short for samples. */
 export const isMomentary = (traits: FaultTraits): boolean =>

@@ -52,6 +52,8 @@ export interface ExperimentFault<Action = ActionValues> {
   readonly durationMs: number | null
   /** Present when it hits this other testnet of the run. Its action then does nothing here. */
   readonly elsewhere?: string
+  /** Present when the file does not have it, and Trellis adds it because the testnet needs it. */
+  readonly isImplied?: true
   readonly select: Select
   readonly action: Action
 }
@@ -95,7 +97,7 @@ export const repetitionName = (name: string, number: number): string => `${name}
 /** Returns the name that the fault has in the file, which its repetitions share. */
 export const writtenName = ({ name, repetition }: ExperimentFault): string => repetition?.of ?? name
 
-/** False for the second and later repetitions. The others correspond to `spec.faults`, in its order. */
+/** False for the second and later repetitions. The others correspond to `spec.faults`, in its order, and implied ones follow. */
 export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition?.number ?? 1) === 1
 
 /** The most faults of a run, with their repetitions. Each has a window in the record. */

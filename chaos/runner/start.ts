@@ -6,10 +6,10 @@ import { faultTypeOf } from '../faults/table.ts'
 import { commandRunOf } from '../history/command-runs.ts'
 import { heightAt } from '../history/rounds.ts'
 import type { FaultStart, RecordedEvent } from '../journal/record.ts'
-import type { CompiledFault } from '../model/link-rules.ts'
+import { type CompiledFault, isLasting } from '../model/link-rules.ts'
 import { longestWaitMs, usualWaitMs } from '../model/run-length.ts'
 import { heaviestNodes, matchingNodes } from '../model/select.ts'
-import { isMomentary } from '../model/traits.ts'
+import { isMomentary, isOverOnceInjected } from '../model/traits.ts'
 import { eventTypes, holdsNode, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
 import { type ExperimentFault, isFailpoint, type Trigger } from '../model/values.ts'
 import type { Failpoint } from './failpoint.ts'
@@ -52,7 +52,9 @@ export async function waitForStart(
     const step = when.after && commandRunOf(record, when.after.fault)
     if (step && step.exitCode !== 0) return giveUp(`the step ${step.name} failed`)
     // A fault that is never undone is over when all its targets have it.
-    const isPermanent = session.compiled.some(each => each.fault.name === before?.fault && each.traits.ends === 'never')
+    const isPermanent = session.compiled.some(
+      each => each.fault.name === before?.fault && isLasting(each) && isOverOnceInjected(each.traits),
+    )
     const overAt = isPermanent ? before?.injectedAt : before?.liftedAt
     if (when.after && !overAt) return false
     // From the start of the lifting, because the first nodes are back before the last.

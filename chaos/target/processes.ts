@@ -2,6 +2,7 @@
 // it. Their supervisor gets only the changes, one at a time for each node.
 
 import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from '../../api/node-action.ts'
+import type { ReleaseName } from '../../api/releases.ts'
 import type { ActOnNodes } from './target.ts'
 
 interface Holds {
@@ -30,12 +31,12 @@ export class Processes {
     })
   }
 
-  /** Lifts the kill with this end. */
-  revive(node: string, until: number): Promise<void> {
+  /** Lifts the kill with this end. With a `release`, the node starts with that one and keeps it. */
+  revive(node: string, until: number, release?: ReleaseName): Promise<void> {
     return this.#next(node, async ({ kills, pauses }) => {
       remove(kills, until)
       if (kills.length > 0) return
-      await this.#act(node, 'revive')
+      await (release ? this.#act(node, 'restart', { build: { release, keep: true } }) : this.#act(node, 'revive'))
       if (pauses.length > 0) await this.#act(node, 'pause', { until: Math.max(...pauses) })
     })
   }
@@ -80,8 +81,8 @@ export class Processes {
   }
 
   /** As `restart`, with another build until it is restored. */
-  replace(node: string, until: number, { command, image, args, keep }: OtherBuild): Promise<ProcessAct> {
-    return this.#startAgain(node, { build: { command, image, args, keep }, until })
+  replace(node: string, until: number, { release, command, image, args, keep }: OtherBuild): Promise<ProcessAct> {
+    return this.#startAgain(node, { build: { release, command, image, args, keep }, until })
   }
 
   /** Moves the end of the node's other build. */

@@ -303,7 +303,7 @@ export class SupervisedContainer implements SupervisedHandle {
   }
 
   #report(change: Partial<ProcessStatus>): void {
-    this.#status = { ...this.#status, ...change }
+    this.#status = { ...this.#status, ...change, build: this.#builds.other ?? this.#builds.kept }
     if (this.#phase === 'wanted') this.#reports.status(this.#status, this.#logStart)
   }
 }

@@ -1,6 +1,7 @@
 // The settings for which nodes must be restarted. Everything else a running network takes over without a restart, or never:
 // genesis, roster and bootstrap peers change when a group is scaled, and scaling must not restart nodes.
 
+import { startingClient } from '../../api/releases.ts'
 import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
 import { scriptsOf } from '../../testnet/container-layout.ts'
 import type { ProcessGroup } from '../../testnet/services.ts'
@@ -24,10 +25,12 @@ export function groupRevision(spec: Testnet['spec'], group: ProcessGroup): strin
   return scripts.length > 0 ? digest({ settings, scripts }) : settings
 }
 
-function settingsRevision({ chain, network, defaults, load, groups }: Testnet['spec'], group: ProcessGroup): string {
+function settingsRevision(spec: Testnet['spec'], group: ProcessGroup): string {
+  const { chain, network, defaults, load, groups } = spec
   // A service also has the ports of the clients that it uses.
   if (group.service)
     return digest({ service: group.service, ports: groups.map(({ client }) => client?.exec?.ports ?? {}) })
+  const client = startingClient(spec, group)
   const hasNat = groups.some(({ reachable }) => reachable === false)
   // Nodes read links again while they run. The region of a node follows from the names of the regions.
   const { links: _, regions, ...rest } = network
@@ -40,7 +43,7 @@ function settingsRevision({ chain, network, defaults, load, groups }: Testnet['s
     ...(group.identities && { identities: group.identities }),
     ...(hasNat && { reachable: group.reachable ?? true }),
     ...(groups.some(({ peers }) => peers) && { peers: groups.map(({ name, peers }) => [name, peers ?? []]) }),
-    ...(group.client && { client: group.client }),
+    ...(client && { client }),
   })
 }
 

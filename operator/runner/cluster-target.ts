@@ -27,6 +27,7 @@ import { reasonOf } from '../../chaos/target/reason.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { lacksOf } from '../../testnet/abilities.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
+import { groupImage } from '../../testnet/images.ts'
 import { processesIn } from '../../testnet/services.ts'
 import { longestStartMs, longestStopMs } from '../../testnet/start-timeout.ts'
 import { walletsOf } from '../../testnet/wallets.ts'
@@ -182,6 +183,12 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     stop: options.stop,
     endsBy,
     commandWith: otherCommands(given, secrets, namespace),
+    imageIn: (node, release) => {
+      const { spec } = given.testnet
+      const own = given.expanded.nodes.find(({ name }) => name === node)
+      const group = spec.groups.find(({ name }) => name === own?.group)
+      return group && groupImage(spec, { ...group, release })
+    },
     signal,
     deletePod: async node => {
       const pod = pods.of(node)

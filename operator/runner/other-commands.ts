@@ -1,6 +1,7 @@
-// The commands that `replace.args` gives the clients in pods: those that they would have if the Testnet named these arguments.
+// The commands that another build gives the clients in pods: those that they would have if the Testnet named that build.
+import type { OtherBuild } from '../../api/node-action.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import { withClientArguments } from '../../testnet/client-arguments.ts'
+import { withBuild } from '../../testnet/client-arguments.ts'
 import { launchedLayer } from '../../testnet/client-launch.ts'
 import { expand } from '../../testnet/expand.ts'
 import { containerConfigs } from '../../testnet/pod-configs.ts'
@@ -8,21 +9,23 @@ import { nodeHost } from '../build/names.ts'
 import { specInPods } from '../build/other-testnets.ts'
 import type { RunInput, Secrets } from './stored.ts'
 
-/** Returns the function that derives the whole command of a node from the arguments of a fault. */
+/** Returns the function that derives the whole command of a node from the release or the arguments of a fault. */
 export function otherCommands(
   { testnet, expanded: { name, genesis }, direct }: Pick<RunInput, 'testnet' | 'expanded' | 'direct'>,
   { adminToken, used = [] }: Secrets,
   namespace: string,
 ) {
-  function configsWith(args: readonly string[]) {
-    const spec = specInPods(withClientArguments(testnet, args), { used })
+  function configsWith(build: OtherBuild) {
+    const spec = specInPods(withBuild(testnet, build), { used })
     const expanded = expand({ ...testnet, spec }, genesis)
     return containerConfigs({ expanded, adminToken, direct }, node => nodeHost(name, node, namespace))
   }
-  // By the list of a fault, which is the same for all its targets.
-  const known = new WeakMap<readonly string[], ReturnType<typeof configsWith>>()
-  return (node: string, args: readonly string[]): readonly string[] => {
-    const config = known.getOrInsertComputed(args, configsWith).find(each => each.name === node)
+  // By the build of a fault, which is the same for all its targets.
+  const known = new Map<string, ReturnType<typeof configsWith>>()
+  return (node: string, build: OtherBuild): readonly string[] => {
+    const config = known
+      .getOrInsertComputed(JSON.stringify(build), () => configsWith(build))
+      .find(each => each.name === node)
     const { client }: Partial<SidecarConfig> = launchedLayer({ ...config })
     if (!client) throw new Error('a built-in node takes no arguments: remove `args`')
     return client.command

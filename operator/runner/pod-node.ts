@@ -2,6 +2,7 @@
 // An action that needs a new container is done only when Kubernetes has started it, so that time is part of no fault and no heal.
 
 import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from '../../api/node-action.ts'
+import type { ReleaseName } from '../../api/releases.ts'
 import type { TargetNode } from '../../chaos/target/node.ts'
 import { NodeRefused } from '../../chaos/target/node-client.ts'
 import { span } from '../../foundation/format.ts'
@@ -29,8 +30,10 @@ export interface PodNodeOptions {
   readonly deletePod: (node: string) => Promise<void>
   /** Returns the function that gives the node's pod this image, or its own with null; undefined when it has that image. */
   readonly imageChange: (node: string, image: string | null) => (() => Promise<void>) | undefined
-  /** Returns the whole command of the node's client with these arguments. */
-  readonly commandWith: (node: string, args: readonly string[]) => readonly string[]
+  /** Returns the whole command of the node's client in this release, or with these arguments. */
+  readonly commandWith: (node: string, build: OtherBuild) => readonly string[]
+  /** Returns the image of the node in this release. */
+  readonly imageIn: (node: string, release: ReleaseName) => string | undefined
   /** The absolute end of the run, milliseconds since the epoch. */
   readonly endsBy: number
   /** When it aborts, nothing waits for Kubernetes any more. */
@@ -42,7 +45,7 @@ export interface PodNodeOptions {
 /** Returns a node whose pod the operator has made. */
 export function podNode(
   node: string,
-  { supervisors, history, deletePod, imageChange, commandWith, endsBy, stop, signal }: PodNodeOptions,
+  { supervisors, history, deletePod, imageChange, commandWith, imageIn, endsBy, stop, signal }: PodNodeOptions,
 ): PodNode {
   /** Waits for a container that the experiment has requested, and for its supervisor. */
   async function untilStarted(): Promise<void> {
@@ -73,11 +76,16 @@ export function podNode(
     return wiped || { pid: last?.pid ?? null }
   }
 
-  async function replace({ image, args }: OtherBuild): Promise<ProcessAct> {
-    if (!image && !args) throw new Error('in a cluster, another build needs `image` or `args`')
-    const [command, ...words] = args ? commandWith(node, args) : []
+  async function replace({
+    release,
+    args,
+    image = release && imageIn(node, release),
+  }: OtherBuild): Promise<ProcessAct> {
+    const changesCommand = Boolean(release ?? args)
+    if (!image && !changesCommand) throw new Error('in a cluster, another build needs `image` or `args`')
+    const [command, ...words] = changesCommand ? commandWith(node, { release, args }) : []
     // Like an image, the arguments may last until the end of the run, because nobody knows how long a container needs to start.
-    const terms = args && { build: { command, args: words }, until: endsBy }
+    const terms = changesCommand ? { build: { command, args: words }, until: endsBy } : undefined
     await untilStarted()
     const swapped = image ? await swap(image, terms) : undefined
     return swapped ?? (terms ? await supervisors.act(node, 'restart', signal, terms) : noProcess)

@@ -1605,6 +1605,10 @@ export interface TestnetDocument {
             }
           }
       /**
+       * Which of `spec.releases` the nodes start with. With `joins`, `next` makes a new node sync the old history with the new release. Default: `previous`.
+       */
+      release?: 'previous' | 'next'
+      /**
        * Region of the node, one of `spec.network.regions`. Default: the nodes of a group are spread evenly over all regions. At most 63 characters.
        */
       region?: string
@@ -1780,6 +1784,47 @@ export interface TestnetDocument {
         network?: SpecGroupsNetwork
       }[]
     }[]
+    /**
+     * The previous and the next release of the client, and how a network may change from one to the other. The faults `replace` and `upgrade` then need no paths (docs/guides/upgrades.md).
+     */
+    releases?: {
+      /**
+       * The release with which the nodes start. Default: the groups' `client`.
+       */
+      previous?: SpecReleasesPrevious
+      /**
+       * The release that faults upgrade them to. Default: the groups' `client`.
+       */
+      next?: SpecReleasesPrevious
+      /**
+       * Whether nodes of both releases can run in one network, and the next one can sync all blocks of the previous one. With `false`, all nodes change at one height, which `halt` names.
+       */
+      sideBySide: boolean
+      /**
+       * Whether the previous release can start again on the data of the next one. Needs `sideBySide: true`. Default: `false`.
+       */
+      downgrade?: boolean
+      /**
+       * Where the previous release halts, as exactly one of these fields. Required with `sideBySide: false`.
+       */
+      halt?: {
+        /**
+         * The previous release always halts at this height. An experiment without an `upgrade` therefore gets one as its first stage. From 1 to 1000000000.
+         */
+        height?: number
+        /**
+         * On a Cosmos SDK chain: the name of the software upgrade that an `upgrade` proposes and votes for. For example `v2`. At most 63 characters.
+         */
+        plan?: string
+        /**
+         * A command that makes the chain halt at `{height}`. An `upgrade` runs it once, in a running validator. The halt must become part of the chain, so that a node which syncs later halts there too. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        command?: string[]
+      }
+    }
     /**
      * Programs that run beside the chain and use its nodes, such as indexers. Faults can hit them, and the verdict has a finding for each (docs/guides/services.md). At most 16 items.
      *
@@ -2602,6 +2647,27 @@ interface SpecGroupsNetwork {
   gossipsub?: SpecNetworkGossipsub
 }
 
+interface SpecReleasesPrevious {
+  /**
+   * Its program, in place of `client.command`: a name in PATH, or a path relative to this file. At most 4096 characters.
+   */
+  command?: string
+  /**
+   * Its version, in place of `client.version`, for the presets that have one. Not with `command`. At most 64 characters.
+   */
+  version?: string
+  /**
+   * Its container image, in place of `client.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+   */
+  image?: string
+  /**
+   * Its further arguments, which follow `client.args`. At most 32 items.
+   *
+   * @maxItems 32
+   */
+  args?: string[]
+}
+
 interface SpecServicesCompareService {
   /**
    * The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
@@ -3183,13 +3249,17 @@ export interface ExperimentDocument {
         timelyBlocks?: string
       }
       /**
-       * Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
+       * Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `release`, `command`, `image` or `args`.
        */
       replace?: {
         /**
          * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
          */
         stagger?: string
+        /**
+         * One of the Testnet's `releases`, in place of `command`, `image` and `args`. Without a `duration` the nodes keep it, also in later stages.
+         */
+        release?: 'previous' | 'next'
         /**
          * For nodes that are processes: the other binary, a name in PATH or a path relative to this file. At most 4096 characters.
          */
@@ -3210,7 +3280,7 @@ export interface ExperimentDocument {
         keep?: boolean
       }
       /**
-       * Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/guides/upgrades.md). Without `command`, `image` and `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`.
+       * Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/guides/upgrades.md). `upgrade: {}` takes the release and the halt from `spec.releases` of the Testnet. With a `height` or a `plan` but no `command`, `image` or `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`.
        */
       upgrade?: {
         /**

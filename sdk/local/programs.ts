@@ -3,6 +3,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { isReleased } from '../../api/protocols.ts'
+import { releaseName, withRelease } from '../../api/releases.ts'
 import { isService } from '../../api/roles.ts'
 import { isAmongScripts, SCRIPT_NAME } from '../../api/scripts.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
@@ -116,11 +117,12 @@ export async function buildProgram(name: string, module: GoModule, log: (line: s
   throw new UsageError(found.missing, `${found.fix}; or build it yourself, and write its path into \`client.command\``)
 }
 
-/** Builds the releases that groups name in `client.version`, unless this machine has them. @throws UsageError */
+/** Builds the releases that a `version` of the Testnet names, unless this machine has them. @throws UsageError */
 export async function buildReleases(testnet: Testnet, log: (line: string) => void): Promise<void> {
-  for (const group of testnet.spec.groups) {
-    const version = group.client?.version
-    const program = version && clientOf(testnet, group)?.client.program
+  for (const group of releaseName.options.flatMap(release => withRelease(testnet.spec, release).groups)) {
+    const { client, settings } = clientOf(testnet, group) ?? {}
+    const version = settings?.version
+    const program = client?.program
     if (version && isReleased(program) && !builtProgram(program, version))
       await buildProgram(program, releaseOf(program, version), log)
   }
@@ -132,7 +134,9 @@ export const programsOf = (
   file: string,
   env: NodeJS.ProcessEnv,
 ): Pick<ProvisionOptions, 'program' | 'clientCommand'> => {
-  const find = (program: string, place: string): string => {
+  const find = (program: string, owner: string): string => {
+    const release = releaseName.options.find(name => spec.releases?.[name]?.command === program)
+    const place = release ? `spec.releases.${release}` : owner
     if (program.includes('/')) {
       const path = resolve(dirname(file), program)
       const why = whyNoProgram(path)

@@ -77,6 +77,7 @@ async function startContainer(folder: string, { script = main, more = {} } = {})
       deletePod: unused,
       imageChange: unused,
       commandWith: unused,
+      imageIn: unused,
       endsBy: farAhead(),
       stop: signal,
     }),

@@ -21,7 +21,8 @@ const read = (file: string) => parse(readFileSync(file, 'utf8'))
 const testnets = examplesOf('Testnet').map(file => ({ file, testnet: read(file) }))
 const experiments = examplesOf('ChaosExperiment')
   .map(file => ({ file, experiment: read(file) }))
-  .filter(({ experiment }) => !experiment.spec.variations)
+  // Only clients have releases, so test/clients/releases.test.ts runs those experiments.
+  .filter(({ experiment }) => !experiment.spec.variations && !experiment.spec.testnet.endsWith('releases'))
 
 /** These have settings of their own stack, or are its only run with lossy links or with a snapshot. */
 const keepingTheirStack = ['weights', 'random-mesh', 'ordinary-lines', 'snapshot-join']
@@ -96,5 +97,7 @@ test.for(testnets.filter(({ testnet }) => !hasExperiment(testnet.metadata.name))
 
 test('the README of the library lists its experiments', () => {
   const listed = readFileSync('examples/chaos/README.md', 'utf8').matchAll(/^\| \[[\w-]+\]\((.+?)\)/gm)
-  expect(Array.from(listed, ([, file]) => `examples/chaos/${file}`)).toEqual(globSync('examples/chaos/*.yaml').sort())
+  expect(Array.from(listed, ([, file]) => `examples/chaos/${file}`).sort()).toEqual(
+    globSync('examples/chaos/*.yaml').sort(),
+  )
 })

@@ -71,7 +71,8 @@ export function haltStory(history: RunHistory, { compiled, record, from }: Windo
   return `${listed(halted)} halted at height ${heights}, and ${then}${others.length > 0 ? `; ${listed(others)} had not halted` : ''}`
 }
 
-function buildText({ command, image, args }: OtherBuild): string {
+export function buildText({ release, command, image, args }: OtherBuild): string {
+  if (release) return `the ${release} release`
   const program = [command, image].filter(Boolean).join(' or ')
   return [program, args && `the arguments [${args.join(' ')}]`].filter(Boolean).join(' and ')
 }

@@ -79,7 +79,10 @@ export function holdDown(
       return kills ? processes.kill(node, until, options) : processes.pause(node, until)
     },
     prolong: keepsNodesDown(compiled.traits) ? prolong : undefined,
-    lift: node => processes[kills ? 'revive' : 'resume'](node, ends.get(node) ?? 0),
+    lift: node => {
+      const end = ends.get(node) ?? 0
+      return kills ? processes.revive(node, end, compiled.traits.release) : processes.resume(node, end)
+    },
   })
 }
 

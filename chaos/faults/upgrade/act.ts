@@ -9,7 +9,7 @@ import { endOf } from '../../model/link-rules.ts'
 import { holdProcesses } from '../families/processes.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import type { UpgradeAction } from './action.ts'
-import { haltWithinMs } from './action.ts'
+import { haltWithinMs, scheduleOf } from './action.ts'
 import { noteAppliedPlan, passProposal } from './proposal.ts'
 
 type Upgrade = CompiledFault<UpgradeAction>
@@ -19,17 +19,30 @@ export async function beginUpgrade(compiled: Upgrade, net: LiveTestnet): Promise
   const { name, action, when } = compiled.fault
   const start = net.findStart(name)!
   const deadline = deadlineOf(compiled, net, start)
-  if (action.plan !== undefined) {
-    const passing = passProposal(net, { ...action, plan: action.plan }, start, deadline)
-    const failure = await net.showWait(`the vote on the plan ${action.plan}`, deadline, passing)
+  const { height, plan } = scheduleOf(action, net.testnet)
+  const first = action.release ? firstToBegin(net) : undefined
+  if (first !== undefined && first !== name) {
+    await net.sampler.until(() => net.findStart(first)?.upgrade ?? net.findStart(first)?.failure, deadline, net.signal)
+  } else if (plan !== undefined) {
+    const passing = passProposal(net, { ...action, plan }, start, deadline)
+    const failure = await net.showWait(`the vote on the plan ${plan}`, deadline, passing)
     if (failure !== undefined) return failure
   }
-  const before = net.findStart(when?.after?.fault)?.upgrade
-  const upgrade =
-    start.upgrade ?? (action.height && action.height !== before?.height ? { height: action.height } : before!)
+  const before = net.findStart(first ?? when?.after?.fault)?.upgrade
+  const upgrade = start.upgrade ?? (height && height !== before?.height ? { height } : before)
+  if (!upgrade) return `${first} has not scheduled the halt`
   net.reportStart(name, { upgrade })
   const halting = whyNoHalt(compiled, net, compiled.targets)
   return await net.showWait(`the halt at height ${upgrade.height}, to begin ${name}`, deadline, halting)
+}
+
+/** Returns the name of the upgrade that schedules the halt for all that take it from the Testnet. */
+function firstToBegin(net: LiveTestnet): string | undefined {
+  const begun = net.compiled.flatMap(({ fault, traits }) => {
+    const cause = traits.halt && traits.release && net.findStart(fault.name)?.cause
+    return cause ? { name: fault.name, at: cause.at + (fault.when?.delayMs ?? 0) } : []
+  })
+  return begun.toSorted((a, b) => a.at - b.at)[0]?.name
 }
 
 export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {

@@ -2,6 +2,7 @@
 
 import type { ProposalVote } from '../../../api/governance.ts'
 import type { OtherBuild } from '../../../api/node-action.ts'
+import type { ReleaseFacts } from '../../../api/releases.ts'
 import { LATE_HEIGHT_FACTOR, MAX_FAULT_MS, usualWaitMs } from '../../model/run-length.ts'
 import type { Pace } from '../../model/testnet-facts.ts'
 
@@ -15,8 +16,16 @@ export interface UpgradeAction extends OtherBuild {
   readonly backWithinMs?: number
 }
 
+/** Returns what sets the height of the halt: the fault's own fields, or those of the Testnet. */
+export const scheduleOf = (
+  action: UpgradeAction,
+  { releases }: Pick<Pace, 'releases'>,
+): NonNullable<ReleaseFacts['halt']> =>
+  action.release ? (releases?.halt ?? {}) : { height: action.height, plan: action.plan }
+
 /** Returns how long an upgrade waits for its vote and its halts. Other faults may delay both by `faultsMs`. */
-export function haltWithinMs({ height = 0, withinMs }: UpgradeAction, pace: Pace, faultsMs: number): number {
+export function haltWithinMs(action: UpgradeAction, pace: Pace, faultsMs: number): number {
+  const { height = 0 } = scheduleOf(action, pace)
   const usualMs = LATE_HEIGHT_FACTOR * (height * pace.blockIntervalMs + usualWaitMs(pace)) + faultsMs
-  return withinMs ?? Math.min(MAX_FAULT_MS, usualMs)
+  return action.withinMs ?? Math.min(MAX_FAULT_MS, usualMs)
 }

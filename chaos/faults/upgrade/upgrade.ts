@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { planName, proposalVote } from '../../../api/governance.ts'
+import { haltHeight } from '../../../api/releases.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
@@ -10,16 +11,13 @@ import { buildFields, namesBuild, needsOfBuild, withBuildPrograms } from '../fam
 import type { FaultType } from '../fault-type.ts'
 import { beginUpgrade, runUpgrade } from './act.ts'
 import type { UpgradeAction } from './action.ts'
-import { haltWithinMs } from './action.ts'
+import { haltWithinMs, scheduleOf } from './action.ts'
 import { upgradeEffect } from './effect.ts'
 
 const USUAL_RETURN = '1m'
 
 const schema = z.strictObject({
-  height: z
-    .int()
-    .min(1)
-    .max(1_000_000_000)
+  height: haltHeight
     .optional()
     .describe(
       'The height at which the old release halts. Default: with `plan`, a few blocks after the voting period; otherwise that of the upgrade in `when.after`.',
@@ -43,6 +41,10 @@ const schema = z.strictObject({
     ),
 })
 
+/** Whether it leaves both the halt and the build to the Testnet. */
+const usesReleases = (fields: z.infer<typeof schema>): boolean =>
+  !namesBuild(fields) && !(fields.height ?? fields.plan ?? fields.backWithin)
+
 const isUpgrade = (compiled: CompiledFault): compiled is CompiledFault<UpgradeAction> =>
   compiled.fault.action.kind === 'upgrade'
 
@@ -50,7 +52,7 @@ const NO_DURATION = 'does not apply to an upgrade, which is not undone'
 
 export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
   meaning:
-    'Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/guides/upgrades.md). Without `command`, `image` and `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`.',
+    'Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/guides/upgrades.md). `upgrade: {}` takes the release and the halt from `spec.releases` of the Testnet. With a `height` or a `plan` but no `command`, `image` or `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`.',
   page: {
     title: 'upgrade at a halt height',
     finds:
@@ -67,12 +69,13 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
     requires: 'It needs a client that halts at a height, and `plan` needs a Cosmos SDK chain.',
   },
   schema,
-  resolve: ({ within, backWithin = USUAL_RETURN, ...fields }) => ({
-    kind: 'upgrade',
-    ...fields,
-    ...(within && { withinMs: milliseconds(within) }),
-    ...(!namesBuild(fields) && { backWithinMs: milliseconds(backWithin) }),
-  }),
+  resolve: ({ within, ...written }) => {
+    const { backWithin = USUAL_RETURN, ...fields } = written
+    const action = { kind: 'upgrade', ...fields, ...(within && { withinMs: milliseconds(within) }) } as const
+    if (usesReleases(written)) return { ...action, release: 'next' }
+    return namesBuild(fields) ? action : { ...action, backWithinMs: milliseconds(backWithin) }
+  },
+  canSelect: (node, { release }) => release === undefined || node.release !== release,
   mayLast: true,
   traits: action => ({
     tests: restartPromises,
@@ -80,13 +83,14 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
     ends: 'never',
     needs: ['replace', ...needsOfBuild(action)],
     clientArguments: action.args,
+    release: action.release,
     extraMs: (pace, faultsMs) => haltWithinMs(action, pace, faultsMs) + (action.backWithinMs ?? 0),
     ...(!action.backWithinMs && { process: 'replace' }),
   }),
   rules: (fields, { duration, when }) => [
     [duration, 'duration', NO_DURATION, 'remove it; `replace` tests a downgrade'],
     [
-      !(fields.height ?? fields.plan ?? when?.after),
+      !usesReleases(fields) && !(fields.height ?? fields.plan ?? when?.after),
       'upgrade',
       'does not say where the nodes halt',
       'add `height` or `plan`, or for a late node `when: { after: NAME }` with the name of the first upgrade',
@@ -111,7 +115,7 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
   },
   testnetRules: ({ fault: { action, when } }, { earlier }) => [
     [
-      !(action.height ?? action.plan) &&
+      !(action.height ?? action.plan ?? action.release) &&
         !earlier.filter(isUpgrade).some(({ fault }) => fault.name === when?.after?.fault),
       'when.after',
       'names no upgrade above this fault, from which it could take its height',
@@ -124,13 +128,15 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
       'remove it; for a late node, write `when: { after: NAME }` with the name of that fault',
     ],
   ],
-  whyNotOnChain: ({ fault }, { takesProposals }) =>
-    fault.action.plan && !takesProposals
-      ? '`upgrade.plan` needs the governance of a Cosmos SDK chain: write the `height` at which these clients halt'
+  whyNotOnChain: ({ fault }, testnet) =>
+    scheduleOf(fault.action, testnet).plan && !testnet.takesProposals
+      ? 'a `plan` needs the governance of a Cosmos SDK chain: write the `height` at which these clients halt'
       : undefined,
-  payers: ({ plan }, { nodes }) =>
-    plan &&
-    `the operators of ${listed(nodes.flatMap(({ name, weight }) => (weight > 0 ? name : [])))}, to pass the plan ${plan}`,
+  payers: (action, testnet) => {
+    const { plan } = scheduleOf(action, testnet)
+    const validators = testnet.nodes.flatMap(({ name, weight }) => (weight > 0 ? name : []))
+    return plan && `the operators of ${listed(validators)}, to pass the plan ${plan}`
+  },
   withPrograms: withBuildPrograms,
   trigger: { adds: { halt: true }, wait: beginUpgrade },
   act: runUpgrade,

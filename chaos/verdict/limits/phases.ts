@@ -43,9 +43,11 @@ export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
   return all.from < all.to ? all : { from, to }
 }
 
-/** The time in which any of the faults was in force, without overlaps, in order. Steps count only where there is no other fault. */
+/** The time in which any of the faults was in force, without overlaps, in order. Steps and implied upgrades count only where there is no other fault. */
 export function inForce(windows: readonly Window[]): TimeSpan[] {
-  const others = windows.filter(({ compiled }) => compiled.traits.commands !== 'beside-nodes')
+  const others = windows.filter(
+    ({ compiled }) => compiled.traits.commands !== 'beside-nodes' && !compiled.fault.isImplied,
+  )
   return unionOf((others.length > 0 ? others : windows).map(heldByAll))
 }
 

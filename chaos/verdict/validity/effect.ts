@@ -109,8 +109,8 @@ function unproven(repetitions: readonly WindowEffect[]): WindowEffect[] {
 /** The supervisor ends even a lasting fault with its lease, in case the runner is gone. A stopped node then answers again. */
 function hasLapsed({ rounds, ended }: RunHistory, { compiled, record }: Window): boolean {
   const lapsedAt = record.plannedEnd + ALLOWANCE_MS
-  const { process, ends } = compiled.traits
+  const { process, ends, release } = compiled.traits
   if (!stopsForGood(compiled))
-    return process === 'replace' && ends !== 'never' && isLasting(compiled) && ended > lapsedAt
+    return process === 'replace' && ends !== 'never' && !release && isLasting(compiled) && ended > lapsedAt
   return rounds.some(({ at, digests }) => at > lapsedAt && compiled.targets.some(node => digests.has(node)))
 }

@@ -1,5 +1,7 @@
 // What happens before a testnet with images starts, and before a run that gives its nodes other images.
+
 import { mergePodOptions } from '../../../api/pod-options.ts'
+import { releaseName } from '../../../api/releases.ts'
 import type { Testnet } from '../../../api/testnet.ts'
 import { groupImage, processImages, whyNoContainers } from '../../../testnet/images.ts'
 import { processesIn, processGroupsOf } from '../../../testnet/services.ts'
@@ -27,7 +29,8 @@ export function checkForContainers({ spec }: Testnet, expanded: ExpandedTestnet)
 export async function pullImages(engine: Engine, { spec }: Testnet, progress: Progress, signal?: AbortSignal) {
   for (const group of processGroupsOf(spec)) {
     const { imagePullPolicy } = mergePodOptions(spec.defaults.pod, group.pod)
-    for (const image of [groupImage(spec, group)!, ...processImages(group).map(each => each.image)])
+    const own = new Set(releaseName.options.flatMap(release => groupImage(spec, { ...group, release }) ?? []))
+    for (const image of [...own, ...processImages(group).map(each => each.image)])
       await ensureImage(engine, image, imagePullPolicy, progress, signal)
   }
 }

@@ -18,7 +18,7 @@ import {
 } from '../../../clients/setup/stored.ts'
 import { requestText } from '../../../foundation/http-request.ts'
 import { pause } from '../../../foundation/pause.ts'
-import { withClientArguments } from '../../../testnet/client-arguments.ts'
+import { withBuild } from '../../../testnet/client-arguments.ts'
 import { launchedLayer } from '../../../testnet/client-launch.ts'
 import { peerPortsOf } from '../../../testnet/direct.ts'
 import { expand } from '../../../testnet/expand.ts'
@@ -171,9 +171,12 @@ export class ImageSite implements NodeSite {
       await unlessMissing(this.#session.engine.docker.getContainer(`${place.name}.${name}`).remove({ force: true }))
     const ownName = groupImage(place.spec, place.group)!
     const ownImage = (await ensureImage(this.#session.engine, ownName)).Config
-    const Image = build?.image ?? ownName
+    const Image =
+      build?.image ??
+      groupImage(place.spec, { ...place.group, ...(build?.release && { release: build.release }) }) ??
+      ownName
     const image = (await ensureImage(this.#session.engine, Image)).Config
-    const configs = build?.args ? this.#configsOf(withClientArguments(this.#testnet, build.args)) : this.#configs
+    const configs = build ? this.#configsOf(withBuild(this.#testnet, build)) : this.#configs
     const config = configs.get(node.name)!
     // Only this user reaches the client's API, so no method is closed.
     const own = config.client && {

@@ -890,7 +890,7 @@ spec:
                             message: always-new is a tactic of the strategy lie
                             fieldPath: .tactic
                       replace:
-                        description: Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
+                        description: Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `release`, `command`, `image` or `args`.
                         type: object
                         properties:
                           stagger:
@@ -901,6 +901,12 @@ spec:
                             x-kubernetes-validations:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
+                          release:
+                            description: One of the Testnet's `releases`, in place of `command`, `image` and `args`. Without a `duration` the nodes keep it, also in later stages.
+                            type: string
+                            enum:
+                              - previous
+                              - next
                           command:
                             description: "For nodes that are processes: the other binary, a name in PATH or a path relative to this file."
                             type: string
@@ -924,7 +930,7 @@ spec:
                             description: "On one machine only: the nodes keep the other build after the run. Not with a `duration`. Default: `false`."
                             type: boolean
                       upgrade:
-                        description: Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/guides/upgrades.md). Without `command`, `image` and `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`.
+                        description: "Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/guides/upgrades.md). `upgrade: {}` takes the release and the halt from `spec.releases` of the Testnet. With a `height` or a `plan` but no `command`, `image` or `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`."
                         type: object
                         properties:
                           height:

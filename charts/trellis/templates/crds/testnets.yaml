@@ -2265,6 +2265,12 @@ spec:
                             type: object
                             description: "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup."
                             x-kubernetes-preserve-unknown-fields: true
+                      release:
+                        description: "Which of `spec.releases` the nodes start with. With `joins`, `next` makes a new node sync the old history with the new release. Default: `previous`."
+                        type: string
+                        enum:
+                          - previous
+                          - next
                       region:
                         description: "Region of the node, one of `spec.network.regions`. Default: the nodes of a group are spread evenly over all regions."
                         type: string
@@ -3078,6 +3084,97 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                releases:
+                  description: The previous and the next release of the client, and how a network may change from one to the other. The faults `replace` and `upgrade` then need no paths (docs/guides/upgrades.md).
+                  type: object
+                  properties:
+                    previous:
+                      description: "The release with which the nodes start. Default: the groups' `client`."
+                      type: object
+                      properties:
+                        command:
+                          description: "Its program, in place of `client.command`: a name in PATH, or a path relative to this file."
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        version:
+                          description: Its version, in place of `client.version`, for the presets that have one. Not with `command`.
+                          type: string
+                          maxLength: 64
+                          pattern: ^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$
+                        image:
+                          description: Its container image, in place of `client.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
+                          type: string
+                          minLength: 1
+                          maxLength: 512
+                          pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                        args:
+                          description: Its further arguments, which follow `client.args`. At most 32 items.
+                          maxItems: 32
+                          type: array
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                    next:
+                      description: "The release that faults upgrade them to. Default: the groups' `client`."
+                      type: object
+                      properties:
+                        command:
+                          description: "Its program, in place of `client.command`: a name in PATH, or a path relative to this file."
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        version:
+                          description: Its version, in place of `client.version`, for the presets that have one. Not with `command`.
+                          type: string
+                          maxLength: 64
+                          pattern: ^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$
+                        image:
+                          description: Its container image, in place of `client.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
+                          type: string
+                          minLength: 1
+                          maxLength: 512
+                          pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                        args:
+                          description: Its further arguments, which follow `client.args`. At most 32 items.
+                          maxItems: 32
+                          type: array
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                    sideBySide:
+                      type: boolean
+                      description: Whether nodes of both releases can run in one network, and the next one can sync all blocks of the previous one. With `false`, all nodes change at one height, which `halt` names.
+                    downgrade:
+                      description: "Whether the previous release can start again on the data of the next one. Needs `sideBySide: true`. Default: `false`."
+                      type: boolean
+                    halt:
+                      description: "Where the previous release halts, as exactly one of these fields. Required with `sideBySide: false`."
+                      type: object
+                      properties:
+                        height:
+                          description: The previous release always halts at this height. An experiment without an `upgrade` therefore gets one as its first stage. From 1 to 1000000000.
+                          type: integer
+                          minimum: 1
+                          maximum: 1000000000
+                        plan:
+                          description: "On a Cosmos SDK chain: the name of the software upgrade that an `upgrade` proposes and votes for. For example `v2`."
+                          type: string
+                          maxLength: 63
+                          pattern: ^[A-Za-z0-9][-A-Za-z0-9_.+]*$
+                        command:
+                          description: A command that makes the chain halt at `{height}`. An `upgrade` runs it once, in a running validator. The halt must become part of the chain, so that a node which syncs later halts there too. From 1 to 64 items.
+                          minItems: 1
+                          maxItems: 64
+                          type: array
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                  required:
+                    - sideBySide
                 services:
                   description: Programs that run beside the chain and use its nodes, such as indexers. Faults can hit them, and the verdict has a finding for each (docs/guides/services.md). At most 16 items.
                   maxItems: 16

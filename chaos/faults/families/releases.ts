@@ -1,0 +1,74 @@
+// Which release each node runs as the faults go by, and which changes the testnet's file does not promise (ADR 157). Pure.
+
+import type { ReleaseName } from '../../../api/releases.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { type CompiledFault, isLasting } from '../../model/link-rules.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+
+/** Whether the fault begins only when the earlier one is over, or has reached all its targets. */
+export function comesAfter(later: CompiledFault, earlier: CompiledFault, all: readonly CompiledFault[]): boolean {
+  if ((later.fault.stage?.number ?? 1) > (earlier.fault.stage?.number ?? 1)) return true
+  const awaited = all.find(({ fault }) => fault.name === later.fault.when?.after?.fault)
+  return awaited !== undefined && (awaited === earlier || comesAfter(awaited, earlier, all))
+}
+
+/** Whether its targets stay on the release that it gives them. A wipe gives them one when it ends. */
+const keepsRelease = (compiled: CompiledFault): boolean =>
+  compiled.traits.release !== undefined && (isLasting(compiled) || compiled.traits.loses === 'chain')
+
+/** Returns the targets of the fault that are known to run this release when it begins. */
+export function targetsOn(
+  release: ReleaseName,
+  compiled: CompiledFault,
+  all: readonly CompiledFault[],
+  { nodes }: TestnetFacts,
+): string[] {
+  const earlier = all.filter(other => keepsRelease(other) && comesAfter(compiled, other, all))
+  return compiled.targets.filter(node => {
+    const own = earlier.filter(({ targets }) => targets.includes(node))
+    const last = own.find(each => own.every(other => !comesAfter(other, each, all)))
+    return (last?.traits.release ?? nodes.find(({ name }) => name === node)?.release ?? 'previous') === release
+  })
+}
+
+/** Returns why the releases of the testnet rule out the fault, with the fix. */
+export function whyNotWithReleases(
+  compiled: CompiledFault,
+  all: readonly CompiledFault[],
+  testnet: TestnetFacts,
+): string | undefined {
+  const { releases } = testnet
+  const { release, halt, loses } = compiled.traits
+  if (loses === 'chain') return release ? undefined : whyNoWipe(compiled, all, testnet)
+  if (!release) return undefined
+  if (!releases) return 'the testnet names no releases: add `spec.releases`'
+  if (compiled.isOnServices) return 'a service has no releases: write its `command` or `image`'
+  if (compiled.fault.select.pick)
+    return 'the nodes that change their release must be known before the run: remove `pick`'
+  if (halt && releases.sideBySide) return 'the releases run side by side, and neither halts: use `replace`'
+  if (!halt && !releases.sideBySide) return 'the releases cannot run side by side: use `upgrade`'
+  const unchanged = targetsOn(release, compiled, all, testnet)
+  if (unchanged.length > 0)
+    return `${listed(unchanged)} would already run the ${release} release: select other nodes, or start a new testnet`
+  if ((release === 'previous' || (!isLasting(compiled) && release === 'next')) && !releases.downgrade)
+    return 'the releases do not promise a downgrade: add `downgrade: true` to `spec.releases`'
+  const isFirstStage = compiled.fault.stage === undefined
+  if (releases.halt?.height && !isFirstStage && !compiled.fault.isImplied)
+    return `the previous release halts at height ${releases.halt.height} in any case: move the upgrade to the first stage`
+  return undefined
+}
+
+/** A wipe that Trellis follows with the upgrade of its targets never gets here (testnet/implied-upgrades.ts). */
+function whyNoWipe(wipe: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): string | undefined {
+  const upgrade = all.find(
+    other =>
+      other.traits.halt &&
+      other.traits.release &&
+      !comesAfter(other, wipe, all) &&
+      (wipe.isTentative || other.targets.some(node => wipe.targets.includes(node))),
+  )
+  if (!upgrade) return undefined
+  return comesAfter(wipe, upgrade, all) || testnet.releases === undefined
+    ? 'after the upgrade, Trellis takes a wiped node through both releases only if it syncs all blocks and is wiped once: remove `repeat` and `pick`, and select nodes without `sync: snapshot`'
+    : `it is not known which release a node needs that is wiped during ${upgrade.fault.name}: wipe it in another stage`
+}
