@@ -59,9 +59,21 @@ export const movedBy = ({ height, time }: ChainPosition, blocks: number, blockIn
 })
 
 /** Returns `epoch at height 50`, or `rewards at 2030-01-01T00:00:00Z`. */
-export const boundaryText = ({ name, unit, at }: Boundary): string =>
-  `${name} at ${unit === 'blocks' ? `height ${at}` : new Date(at).toISOString().replace('.000', '')}`
+export const boundaryText = ({ name, unit, at }: Boundary): string => `${name} at ${placeText(unit, at)}`
+
+/** Returns `epoch every 50 blocks`, `unbonding lasts 21d`, or the like. */
+export function entryText({ name, unit, every, at, lasts }: CalendarEntry): string {
+  if (lasts !== undefined) return `${name} lasts ${lengthText(unit, lasts)}`
+  const period = every === undefined ? '' : ` every ${lengthText(unit, every)}`
+  return `${name}${period}${at === undefined ? '' : ` ${period ? 'from' : 'at'} ${placeText(unit, at)}`}`
+}
 
 /** Returns `12 blocks`, or `3h12m`. */
 export const distanceText = ({ unit, at }: Boundary, position: ChainPosition): string =>
-  unit === 'blocks' ? plural(at - position.height, 'block') : age(at - position.time)
+  lengthText(unit, at - valueAt(unit, position))
+
+const placeText = (unit: CalendarEntry['unit'], at: number): string =>
+  unit === 'blocks' ? `height ${at}` : new Date(at).toISOString().replace('.000', '')
+
+const lengthText = (unit: CalendarEntry['unit'], length: number): string =>
+  unit === 'blocks' ? plural(length, 'block') : age(length).replace(/(?<=\D)0\D$/, '')

@@ -1,5 +1,7 @@
 // Faults that repeat, wait or pick their targets: from the file to the plan.
+
 import { expect, test } from 'vitest'
+import { resolveCalendar } from '../../api/calendar.ts'
 import type { NodeEvent } from '../../api/observation.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import { checkAgainst } from '../experiment/check.ts'
@@ -52,6 +54,8 @@ test.each([
   [[kill('a', 'when: { after: dwn }'), kill('down')], 'did you mean `down`'],
   [[kill('a', 'when: { after: b }'), 'name: b, kill: {}'], 'lasts until the end of the run'],
   [[kill('a', 'when: { delay: 1s }')], 'does not say what to wait for'],
+  [[kill('a', 'when: { boundary: epoch, height: 9 }')], 'cannot be combined with `height`'],
+  [[kill('a', 'when: { height: 9, blocks: -1 }')], 'applies only to a `boundary`'],
   [[kill('a', 'when: { event: disk }')], 'does not name the call'],
   [[kill('a', 'when: { event: log }')], 'does not name the line'],
   [[kill('a', 'when: { event: signed, file: wal }')], 'applies only to `event: disk`'],
@@ -108,6 +112,22 @@ test.each([
 ] as const)('the plan on %s for %s has the errors %s', (protocol, fields, text) => {
   const { warnings } = planExperiment(experimentOf(kill('a', fields)), testnetOf(protocol))
   expect(warnings.flatMap(({ fatal, fault, text }) => (fatal && fault ? text : [])).join()).toMatch(text)
+})
+
+test.each([
+  ['epoch', /^$/],
+  ['epoc', /did you mean `epoch`/],
+  ['session', /declare it in `spec.chain.calendar`/],
+  ['unbonding', /without a fixed boundary/],
+])('the plan for a fault at the boundary %s has the errors %s', (name, text) => {
+  const calendar = resolveCalendar({ epoch: { every: 50 }, unbonding: { lasts: '21d' } })
+  const { warnings } = planExperiment(experimentOf(kill('a', `when: { boundary: ${name} }`)), { ...net, calendar })
+  expect(warnings.flatMap(({ fatal, fault, text }) => (fatal && fault ? text : [])).join()).toMatch(text)
+})
+
+test('each repetition of a fault at a boundary waits for a new one', () => {
+  const { faults } = experimentOf(kill('a', 'when: { boundary: epoch, blocks: -1 }, repeat: { times: 2 }'))
+  expect(faults[1]?.when).toMatchObject({ after: { fault: 'a-1' }, boundary: 'epoch', blocks: -1 })
 })
 
 test('the plan refuses a reorg where the clients decide when they produce blocks', () => {

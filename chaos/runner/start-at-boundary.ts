@@ -4,10 +4,21 @@ import { span } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import { positionAt } from '../history/boundaries.ts'
 import { POLL_MS } from '../history/constants.ts'
-import type { FaultStart } from '../journal/record.ts'
-import { type Boundary, boundaryText, distanceText, movedBy, msUntil, nextBoundary } from '../model/calendar.ts'
+import type { FaultStart, RecordedEvent } from '../journal/record.ts'
+import {
+  type Boundary,
+  boundaryText,
+  type ChainPosition,
+  distanceText,
+  movedBy,
+  msUntil,
+  nextBoundary,
+} from '../model/calendar.ts'
 import type { Trigger } from '../model/values.ts'
 import type { Session } from './session.ts'
+
+/** The events since the last round of samples are among so many newest ones. */
+const RECENT_EVENTS = 256
 
 type Cause = NonNullable<FaultStart['cause']>
 
@@ -40,19 +51,21 @@ export async function waitForBoundary(
   return { at: now(), height: presentPosition(session).height, boundary: text }
 }
 
-/** Events show a head sooner than the next round of samples does. */
-function presentPosition({ record, sampler, now }: Session) {
+const heightIn = ({ event }: RecordedEvent): number =>
+  event.kind === 'block' || event.kind === 'head' ? event.height : 0
+
+/** Events show a block sooner than the next round of samples does. */
+function presentPosition({ record, sampler, now }: Session): ChainPosition {
   const sampled = positionAt({ record, rounds: sampler.rounds }, now())
-  const newest = record.events.findLast(({ event }) => event.kind === 'head')?.event
-  return { ...sampled, height: Math.max(sampled.height, newest?.kind === 'head' ? newest.height : 0) }
+  return { ...sampled, height: Math.max(sampled.height, ...record.events.slice(-RECENT_EVENTS).map(heightIn)) }
 }
 
-/** Resolves with whether a node has shown a head of this height before the deadline. */
+/** Resolves with whether a node has shown a block of this height before the deadline. */
 async function reachHead(session: Session, height: number, deadline: number): Promise<boolean> {
   const { recorder, sampler, signal } = session
   const seen = new AbortController()
-  const listener: Parameters<typeof recorder.listeners.add>[0] = ({ event }) => {
-    if (event.kind === 'head' && event.height >= height) seen.abort()
+  const listener = (event: RecordedEvent): void => {
+    if (heightIn(event) >= height) seen.abort()
   }
   recorder.listeners.add(listener)
   const isReached = () => seen.signal.aborted || presentPosition(session).height >= height || undefined

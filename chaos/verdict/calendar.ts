@@ -39,12 +39,16 @@ function unreachedText(history: RunHistory, { boundary, isInReach }: OwedBoundar
     : `${text}; give the testnet a nearer one, or run a soak test`
 }
 
-/** Returns the end of the sentence of a failure that began at a boundary; empty for any other. */
-export function boundaryClause(history: RunHistory, { at }: Pick<Finding, 'at'>): string {
+/** Returns the end of the sentence of a failure that began at a boundary, or whose node stands at one; empty for any other. */
+export function boundaryClause(history: RunHistory, { at, nodes: [node] = [] }: Pick<Finding, 'at' | 'nodes'>): string {
   const { calendar, blockIntervalMs } = history.record.testnet
   if (at === undefined || !calendar) return ''
   const position = positionAt(history, at)
-  const [boundary] = nextBoundaries(calendar, movedBy(position, -NEAR_BLOCKS - 1, blockIntervalMs), blockIntervalMs)
-  const isNear = boundary && msUntil(boundary, position, blockIntervalMs) <= NEAR_BLOCKS * blockIntervalMs
-  return isNear ? `; that was at the boundary ${boundaryText(boundary)}` : ''
+  const ownHead = history.rounds.findLast(round => round.at <= at)?.digests.get(node ?? '')?.head
+  const [boundary] = [position, ...(ownHead ? [{ ...position, height: ownHead.height }] : [])].flatMap(place =>
+    nextBoundaries(calendar, movedBy(place, -NEAR_BLOCKS - 1, blockIntervalMs), blockIntervalMs).filter(
+      next => msUntil(next, place, blockIntervalMs) <= NEAR_BLOCKS * blockIntervalMs,
+    ),
+  )
+  return boundary ? `; that was at the boundary ${boundaryText(boundary)}` : ''
 }

@@ -1,5 +1,7 @@
 // The text of `trellis plan` for a Testnet.
+
 import { isService } from '../../api/roles.ts'
+import { entryText } from '../../chaos/model/calendar.ts'
 import { plural } from '../../foundation/format.ts'
 import type { PlannedNode, TestnetPreview } from '../../sdk/model/testnet-preview.ts'
 import { linksText } from './links.ts'
@@ -30,6 +32,7 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
             .join(', ')}`,
         ]
       : []),
+    ...(chain.calendar ? [`calendar: ${chain.calendar.map(entryText).join(', ')}`] : []),
   ]
   const nodes = formatTable<PlannedNode>(
     plan.nodes,

@@ -1,4 +1,5 @@
 // What `up` would create, without keys. Pure.
+import type { CalendarEntry } from '../../api/calendar.ts'
 import { openLink } from '../../api/link.ts'
 import type { ChainPromises, FinalityKind } from '../../api/promises.ts'
 import type { NodeAddress } from '../../local/record.ts'
@@ -32,6 +33,8 @@ export interface TestnetPreview {
     readonly genesisTime: string
     readonly validators: number
     readonly accounts: number
+    /** Absent without any entry. */
+    readonly calendar?: readonly CalendarEntry[]
   }
   /** The promises of the clients of another project, which have their own accounts and rules; absent for Trellis' own nodes. */
   readonly promises?: ChainPromises
@@ -45,7 +48,7 @@ export interface TestnetPreview {
 }
 
 export function previewTestnet(
-  { name, protocol, promises, blockIntervalFrom, genesis, nodes, services = [], links }: ExpandedTestnet,
+  { name, protocol, promises, calendar, blockIntervalFrom, genesis, nodes, services = [], links }: ExpandedTestnet,
   addresses: ReadonlyMap<string, NodeAddress>,
 ): TestnetPreview {
   const used = [...new Set(nodes.map(node => node.region))]
@@ -62,6 +65,7 @@ export function previewTestnet(
       genesisTime: new Date(genesis.time).toISOString(),
       validators: genesis.validators.length,
       accounts: genesis.accounts.length,
+      ...(calendar && { calendar }),
     },
     ...(protocol !== 'trellis' && { promises }),
     nodes: [...nodes, ...services.map(each => ({ ...each, weight: 0 }))].map(

@@ -87,3 +87,14 @@ test.each<[string, Partial<TestnetFacts>, Moment, string]>([
   const { sides } = progressAfter(facts, moment)
   expect(sides.map(({ power, hasQuorum }) => `${power} ${hasQuorum}`).join(', ')).toBe(expected)
 })
+
+test('shows the nearest boundary of the calendar, and the last one of each period', () => {
+  const calendar = [
+    { name: 'epoch', unit: 'blocks', every: 50 },
+    { name: 'fork', unit: 'blocks', at: 70 },
+  ] as const
+  expect(progressAfter({ calendar: [...calendar] }, { height: 58 }).calendar).toEqual({
+    next: { name: 'fork', distance: '12 blocks' },
+    crossed: ['epoch at height 50'],
+  })
+})

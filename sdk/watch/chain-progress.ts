@@ -4,6 +4,13 @@ import { isFinalByVotes } from '../../api/promises.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { LEAST_WAITS } from '../../chaos/history/block-interval.ts'
 import { roundLines } from '../../chaos/history/consensus-rounds.ts'
+import {
+  boundaryText,
+  type ChainPosition,
+  distanceText,
+  lastBoundary,
+  nextBoundaries,
+} from '../../chaos/model/calendar.ts'
 import { votingPower } from '../../chaos/model/quorum.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { blockWithinMs } from '../../chaos/verdict/liveness/halt.ts'
@@ -11,6 +18,7 @@ import { age, percentText } from '../../foundation/format.ts'
 import { expand } from '../../testnet/expand.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import {
+  type CalendarProgress,
   type ChainProgress,
   type CutSide,
   faultsInForce,
@@ -80,8 +88,19 @@ export class ChainFollower {
       sides,
       // A healthy chain waits for a missing proposer again and again.
       rounds: isHalted || sides.length > 0 ? roundLines(nodes) : [],
+      ...(this.#facts.calendar &&
+        report.height && { calendar: this.#calendarAt({ height: report.height.max, time: at }) }),
     }
     return { ...picture, progress }
+  }
+
+  #calendarAt(position: ChainPosition): CalendarProgress {
+    const { calendar = [], blockIntervalMs } = this.#facts
+    const [next] = nextBoundaries(calendar, position, blockIntervalMs)
+    return {
+      next: next && { name: next.name, distance: distanceText(next, position) },
+      crossed: calendar.flatMap(entry => lastBoundary(entry, position) ?? []).map(boundaryText),
+    }
   }
 
   #see(height: number | undefined, at: number): void {

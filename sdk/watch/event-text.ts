@@ -12,9 +12,9 @@ import type { TestnetPicture } from './picture.ts'
 export interface EventLine {
   /** Milliseconds since the epoch. */
   readonly at: number
-  /** Name of a node, an experiment or a branch. */
+  /** Name of a node, an experiment, a branch or the testnet. */
   readonly node: string
-  readonly kind: NodeEvent['kind'] | 'experiment' | 'branch'
+  readonly kind: NodeEvent['kind'] | 'experiment' | 'branch' | 'boundary'
   readonly tone: Style | undefined
   readonly text: string
   /** Present if a connection began or ended. */
@@ -105,6 +105,17 @@ export function experimentLines(before: TestnetPicture | undefined, now: Testnet
       .filter(({ at, text }) => at <= now.at && !known.has(`${name} ${at} ${text}`))
       .map(({ at, text }): EventLine => ({ at, node: name, kind: 'experiment', tone: 'accent', text })),
   )
+}
+
+/** Returns a line for each boundary of the calendar that the chain has crossed since the picture before. */
+export function boundaryLines(
+  before: TestnetPicture | undefined,
+  { at, report, progress }: TestnetPicture,
+): EventLine[] {
+  const known = before?.progress?.calendar?.crossed
+  return (progress?.calendar?.crossed ?? [])
+    .filter(text => known?.includes(text) === false)
+    .map(text => ({ at, node: report.name, kind: 'boundary', tone: 'accent', text: `crossed ${text}` }))
 }
 
 /** Returns a line for each branch that its last nodes have left since the picture before. */

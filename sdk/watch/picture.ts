@@ -118,6 +118,16 @@ export interface ChainProgress {
   readonly sides: readonly CutSide[]
   /** What the nodes wait for, during a halt or a cut. Nodes that report the same share a line. */
   readonly rounds: readonly string[]
+  /** Absent for a chain without a calendar, and while no node answers. */
+  readonly calendar?: CalendarProgress
+}
+
+/** Where the chain is in its calendar. */
+export interface CalendarProgress {
+  /** The nearest boundary, with its distance such as `12 blocks`; undefined when none is to come. */
+  readonly next: { readonly name: string; readonly distance: string } | undefined
+  /** The last boundary of each period and fork, for people. */
+  readonly crossed: readonly string[]
 }
 
 /** One testnet at one moment. */

@@ -1,6 +1,6 @@
 // What the dashboard and the page know of the testnets, and how events of the feed change it. Pure.
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
-import { branchEventLines, type EventLine, eventLine, experimentLines } from './event-text.ts'
+import { boundaryLines, branchEventLines, type EventLine, eventLine, experimentLines } from './event-text.ts'
 import {
   type FeedEvent,
   type LibraryEntry,
@@ -119,7 +119,11 @@ function shown<S extends WatchState>(state: S, picture: TestnetPicture): S {
     .map(
       (key): LinkedTestnetRow => state.linked.find(each => each.key === key) ?? { key, state: 'asking', tone: 'warn' },
     )
-  const news = [...experimentLines(state.picture, picture), ...branchEventLines(state.branches, picture)]
+  const news = [
+    ...experimentLines(state.picture, picture),
+    ...branchEventLines(state.branches, picture),
+    ...boundaryLines(state.picture, picture),
+  ]
   return {
     ...state,
     picture,

@@ -63,7 +63,7 @@ function summary({ picture }: DashboardState, columns: number): ScreenLine {
   const sum = conditions.filter(({ name }) => name === 'Ready')
   const causes = conditions.filter(({ name, holds }) => !holds && name !== 'Ready')
   const shown = [causes, sum, conditions].find(({ length }) => length > 0) ?? []
-  const { halt, blockAgeMs = null } = picture.progress ?? {}
+  const { halt, blockAgeMs = null, calendar } = picture.progress ?? {}
   const flags: TextSpan[] = halt
     ? [['bad', ` ${glyphs.bad} Halted`]]
     : shown.flatMap(({ name, holds }): TextSpan[] => [[undefined, ' '], flag(holds, name)])
@@ -72,6 +72,7 @@ function summary({ picture }: DashboardState, columns: number): ScreenLine {
     ...(height === null ? [] : [`height ${height.max}`]),
     ...(finalized === null ? [] : [`final ${finalized}`]),
     ...(blockAgeMs === null ? [] : [`last block ${age(blockAgeMs)} ago`]),
+    ...(calendar?.next ? [`${calendar.next.name} in ${calendar.next.distance}`] : []),
     `up ${age(ageMs)}`,
   ]
   const lead: TextSpan[] = flags.length > 0 ? flags : [['warn', ` ${glyphs.warn} ${state}`]]

@@ -98,6 +98,11 @@ const KeyFigures = ({
     <Fact name="Finalized">
       {grouped(report.finalized)} {stillMs !== undefined && <small class="warn">▲ still for {age(stillMs)}</small>}
     </Fact>
+    {progress?.calendar?.next && (
+      <Fact name="Next boundary">
+        {progress.calendar.next.name} <small>in {progress.calendar.next.distance}</small>
+      </Fact>
+    )}
     <Fact name="Deepest reorg">
       <Largest values={nodes.map(node => node.deepestReorg)} unit="block" />
     </Fact>
