@@ -5,6 +5,7 @@ import { z } from 'zod'
 import { describeApi } from '../clients/families/specs.ts'
 import { alarmSettings } from './alarm.ts'
 import {
+  type ApiRequest,
   apiSettings,
   apiSettingsOf,
   lookupRequest,
@@ -18,6 +19,7 @@ import { stopSignals, USUAL_STOP_TIMEOUT_MS } from './node-exit.ts'
 import { fill, listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
 import { image } from './pod-settings.ts'
 import { duration, milliseconds } from './units.ts'
+import { changeSettings } from './validator-changes.ts'
 
 /** A client starts within seconds, on a busy machine within tens of seconds. */
 export const USUAL_START_TIMEOUT_MS = 25_000
@@ -211,6 +213,11 @@ export const execSettings = z.strictObject({
     .describe(
       'The command or request that makes one block. Trellis calls it on the producers by their weight, and can then force a `reorg` (docs/guides/json-apis.md). Default: the client makes blocks by itself.',
     ),
+  validators: changeSettings
+    .optional()
+    .describe(
+      "How the fault `validator` changes the set: a command or a request for each change, which runs in the node that it is about and must end within 30 s. `{weight}` is in the units of the Testnet's `weight`. With `join`, full nodes get a validator key too (docs/guides/validators.md). Default: what the preset or the standard API can do.",
+    ),
   peer: clientText
     .optional()
     .describe(
@@ -244,8 +251,8 @@ export const timeoutsOf = ({ startTimeout, stopTimeout }: ExecSettings = {}) => 
   ...(startTimeout && { commandTimeoutMs: milliseconds(startTimeout) }),
 })
 
-/** Returns the words of `submit` or `produce`; undefined for a request. */
-export const commandIn = (action: ExecSettings['submit' | 'produce']): string[] | undefined =>
+/** Returns the words of a field such as `submit`; undefined for a request. */
+export const commandIn = (action: string[] | ApiRequest | undefined): string[] | undefined =>
   Array.isArray(action) ? action : undefined
 
 /** Returns `submit`, `lookup` and `read` with the values of a node. `resolve` gives a command its absolute paths. */

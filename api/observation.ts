@@ -148,6 +148,8 @@ export interface ValidatorReports {
   readonly participation?: Participation
   /** Whose turn it is after this block, where validators take turns. */
   readonly nextProposer?: string
+  /** Present when the validator set changes with this block, or with the next one where the chain announces that. */
+  readonly changesValidators?: true
   /** Present when the block names no producer at all, not even one that the testnet does not know. */
   readonly isAnonymous?: true
 }

@@ -16,6 +16,7 @@ export const nodePlaceholders = [
   'key.secp256k1',
   'validator.key',
   'validator.key.secp256k1',
+  'validator.publicKey',
   'validator.index',
   'validator.name',
   ...identityPlaceholders,

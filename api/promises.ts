@@ -54,7 +54,7 @@ export const promiseFields = {
   validators: z
     .enum(['fixed', 'changing'])
     .describe(
-      '`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft and cosmos, otherwise `fixed`.',
+      '`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. With `api: ethereum`, `changing` also lets a fault use the votes of Clique and QBFT. Default: `changing` for cometbft and cosmos and with `exec.validators`, otherwise `fixed`.',
     ),
   reportsDoubleSigning: z
     .boolean()

@@ -15,6 +15,7 @@ import { promiseFields } from './promises.ts'
 import { clientNames } from './protocols.ts'
 import { compareSchema, progressSchema } from './service.ts'
 import { testnetRelaySchema } from './several-testnets.ts'
+import { changeSettings } from './validator-changes.ts'
 
 const port = z.int().min(1).max(65_535)
 const name = z.string().min(1).max(63)
@@ -131,6 +132,8 @@ const clientSchema = z.strictObject({
   read: readRequest.optional(),
   /** Makes a block. */
   produce: z.union([command, produceRequest]).optional(),
+  /** Changes the validator set. */
+  validators: changeSettings.optional(),
   /** Where it listens. */
   host: z.string(),
   p2p: port,

@@ -1,4 +1,5 @@
 // Finds and reads the presets that a Testnet names. A preset is data: nothing of its package is loaded or run (ADR 68).
+
 import { existsSync, statSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { testnetKind } from '../api/check/testnet.ts'
@@ -8,6 +9,7 @@ import { type Kind, parseDocuments } from '../api/parse.ts'
 import { type PresetLayer, type PresetReader, presetKind, resolvePresets, splitClient } from '../api/preset.ts'
 import { isPresetFile, type PresetFile, presetFiles } from '../api/protocols.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { validatorChanges } from '../api/validator-changes.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
 import { readInput } from './input-file.ts'
 import { shownPath } from './shown-path.ts'
@@ -30,6 +32,8 @@ const commandFields = new Set([
   'submit',
   'produce',
   'progress',
+  'validators',
+  ...validatorChanges,
 ])
 
 /** Returns the kind Testnet for this file, to which the paths of presets are relative. */

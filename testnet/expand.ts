@@ -43,6 +43,7 @@ import { type ProcessGroup, serviceClient, serviceSettingsOf, serviceSpec, servi
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
 import { followings, peerings, twinPeerings, withListedPeers } from './topology.ts'
+import { changesOfGroup } from './validator-changes.ts'
 
 /** The region of every node in a testnet without regions. */
 export const DEFAULT_REGION = 'default'
@@ -59,6 +60,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
   const bootstrap = members.filter(({ group }) => group.role === 'bootstrap').map(({ name }) => name)
   const staticPeers = staticPeersOf(members, spec, seed)
   const load = spec.load ?? builtInLoad
+  const promises = chainPromises(testnet)
   const isIn = membership(given)
   const senders = loadSenders(members, spec).filter(({ name }) =>
     isIn.account(() => derive(seed, `load/${name}/0`).publicKey),
@@ -70,13 +72,13 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
 
   const nodes = members.map(({ name, group, index, region, settings, twinOf }): NodeSpec => {
     const network = derive(seed, `network/${name}`)
-    const validator =
-      isProducer(group) || group.weight !== undefined || twinOf
-        ? derive(seed, `validator/${twinOf ?? name}`)
-        : undefined
-    const weight = validator ? isIn.weight(() => validator.publicKey, settings.weight) : 0
-    const { dht, exchange, ...first } = settings.discovery
     const client = clientOf(testnet, group)
+    const changes = changesOfGroup(spec, group, client ?? {}, promises)
+    const hasWeight = isProducer(group) || group.weight !== undefined || twinOf
+    const key = hasWeight || changes?.join ? derive(seed, `validator/${twinOf ?? name}`) : undefined
+    const weight = key && hasWeight ? isIn.weight(() => key.publicKey, settings.weight) : 0
+    const validator = weight > 0 || changes?.join ? key : undefined
+    const { dht, exchange, ...first } = settings.discovery
     const identities = Array.from(
       { length: (group.identities ?? 1) - 1 },
       (_, at) => derive(seed, `network/${name}/${at + 1}`).seed,
@@ -95,11 +97,12 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
       websocket: settings.websocket,
       keys: {
         network: network.seed,
-        ...(validator && weight > 0 && { validator: validator.seed }),
+        ...(validator && { validator: validator.seed }),
         ...(identities.length > 0 && { identities }),
       },
       peerId: client && !spec.chain.execution ? client.client.peerId(network.publicKey) : network.peerId,
-      ...(validator && weight > 0 && { validator: validator.publicKey }),
+      ...(validator && { validator: validator.publicKey }),
+      ...(changes && { changes }),
       network: {
         ...stackParameters(spec.network, settings, spec.network.topology.shape === 'star' ? peers.length : 0),
         discovery: { dht, exchange },
@@ -140,7 +143,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     name: metadata.name,
     seed,
     protocol: protocolOf(spec),
-    promises: chainPromises(testnet),
+    promises,
     ...(calendar.length > 0 && { calendar }),
     ...(blockIntervalFrom && { blockIntervalFrom }),
     ...(snapshotHeight && { firstSnapshotHeight: snapshotHeight }),

@@ -8,6 +8,7 @@ import type { ReleaseFacts, Releases } from '../api/releases.ts'
 import { usedNodesOf } from '../api/service.ts'
 import { MAX_LISTED_VALIDATORS, validatorPositions } from '../api/signers.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { validatorChanges } from '../api/validator-changes.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { describeApi } from '../clients/families/specs.ts'
 import { lacksOf, lacksOfCommands, lacksOfProbe, type WorldName } from './abilities.ts'
@@ -68,6 +69,7 @@ export function testnetFacts(
   const { blockIntervalMs, checkpointInterval, quorum } = genesis
   const attackers = nodes.filter(node => !isHonest(node))
   const unreported = unreportedBy(nodes)
+  const possible = validatorChanges.filter(change => nodes.some(({ changes }) => changes?.[change]))
   const positions = validatorPositions(genesis)
   const hasSeeds = seedNodesOf({ nodes }).length > 0
   const twins = new Map(nodes.flatMap(node => (node.twinOf ? [[node.twinOf, node]] : [])))
@@ -111,6 +113,7 @@ export function testnetFacts(
     ...(unreported.length > 0 && { unreported }),
     ...(nodes.some(getsGuessedTransactions) && { guessesTransactions: true }),
     ...(nodes.every(({ client }) => describeApi(client?.client.api).takesProposals) && { takesProposals: true }),
+    ...(possible.length > 0 && { validatorChanges: possible }),
     lacks,
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
     ...(attackers.length > 0 && {
@@ -120,7 +123,7 @@ export function testnetFacts(
     nodes: nodes
       .filter(node => isHonest(node) && !node.twinOf)
       .map(node => {
-        const { name, group, role, region, weight, validator, joins, client } = node
+        const { name, group, role, region, weight, validator, changes, joins, client } = node
         const { peerId, host, peers } = reach(node)
         return {
           name,
@@ -131,7 +134,8 @@ export function testnetFacts(
           peerId,
           host,
           ...(validator !== undefined && { validator }),
-          ...(validator && positions.size > MAX_LISTED_VALIDATORS && { validatorIndex: positions.get(validator)! }),
+          ...(changes && { changes }),
+          ...(validator && positions.size > MAX_LISTED_VALIDATORS && { validatorIndex: positions.get(validator) }),
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(node.release && { release: node.release }),
           ...(peers && { peers }),

@@ -51,7 +51,9 @@ export class Placeholders {
   constructor(nodes: readonly KnownNode[], { validators }: ClientNode['chain'], places: readonly NodePlace[]) {
     this.#places = new Map(places.map(place => [place.name, place]))
     this.#nodes = new Map(nodes.map(node => [node.name, node]))
-    this.#validators = validators.map(({ name }) => name)
+    // Those that can join later follow those of the genesis.
+    const later = nodes.flatMap(({ name, validator, weight, twinOf }) => (validator && !weight && !twinOf ? name : []))
+    this.#validators = [...validators.map(({ name }) => name), ...later]
   }
 
   /** Returns the values for the commands and files of a node. `peer` and `member`: how each of these is written. */
@@ -118,6 +120,7 @@ export class Placeholders {
       'key.secp256k1': () => secp256k1Key(publicKey),
       'validator.key': () => keys.validator ?? '',
       'validator.key.secp256k1': () => secp256k1Key(validator),
+      'validator.publicKey': () => validator ?? '',
       'validator.index': () => (validator ? String(this.#validators.indexOf(twinOf ?? name)) : ''),
       'validator.name': () => (validator ? (twinOf ?? name) : ''),
     } satisfies Partial<Record<(typeof nodePlaceholders)[number], () => string>>

@@ -27,6 +27,7 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     defaultPromises(spec),
     ...settings.map(({ exec }) => impliedBy(exec)),
     ...settings.map(implied),
+    spec.groups.some(({ client }) => client?.exec?.validators) && { validators: 'changing' },
     // A snap sync of geth downloads all blocks too.
     !spec.chain.execution && spec.groups.some(mayLackOldBlocks) && { prunes: true },
     // Somebody else has configured these nodes, and decides which of them mine.

@@ -204,7 +204,7 @@ export function plannedSidecars(
       ...(expanded.watchWrites && { watchWrites: true }),
       listen: { host, p2p, http, admin },
       ...(client.isTriggered &&
-        !node.twinOf &&
+        node.weight > 0 &&
         validator && {
           makes: {
             producer: validator,

@@ -15,6 +15,7 @@ import type { ServiceSettings } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
 import type { ForeignUse } from '../api/several-testnets.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
+import type { ChangeSenders } from '../api/validator-changes.ts'
 import type { LoadFacts } from '../chaos/model/load.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { FamilySettings } from '../clients/families/specs.ts'
@@ -40,8 +41,10 @@ export interface NodeSpec {
   readonly websocket: boolean
   readonly keys: NodeConfig['keys']
   readonly peerId: string
-  /** Public key of the validator; only for those in genesis, and their twins. */
+  /** Public key of the validator; only for those in genesis, their twins, and the nodes that can join the set. */
   readonly validator?: string
+  /** The changes of the validator set that it can make. */
+  readonly changes?: ChangeSenders
   /** For a twin, the name of the validator whose key it has. */
   readonly twinOf?: string
   readonly network: StackParameters & {

@@ -60,7 +60,7 @@ const withCompose = [
   'scripts',
   'chaos.watchWrites',
   'groups.client.dataPaths',
-  ...ofExec('stopSignal', 'keep', 'stored'),
+  ...ofExec('stopSignal', 'keep', 'stored', 'validators'),
 ]
 const NOT_HERE = 'does not apply to nodes that Trellis has not configured'
 const NAME_THE_API = 'say how the nodes are read, for example with `client: { exec: { api: cometbft } }` in each group'

@@ -17,6 +17,7 @@ import type { Path, RuleViolation } from '../errors.ts'
 import type { ExecSettings } from '../exec.ts'
 import { fill } from '../placeholders.ts'
 import type { Testnet } from '../testnet.ts'
+import { changeVariables, describedChanges } from '../validator-changes.ts'
 import { checkTexts } from './placeholders.ts'
 
 /** The fields that every standard API takes. */
@@ -34,7 +35,7 @@ export function checkClientApi(exec: ExecSettings, known: readonly string[], spe
   const api = apiSettingsOf(exec.api)
   const { head, block, blocks, notReady, url, headers, tls, cookieFile } = api
   const { submit, produce, lookup, read } = exec
-  const variables = { ...requestVariables, ...walletVariables(exec) }
+  const variables = { ...requestVariables, ...walletVariables(exec), validators: changeVariables }
   const checkAction = (
     kind: keyof typeof variables,
     path: Path,
@@ -65,6 +66,9 @@ export function checkClientApi(exec: ExecSettings, known: readonly string[], spe
     ...checkAction('read', ['read'], read),
     ...checkVariables(exec),
     ...checkAction('produce', ['produce'], produce),
+    ...describedChanges(exec.validators).flatMap(({ change, action }) =>
+      checkAction('validators', ['validators', change], action),
+    ),
     ...(produce ? checkSchedule(spec, api) : []),
   ]
 }

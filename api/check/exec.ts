@@ -104,12 +104,13 @@ export function checkVersion(client: ClientSettings, { chain }: Spec): RuleViola
 export function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
   const given = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])
   if (chain.execution)
-    return given('status', 'watch', 'stored', 'api', 'submit', 'lookup', 'read', 'produce', 'setup').map(field =>
-      refused(
-        ['exec', field],
-        'execution',
-        'remove it: the node beside the client makes the genesis and reports its chain',
-      ),
+    return given('status', 'watch', 'stored', 'api', 'submit', 'lookup', 'read', 'produce', 'validators', 'setup').map(
+      field =>
+        refused(
+          ['exec', field],
+          'execution',
+          'remove it: the node beside the client makes the genesis and reports its chain',
+        ),
     )
   if (!hasOwnQuery(exec))
     return when(chain.protocol === 'exec', {

@@ -8,6 +8,7 @@ import { placeholdersIn } from '../placeholders.ts'
 import { releaseName } from '../releases.ts'
 import { isAmongScripts, isPathWord, MAX_SCRIPTS_BYTES, pathParts, SCRIPT_NAME } from '../scripts.ts'
 import type { Testnet } from '../testnet.ts'
+import { describedChanges } from '../validator-changes.ts'
 
 type Spec = Testnet['spec']
 
@@ -50,6 +51,7 @@ export function pathWordsOf({ groups, services = [], bridges = [], releases }: S
     }
     for (const field of ['command', 'status', 'watch', 'stored'] as const) own([field], exec[field])
     for (const field of ['submit', 'produce'] as const) own([field], commandIn(exec[field]))
+    for (const { change, action } of describedChanges(exec.validators)) own(['validators', change], commandIn(action))
     for (const field of ['setup', 'prepare'] as const) exec[field]?.map((words, each) => own([field, each], words))
     exec.processes?.map((process, each) => own(['processes', each, 'command'], process.command))
   }

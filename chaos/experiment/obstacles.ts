@@ -42,8 +42,8 @@ export const whyImpossible = (compiled: CompiledFault, run: IntendedRun): string
   [
     ...refusalsOfFault(compiled, run).map(refusalText),
     whyNeverBegins(compiled.fault, run.testnet),
-    faultTypeOf(compiled.fault.action).whyNotOnChain?.(compiled, run.testnet),
     whyNotWithReleases(compiled, run.compiled, run.testnet),
+    faultTypeOf(compiled.fault.action).whyNotOnChain?.(compiled, run.testnet, run.compiled),
     whyNoPartition(compiled, run.testnet),
     // A script may lift its earlier faults at any time.
     run.isScripted ? undefined : whyCertainlyDown(compiled, run.compiled),

@@ -54,7 +54,7 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   /** Returns the rules about the nodes of the testnet and the other faults. Only the first that is broken is reported. */
   testnetRules?(fault: CompiledFault<Action>, setting: FaultSetting): FaultRule[]
   /** Returns why this chain cannot have the fault, with the fix. The plan and the runner both refuse it then. */
-  whyNotOnChain?(fault: CompiledFault<Action>, testnet: TestnetFacts): string | undefined
+  whyNotOnChain?(fault: CompiledFault<Action>, testnet: TestnetFacts, all: readonly CompiledFault[]): string | undefined
   /** Returns warnings for the plan, each with what to change. */
   warnings?(fault: CompiledFault<Action>, outlook: FaultOutlook): (string | false)[]
   /** Names the accounts from which it spends. */

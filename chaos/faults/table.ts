@@ -29,6 +29,7 @@ import { runStepFault } from './run.ts'
 import { timeJumpFault } from './time-jump/time-jump.ts'
 import { twinsFault } from './twins/twins.ts'
 import { upgradeFault } from './upgrade/upgrade.ts'
+import { validatorFault } from './validator/validator.ts'
 
 /** By the field that the user writes. A search deals its faults in this order, so another order changes what a seed draws. */
 const faultTypes = {
@@ -52,6 +53,7 @@ const faultTypes = {
   link: linkFault,
   run: runStepFault,
   timeJump: timeJumpFault,
+  validator: validatorFault,
 }
 type FaultTypes = typeof faultTypes
 

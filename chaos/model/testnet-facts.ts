@@ -7,6 +7,7 @@ import { joinTimeSchema } from '../../api/join-time.ts'
 import { promiseFields } from '../../api/promises.ts'
 import { releaseFactsSchema, releaseName } from '../../api/releases.ts'
 import { MAX_COMPOSE_SERVICES } from '../../api/selection.ts'
+import { changeSendersSchema, validatorChange } from '../../api/validator-changes.ts'
 import { loadFactsSchema } from './load.ts'
 import { millis, recordedName as node, text } from './record-fields.ts'
 
@@ -37,8 +38,10 @@ const runNodeSchema = z.object({
   weight: z.number().min(0),
   peerId: text,
   host: text,
-  /** Public key of the validator, hex: what blocks name as their producer. */
+  /** Public key of the validator, hex: what blocks name as their producer. A node that can join the set has one too. */
   validator: text.optional(),
+  /** The changes of the validator set that it can make. With `join` and no weight, it can become a validator. */
+  changes: changeSendersSchema.optional(),
   /** Its position in the genesis, where events have a bit for each validator (api/signers.ts). */
   validatorIndex: z.int().min(0).optional(),
   /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
@@ -92,6 +95,8 @@ export const testnetFactsSchema = z.object({
   takesProposals: z.literal(true).optional(),
   /** What `spec.releases` promises; absent without that field. */
   releases: releaseFactsSchema.optional(),
+  /** The changes of the validator set that any node can make. */
+  validatorChanges: z.array(validatorChange).max(4).optional(),
   /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
   latencyMs: millis.optional(),
   /** The nodes and services of other testnets that it uses. `by`: the service that does; absent where the chain depends on it. */

@@ -6,6 +6,7 @@ import type { Link } from '../../api/link.ts'
 import { openLink, whyKernelOnly } from '../../api/link.ts'
 import type { ReleaseName } from '../../api/releases.ts'
 import type { SearchKind } from '../../api/search.ts'
+import type { ValidatorChange } from '../../api/validator-changes.ts'
 import type { FindingId } from '../../api/verdict.ts'
 import type { ProcessAim } from './process-names.ts'
 import type { Pace } from './testnet-facts.ts'
@@ -76,6 +77,8 @@ export interface FaultTraits {
   readonly commands?: 'in-nodes' | 'beside-nodes'
   /** It moves the clocks of all nodes ahead together, and they stay there. */
   readonly advancesTime?: boolean
+  /** It asks the chain for this change of each target, which stays. `weight` is in the units of the Testnet. */
+  readonly changesValidators?: { readonly change: ValidatorChange; readonly weight?: number | undefined }
 
   /** The abilities that it needs besides those that follow from its other traits (faults/needs.ts). */
   readonly needs?: readonly Ability[]

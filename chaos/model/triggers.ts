@@ -56,8 +56,9 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
       if (report.kind === 'voted') return report.height
       if (report.kind !== 'block' || isSynced(report) || validator === undefined) return undefined
       // A client whose blocks name no producer is known to have made those that its sidecar asked for.
-      const hasSigned = report.from === 'self' || report.producer === validator || hasSignatureOf(report, node)
-      return hasSigned ? report.height : undefined
+      const hasMade = report.from === 'self' || report.producer === validator
+      // A block lists the missing signatures only of the validators that are in its set.
+      return hasMade || (node.weight > 0 && hasSignatureOf(report, node)) ? report.height : undefined
     },
     whyNever: (_, nodes) =>
       nodes.some(({ validator }) => validator !== undefined) ? undefined : 'none of these nodes is a validator',
@@ -75,6 +76,16 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
     heightIn: (report, _, finalized) =>
       report.kind === 'finalized' && report.height > finalized ? report.height : undefined,
     whyNever: ({ finality }) => (finality === 'none' ? 'blocks of this chain are never final' : undefined),
+  },
+  'validators-changed': {
+    did: 'saw the validator set change',
+    recurs: false,
+    heightIn: report =>
+      report.kind === 'block' && report.changesValidators && !isSynced(report) ? report.height : undefined,
+    whyNever: ({ validators, unreported }) => {
+      if (validators === 'fixed') return 'the validators of this chain are fixed'
+      return unreported?.includes('validators') ? 'the clients report no validator set' : undefined
+    },
   },
   disk: failpoint,
   log: failpoint,

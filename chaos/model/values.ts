@@ -103,7 +103,16 @@ export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition
 /** The most faults of a run, with their repetitions. Each has a window in the record. */
 export const MAX_RUN_FAULTS = 256
 
-export const triggerEvents = ['syncing', 'restarted', 'signed', 'reorged', 'finalized', 'disk', 'log'] as const
+export const triggerEvents = [
+  'syncing',
+  'restarted',
+  'signed',
+  'reorged',
+  'finalized',
+  'validators-changed',
+  'disk',
+  'log',
+] as const
 
 export type TriggerEvent = (typeof triggerEvents)[number]
 

@@ -33,6 +33,7 @@ import { checkedNodeStatus, faultStatusSchema, readPeers } from '../../api/read-
 import { readingSchema, type ServiceReading } from '../../api/service.ts'
 import { THREADS_ROUTE, type ThreadDumpOrder } from '../../api/thread-dump.ts'
 import { type MetricsQuery, type NodeUsage, usageSchema } from '../../api/usage.ts'
+import type { ChangeRequest } from '../../api/validator-changes.ts'
 import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import type { OldBlock } from '../journal/record.ts'
@@ -221,6 +222,10 @@ export class NodeClient {
 
   async vote(proposal: number, ballot: Ballot, options: NodeCallOptions): Promise<void> {
     await this.#admin('POST', `/v1/votes/${proposal}`, options, ballot)
+  }
+
+  async changeValidator(request: ChangeRequest, options: NodeCallOptions): Promise<void> {
+    await this.#admin('POST', '/v1/validators', options, request)
   }
 
   /** Returns the height at which the node has applied the plan of an upgrade; 0 when it has not. */

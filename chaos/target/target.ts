@@ -128,4 +128,5 @@ export type NodeControls = Pick<
   | 'proposal'
   | 'vote'
   | 'appliedHeight'
+  | 'changeValidator'
 >

@@ -20,6 +20,7 @@ import { heightOfRound, roundOf } from './round.ts'
 import { askCometbft, type CometbftMethod, limits, parseCometbftAnswer } from './rpc.ts'
 import { cometbftTransactionId } from './transactions.ts'
 import { nextTurn, type RankedValidator } from './turns.ts'
+import { changeKvstoreValidator } from './validator-changes.ts'
 import { keyValueWallet } from './wallet.ts'
 
 /** Blocks that `blockchain` returns at most. */
@@ -36,12 +37,19 @@ const NO_EVIDENCE = ['', createHash('sha256').digest('hex')]
 /** Trellis knows its own validators by their public keys, and attached ones by their addresses. */
 const addressOf = (key: string): string => (/^[0-9a-f]{64}$/.test(key) ? cometbft.peerId(key) : key).toUpperCase()
 
+const announcesOtherSet = (header: { validators_hash: string; next_validators_hash?: string | undefined }): boolean =>
+  (header.next_validators_hash ?? header.validators_hash) !== header.validators_hash
+
 export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const target = apiTargetOf(config.client)
   /** Height of the oldest block that the client still has. */
   let oldest = 1
-  const byAddress = new Map(genesis.validators.map(({ publicKey }) => [addressOf(publicKey), publicKey]))
+  const keys = [
+    ...genesis.validators.map(each => each.publicKey),
+    ...config.nodes.flatMap(each => each.validator ?? []),
+  ]
+  const byAddress = new Map(keys.map(key => [addressOf(key), key]))
   const findNamed = validatorFinder(config)
   const findValidator = (text: string) => byAddress.get(text) ?? findNamed(text)
   const claimed = config.client.identities?.[config.name]?.validator
@@ -174,6 +182,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
             height: header.height,
             headerTime: header.time,
             ...(areKeysOurs && known?.upTo === header.height && { nextProposer: keyOf(known.next.proposer) }),
+            ...(announcesOtherSet(header) && { changesValidators: true }),
             ...(next ? { timestamp: next.time } : await readCommit(header.height)),
             ...(!NO_EVIDENCE.includes(header.evidence_hash) && {
               equivocations: await readEquivocations(header.height),
@@ -200,6 +209,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { total, total_bytes } = await ask('num_unconfirmed_txs')
       return { count: total, bytes: total_bytes }
     },
+    changeValidator: request => changeKvstoreValidator(target, config, request),
     surveys: [cometbftAnswers(target)],
     wallet: load =>
       keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key', load !== undefined),

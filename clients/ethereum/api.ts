@@ -48,7 +48,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   const validators = new EthereumValidators(rpc)
   /** The set of the newest head that had one, and the hash of the last head. */
   let known: { readonly set: ValidatorSet | undefined; readonly hash: string } | undefined
-  /** Until a set has had all validators of the file, Trellis cannot tell which node is which, and the file's weights count. */
+  /** Until a set has had all validators of the file, or only such, Trellis cannot tell which node is which, and the file's weights count. */
   let areKeysOurs = false
 
   async function blockAt(at: number | 'latest' | 'finalized'): Promise<Block | null> {
@@ -82,7 +82,8 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     const members = keys?.map(key => ({ key, weight: VOTE_WEIGHT }))
     const isNew = members && !isDeepStrictEqual(members, known?.set?.members)
     known = { set: isNew ? { fromHeight: number, members } : known?.set, hash }
-    areKeysOurs ||= config.nodes.every(({ validator }) => !validator || keys?.includes(validator))
+    const hasAllOfFile = config.genesis.validators.every(({ publicKey }) => keys?.includes(publicKey))
+    areKeysOurs ||= hasAllOfFile || keys?.every(key => findValidator(key) !== undefined) === true
   }
 
   return {

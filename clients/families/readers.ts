@@ -39,6 +39,7 @@ export async function loadApi({
   submit,
   lookup,
   produce,
+  validators,
 }: ObservedClient): Promise<ChainApiFactory> {
   const reader = status || watch ? 'commands' : speaks && (speaks.standard ?? 'mapping')
   if (!reader) throw new ConfigError(`${name} is an execution client: run it with execution.js`)
@@ -51,6 +52,7 @@ export async function loadApi({
     (await import('../generic/replaced-fields.ts'))
   const mapping = (submit ?? lookup) && (await import('../generic/mapped-wallet.ts'))
   const producing = produce && (await import('../generic/exec-produce.ts'))
+  const changing = validators && (await import('../generic/exec-validators.ts'))
   const listing = speaks?.compare && (await import('../generic/listed-answers.ts'))
   return parts => {
     const api = replacing ? replacing.withReplacedFields(read(parts), parts) : read(parts)
@@ -66,6 +68,7 @@ export async function loadApi({
       ...(mapping && { wallet: load => mapping.mappedWallet(parts, load !== undefined, api.wallet?.(load)) }),
       ...(listing && { surveys: [...(api.surveys ?? []), listing.listedAnswers(parts.config.client)] }),
       ...(producing && { produce: producing.execProduce(parts) }),
+      ...(changing && { changeValidator: changing.execValidators(parts, api.changeValidator) }),
     }
   }
 }

@@ -3,6 +3,7 @@
 import { apiSettingsOf } from '../../api/client-api.ts'
 import { commandIn, type ExecSettings, parsePort, sendsTransactions } from '../../api/exec.ts'
 import { milliseconds } from '../../api/units.ts'
+import { describedChanges } from '../../api/validator-changes.ts'
 import { regtestCoins } from '../bitcoin/preset/btcd.ts'
 import type { Client } from '../presets/client.ts'
 import { portsIn, usualEndpoint } from '../presets/endpoints.ts'
@@ -25,6 +26,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     exec.stored,
     commandIn(exec.submit),
     commandIn(exec.produce),
+    ...describedChanges(exec.validators).map(({ action }) => commandIn(action)),
   ]
   const peerTexts = [exec.peer, exec.member, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(
     text => text ?? [],

@@ -5,6 +5,7 @@ import type { ChainParameters } from '../../api/access.ts'
 import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/governance.ts'
 import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import type { ChangeRequest } from '../../api/validator-changes.ts'
 import type { Wallet } from '../../api/wallet.ts'
 import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { Log } from '../../runtime/observe/log.ts'
@@ -111,6 +112,8 @@ export interface ChainApi {
   }): Promise<string | undefined | null>
   /** Absent where Trellis knows no way to propose an upgrade. */
   readonly governance?: () => Promise<Governance>
+  /** Resolves when the client has accepted the change, which its set may show much later. Absent where Trellis knows no way. */
+  readonly changeValidator?: (request: ChangeRequest) => Promise<void>
   /** Resolves when the first block may be made. */
   untilProducing?(signal: AbortSignal): Promise<void>
   /** What the client's own clock shows, as the evidence of a clock fault; undefined when it does not say. */

@@ -18,6 +18,7 @@ import { ConsensusWatch } from './consensus-watch.ts'
 import { ContractError } from './contract-error.ts'
 import type { Production } from './production.ts'
 import { QUERY_WITHIN_MS } from './query-limit.ts'
+import { SetChanges } from './set-changes.ts'
 
 const POLL_EVERY_MS = 1_000
 /** A poll comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
@@ -109,6 +110,7 @@ export class ClientWatch {
   #chain: readonly DatedBlock[] = []
   /** Hashes of reported blocks. A client that returns to a branch that it had left does not import its blocks again. */
   readonly #seen = new Set<string>()
+  readonly #setChanges = new SetChanges()
   /** When the head was first seen. */
   headSince = 0
   firstAnsweredAt: number | undefined
@@ -489,13 +491,13 @@ export class ClientWatch {
       if (this.#seen.has(block.hash)) continue
       this.#seen.add(block.hash)
       dropOldest(this.#seen, 2 * KEPT_BLOCKS)
+      const { unsigned, ...rest } = this.#setChanges.mark(block, this.#parts.api.validators?.())
       // The client had it before it was started.
       const isOld =
         timeOf(taken[index]!) === undefined ? this.#askedAt === undefined : block.timestamp < this.#startedAt!
       if (last === undefined && isOld) continue
       const madeAt = production?.madeAt(block.hash)
       const sender = madeAt === undefined ? this.#senderOf(block, receivedAt) : 'self'
-      const { unsigned, ...rest } = block
       const signers = unsigned && unsignedField(unsigned, this.#parts.validators ?? new Map())
       observer.block({ ...rest, ...signers }, block.transactionCount, sender, madeAt ?? receivedAt)
       for (const proof of block.equivocations ?? []) observer.equivocation(proof)

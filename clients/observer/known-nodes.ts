@@ -6,7 +6,7 @@ export type ValidatorFinder = (text: string) => string | undefined
 
 const normalized = (text: string): string => text.replace(/^0x/, '').toLowerCase()
 
-/** Knows each validator by its name, its key, what the setup calls it, and the `addresses` that its family derives. */
+/** Knows each validator by its name, its key, its id, what the setup calls it, and the `addresses` that its family derives. */
 export function validatorFinder(
   { nodes, client }: Pick<ObservedNode, 'nodes' | 'client'>,
   addresses: (validator: string, peerId: string) => readonly string[] = () => [],
@@ -14,7 +14,7 @@ export function validatorFinder(
   const keys = new Map<string, string>()
   for (const { name, validator, peerId } of nodes) {
     if (!validator) continue
-    const texts = [name, validator, client.identities?.[name]?.validator ?? [], addresses(validator, peerId)]
+    const texts = [name, validator, peerId, client.identities?.[name]?.validator ?? [], addresses(validator, peerId)]
     for (const text of texts.flat()) keys.set(normalized(text), validator)
   }
   return text => keys.get(normalized(text))
@@ -23,3 +23,10 @@ export function validatorFinder(
 /** Returns the id by which Trellis knows the node that has this name, or this id from the setup. */
 export const findPeer = ({ nodes, client }: Pick<ObservedNode, 'nodes' | 'client'>, text: string): string | undefined =>
   nodes.find(({ name }) => name === text || client.identities?.[name]?.id === text)?.peerId
+
+/** Returns the key by which Trellis knows this node as a validator. Throws when it has none. */
+export function validatorKeyOf({ nodes }: Pick<ObservedNode, 'nodes'>, node: string): string {
+  const key = nodes.find(({ name }) => name === node)?.validator
+  if (key === undefined) throw new Error(`${node} has no validator key`)
+  return key
+}

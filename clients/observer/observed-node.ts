@@ -8,7 +8,7 @@ import type { CallListener } from './api-survey.ts'
 export interface ObservedClient
   extends Pick<ClientConfig, 'name' | 'speaks' | 'status' | 'watch' | 'finality' | 'blockTimes' | 'startTimeoutMs'>,
     Pick<ClientConfig, 'accounts' | 'submit' | 'lookup' | 'read' | 'produce' | 'load' | 'password' | 'identities'>,
-    Pick<ClientConfig, 'entrypoint' | 'isIntervalMeasured'>,
+    Pick<ClientConfig, 'entrypoint' | 'isIntervalMeasured' | 'validators'>,
     Partial<Pick<ClientConfig, 'host' | 'api' | 'ports' | 'env' | 'command' | 'direct' | 'inPod' | 'metricsUrl'>> {
   /** Goes before the paths of a mapping, for a node that is served below a path. */
   readonly pathPrefix?: string

@@ -4,6 +4,7 @@
 import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
 import type { ChainPromises } from '../../api/promises.ts'
 import type { ClientName, ClientSettings } from '../../api/protocols.ts'
+import type { ChangeSenders } from '../../api/validator-changes.ts'
 import type { Variations } from '../../api/variations.ts'
 import type { apiSpecs, FamilySettings } from '../families/specs.ts'
 
@@ -104,6 +105,8 @@ export interface Client<Port extends string = never> {
   readonly hasOtherApplication?: (settings: ClientSettings) => boolean
   /** Whether with these settings a validator stays in the set however long it is away, although the set can change. */
   readonly keepsAbsentValidators?: (settings: ClientSettings) => boolean
+  /** Returns the changes of the validator set that its reader can make with these settings. */
+  readonly validatorChanges?: (settings: ClientSettings, hasStateSync: boolean) => ChangeSenders
   /** Whether files are made once for all nodes, by `Launch.setup` or `exec.setup`. */
   readonly hasSetup?: true
   /** Its program: a name in PATH, or a path relative to the testnet's file. */

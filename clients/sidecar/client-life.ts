@@ -390,8 +390,9 @@ export class ClientLife {
     const routes = this.commandRoutes().use(walletRoutes(this.wallet()))
     if (config.client.setup) routes.use((await import('./setup-exchange.ts')).setupRoutes(config.dataDir))
     if (this.#parts.service) routes.use(this.#parts.service.routes())
-    if (this.#observer.api.governance)
-      routes.use((await import('./governance.ts')).governanceRoutes(this.#observer.api.governance))
+    const { governance, changeValidator } = this.#observer.api
+    if (governance) routes.use((await import('./governance.ts')).governanceRoutes(governance))
+    if (changeValidator) routes.use((await import('./governance.ts')).validatorRoutes(changeValidator))
     const { view, metrics } = this.#observer
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: this.#events, startedAt: this.#observer.startedAt, onClients }

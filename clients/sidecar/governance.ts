@@ -1,8 +1,9 @@
-// The routes at which the runner takes an upgrade through the governance of a chain. They spend the funds of the validators, so
-// they belong behind the administration token.
+// The routes at which the runner takes an upgrade through the governance of a chain, and changes its validators. They spend the
+// funds of the validators, so they belong behind the administration token.
 import { json, type Request, type RequestHandler, Router } from 'express'
 import { z } from 'zod'
 import { ballotSchema, planName, sentProposalSchema, upgradeRequestSchema } from '../../api/governance.ts'
+import { type ChangeRequest, changeRequestSchema } from '../../api/validator-changes.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { Governance } from '../observer/chain-api.ts'
 
@@ -36,9 +37,22 @@ export const governanceRoutes = (load: () => Promise<Governance>): Router =>
       })),
     )
 
+export const validatorRoutes = (change: (request: ChangeRequest) => Promise<void>): Router =>
+  Router().post(
+    '/v1/validators',
+    body,
+    answering(
+      async () => change,
+      async (send, { body }) => {
+        await send(changeRequestSchema.parse(body))
+        return {}
+      },
+    ),
+  )
+
 /** Returns a handler that answers with the result, or with the words of the error, which the verdict may quote. */
 const answering =
-  (load: () => Promise<Governance>, work: (chain: Governance, request: Request) => Promise<object>): RequestHandler =>
+  <Chain>(load: () => Promise<Chain>, work: (chain: Chain, request: Request) => Promise<object>): RequestHandler =>
   async (request, response) => {
     try {
       response.json(await work(await load(), request))

@@ -77,6 +77,8 @@ export interface ApiSpec {
   readonly guessesTransactions?: true
   /** Whether its reader can propose an upgrade, and vote on it. */
   readonly takesProposals?: true
+  /** The changes of the validator set for which its reader can vote, where the file promises that the set changes. */
+  readonly validatorChanges?: { readonly join: 'all'; readonly leave: 'all' }
   /** Whether its reader always gives a node its starting blocks. */
   readonly seedsChain?: true
   /** Returns what Trellis cannot assume of any client with this API. `isMarked`: its blocks name their producer. */

@@ -67,6 +67,7 @@ export class Observer {
       ...(missed && { missed }),
       ...(participation && { participation }),
       ...(nextProposer && { nextProposer }),
+      ...(record.changesValidators && { changesValidators: record.changesValidators }),
       ...(record.isAnonymous && { isAnonymous: record.isAnonymous }),
     }
     this.events.emit({ kind: 'block', ...fields, ...reports })

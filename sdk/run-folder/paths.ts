@@ -1,5 +1,7 @@
 // Paths in a testnet or an experiment are relative to its file, so they change when it is written to another folder.
+
 import { isAbsolute, relative, resolve } from 'node:path'
+import { validatorChanges } from '../../api/validator-changes.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import { isRelativeWord } from '../../local/relative-words.ts'
 
@@ -11,7 +13,18 @@ export interface Origins {
 
 /** Only `compose` has `files` as a list. */
 const FILE_FIELDS = ['genesisFile', 'files', 'envFiles']
-const COMMAND_FIELDS = ['command', 'setup', 'prepare', 'status', 'watch', 'stored', 'submit', 'produce', 'run']
+const COMMAND_FIELDS = [
+  'command',
+  'setup',
+  'prepare',
+  'status',
+  'watch',
+  'stored',
+  'submit',
+  'produce',
+  'run',
+  ...validatorChanges,
+]
 
 /** Returns the candidate with each relative path of a command or a file resolved, and then written by `write` (rules: sdk/local/programs.ts). */
 export function withPaths(candidate: Candidate, origins: Origins, write: (absolute: string) => string): Candidate {

@@ -5,6 +5,7 @@ import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../../api/node-config.ts'
 import { isOlder } from '../../../foundation/versions.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from '../../presets/client.ts'
+import { settingIn } from '../../spec/setting-in.ts'
 import { cometbftPorts, commitTimeoutMs, E2E_SNAPSHOT_INTERVAL } from '../spec.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
@@ -58,6 +59,10 @@ const SHORT_TIMEOUTS = {
 const namesOtherApplication = (settings: object): boolean =>
   /proxy[_-]app(?!\W+((persistent_)?kvstore|e2e)\b)/.test(JSON.stringify(settings))
 
+/** Where nodes start from snapshots, the default application is e2e. */
+const runsKvstore = (settings: object, hasStateSync: boolean): boolean =>
+  /^(persistent_)?kvstore/.test(settingIn(settings, 'proxy-app') ?? (hasStateSync ? 'e2e' : 'kvstore'))
+
 const VERSION = 'v0.38.26'
 
 export const cometbft: GoPreset<'metrics'> = {
@@ -67,6 +72,10 @@ export const cometbft: GoPreset<'metrics'> = {
     Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) && namesOtherApplication(settings),
   // Its own applications punish only double signing.
   keepsAbsentValidators: settings => !settings.command && !settings.exec && !namesOtherApplication(settings),
+  validatorChanges: (settings, hasStateSync) =>
+    runsKvstore(settings, hasStateSync) && !isOlder(settings.version, 'v0.38.0')
+      ? { join: 'another', leave: 'another', weight: 'another' }
+      : {},
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,

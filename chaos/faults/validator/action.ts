@@ -1,0 +1,25 @@
+// The values of the fault `validator`, and what follows from them.
+
+import type { ValidatorChange } from '../../../api/validator-changes.ts'
+import { median } from '../../../foundation/statistics.ts'
+import { usualWaitMs } from '../../model/run-length.ts'
+import type { Pace, TestnetFacts } from '../../model/testnet-facts.ts'
+
+export interface ValidatorAction {
+  readonly kind: 'validator'
+  readonly change: ValidatorChange
+  readonly weight?: number | undefined
+  readonly withinMs?: number
+}
+
+/** Returns the weight that the node is to have after the change, in the units of the Testnet. */
+export function askedWeight({ change, weight }: ValidatorAction, node: string, { nodes }: TestnetFacts): number {
+  if (change === 'leave') return 0
+  const written = nodes.find(({ name }) => name === node)?.weight
+  const usual = median(nodes.flatMap(each => each.weight || [])) ?? 1
+  return weight ?? (written || Math.round(usual))
+}
+
+/** Returns how long the set may take to show the change, in milliseconds. Other faults, which take `faultsMs`, may stop the chain. */
+export const changeWithinMs = ({ withinMs }: ValidatorAction, pace: Pace, faultsMs: number): number =>
+  withinMs ?? usualWaitMs(pace) + faultsMs

@@ -1,0 +1,66 @@
+// A change of the validators took effect when the chain's own set showed it for each target.
+
+import { listed } from '../../../foundation/listed.ts'
+import type { RunHistory, Window } from '../../history/history.ts'
+import type { RunRound } from '../../history/rounds.ts'
+import type { CompiledFault } from '../../model/link-rules.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import type { FaultEffect } from '../effect.ts'
+import { askedWeight, type ValidatorAction } from './action.ts'
+import { changeVerbs } from './refusals.ts'
+import { reportedSets, showsChange, weightReader } from './sets.ts'
+
+interface Sampled {
+  readonly rounds: readonly RunRound[]
+  readonly testnet: TestnetFacts
+  readonly faults: readonly CompiledFault[]
+}
+
+/** The first set that shows the change of a node. Its weights before and in that set are in the chain's own units. */
+interface ShownChange {
+  readonly height: number
+  readonly from: number
+  readonly to: number
+}
+
+/** Returns the changes of the fault's targets that the set has shown after this time, by node. */
+export function changesSince(
+  since: number,
+  { fault: { action }, targets }: CompiledFault<ValidatorAction>,
+  { rounds, testnet, faults }: Sampled,
+): Map<string, ShownChange> {
+  const sets = reportedSets(rounds, testnet)
+  const [first] = sets
+  const earlier = sets.findLast(({ at }) => at <= since)
+  const shown = new Map<string, ShownChange>()
+  if (!first || !earlier) return shown
+  const weightIn = weightReader(first, testnet, faults)
+  for (const node of targets) {
+    const from = earlier.weights.get(node) ?? 0
+    const terms = { before: weightIn(earlier, node), asked: askedWeight(action, node, testnet) }
+    const set = sets.find(
+      each => each.at > since && showsChange(action.change, { ...terms, now: weightIn(each, node) }),
+    )
+    if (set) shown.set(node, { height: set.fromHeight, from, to: set.weights.get(node) ?? 0 })
+  }
+  return shown
+}
+
+export function changeEffect(history: RunHistory, { compiled, from, to }: Window<ValidatorAction>): FaultEffect {
+  const { change } = compiled.fault.action
+  const rounds = history.rounds.filter(({ at }) => at <= to)
+  const sampled = { rounds, testnet: history.record.testnet, faults: [...history.compiled.values()] }
+  const shown = changesSince(from, compiled, sampled)
+  const lines = [...shown].map(([node, { height, from, to }]) => {
+    const did = {
+      join: `joined the validator set with the weight ${to}`,
+      leave: 'left the validator set',
+      weight: `changed its weight from ${from} to ${to}`,
+      unjail: `returned from jail with the weight ${to}`,
+    }[change]
+    return `${node} ${did} at height ${height}`
+  })
+  const missing = compiled.targets.filter(node => !shown.has(node))
+  const text = missing.length > 0 ? `${listed(missing)} did not ${changeVerbs[change]}` : listed(lines, 3)
+  return { holds: missing.length === 0, text, lines, figures: { validatorChanges: shown.size } }
+}

@@ -1,0 +1,75 @@
+// Why a chain cannot make a change of its validators, as far as the files show it. Pure.
+
+import type { ValidatorChange } from '../../../api/validator-changes.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { CompiledFault } from '../../model/link-rules.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import { askedWeight, type ValidatorAction } from './action.ts'
+
+type Change = CompiledFault<ValidatorAction>
+
+const GUIDE = 'docs/guides/validators.md'
+
+export const changeVerbs: Readonly<Record<ValidatorChange, string>> = {
+  join: 'join the validator set',
+  leave: 'leave the validator set',
+  weight: 'change its weight',
+  unjail: 'return from jail',
+}
+
+const isChange = (compiled: CompiledFault): compiled is Change => compiled.fault.action.kind === 'validator'
+
+/** Returns the reason with its fix; undefined when the chain can make the change. `all`: the faults of the experiment. */
+export function whyNoChange(
+  compiled: Change,
+  testnet: TestnetFacts,
+  all: readonly CompiledFault[],
+): string | undefined {
+  const { change, weight } = compiled.fault.action
+  const { validatorChanges = [], validators, unreported, nodes } = testnet
+  const command = `write its command in \`client.exec.validators.${change}\``
+  if (validatorChanges.length === 0 && validators === 'fixed')
+    return `the validators of this chain are fixed: if they can change, ${command}, or for Clique and QBFT set \`chain.promises.validators: changing\` (${GUIDE})`
+  if (!validatorChanges.includes(change))
+    return `Trellis knows no way to let a node of this chain ${changeVerbs[change]}: if there is one, ${command} (${GUIDE})`
+  if (unreported?.includes('validators'))
+    return 'the clients report no validator set, which would prove the change: map `api.head.validators`'
+  const targets = nodes.filter(({ name }) => compiled.targets.includes(name))
+  const unable = targets.flatMap(({ name, changes }) => (changes?.[change] ? [] : name))
+  if (unable.length > 0 && !compiled.isTentative)
+    return `${listed(unable)} cannot ${changeVerbs[change]}: select other nodes, or ${command} of their group`
+  if (weight !== undefined && targets.some(({ changes }) => changes?.[change] === 'all'))
+    return 'each validator of this chain has one vote: remove `validator.weight`'
+  return whyNotInTurn(compiled, testnet, all)
+}
+
+/** Plays the changes through in the order of their earliest starts. After a target that only the run picks, the set is unknown. */
+function whyNotInTurn(compiled: Change, testnet: TestnetFacts, all: readonly CompiledFault[]): string | undefined {
+  const weights = new Map(testnet.nodes.map(({ name, weight }) => [name, weight]))
+  const inTurn = all.filter(isChange).sort((a, b) => a.fault.atMs - b.fault.atMs)
+  for (const { fault, targets, isTentative } of inTurn) {
+    if (isTentative) return undefined
+    const isOwn = fault.name === compiled.fault.name
+    for (const node of targets) {
+      const asked = askedWeight(fault.action, node, testnet)
+      const why = isOwn && whyNotFrom(fault.action.change, node, weights.get(node) ?? 0, asked)
+      if (why) return why
+      if (fault.action.change !== 'unjail') weights.set(node, asked)
+    }
+    if (!isOwn) continue
+    const isEmpty = weights.values().every(weight => weight === 0)
+    return isEmpty ? 'no validator would be left: select fewer nodes, or let another one join first' : undefined
+  }
+  return undefined
+}
+
+function whyNotFrom(change: ValidatorChange, node: string, weight: number, asked: number): string | undefined {
+  if (change === 'join')
+    return weight > 0
+      ? `${node} is already a validator then: select a node of role \`full\`, or let it leave first`
+      : undefined
+  if (weight === 0) return `${node} is no validator then: select one with \`roles: [validator]\`, or let it join first`
+  return change === 'weight' && weight === asked
+    ? `${node} already has the weight ${asked} then: write another \`validator.weight\``
+    : undefined
+}

@@ -1,0 +1,19 @@
+// Changes the validators of CometBFT's built-in application kvstore, which takes a transaction with a key and its new power.
+import type { ChangeRequest } from '../../api/validator-changes.ts'
+import type { ApiTarget } from '../observer/api-target.ts'
+import { validatorKeyOf } from '../observer/known-nodes.ts'
+import type { ObservedNode } from '../observer/observed-node.ts'
+import { askCometbft } from './rpc.ts'
+
+/** So many equal changes of a validator can follow each other before a mempool takes one for a transaction that it has seen. */
+const SPELLINGS = 256
+
+export async function changeKvstoreValidator(target: ApiTarget, config: ObservedNode, request: ChangeRequest) {
+  const key = Uint8Array.fromHex(validatorKeyOf(config, request.node)).toBase64()
+  const height = (await askCometbft(target, 'status')).sync_info.latest_block_height
+  // The transaction has no nonce, so zeros before the power take its place.
+  const power = `${'0'.repeat(height % SPELLINGS)}${request.weight}`
+  const tx = btoa(`val=ed25519!${key}!${power}`)
+  const { code, log } = await askCometbft(target, 'broadcast_tx_sync', { tx })
+  if (code !== 0) throw new Error(`the application answered code ${code}: ${log}`)
+}

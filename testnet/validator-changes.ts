@@ -1,0 +1,29 @@
+// Which changes of the validator set the nodes of a Testnet can make. Pure.
+
+import { apiSettingsOf } from '../api/client-api.ts'
+import { hasOwnQuery } from '../api/exec.ts'
+import type { ChainPromises } from '../api/promises.ts'
+import { isProducer } from '../api/roles.ts'
+import { hasStateSync } from '../api/state-sync.ts'
+import type { Testnet, TestnetGroup } from '../api/testnet.ts'
+import { type ChangeSenders, describedChanges } from '../api/validator-changes.ts'
+import { describeApi } from '../clients/families/specs.ts'
+import type { NodeSpec } from './spec.ts'
+
+/** Returns what the nodes of a group can do by their family and by their own commands; undefined when that is nothing. */
+export function changesOfGroup(
+  spec: Testnet['spec'],
+  group: TestnetGroup,
+  { client, settings }: Partial<Pick<NonNullable<NodeSpec['client']>, 'client' | 'settings'>>,
+  { validators }: Pick<ChainPromises, 'validators'>,
+): ChangeSenders | undefined {
+  // Only the key that a listed node has reported as a validator is known.
+  const mayValidate = isProducer(group) || (group.role === 'full' && !group.nodes)
+  if (!client || !settings || !mayValidate || validators === 'fixed') return undefined
+  const ofFamily = hasOwnQuery(settings.exec)
+    ? describeApi(apiSettingsOf(settings.exec?.api).standard).validatorChanges
+    : client.validatorChanges?.(settings, hasStateSync(spec))
+  const own = describedChanges(settings.exec?.validators).map(({ change }) => [change, 'itself'])
+  const changes: ChangeSenders = { ...ofFamily, ...Object.fromEntries(own) }
+  return Object.keys(changes).length > 0 ? changes : undefined
+}
