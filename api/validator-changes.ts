@@ -1,6 +1,7 @@
 // The changes of a validator set: how a file describes them, and what the runner asks of a sidecar (docs/guides/validators.md).
 import { z } from 'zod'
 import { requestFields } from './client-api.ts'
+import { fill } from './placeholders.ts'
 
 export const validatorChanges = ['join', 'leave', 'weight', 'unjail'] as const
 export const validatorChange = z.enum(validatorChanges)
@@ -57,3 +58,14 @@ export type ChangeSettings = z.infer<typeof changeSettings>
 /** Returns the changes that the settings describe, each with its command or request. */
 export const describedChanges = (settings: ChangeSettings = {}) =>
   validatorChanges.flatMap(change => (settings[change] ? [{ change, action: settings[change] }] : []))
+
+/** Returns the settings with the values of a node. `resolve` gives a command its absolute paths. */
+export function changeSettingsOf(
+  settings: ChangeSettings | undefined,
+  values: Parameters<typeof fill>[1],
+  resolve: (command: string[]) => string[],
+): ChangeSettings | undefined {
+  const filled = describedChanges(fill(settings, values, changeVariables))
+  const resolved = filled.map(({ change, action }) => [change, Array.isArray(action) ? resolve(action) : action])
+  return settings && Object.fromEntries(resolved)
+}

@@ -5,11 +5,13 @@ import type { TestnetGroup } from '../api/testnet.ts'
 import type { NodeSpec } from './spec.ts'
 
 /** Returns the fields that replace those which Trellis derives from its seed for the nodes that it starts. */
-export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeight: number) {
+export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeight: number, canJoin: boolean) {
   const { name, url, source, freezeLimit, peerId = name, validator = name, weight = groupWeight } = node
   return {
     peerId,
     ...(isProducer(group) && { validator: validator.replace(/^0x/, ''), weight }),
+    // The chain does not list it yet, so its id has to be what the set will call it.
+    ...(canJoin && !isProducer(group) && { validator: peerId.replace(/^0x/, '') }),
     attached: {
       url,
       commands: group.commands ?? {},

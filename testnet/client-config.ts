@@ -6,7 +6,7 @@ import { mergeLayers } from '../api/config-layers.ts'
 import { type ExecSettings, timeoutsOf, walletRequestsOf } from '../api/exec.ts'
 import { fill, placeholdersIn, setupPlaceholders } from '../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../api/sidecar-config.ts'
-import { changeVariables, describedChanges } from '../api/validator-changes.ts'
+import { changeSettingsOf } from '../api/validator-changes.ts'
 import { describeApi } from '../clients/families/specs.ts'
 import type { Client, ClientNode, Fields, Launch } from '../clients/presets/client.ts'
 import { endpointPorts, hasTlsRpc, metricsEndpoint, portsIn } from '../clients/presets/endpoints.ts'
@@ -60,10 +60,6 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const { host, ...ports } = place.listen
   const { watch, stored } = exec
   const { status, api, produce } = fill(written, values, Object.values(requestVariables).flat())
-  const changers = describedChanges(fill(written.validators, values, changeVariables)).map(({ change, action }) => [
-    change,
-    Array.isArray(action) ? absolute(action) : action,
-  ])
   const fileAt = (path: string): string =>
     /^\.{0,2}\//.test(path) ? absolute([program, path]).at(-1)! : `${place.home}/${path}`
   const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
@@ -102,7 +98,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ...(describeApi(speaks?.standard).paysFromAccounts && exec.accounts && { accounts: exec.accounts }),
     ...walletRequestsOf(written, values, absolute),
     ...(produce && { produce: Array.isArray(produce) ? absolute(produce) : produce }),
-    ...(changers.length > 0 && { validators: Object.fromEntries(changers) }),
+    ...(written.validators && { validators: changeSettingsOf(written.validators, values, absolute) }),
     host,
     p2p: ports.p2p,
     api: ports.api,

@@ -116,7 +116,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
       ...(group.peers && { peerGroups: group.peers }),
       ...(group.joins && { joins: group.joins }),
       ...(group.release && { release: group.release }),
-      ...(group.nodes && attachedFields(group, group.nodes[index]!, weight)),
+      ...(group.nodes && attachedFields(group, group.nodes[index]!, weight, changes?.join !== undefined)),
     }
   })
 

@@ -17,8 +17,7 @@ export function changesOfGroup(
   { client, settings }: Partial<Pick<NonNullable<NodeSpec['client']>, 'client' | 'settings'>>,
   { validators }: Pick<ChainPromises, 'validators'>,
 ): ChangeSenders | undefined {
-  // Only the key that a listed node has reported as a validator is known.
-  const mayValidate = isProducer(group) || (group.role === 'full' && !group.nodes)
+  const mayValidate = isProducer(group) || group.role === 'full'
   if (!client || !settings || !mayValidate || validators === 'fixed') return undefined
   const ofFamily = hasOwnQuery(settings.exec)
     ? describeApi(apiSettingsOf(settings.exec?.api).standard).validatorChanges

@@ -254,7 +254,7 @@ export interface TestnetDocument {
          */
         finalityDistance?: number
         /**
-         * `fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft and cosmos, otherwise `fixed`.
+         * `fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. With `api: ethereum`, `changing` also lets a fault use the votes of Clique and QBFT. Default: `changing` for cometbft and cosmos and with `exec.validators`, otherwise `fixed`.
          */
         validators?: 'fixed' | 'changing'
         /**
@@ -957,7 +957,7 @@ export interface TestnetDocument {
              */
             exec?: {
               /**
-               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file, and the program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/guides/own-client.md). From 1 to 64 items.
+               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file, and the program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.publicKey}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/guides/own-client.md). From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
@@ -1544,6 +1544,27 @@ export interface TestnetDocument {
                      */
                     hash?: string
                   }
+              /**
+               * How the fault `validator` changes the set: a command or a request for each change, which runs in the node that it is about and must end within 30 s. `{weight}` is in the units of the Testnet's `weight`. With `join`, full nodes get a validator key too (docs/guides/validators.md). Default: what the preset or the standard API can do.
+               */
+              validators?: {
+                /**
+                 * The command or request that makes this node a validator with `{weight}`.
+                 */
+                join?: string[] | SpecGroupsClientExecValidatorsJoin
+                /**
+                 * The command or request that takes this node out of the set. The node must keep running.
+                 */
+                leave?: string[] | SpecGroupsClientExecValidatorsJoin
+                /**
+                 * The command or request that gives this validator the new total `{weight}`.
+                 */
+                weight?: string[] | SpecGroupsClientExecValidatorsJoin
+                /**
+                 * The command or request that returns this validator from jail.
+                 */
+                unjail?: string[] | SpecGroupsClientExecValidatorsJoin
+              }
               /**
                * How each peer is written in `{peers}` and `{peer}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{index}`, `{validator.index}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`. At most 4096 characters.
                */
@@ -2632,6 +2653,29 @@ interface SpecGroupsClientExecAlarms {
   except?: string
 }
 
+interface SpecGroupsClientExecValidatorsJoin {
+  /**
+   * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+   */
+  rpc?: string
+  /**
+   * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+   */
+  params?: unknown
+  /**
+   * The path of a GET request. At most 4096 characters.
+   */
+  get?: string
+  /**
+   * The path of a POST request. At most 4096 characters.
+   */
+  post?: string
+  /**
+   * The body of `post`, which is sent as JSON. A text is sent as it is.
+   */
+  body?: unknown
+}
+
 interface SpecGroupsNetwork {
   /**
    * How Trellis' own nodes find peers.
@@ -2820,7 +2864,7 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
      *
      * @maxItems 64
      */
@@ -2858,9 +2902,9 @@ export interface ExperimentDocument {
          */
         blocks?: number
         /**
-         * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held.
+         * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held.
          */
-        event?: 'syncing' | 'restarted' | 'signed' | 'reorged' | 'finalized' | 'disk' | 'log'
+        event?: 'syncing' | 'restarted' | 'signed' | 'reorged' | 'finalized' | 'validators-changed' | 'disk' | 'log'
         /**
          * For the event `disk`: the call. A `rename` matches by its new name.
          */
@@ -3363,6 +3407,23 @@ export interface ExperimentDocument {
          * An entry of `chain.calendar` that counts time. The clocks jump to a few block intervals before its next boundary, or just past the time that it `lasts`. Not with `by`. For example `unbonding`. At most 63 characters.
          */
         to?: string
+      }
+      /**
+       * Makes the selected nodes join the validator set, leave it, change their weight, or return from jail (docs/guides/validators.md). It is over when the chain's own set shows the change, and it is not undone. Not with `duration`.
+       */
+      validator?: {
+        /**
+         * What the selected nodes do. `join`: they become validators. `leave`: they leave the set. `weight`: they get another weight. `unjail`: they return from jail, as soon as the chain has jailed them and allows it.
+         */
+        change: 'join' | 'leave' | 'weight' | 'unjail'
+        /**
+         * With `join` and `weight`: the new weight, in the units of the Testnet's `weight`. Default: the node's weight in the Testnet, or for a full node the median of the validators. From 1 to 1000000.
+         */
+        weight?: number
+        /**
+         * Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes. A duration, from `1s` to `12h`.
+         */
+        within?: string
       }
     }[]
     /**

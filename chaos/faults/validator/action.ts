@@ -2,7 +2,7 @@
 
 import type { ValidatorChange } from '../../../api/validator-changes.ts'
 import { median } from '../../../foundation/statistics.ts'
-import { usualWaitMs } from '../../model/run-length.ts'
+import { LONGEST_OBSERVE_MS, usualWaitMs } from '../../model/run-length.ts'
 import type { Pace, TestnetFacts } from '../../model/testnet-facts.ts'
 
 export interface ValidatorAction {
@@ -20,6 +20,15 @@ export function askedWeight({ change, weight }: ValidatorAction, node: string, {
   return weight ?? (written || Math.round(usual))
 }
 
+/** Many chains take a change at the end of an epoch, and apply it at the end of the next one. */
+const PERIODS = 2
+
+/** Returns the longest period of the calendar for which a run would wait, in milliseconds; 0 without any. */
+function longestPeriodMs({ calendar = [], blockIntervalMs }: Pace): number {
+  const periods = calendar.map(({ unit, every = 0 }) => every * (unit === 'blocks' ? blockIntervalMs : 1))
+  return Math.max(0, ...periods.filter(ms => PERIODS * ms <= LONGEST_OBSERVE_MS))
+}
+
 /** Returns how long the set may take to show the change, in milliseconds. Other faults, which take `faultsMs`, may stop the chain. */
 export const changeWithinMs = ({ withinMs }: ValidatorAction, pace: Pace, faultsMs: number): number =>
-  withinMs ?? usualWaitMs(pace) + faultsMs
+  withinMs ?? usualWaitMs(pace) + faultsMs + PERIODS * longestPeriodMs(pace)

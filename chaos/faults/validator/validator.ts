@@ -32,7 +32,7 @@ const schema = z.strictObject({
   within: duration({ min: '1s', max: '12h' })
     .optional()
     .describe(
-      "Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus two periods of the calendar.",
+      "Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes.",
     ),
 })
 

@@ -7,6 +7,7 @@ import type { Gap } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
+import { askedChanges } from '../../faults/validator/asked.ts'
 import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
 import {
   DOUBTED_BELOW,
@@ -119,14 +120,21 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
       const is = weights.get(name) ?? 0
       const kind = is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
       return kind
-        ? { kind, name, at, text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(history, at)}` }
+        ? {
+            kind,
+            name,
+            at,
+            fromHeight,
+            text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(history, at)}`,
+          }
         : []
     })
   })
+  const asked = askedChanges(history, changes)
   // The chain may punish a validator whose twin ran, and may punish downtime long after it.
   const twinned = twinnedSince(history)
   return Object.entries(rules).flatMap(([kind, rule]): Answer[] => {
-    const own = changes.filter(change => change.kind === kind)
+    const own = changes.filter(change => change.kind === kind && !(rule === 'forbidden' && asked.has(change)))
     const field = `(\`heal.validators.${kind}\` is \`${rule}\`)`
     if (rule !== 'expected' || own.length > 0)
       return own.map(({ name, at, text }) =>

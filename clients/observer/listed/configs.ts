@@ -5,6 +5,7 @@ import { listedNodeValues, maySend, pathPrefixOf } from '../../../api/attached.t
 import { type ApiSettings, apiSettingsOf, mapApiFiles, mappedUrl, requestVariables } from '../../../api/client-api.ts'
 import { listedAccounts, timeoutsOf, walletRequestsOf } from '../../../api/exec.ts'
 import { fill } from '../../../api/placeholders.ts'
+import { changeSettingsOf } from '../../../api/validator-changes.ts'
 import { OWN_NODE } from '../../../foundation/own-node-word.ts'
 import type { ExpandedTestnet, NodeSpec } from '../../../testnet/spec.ts'
 import type { ObservedNode } from '../observed-node.ts'
@@ -66,6 +67,7 @@ export function observerConfigs(
       status: exec.status && commandOf(node, exec.status),
       watch: exec.watch && commandOf(node, exec.watch),
       ...walletRequestsOf(node.client!.settings.exec!, values, words => commandOf(node, words)),
+      validators: changeSettingsOf(node.client?.settings.exec?.validators, values, words => commandOf(node, words)),
       accounts,
       isReadOnly: !node.attached!.isSupervised && !maySend(exec),
       env: { HOME: homedir() },

@@ -78,7 +78,7 @@ export async function identifyNode(
     )
   const members = api.validators?.()?.members
   const weight = own?.weight ?? (members && (members.find(({ key }) => key === validator)?.weight ?? 0))
-  if (validator === undefined) return { ...(own && { peerId: own.peerId }) }
+  if (!isProducer({ role })) return { ...(own && { peerId: own.peerId }) }
   if (weight !== 0) return { ...own, ...(weight && { weight }) }
   const keys = members ? `, or write as its \`validator\` one of ${listed(members.map(({ key }) => key))}` : ''
   const message = `${name} has \`role: ${role}\`, but the chain does not list it as a validator`

@@ -183,7 +183,7 @@ spec:
                             minimum: -100000
                             maximum: 100000
                           event:
-                            description: "Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held."
+                            description: "Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held."
                             type: string
                             enum:
                               - syncing
@@ -191,6 +191,7 @@ spec:
                               - signed
                               - reorged
                               - finalized
+                              - validators-changed
                               - disk
                               - log
                           call:
@@ -1066,18 +1067,51 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.by) != has(self.to)
                             message: "the clocks jump either by a time or to an entry of the calendar: give one of by and to"
+                      validator:
+                        description: Makes the selected nodes join the validator set, leave it, change their weight, or return from jail (docs/guides/validators.md). It is over when the chain's own set shows the change, and it is not undone. Not with `duration`.
+                        type: object
+                        properties:
+                          change:
+                            type: string
+                            enum:
+                              - join
+                              - leave
+                              - weight
+                              - unjail
+                            description: "What the selected nodes do. `join`: they become validators. `leave`: they leave the set. `weight`: they get another weight. `unjail`: they return from jail, as soon as the chain has jailed them and allows it."
+                          weight:
+                            description: "With `join` and `weight`: the new weight, in the units of the Testnet's `weight`. Default: the node's weight in the Testnet, or for a full node the median of the validators. From 1 to 1000000."
+                            type: integer
+                            minimum: 1
+                            maximum: 1000000
+                          within:
+                            description: "Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes. A duration, from `1s` to `12h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1s')
+                                message: must be at least 1s
+                              - rule: duration(self) <= duration('12h')
+                                message: must be at most 12h
+                        required:
+                          - change
+                        x-kubernetes-validations:
+                          - rule: "!has(self.weight) || self.change in ['join', 'weight']"
+                            message: "applies only to the changes `join` and `weight`: remove it"
+                            fieldPath: .weight
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.link), has(self.run), has(self.timeJump)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, link, run, timeJump"
+                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.link), has(self.run), has(self.timeJump), has(self.validator)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, link, run, timeJump, validator"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
-                      - rule: has(self.duration) || has(self.reorg) || has(self.run) || has(self.timeJump) || has(self.kill) || has(self.pause) || has(self.replace) || has(self.upgrade)
+                      - rule: has(self.duration) || has(self.reorg) || has(self.run) || has(self.timeJump) || has(self.validator) || has(self.kill) || has(self.pause) || has(self.replace) || has(self.upgrade)
                         message: "only kill, pause, replace, upgrade may last until the end of the run: add a duration"
                         fieldPath: .duration
-                      - rule: "!has(self.repeat) || ((has(self.duration) || has(self.reorg) || has(self.run) || has(self.timeJump)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.reorg) ? (has(self.duration) ? self.duration : '5m') : has(self.run) ? self.run.timeout : has(self.timeJump) ? '1s' : self.duration) : has(self.when) && (has(self.when.event) || has(self.when.boundary))))"
+                      - rule: "!has(self.repeat) || ((has(self.duration) || has(self.reorg) || has(self.run) || has(self.timeJump) || has(self.validator)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.reorg) ? (has(self.duration) ? self.duration : '5m') : has(self.run) ? self.run.timeout : has(self.timeJump) ? '1s' : has(self.validator) ? '10s' : self.duration) : has(self.when) && (has(self.when.event) || has(self.when.boundary))))"
                         message: needs a duration, and a longer period in every; only with when.event or when.boundary the period may be omitted
                         fieldPath: .repeat
                       - rule: "!has(self.select) || !has(self.select.pick) || self.select.pick != 'event-node' || (has(self.when) && has(self.when.event))"
@@ -1095,7 +1129,10 @@ spec:
                       - rule: "!has(self.timeJump) || !(has(self.duration) || has(self.select))"
                         message: "a jump moves all clocks for good: remove duration and select"
                         fieldPath: .timeJump
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+                      - rule: "!has(self.validator) || !has(self.duration)"
+                        message: "does not apply to a change of the validators, which is not undone: remove it"
+                        fieldPath: .duration
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name

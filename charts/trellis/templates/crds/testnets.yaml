@@ -284,7 +284,7 @@ spec:
                           enum:
                             - fixed
                             - changing
-                          description: "`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft and cosmos, otherwise `fixed`."
+                          description: "`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. With `api: ethereum`, `changing` also lets a fault use the votes of Clique and QBFT. Default: `changing` for cometbft and cosmos and with `exec.validators`, otherwise `fixed`."
                         reportsDoubleSigning:
                           description: "Set `true` if the clients report all evidence of double signing. The verdict then takes the lack of a report to mean that nobody signed twice. Evidence against an honest validator fails a run with either value. Default: `true` for cometbft and cosmos, otherwise `false`."
                           type: boolean
@@ -1479,7 +1479,7 @@ spec:
                             type: object
                             properties:
                               command:
-                                description: The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file, and the program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/guides/own-client.md). From 1 to 64 items.
+                                description: The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file, and the program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.publicKey}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/guides/own-client.md). From 1 to 64 items.
                                 minItems: 1
                                 maxItems: 64
                                 type: array
@@ -2198,6 +2198,135 @@ spec:
                                     minLength: 1
                                     maxLength: 4096
                                 description: "The command or request that makes one block. Trellis calls it on the producers by their weight, and can then force a `reorg` (docs/guides/json-apis.md). Default: the client makes blocks by itself."
+                              validators:
+                                description: "How the fault `validator` changes the set: a command or a request for each change, which runs in the node that it is about and must end within 30 s. `{weight}` is in the units of the Testnet's `weight`. With `join`, full nodes get a validator key too (docs/guides/validators.md). Default: what the preset or the standard API can do."
+                                type: object
+                                properties:
+                                  join:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    minItems: 1
+                                    maxItems: 64
+                                    items:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 4096
+                                    properties:
+                                      rpc:
+                                        description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      params:
+                                        description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      get:
+                                        description: The path of a GET request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      post:
+                                        description: The path of a POST request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      body:
+                                        description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                    description: The command or request that makes this node a validator with `{weight}`.
+                                  leave:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    minItems: 1
+                                    maxItems: 64
+                                    items:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 4096
+                                    properties:
+                                      rpc:
+                                        description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      params:
+                                        description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      get:
+                                        description: The path of a GET request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      post:
+                                        description: The path of a POST request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      body:
+                                        description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                    description: The command or request that takes this node out of the set. The node must keep running.
+                                  weight:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    minItems: 1
+                                    maxItems: 64
+                                    items:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 4096
+                                    properties:
+                                      rpc:
+                                        description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      params:
+                                        description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      get:
+                                        description: The path of a GET request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      post:
+                                        description: The path of a POST request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      body:
+                                        description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                    description: The command or request that gives this validator the new total `{weight}`.
+                                  unjail:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    minItems: 1
+                                    maxItems: 64
+                                    items:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 4096
+                                    properties:
+                                      rpc:
+                                        description: The JSON-RPC method to call at `api.url`. The answer is its `result`.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      params:
+                                        description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      get:
+                                        description: The path of a GET request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      post:
+                                        description: The path of a POST request.
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 4096
+                                      body:
+                                        description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                        x-kubernetes-preserve-unknown-fields: true
+                                    description: The command or request that returns this validator from jail.
+                                x-kubernetes-preserve-unknown-fields: true
                               peer:
                                 description: "How each peer is written in `{peers}` and `{peer}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{index}`, `{validator.index}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`."
                                 type: string

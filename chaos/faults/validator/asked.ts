@@ -1,0 +1,53 @@
+// Which changes of the validator set the faults of a run have asked for. Pure.
+
+import type { ValidatorChange } from '../../../api/validator-changes.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { heightAt } from '../../history/rounds.ts'
+
+/** A change as `heal.validators` names it, with the first height that had it. */
+interface SetChange {
+  readonly kind: string
+  readonly name: string
+  readonly fromHeight: number
+}
+
+const kindOf: Readonly<Record<ValidatorChange, string>> = {
+  join: 'join',
+  leave: 'leave',
+  weight: 'loseWeight',
+  unjail: 'join',
+}
+
+/**
+ * Returns those of the changes, which are in the order of their heights, that a fault accounts for. It accounts for one change of
+ * each target, from its request until the set shows that. A return from jail also accounts for the one leave before it.
+ */
+export function askedChanges<Change extends SetChange>(history: RunHistory, changes: readonly Change[]): Set<Change> {
+  const { record, compiled, rounds } = history
+  const asked = new Set<Change>()
+  const accountFor = (name: string, kind: string, above: number, upTo: number): void => {
+    const found = changes.find(
+      each =>
+        each.name === name &&
+        each.kind === kind &&
+        each.fromHeight > above &&
+        each.fromHeight <= upTo &&
+        !asked.has(each),
+    )
+    if (found) asked.add(found)
+  }
+  const requests = [...compiled.values()].flatMap(({ fault, traits, targets }) => {
+    const change = traits.changesValidators?.change
+    if (!change) return []
+    const { injectedAt, liftedAt, failures = [] } = record.windows.find(window => window.fault === fault.name) ?? {}
+    return targets.map(name => {
+      // A change that the set has not shown in time may still come.
+      const isOver = liftedAt && failures.every(({ node }) => node !== name)
+      const above = injectedAt ? heightAt(rounds, injectedAt) : Infinity
+      return { name, change, above, upTo: isOver ? heightAt(rounds, liftedAt) : Infinity }
+    })
+  })
+  for (const { name, change, above, upTo } of requests) accountFor(name, kindOf[change], above, upTo)
+  for (const { name, change, upTo } of requests) if (change === 'unjail') accountFor(name, 'leave', 0, upTo)
+  return asked
+}
