@@ -96,8 +96,9 @@ export interface TimestampCounts {
   readonly patched?: boolean | undefined
 }
 
-/** The validators of the blocks from a height up to the node's head. */
+/** The newest validators that a node knows: if it can tell, those that must sign the block after its head. */
 export interface ValidatorSet {
+  /** The first height that they are known to sign. It may be one above the head. */
   readonly fromHeight: number
   /** `key`: the public key, hex, or the name of a validator that is not one of the testnet. */
   readonly members: readonly { readonly key: string; readonly weight: number }[]

@@ -44,6 +44,7 @@ export type Ground = (typeof grounds)[number]
 export const doubtKinds = [
   'late-machine',
   'no-peers',
+  'no-quorum',
   'too-short',
   'missing-data',
   'untested',

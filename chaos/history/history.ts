@@ -19,7 +19,8 @@ import type { Newcomer } from './newcomers.ts'
 import { Observations, type ObservedPart } from './observations.ts'
 import { type EventOf, highestFinalized, type RunRound } from './rounds.ts'
 import { type ProcessStop, stopsOf } from './stops.ts'
-import type { ValidatorEra } from './validator-sets.ts'
+import type { ValidatorEra } from './validator-eras.ts'
+import { termsOf, type ValidatorTerms, validatorsAt } from './validator-sets.ts'
 
 export interface Window<Action = ActionValues> {
   readonly compiled: CompiledFault<Action>
@@ -46,8 +47,10 @@ export interface RunHistory {
   readonly stopped: ReadonlySet<string>
   /** Nodes that join later, by name, with their progress at the end. */
   readonly newcomers: ReadonlyMap<string, Newcomer>
-  /** The validator sets that nodes reported, by height; empty when the validators are fixed and stayed so. */
+  /** The validator sets that nodes reported, by height; empty when they reported none. */
   readonly eras: readonly ValidatorEra[]
+  /** Which set had to sign the next block at each time. Ask validator-sets.ts. */
+  readonly terms: ValidatorTerms
   /** What the platform and people did to nodes and services. */
   readonly interruptions: readonly Interruption[]
   /** When Trellis was starting clients after faults. */
@@ -97,8 +100,9 @@ export function historyUnder(
   const record = { ...recorded, samples }
   const observations = known ?? new Observations(record.testnet, record)
   const { rounds, newcomers: joining, blocks, eras } = observations.readAll()
-  const weights = eras.at(-1)?.weights
-  const nodes = record.testnet.nodes.map(node => (weights ? { ...node, weight: weights.get(node.name) ?? 0 } : node))
+  const terms = termsOf(record.testnet, eras, rounds)
+  const weights = validatorsAt({ terms })
+  const nodes = record.testnet.nodes.map(node => ({ ...node, weight: weights.get(node.name) ?? 0 }))
   const names = nodes.map(({ name }) => name)
   const byPeer = new Map(nodes.flatMap(node => [[node.name, node] as const, [node.peerId, node] as const]))
   const compiled = new Map(all.map(fault => [fault.fault.name, fault]))
@@ -155,6 +159,7 @@ export function historyUnder(
     stopped,
     newcomers,
     eras,
+    terms,
     interruptions,
     launches,
     compiled,

@@ -4,7 +4,7 @@ import type { NodeEventKind } from '../../api/observation.ts'
 import type { RecordedEvent, RunRecord } from '../journal/record.ts'
 import { type BlockHistory, BlockLog } from './blocks.ts'
 import { type EventOf, RoundLog } from './rounds.ts'
-import { EraLog, type ValidatorEra } from './validator-sets.ts'
+import { EraLog, type ValidatorEra } from './validator-eras.ts'
 import { WorkloadLog } from './workload-log.ts'
 
 type Observed = Pick<RunRecord, 'samples' | 'events' | 'operations' | 'blockReadings'>

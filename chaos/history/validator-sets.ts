@@ -1,65 +1,89 @@
-// The validators of a chain over the run, as its nodes reported them.
+// The one place to ask who the validators are, at a height or at a time. The chain's own set counts, with validators that have no node.
+// The weights of the file count only if no node has reported a set (ADR 156).
 
-import { can } from '../../api/abilities.ts'
-import type { RunRecord, Sample } from '../journal/record.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { highestHead, type SampleRound } from '../model/convergence.ts'
+import { votingPower, type Weights, weightsOf } from '../model/quorum.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
+import type { RunHistory } from './history.ts'
+import { lastIndexUpTo } from './spans.ts'
+import type { ValidatorEra } from './validator-eras.ts'
 
-/** Weights by the name of the node; a validator that is no node of the testnet has its key as its name. */
-export type Weights = ReadonlyMap<string, number>
-
-export interface ValidatorEra {
-  /** It is known to have these heights, and may have had others. */
-  readonly fromHeight: number
-  toHeight: number
-  /** When a node first reported it. */
-  readonly at: number
+/** A time in which one set had to sign the next block. */
+export interface ValidatorTerm extends TimeSpan {
   readonly weights: Weights
+  /** The set before it, if the samples do not show which of the two had to sign. */
+  readonly orEarlier?: Weights | undefined
 }
 
-/** Collects the sets that nodes report, as their samples come. */
-export class EraLog {
-  readonly #isFixed: boolean
-  readonly #names: ReadonlyMap<string | undefined, string>
-  readonly #eras = new Map<string, ValidatorEra>()
-  readonly #current = new Map<string, ValidatorEra>()
-  /** The nodes of a large testnet share their lists, so each list is read once. Equal sets get one number. */
-  readonly #sets = new Map<unknown, { readonly weights: Weights; readonly number: number }>()
-  readonly #numbers = new Map<string, number>()
+/** The terms of a run in order. They cover all time, without gaps. */
+export type ValidatorTerms = readonly [ValidatorTerm, ...ValidatorTerm[]]
 
-  constructor({ nodes, validators, ...testnet }: RunRecord['testnet']) {
-    // Only the reports show the validators that a testnet of attached nodes does not list.
-    this.#isFixed = validators === 'fixed' && can(testnet, 'members')
-    this.#names = new Map(nodes.map(({ name, validator }) => [validator, name]))
-  }
+type Terms = Pick<RunHistory, 'terms'>
 
-  add({ node, at, status }: Sample): void {
-    if (status?.validators) {
-      const { fromHeight, members } = status.validators
-      const { weights, number } = this.#sets.getOrInsertComputed(members, () => {
-        const weights = new Map(members.map(({ key, weight }) => [this.#names.get(key) ?? key, weight]))
-        return { weights, number: this.#numbers.getOrInsert(`${[...weights].sort()}`, this.#numbers.size) }
-      })
-      const first = { fromHeight, toHeight: fromHeight, at, weights }
-      this.#current.set(node, this.#eras.getOrInsert(`${fromHeight} ${number}`, first))
-    }
-    const era = this.#current.get(node)
-    if (era && status) era.toHeight = Math.max(era.toHeight, status.head.height)
-  }
+const eraIndexAt = (eras: readonly ValidatorEra[], height: number): number =>
+  lastIndexUpTo(eras, ({ fromHeight }) => fromHeight, height)
 
-  /** Returns the sets by height; one if all are equal, and none if the chain also promises that. */
-  list(): ValidatorEra[] {
-    const all = [...this.#eras.values()].map(era => ({ ...era })).sort((a, b) => a.fromHeight - b.fromHeight)
-    if (this.#numbers.size > 1) return all
-    const toHeight = Math.max(...all.map(era => era.toHeight))
-    return this.#isFixed || !all[0] ? [] : [{ ...all[0], toHeight }]
+/** Returns the terms of a run. In each round, the block after the highest head decides. */
+export function termsOf(
+  testnet: TestnetFacts,
+  eras: readonly ValidatorEra[],
+  rounds: readonly SampleRound[],
+): ValidatorTerms {
+  const [first] = eras
+  const always = { from: -Infinity, to: Infinity, weights: first?.weights ?? weightsOf(testnet.nodes) }
+  if (!first || eras.length === 1) return [always]
+  const starts: Omit<ValidatorTerm, 'to'>[] = []
+  for (const round of rounds.filter(({ views }) => views.length > 0)) {
+    const height = highestHead(round) + 1
+    const index = Math.max(0, eraIndexAt(eras, height))
+    const era = eras[index] ?? first
+    const { weights } = (height > era.toHeight && eras[index + 1]) || era
+    const orEarlier = weights === era.weights ? undefined : era.weights
+    const last = starts.at(-1)
+    if (weights !== last?.weights || orEarlier !== last.orEarlier)
+      starts.push({ from: last ? round.at : -Infinity, weights, orEarlier })
   }
+  const [head = always, ...rest] = starts.map((start, index) => ({ ...start, to: starts[index + 1]?.from ?? Infinity }))
+  return [head, ...rest]
 }
 
-/** Returns the weights of the validators in the last reported set that a testnet of attached nodes does not list. */
-export function unlistedWeights({ nodes, ...testnet }: RunRecord['testnet'], eras: readonly ValidatorEra[]): number[] {
-  const all = can(testnet, 'members') ? [] : [...(eras.at(-1)?.weights ?? [])]
-  return all.flatMap(([key, weight]) => (nodes.some(({ name }) => name === key) ? [] : weight))
+const termIndexAt = ({ terms }: Terms, at: number): number => lastIndexUpTo(terms, ({ from }) => from, at)
+
+/** Returns the set that had to sign the next block at a time, by default at the end. Of two that may have, it is the later one. */
+export const validatorsAt = (history: Terms, at = Infinity): Weights =>
+  (history.terms[termIndexAt(history, at)] ?? history.terms[0]).weights
+
+/** Returns every set that may have had to sign the next block at a moment, or at any moment of a span. */
+export function validatorSetsIn(history: Terms, time: TimeSpan | number): Weights[] {
+  const { from, to } = typeof time === 'number' ? { from: time, to: time } : time
+  const [first, ...later] = history.terms.slice(
+    termIndexAt(history, from),
+    termIndexAt(history, Math.max(from, to)) + 1,
+  )
+  const terms = [first ?? history.terms[0], ...later.filter(term => term.from < to)]
+  return [...new Set(terms.flatMap(({ orEarlier, weights }) => (orEarlier ? [orEarlier, weights] : [weights])))]
 }
 
-/** Returns their sum. */
-export const unlistedWeight = (testnet: RunRecord['testnet'], eras: readonly ValidatorEra[]): number =>
-  unlistedWeights(testnet, eras).reduce((sum, weight) => sum + weight, 0)
+/** Returns the set that is known to sign the block of a height; undefined if the samples may have missed it. */
+export function validatorsOfHeight({ eras, terms, record }: RunHistory, height: number): Weights | undefined {
+  if (record.testnet.validators === 'fixed' && eras.length <= 1) return terms[0].weights
+  const era = eras[eraIndexAt(eras, height)]
+  return era && height <= era.toHeight ? era.weights : undefined
+}
+
+/** Whether these nodes certainly hold the quorum throughout that time. Nothing says that a validator without a node is at work. */
+export const holdsQuorum = (history: RunHistory, names: ReadonlySet<string>, time: TimeSpan | number): boolean =>
+  validatorSetsIn(history, time).every(weights => votingPower(names, history.record.testnet, weights).hasQuorum)
+
+/** Whether the node was a validator throughout that time. */
+export const isValidatorIn = (history: Terms, name: string, time: TimeSpan | number): boolean =>
+  validatorSetsIn(history, time).every(weights => weights.has(name))
+
+/** Returns since when the node has been a validator without a break; Infinity if it is none at the end. */
+export const validatorSince = ({ terms }: Terms, name: string): number =>
+  terms.findLast(({ weights, orEarlier = weights }) => !weights.has(name) || !orEarlier.has(name))?.to ?? -Infinity
+
+/** Returns the part of a set that has no node in the testnet. */
+export const validatorsWithoutNode = (history: Pick<RunHistory, 'nodeOf'>, weights: Weights): Weights =>
+  new Map([...weights].filter(([name]) => !history.nodeOf(name)))

@@ -29,23 +29,40 @@ export function hasQuorum(weight: number, total: number, testnet: Pick<TestnetFa
   return total > 0 && (exceedsQuorum(testnet) ? has > needed : has >= needed)
 }
 
-/** The weight of these nodes as a share of the testnet's, 0..1, and whether they can finalize blocks. */
+/** A validator set: positive weights by the name of the node. A validator that is no node of the testnet has its key as its name. */
+export type Weights = ReadonlyMap<string, number>
+
+/** Returns the validator set that the file gives these nodes. */
+export const weightsOf = (nodes: TestnetFacts['nodes']): Weights =>
+  new Map(nodes.filter(({ weight }) => weight > 0).map(({ name, weight }) => [name, weight]))
+
+/** Returns the weight of a set, or of those of its validators that are among `names`. */
+export function weightIn(weights: Weights, names?: ReadonlySet<string>): number {
+  let sum = 0
+  for (const [name, weight] of weights) if (!names || names.has(name)) sum += weight
+  return sum
+}
+
+/** The weight of these nodes as a share of a set, 0..1, and whether they can finalize blocks. The default is the set of the file. */
 export function votingPower(
   names: ReadonlySet<string>,
   testnet: TestnetFacts,
-  outsideWeight = 0,
+  weights = weightsOf(testnet.nodes),
 ): { readonly weight: number; readonly hasQuorum: boolean } {
-  const { nodes } = testnet
-  const total = sumOfWeights(nodes) + outsideWeight
-  const weight = nodes.reduce((sum, node) => sum + (names.has(node.name) ? node.weight : 0), 0)
+  const total = weightIn(weights)
+  const weight = weightIn(weights, names)
   return { weight: total > 0 ? weight / total : 0, hasQuorum: hasQuorum(weight, total, testnet) }
 }
 
 /** Whether two quorums always share a validator that is not among these. With a quorum of 2/3 they must have less than a third, and with a majority no weight. */
-export function isSafeWith(faulty: ReadonlySet<string>, { nodes, quorum }: TestnetFacts): boolean {
-  const weight = sumOfWeights(nodes.filter(({ name }) => faulty.has(name)))
+export function isSafeWith(
+  faulty: ReadonlySet<string>,
+  { nodes, quorum }: TestnetFacts,
+  weights = weightsOf(nodes),
+): boolean {
+  const weight = weightIn(weights, faulty)
   if (quorum.isMajority) return weight === 0
-  return weight * quorum.denominator < sumOfWeights(nodes) * (2 * quorum.numerator - quorum.denominator)
+  return weight * quorum.denominator < weightIn(weights) * (2 * quorum.numerator - quorum.denominator)
 }
 
 /** Whether the other validators have the quorum without these nodes. */

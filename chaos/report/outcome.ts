@@ -28,6 +28,7 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   comparison: 'comparison',
   'late-machine': 'the machine was late',
   'no-peers': 'a node had no peers',
+  'no-quorum': 'the chain lost its quorum',
   'too-short': 'too short to tell',
   'missing-data': 'data is missing',
   untested: 'not tested',

@@ -5,6 +5,7 @@ import { pause } from '../../foundation/pause.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { commandRunOf } from '../history/command-runs.ts'
 import { heightAt } from '../history/rounds.ts'
+import { validatorsAt } from '../history/validator-sets.ts'
 import type { FaultStart, RecordedEvent } from '../journal/record.ts'
 import { type CompiledFault, isLasting } from '../model/link-rules.ts'
 import { longestWaitMs, usualWaitMs } from '../model/run-length.ts'
@@ -198,20 +199,13 @@ async function pickTargets(session: Session, { select }: ExperimentFault, cause?
   const candidates = matchingNodes(session.testnet.nodes, select)
   if (select.pick === 'event-node') return { nodes: [cause!.node!] }
   if (select.pick === 'next-proposer') return await nextProposer(session, candidates)
-  const weights = liveWeights(session)
-  const weighed = candidates.map(node => (weights ? { ...node, weight: weights.get(node.validator ?? '') ?? 0 } : node))
+  const weights = validatorsAt(session.history())
+  const weighed = candidates.map(node => ({ ...node, weight: weights.get(node.name) ?? 0 }))
   const nodes = heaviestNodes(
     weighed.filter(({ name, weight }) => weight > 0 && !session.isStopped(name)),
     select.count,
   ).map(({ name }) => name)
   return nodes.length > 0 ? { nodes } : 'none of the selected nodes is a running validator'
-}
-
-/** Returns the weights by key in the newest set that a node has reported; undefined when none has. */
-function liveWeights({ record }: Session): Map<string, number> | undefined {
-  const sets = record.samples.flatMap(({ status }) => status?.validators ?? [])
-  const newest = sets.sort((a, b) => a.fromHeight - b.fromHeight).at(-1)
-  return newest && new Map(newest.members.map(({ key, weight }) => [key, weight]))
 }
 
 /**

@@ -137,14 +137,19 @@ function isFinalizing(round: RunRound, testnet: TestnetFacts): boolean {
 const finalizedOf = ({ digests }: RunRound, node: string): number => digests.get(node)?.finalized.height ?? 0
 
 /** Validators that have not produced a block according to the events. */
-function withoutBlock({ record, recorder, testnet }: Session): string[] {
+function withoutBlock(session: Session): string[] {
+  const { record, recorder, testnet } = session
   const makers = new Set(
     record.events.flatMap(({ event }) => (event.kind === 'block' && event.producer !== '' ? [event.producer] : [])),
   )
   if (makers.size === 0 || testnet.blocks === 'leader') return []
-  return testnet.nodes.flatMap(({ name, weight, validator }) =>
-    weight > 0 && validator !== undefined && !makers.has(validator) && recorder.newcomers.takesPart(name) ? [name] : [],
-  )
+  return session
+    .history()
+    .nodes.flatMap(({ name, weight, validator }) =>
+      weight > 0 && validator !== undefined && !makers.has(validator) && recorder.newcomers.takesPart(name)
+        ? [name]
+        : [],
+    )
 }
 
 /** Returns why the nodes are not on one head; undefined when they are. */

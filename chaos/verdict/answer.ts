@@ -88,8 +88,8 @@ export interface Miss extends TimeSpan {
   readonly missedMs: number
   /** The node that owed the work; all nodes when absent. */
   readonly node?: string | undefined
-  /** Whether the work was still owed without these nodes. By default it needs all, or `node` and a quorum. */
-  readonly canSpare?: (nodes: ReadonlySet<string>) => boolean
+  /** Whether the work was still owed without these nodes in that part of the time. By default it needs all, or `node` and a quorum. */
+  readonly canSpare?: (nodes: ReadonlySet<string>, part: TimeSpan) => boolean
   readonly isOpen?: boolean
 }
 
@@ -106,7 +106,8 @@ export function missedLimit(
     : given
   const lostMs = lateMs(history, time, node)
   if (lostMs === 0 || lostMs < missedMs) {
-    const spares = canSpare ?? (taken => node !== undefined && !taken.has(node) && othersSuffice(history, taken))
+    const spares: Miss['canSpare'] =
+      canSpare ?? ((taken, part) => node !== undefined && !taken.has(node) && othersSuffice(history, taken, part))
     const excused = excusedTime(history, time, statement.nodes ?? [], spares)
     return excused && excused.ms + lostMs >= missedMs
       ? excusedBy(excused.by, statement, time.to >= history.lastRoundAt)

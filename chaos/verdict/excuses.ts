@@ -17,6 +17,7 @@ import { nodesNeeding } from '../history/services.ts'
 import { isWithin, partsInside, partsOutside, totalMs } from '../history/spans.ts'
 import { timelineOf } from '../history/timeline.ts'
 import { nodesOutOfReach } from '../history/usage-figures.ts'
+import { holdsQuorum, validatorSetsIn } from '../history/validator-sets.ts'
 import { MAX_ERRORS_OF_NODE, MAX_NODE_ERRORS } from '../journal/record.ts'
 import { Reachability, type TimeSpan } from '../model/connectivity.ts'
 import { isLasting } from '../model/link-rules.ts'
@@ -24,7 +25,7 @@ import { isSafeWith } from '../model/quorum.ts'
 import { losesData } from '../model/traits.ts'
 import { watchedNodes } from '../model/triggers.ts'
 import { effectsOf } from './effects.ts'
-import { followsAgainAt, holdsQuorum } from './health.ts'
+import { followsAgainAt } from './health.ts'
 
 /** Something that was done to a node in this time, and that is no fault of the experiment. */
 export interface Excuse extends TimeSpan {
@@ -258,18 +259,20 @@ export function findExcuse(history: RunHistory, premise: Premise, nodes: readonl
       const lost = earlier.filter(({ harm }) => harm === 'lost-data')
       // Nodes that the experiment has wiped cannot make up for the loss.
       const wiped = history.stops.filter(({ data, from }) => data === 'lost' && from <= time.to)
-      if (!isSafeWith(new Set([...lost, ...wiped].map(({ node }) => node)), testnet)) return lost[0]
+      const forgetful = new Set([...lost, ...wiped].map(({ node }) => node))
+      const sets = validatorSetsIn(history, { from: lost[0]?.from ?? time.from, to: time.to })
+      if (sets.some(weights => !isSafeWith(forgetful, testnet, weights))) return lost[0]
       // Where no votes are needed, a node without data may build a chain of its own.
       return isFinalByVotes(testnet.finality) ? undefined : lost.find(({ node }) => nodes.includes(node))
     }
   }
 }
 
-/** Tells whether the other nodes stay connected, and keep the quorum, without the taken ones. */
-export function othersSuffice(history: RunHistory, taken: ReadonlySet<string>): boolean {
+/** Tells whether the other nodes stay connected, and keep the quorum, without the taken ones in this time. */
+export function othersSuffice(history: RunHistory, taken: ReadonlySet<string>, time: TimeSpan): boolean {
   const sides = new Reachability(history.nodes, [], taken.union(history.stopped)).sides()
-  const takesVotes = history.nodes.some(({ name, weight }) => weight > 0 && taken.has(name))
-  return sides.length === 1 && (!takesVotes || holdsQuorum(history, new Set(sides[0])))
+  const takesVotes = validatorSetsIn(history, time).some(weights => !taken.isDisjointFrom(weights))
+  return sides.length === 1 && (!takesVotes || holdsQuorum(history, new Set(sides[0]), time))
 }
 
 /**
@@ -280,7 +283,7 @@ export function excusedTime(
   history: RunHistory,
   time: TimeSpan,
   blamed: readonly string[],
-  canSpare?: (taken: ReadonlySet<string>) => boolean,
+  canSpare?: (taken: ReadonlySet<string>, time: TimeSpan) => boolean,
 ) {
   const parts = listExcuses(history)
     .filter(({ takesNoTime }) => !takesNoTime)
@@ -289,7 +292,9 @@ export function excusedTime(
   const lost = edges.slice(1).flatMap((to, before) => {
     const from = edges[before]!
     const taken = parts.flatMap(part => (isWithin([part], from) ? part.by : []))
-    return taken[0] && !canSpare?.(new Set(taken.map(({ node }) => node))) ? { from, to, by: taken[0] } : []
+    return taken[0] && !canSpare?.(new Set(taken.map(({ node }) => node)), { from, to })
+      ? { from, to, by: taken[0] }
+      : []
   })
   return lost[0] && { ms: totalMs(lost), by: lost[0].by }
 }

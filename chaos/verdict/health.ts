@@ -10,13 +10,12 @@ import { lateMs } from '../history/lateness.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { inFlightMs, isWithin, lastIndexUpTo, partsInside, partsOutside, unionOf } from '../history/spans.ts'
 import { type NodeAnswer, timelineOf, timelinesOf } from '../history/timeline.ts'
-import { unlistedWeight } from '../history/validator-sets.ts'
+import { holdsQuorum } from '../history/validator-sets.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { blocksAbove, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../model/convergence.ts'
 import { drops } from '../model/grudge.ts'
 import { isLasting, staggerOf } from '../model/link-rules.ts'
-import { votingPower } from '../model/quorum.ts'
 import { LEASE_MS } from '../model/run-length.ts'
 import { effectsOf, partitionsOf } from './effects.ts'
 
@@ -193,16 +192,18 @@ function touches(history: RunHistory, harmless: readonly FaultWindow[]): (Distur
 function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]> {
   const { blocks, finality } = history.record.testnet
   const spans = new Map<string, TimeSpan[]>()
-  for (const { from, to, network } of history.connectivity.between(run)) {
+  const stretches = partsInside(history.terms, run).flatMap(term => history.connectivity.between(term))
+  for (const { from, to, network } of stretches) {
     const cuts = partitionsOf(history).flatMap(window =>
       isWithin([window], from) ? (window.compiled.grudge ?? []) : [],
     )
     const sides = network.sides()
     // Miners that need no votes go on when no side has the quorum. They are disturbed only by the end of the cut.
-    const goOn = blocks === 'lottery' && finality === 'none' && !sides.some(side => holdsQuorum(history, new Set(side)))
+    const goOn =
+      blocks === 'lottery' && finality === 'none' && !sides.some(side => holdsQuorum(history, new Set(side), from))
     for (const side of sides) {
       const members = new Set(side)
-      const isWeak = !holdsQuorum(history, members) && (sides.length > 1 || blocks === 'leader')
+      const isWeak = !holdsQuorum(history, members, from) && (sides.length > 1 || blocks === 'leader')
       const partly = cuts.flatMap(grudge =>
         [...grudge].flatMap(([node, deaf]) =>
           [...deaf].flatMap(other => {
@@ -216,13 +217,6 @@ function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]
     }
   }
   return spans
-}
-
-/** Whether these nodes hold the quorum, with the weights at the start and with those at the end. */
-export function holdsQuorum({ record: { testnet }, nodes, eras }: RunHistory, names: ReadonlySet<string>): boolean {
-  // Nothing says that the validators outside the testnet are at work.
-  const absent = unlistedWeight(testnet, eras)
-  return [testnet, { ...testnet, nodes: [...nodes] }].every(facts => votingPower(names, facts, absent).hasQuorum)
 }
 
 /** Returns a function that gives the highest chain among the nodes that a node could hear at its answer. */

@@ -46,6 +46,7 @@ import { checkCrash } from './liveness/crash.ts'
 import { checkFinalizing } from './liveness/finalizing.ts'
 import { checkHalt } from './liveness/halt.ts'
 import { untestedNewcomers } from './liveness/healed.ts'
+import { whileQuorumLasts } from './liveness/lost-quorum.ts'
 import { checkPace } from './liveness/pace.ts'
 import { checkResponsive } from './liveness/responsive.ts'
 import { checkValidators } from './liveness/validators.ts'
@@ -82,16 +83,20 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
     check: history => datedByRestart(history, checkDurability(history)),
   },
   history: { group: 'durability', title: 'Old blocks served', check: onOneChain(checkOldBlocks) },
-  transactions: { group: 'durability', title: 'No lost transactions', check: onOneChain(checkTransactions) },
+  transactions: {
+    group: 'durability',
+    title: 'No lost transactions',
+    check: onOneChain(whileQuorumLasts(checkTransactions)),
+  },
   lookups: { group: 'durability', title: 'Transactions found', check: checkLookups },
   crash: { group: 'liveness', title: 'No crash', check: checkCrash },
   alarms: { group: 'liveness', title: 'No alarm', check: checkAlarms },
   halt: { group: 'liveness', title: 'No halt', check: onEachSide(checkHalt) },
   responsive: { group: 'liveness', title: 'No hang', check: onEachSide(checkResponsive) },
   healed: { group: 'liveness', title: 'Healed', check: checkHealedOrApart },
-  finalizing: { group: 'liveness', title: 'Finality advances', check: onEachSide(checkFinalizing) },
+  finalizing: { group: 'liveness', title: 'Finality advances', check: onEachSide(whileQuorumLasts(checkFinalizing)) },
   validators: { group: 'liveness', title: 'Validators at work', check: onEachSide(checkValidators) },
-  pace: { group: 'liveness', title: 'Block rate as before', check: onEachSide(checkPace) },
+  pace: { group: 'liveness', title: 'Block rate as before', check: onEachSide(whileQuorumLasts(checkPace)) },
   attack: { group: 'liveness', title: 'Attack withstood', check: onOneChain(checkAttack) },
   limits: { group: 'limits', title: 'Your limits', check: checkOwnLimits },
   conditions: { group: 'validity', title: 'Valid test conditions', check: checkConditions },
@@ -316,7 +321,7 @@ export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding
   return [...new Set([...proofs, ...failed.filter(({ group }) => group === 'liveness'), ...failed])]
 }
 
-/** The worst finding decides. An invalid test explains the other doubts, and any doubt may explain a gap. */
+/** The worst finding decides. An invalid test or a lost quorum explains the other doubts, and any doubt may explain a gap. */
 function conclude(
   history: RunHistory,
   findings: readonly Finding[],
@@ -329,6 +334,7 @@ function conclude(
     // The finding for which the run was aborted says more than the abort.
     ...unknown.filter(({ value }) => value === history.record.aborted),
     ...unknown.filter(({ group }) => group === 'validity'),
+    ...unknown.filter(({ cause }) => cause === 'no-quorum'),
     ...unknown.filter(({ cause }) => cause !== 'untested'),
     ...unknown,
   ]

@@ -37,9 +37,6 @@ const NO_EVIDENCE = ['', createHash('sha256').digest('hex')]
 /** Trellis knows its own validators by their public keys, and attached ones by their addresses. */
 const addressOf = (key: string): string => (/^[0-9a-f]{64}$/.test(key) ? cometbft.peerId(key) : key).toUpperCase()
 
-const announcesOtherSet = (header: { validators_hash: string; next_validators_hash?: string | undefined }): boolean =>
-  (header.next_validators_hash ?? header.validators_hash) !== header.validators_hash
-
 export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const target = apiTargetOf(config.client)
@@ -71,6 +68,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   let known:
     | { readonly set: ValidatorSet; readonly hash: string; upTo: number; next: ReturnType<typeof nextTurn> }
     | undefined
+  /** The newest block that was read, if another set must sign the one after it. `set` is that set, once it has been read. */
+  let change: { readonly after: number; set?: ValidatorSet } | undefined
   /** With keys that Trellis did not give them, it cannot tell which node a validator is. The weights of the file then count. */
   let areKeysOurs = false
   let isSyncing = true
@@ -90,16 +89,27 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     return ranked
   }
 
+  const setOf = (fromHeight: number, ranked: readonly RankedValidator[]): ValidatorSet => ({
+    fromHeight,
+    members: ranked.map(({ address, power }) => ({ key: keyOf(address), weight: Number(power) })),
+  })
+
   async function followValidators(height: number, hash: string): Promise<void> {
-    if (known && height <= known.upTo) return
     if (known?.hash === hash) {
       for (; known.upTo < height; known.upTo++) known.next = nextTurn(known.next.set)
       return
     }
     const ranked = await readValidators(height)
-    const members = ranked.map(({ address, power }) => ({ key: keyOf(address), weight: Number(power) }))
     areKeysOurs ||= ranked.some(({ address }) => findValidator(address))
-    known = { set: { fromHeight: height, members }, hash, upTo: height, next: nextTurn(ranked) }
+    known = { set: setOf(height, ranked), hash, upTo: height, next: nextTurn(ranked) }
+  }
+
+  /** Reads a set before its first block, which never comes if it lacks a quorum. A node that syncs refuses that, so each poll tries. */
+  async function readChange(): Promise<void> {
+    const unread = change
+    if (!unread || unread.set || isSyncing) return
+    const ranked = await readValidators(unread.after + 1).catch(() => undefined)
+    if (ranked) unread.set = setOf(unread.after + 1, ranked)
   }
 
   /** Who did not sign the block, and the median time at which the others did: the next block's header has the same. */
@@ -144,13 +154,14 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const height = latest_block_height
       const about = { version: node_info.version, parameters: { chainId: node_info.network } }
       if (!hash) return { height, ...about }
+      if (change?.after === height) await readChange()
       if (state?.height !== height) {
         const { last_block_height: executed = 0, last_block_app_hash: root } = (await ask('abci_info')).response
         state = root && { height: executed, root: root.toString('hex') }
       }
       return { hash, height, ...about, finalized: { hash, height }, ...(state && { state }) }
     },
-    validators: () => (areKeysOurs ? known?.set : undefined),
+    validators: () => (areKeysOurs ? (change?.set ?? known?.set) : undefined),
     async identity() {
       const { node_info, validator_info: own } = await ask('status')
       return { peerId: node_info.id, validator: own?.address ?? '', weight: Number(own?.voting_power ?? 0) }
@@ -175,14 +186,19 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
         const metas = block_metas.toReversed()
         for (const [index, { block_id, header, num_txs }] of metas.entries()) {
           const next = metas[index + 1]?.header
-          await followValidators(header.height, header.validators_hash)
+          const { height, validators_hash: hash, next_validators_hash: nextHash = hash } = header
+          const isLastOfSet = nextHash !== hash
+          if (height > (known?.upTo ?? 0)) {
+            await followValidators(height, hash)
+            change = isLastOfSet ? { after: height } : undefined
+          }
           blocks.push({
             hash: block_id.hash,
             parent: header.last_block_id.hash || genesisHash,
             height: header.height,
             headerTime: header.time,
-            ...(areKeysOurs && known?.upTo === header.height && { nextProposer: keyOf(known.next.proposer) }),
-            ...(announcesOtherSet(header) && { changesValidators: true }),
+            ...(areKeysOurs && known?.upTo === height && !isLastOfSet && { nextProposer: keyOf(known.next.proposer) }),
+            ...(isLastOfSet && { changesValidators: true }),
             ...(next ? { timestamp: next.time } : await readCommit(header.height)),
             ...(!NO_EVIDENCE.includes(header.evidence_hash) && {
               equivocations: await readEquivocations(header.height),
@@ -193,6 +209,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
         }
         if (metas.length < high - low + 1) break
       }
+      await readChange()
       return blocks
     },
     transactions: readTransactions,

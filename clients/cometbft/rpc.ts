@@ -67,7 +67,7 @@ const schemas = {
           last_block_id: z.object({ hash }),
           proposer_address: z.string(),
           validators_hash: hash,
-          next_validators_hash: hash.optional(),
+          next_validators_hash: commitment,
           evidence_hash: hash,
         }),
         num_txs: count,

@@ -28,7 +28,7 @@ export class AnswerFields {
       .flatMap(([name, weight]) => (weight > 0 ? [{ key: this.keyOf(name), weight }] : []))
       .sort((a, b) => a.key.localeCompare(b.key))
     if (weights && !isDeepStrictEqual(members, this.validators?.members))
-      this.validators = { fromHeight: height, members }
+      this.validators = { fromHeight: height + 1, members }
     const always = {
       height,
       version,
@@ -42,7 +42,11 @@ export class AnswerFields {
 
   block(block: ClientAnswer['blocks'][number]): ClientBlock {
     const { hash, parent, height, time, producer, nextProposer, transactions, signers, doubleSigners } = block
-    const all = () => new Set(this.#parts.config.nodes.flatMap(({ validator }) => validator ?? []))
+    const all = () =>
+      new Set([
+        ...this.#parts.config.nodes.flatMap(({ validator }) => validator ?? []),
+        ...(this.validators?.members.map(({ key }) => key) ?? []),
+      ])
     return {
       hash,
       parent,

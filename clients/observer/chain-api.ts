@@ -86,7 +86,7 @@ export interface ChainApi {
   reread?(block: ClientBlock): Promise<ClientBlock | undefined>
   /** Ids of the transactions of a block. Where reorgs occur, also of a reverted block. */
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
-  /** The validators of the newest block that was read; absent where the client does not say. */
+  /** The validators of the next block, or else of the newest one that was read; absent where the client does not say. */
   validators?(): ValidatorSet | undefined
   /** Present where it also knows validators by their addresses. */
   readonly findValidator?: ValidatorFinder

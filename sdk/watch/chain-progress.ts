@@ -131,7 +131,7 @@ export class ChainFollower {
     const { weight, hasQuorum } = votingPower(able, this.#facts)
     const canGrow = this.#needsQuorum ? hasQuorum : weight > 0
     const testnet = { ...this.#facts, blockIntervalMs }
-    return blockWithinMs({ record: { testnet }, nodes, names }, canGrow ? able : new Set(names))
+    return blockWithinMs(testnet, undefined, canGrow ? able : new Set(names))
   }
 
   #measuredIntervalMs(): number | undefined {

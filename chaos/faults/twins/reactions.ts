@@ -3,6 +3,7 @@
 import { percentText } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { validatorsAt } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import { isSafeWith, votingPower } from '../../model/quorum.ts'
 import { proofsAgainst } from './effect.ts'
@@ -17,14 +18,12 @@ export function twinnedSince({ record, compiled }: RunHistory): Map<string, numb
 
 /** Says whether the protocol noticed the twins. None promises that, because no node may see both signatures. */
 export function twinRemarks(history: RunHistory): string[] {
-  const { record, eras, windows } = history
+  const { record, windows } = history
   const reactions = [...twinnedSince(history)].map(([name, since]) => {
     const proofs = proofsAgainst(history, name, since)
     const witnesses = listed([...new Set(proofs.map(({ node }) => node))])
     const [first] = proofs.map(({ event }) => event)
-    const [before = 0, after = 0] = [eras.findLast(({ at }) => at <= since), eras.at(-1)].map(era =>
-      era?.weights.get(name),
-    )
+    const [before = 0, after = 0] = [since, Infinity].map(at => validatorsAt(history, at).get(name))
     const parts = [
       first &&
         `signed twice at height ${first.height}; ${witnesses} had a proof, the first ${moment(history, first.at)}`,
@@ -34,9 +33,9 @@ export function twinRemarks(history: RunHistory): string[] {
       ? `${name} ${parts.join('; it ')}`
       : `no node reported a proof against ${name}, whose twin ran`
   })
-  const unsafe = windows.flatMap(({ compiled: { twinNodes, selected } }) =>
-    twinNodes && !isSafeWith(selected, record.testnet)
-      ? `${percentText(votingPower(selected, record.testnet).weight)} of the weight had twins, and with so much no chain is safe`
+  const unsafe = windows.flatMap(({ compiled: { twinNodes, selected }, from }) =>
+    twinNodes && !isSafeWith(selected, record.testnet, validatorsAt(history, from))
+      ? `${percentText(votingPower(selected, record.testnet, validatorsAt(history, from)).weight)} of the weight had twins, and with so much no chain is safe`
       : [],
   )
   return [...new Set(unsafe), ...reactions]

@@ -3,9 +3,9 @@
 import type { ValidatorChange } from '../../../api/validator-changes.ts'
 import { median } from '../../../foundation/statistics.ts'
 import type { RunRound } from '../../history/rounds.ts'
-import type { Weights } from '../../history/validator-sets.ts'
 import { highestOf } from '../../model/convergence.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
+import type { Weights } from '../../model/quorum.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 
 export interface ReportedSet {

@@ -7,14 +7,15 @@ import { CLOCK_MS, STALLED_CHECKPOINTS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { findLeaks } from '../../history/leaks.ts'
-import { inFlightMs } from '../../history/spans.ts'
+import { inFlightMs, partsInside } from '../../history/spans.ts'
 import { wasDown } from '../../history/timeline.ts'
+import { validatorSetsIn, validatorsWithoutNode } from '../../history/validator-sets.ts'
 import { timePhrasesOf } from '../../history/wording.ts'
 import type { Reachability, TimeSpan } from '../../model/connectivity.ts'
 import { blocksToFinalize, highestHead } from '../../model/convergence.ts'
 import { isLowerBound, type Limit } from '../../model/limits.ts'
 import { aimedAt } from '../../model/link-rules.ts'
-import { votingPower } from '../../model/quorum.ts'
+import { votingPower, type Weights } from '../../model/quorum.ts'
 import { writtenName } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
 import { missedHarm } from '../missed-harm.ts'
@@ -167,9 +168,18 @@ function isLong({ rounds, checkpointBlocks, blocksBetween, record }: RunHistory,
 
 /** Whether no side had the quorum at any moment of the time, apart from its edges. */
 function lacksQuorum(history: RunHistory, { from, to }: TimeSpan): boolean {
-  const testnet = { ...history.record.testnet, nodes: [...history.nodes] }
-  const stretches = history.connectivity.between({ from: from + 2 * CLOCK_MS, to: to - 2 * CLOCK_MS })
-  const isWeak = (network: Reachability): boolean =>
-    network.sides().every(([first]) => !votingPower(network.heardBy(first!), testnet).hasQuorum)
-  return isFinalByVotes(testnet.finality) && stretches.length > 0 && stretches.every(({ network }) => isWeak(network))
+  const { testnet } = history.record
+  const terms = partsInside(history.terms, { from: from + 2 * CLOCK_MS, to: to - 2 * CLOCK_MS })
+  const isWeak = (network: Reachability, weights: Weights): boolean => {
+    // Validators without a node may vote on any side.
+    const others = validatorsWithoutNode(history, weights)
+    return network
+      .sides()
+      .every(([first]) => !votingPower(network.heardBy(first!).union(others), testnet, weights).hasQuorum)
+  }
+  const isWeakIn = (term: TimeSpan): boolean =>
+    history.connectivity
+      .between(term)
+      .every(({ network }) => validatorSetsIn(history, term).every(weights => isWeak(network, weights)))
+  return isFinalByVotes(testnet.finality) && terms.length > 0 && terms.every(isWeakIn)
 }

@@ -11,9 +11,10 @@ import { whoMissed } from '../../history/slots.ts'
 import { partsInside } from '../../history/spans.ts'
 import { hasEventGap, type Silence, timelineOf, wasDown } from '../../history/timeline.ts'
 import { nodesOutOfReach, type UsageFigure, usersOf } from '../../history/usage-figures.ts'
+import { validatorSetsIn } from '../../history/validator-sets.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import type { Figure, Limit } from '../../model/limits.ts'
-import { sumOfWeights } from '../../model/quorum.ts'
+import { weightIn } from '../../model/quorum.ts'
 import { lostStretches } from '../durability/lost-blocks.ts'
 import type { JudgedPhase, Measure } from './judged-phase.ts'
 import { hiddenLagIn, lagIn } from './lag.ts'
@@ -136,10 +137,14 @@ const blocksIn = ({ producers }: PhaseFigures): number => (producers ?? []).redu
 
 /** Returns the running validators that have no block in the phase, where chance or a short time explains that. */
 function unluckyProducers({ phase, history, spans }: JudgedPhase): string[] {
-  const all = (phase.producers ?? []).map(own => ({ ...own, weight: history.nodeOf(own.node)?.weight ?? 0 }))
+  const all = phase.producers ?? []
+  const names = new Set(all.map(({ node }) => node))
+  const sets = spans.flatMap(span => validatorSetsIn(history, span))
+  const leastShare = (node: string): number =>
+    Math.min(...sets.map(set => (set.get(node) ?? 0) / weightIn(set, names) || 0))
   const mayHaveNone = (turns: number): boolean =>
     hasRotation(history.record.testnet) ? turns < REPEATS : Math.exp(-turns) > FAILS_BELOW
   return all
-    .filter(({ blocks, weight }) => blocks === 0 && mayHaveNone((blocksIn(phase) * weight) / sumOfWeights(all)))
+    .filter(({ blocks, node }) => blocks === 0 && mayHaveNone(blocksIn(phase) * leastShare(node)))
     .flatMap(({ node }) => (wasDown(history, node, spans) ? [] : node))
 }

@@ -9,6 +9,7 @@ import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import { inFlightMs, isWithin, totalMs, unionOf } from '../../history/spans.ts'
 import { hasFinality, trafficIn } from '../../history/traffic.ts'
 import { usageIn } from '../../history/usage-figures.ts'
+import { validatorSetsIn } from '../../history/validator-sets.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { lagIn } from './lag.ts'
@@ -170,8 +171,9 @@ function producersIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigu
   const made = Map.groupBy(inside, ({ maker }) => maker)
   const hasTransactions = all.some(({ transactions }) => transactions > 0)
   const ran = (node: string): boolean => !newcomers.has(node) || newcomers.get(node)?.answeredAt !== undefined
+  const sets = spans.flatMap(span => validatorSetsIn(history, span))
   return nodes
-    .filter(({ name, weight }) => made.has(name) || (weight > 0 && ran(name)))
+    .filter(({ name }) => made.has(name) || (sets.some(set => set.has(name)) && ran(name)))
     .map(({ name: node }) => {
       const own = made.get(node) ?? []
       const kept = own.filter(({ height, hash }) => finalChain.get(height) === hash).map(block => block.transactions)

@@ -9,10 +9,10 @@ import type { RunHistory } from '../../history/history.ts'
 import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import { distance, distanceText } from '../../history/slots.ts'
 import { timelineOf } from '../../history/timeline.ts'
+import { holdsQuorum, validatorsAt, validatorsWithoutNode } from '../../history/validator-sets.ts'
 import { moment, timePhrasesOf } from '../../history/wording.ts'
 import { blocksToFinalize, highestHead, highestOf, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { findLimit } from '../../model/limits.ts'
-import { votingPower } from '../../model/quorum.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { type CheckResult, doubts, fails, missedCount, orPasses } from '../answer.ts'
 import { lastParticipationText } from './duties.ts'
@@ -43,8 +43,11 @@ export function checkFinalizing(history: RunHistory): CheckResult {
     testnet.finality !== 'reported' ||
     testnet.finalityDistance !== undefined ||
     highestFinalized(before) > highestFinalized(before.slice(0, 1))
-  const running = votingPower(new Set(history.expected), { ...testnet, nodes: [...history.nodes] })
-  const isHopeless = testnet.finality !== 'reported' && history.stopped.size > 0 && !running.hasQuorum
+  const running = new Set(history.expected)
+  // Validators without a node may be at work.
+  const voters = running.union(validatorsWithoutNode(history, validatorsAt(history)))
+  const isHopeless =
+    testnet.finality !== 'reported' && history.stopped.size > 0 && !holdsQuorum(history, voters, Infinity)
   const lead = highestOf(last.views)
   const oldHeight = highestHead(after.find(({ views }) => views.length > 0))
   const problems = last.views.flatMap(view => {

@@ -11,14 +11,15 @@ import type { RunHistory } from '../../history/history.ts'
 import { forgivenMs } from '../../history/lateness.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs, isWithin, partsInside, totalMs, unionOf } from '../../history/spans.ts'
-import { unlistedWeight } from '../../history/validator-sets.ts'
+import { holdsQuorum, validatorSetsIn, validatorsAt } from '../../history/validator-sets.ts'
 import { moment, withoutUpgradeText } from '../../history/wording.ts'
-import type { RunRecord } from '../../journal/record.ts'
 import { Reachability, type TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
-import { sumOfWeights } from '../../model/quorum.ts'
-import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
-import { blocksOwed, healthOf, holdsQuorum, startedUpAt } from '../health.ts'
+import { votingPower, weightIn, weightsOf } from '../../model/quorum.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import { type Answer, type CheckResult, doubts, type Miss, missedLimit, passes } from '../answer.ts'
+import { blocksOwed, healthOf, startedUpAt } from '../health.ts'
+import { lackOfQuorumText, lostQuorumOf, validatorCountText } from './lost-quorum.ts'
 import { stateOf } from './network-state.ts'
 
 /** A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when one had; Infinity when none did. */
@@ -42,10 +43,11 @@ export function checkHalt(history: RunHistory): CheckResult {
     )
     .reduce((most, { from, to, nextAt }) => Math.max(most, Math.min(nextAt, to + POLL_MS) - from), 0)
   const sinceFaults = all.filter(({ nextAt }) => history.injecting < nextAt)
+  const lost = lostQuorumOf(history)
   const answers = [
     ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause), overcomeMs)),
     ...coresOf(history).flatMap(core => crawl(history, core, partsInside(sinceFaults, core))),
-    ...neverResumed(history),
+    ...(lost ? [lost.answer] : neverResumed(history)),
   ]
   const during = pauses.filter(({ nextAt }) => history.injecting < nextAt && nextAt < history.faults!.to)
   const resumed = history.blocksBetween(heightAfterFaults(history, history.faults), heightAt(history.rounds, Infinity))
@@ -55,11 +57,24 @@ export function checkHalt(history: RunHistory): CheckResult {
   return {
     answers:
       answers.length > 0 ? answers : [passes(`healthy nodes waited at most ${span(longestMs)} for a block`, isWaiting)],
-    limit: `a block within ${span(blockWithinMs(history))} while healthy nodes hold the quorum`,
+    limit: `a block within ${span(blockWithinMs(history.record.testnet))} while healthy nodes hold the quorum`,
     checked: { count: during.length + Math.max(0, resumed), unit: 'block' },
     passTitle: history.windows.some(({ from, to }) => !isWithin(cores, (from + to) / 2)) && 'No halt while healthy',
     figures: { longestMs },
+    remarks: lost ? [] : waitsForQuorum(history, all),
   }
+}
+
+/** Explains the long pauses that only the chain's own set excuses: by the weights of the file, the healthy nodes had the quorum. */
+function waitsForQuorum(history: RunHistory, pauses: readonly Pause[]): string[] {
+  const { testnet } = history.record
+  return pauses.flatMap(({ from, to, height }) => {
+    if (to - from <= blockWithinMs(testnet) / 2) return []
+    const middle = (from + to) / 2
+    const healthy = healthyAt(blocksOwed(history), middle)
+    if (holdsQuorum(history, healthy, middle) || !votingPower(healthy, testnet).hasQuorum) return []
+    return `the chain had no quorum for ${span(to - from)} at height ${height}: ${lackOfQuorumText(history, healthy, middle)}`
+  })
 }
 
 /** Returns the height from which the chain went on. That is lower than before if all nodes have lost blocks. */
@@ -68,10 +83,14 @@ function heightAfterFaults({ rounds, after, expected }: RunHistory, faults: Time
   return Math.min(heightAt(rounds, faults.to), allBack ? highestHead(allBack) : Infinity)
 }
 
-/** Returns `promises.blockWithin` for these nodes. Each missing validator may cost a timeout, and blocks by chance come less often. */
+/**
+ * Returns `promises.blockWithin` while these nodes of a set work, by default all of the file. Each missing validator may cost a timeout,
+ * and blocks by chance come less often.
+ */
 export function blockWithinMs(
-  { record: { testnet }, nodes, names }: Pick<RunHistory, 'nodes' | 'names'> & { record: Pick<RunRecord, 'testnet'> },
-  healthy: ReadonlySet<string> = new Set(names),
+  testnet: TestnetFacts,
+  weights = weightsOf(testnet.nodes),
+  healthy: ReadonlySet<string> = new Set(weights.keys()),
 ): number {
   const { blocks, finality, blockWithin, attackerWeight = 0 } = testnet
   const intervalMs = longestMeasuredMs(testnet)
@@ -79,45 +98,62 @@ export function blockWithinMs(
     ? milliseconds(blockWithin)
     : Math.max(BLOCK_WITHIN_MS, BLOCK_WITHIN_INTERVALS * intervalMs)
   if (blocks === 'leader') return promisedMs
-  const missing = nodes.filter(({ name, weight }) => weight > 0 && !healthy.has(name))
-  const timeoutsMs = promisedMs * (blocks === 'turns' || finality === 'instant' ? Math.max(1, missing.length) : 1)
-  const total = sumOfWeights(nodes) + attackerWeight
+  const names = new Set(testnet.nodes.map(({ name }) => name))
+  // Validators without a node may be silent, unless the chain cannot work without them.
+  const working = votingPower(names, testnet, weights).hasQuorum
+    ? healthy
+    : healthy.union(new Set(weights.keys()).difference(names))
+  const missing = new Set(weights.keys()).difference(working)
+  const timeoutsMs = promisedMs * (blocks === 'turns' || finality === 'instant' ? Math.max(1, missing.size) : 1)
+  const total = weightIn(weights) + attackerWeight
   // Attached nodes need not include a validator.
-  const share = total > 0 ? (sumOfWeights(nodes) - sumOfWeights(missing)) / total : 1
+  const share = total > 0 ? weightIn(weights, working) / total : 1
   return blocks === 'turns' ? timeoutsMs : Math.max(timeoutsMs, (CHANCE_INTERVALS * intervalMs) / share)
 }
 
+/** Returns the longest that these nodes may need for a block, under the sets of that time. */
+export const blockOwedWithinMs = (history: RunHistory, healthy: ReadonlySet<string>, time: TimeSpan | number): number =>
+  Math.max(...validatorSetsIn(history, time).map(weights => blockWithinMs(history.record.testnet, weights, healthy)))
+
 type Core = TimeSpan & { readonly healthy: ReadonlySet<string> }
 
-/** Returns the times in which blocks were owed, with the nodes that were healthy in each. */
-export function coresOf(history: RunHistory, healthByNode = healthOf(history)): Core[] {
-  const { expected, faults } = history
-  const health = [...healthByNode]
-  const times = health.flatMap(([, spans]) => spans.flatMap(({ from, to }) => [from, to]))
-  const edges = [...new Set([...times, faults!.to])].sort((a, b) => a - b)
+const healthyAt = (health: ReadonlyMap<string, readonly TimeSpan[]>, at: number): Set<string> =>
+  new Set([...health].flatMap(([name, spans]) => (isWithin(spans, at) ? name : [])))
+
+/** Returns the times in which blocks were owed, with the nodes that were healthy in each. The validators change only between two. */
+export function coresOf(history: RunHistory, health = healthOf(history)): Core[] {
+  const { expected, faults, terms } = history
+  const times = [...health.values()].flatMap(spans => spans.flatMap(({ from, to }) => [from, to]))
+  const changes = terms.slice(1).map(({ from }) => from)
+  const edges = [...new Set([...times, ...changes, faults!.to])].sort((a, b) => a - b)
+  const lostAt = lostQuorumOf(history)?.at ?? Infinity
   return edges.slice(1).flatMap((to, before) => {
     const from = edges[before]!
-    const healthy = new Set(health.flatMap(([name, spans]) => (isWithin(spans, from) ? name : [])))
-    if (from >= faults!.to && expected.every(name => healthy.has(name))) return { from, to, healthy }
-    return owesBlocks(history, healthy) ? { from, to, healthy } : []
+    const healthy = healthyAt(health, from)
+    const isHealed = from >= faults!.to && from < lostAt && expected.every(name => healthy.has(name))
+    return isHealed || owesBlocks(history, healthy, from) ? { from, to, healthy } : []
   })
 }
 
-/** Whether these nodes must make blocks without the others. */
-function owesBlocks(history: RunHistory, present: ReadonlySet<string>): boolean {
+/** Whether these nodes must make blocks without the others in that time. */
+function owesBlocks(history: RunHistory, present: ReadonlySet<string>, time: TimeSpan | number): boolean {
   const { blocks, finality, emptyBlocks } = history.record.testnet
   // A chain that waits for transactions may get none on this side. Where nothing is promised, one node may make all blocks.
   if (!emptyBlocks) return false
-  if (blocks !== 'unknown' || finality === 'instant') return holdsQuorum(history, present)
-  return history.nodes.every(({ name, weight }) => weight === 0 || present.has(name))
+  if (blocks !== 'unknown' || finality === 'instant') return holdsQuorum(history, present, time)
+  return validatorSetsIn(history, time).every(weights =>
+    history.names.every(name => !weights.has(name) || present.has(name)),
+  )
 }
 
-/** Whether the present nodes still owe blocks without the taken ones. They may need a bootstrap node to find each other. */
-function goesOnWithout(history: RunHistory, present: ReadonlySet<string>, taken: ReadonlySet<string>): boolean {
-  if (history.nodes.some(({ name, role }) => role === 'bootstrap' && taken.has(name))) return false
-  const sides = new Reachability(history.nodes, [], taken.union(history.stopped)).sides()
-  return sides.some(side => owesBlocks(history, present.intersection(new Set(side))))
-}
+/** Returns a test of whether the present nodes still owe blocks without the taken ones. They may need a bootstrap node to find each other. */
+const goesOnWithout =
+  (history: RunHistory, present: ReadonlySet<string>) =>
+  (taken: ReadonlySet<string>, time: TimeSpan): boolean => {
+    if (history.nodes.some(({ name, role }) => role === 'bootstrap' && taken.has(name))) return false
+    const sides = new Reachability(history.nodes, [], taken.union(history.stopped)).sides()
+    return sides.some(side => owesBlocks(history, present.intersection(new Set(side)), time))
+  }
 
 function pausesOf(history: RunHistory): Pause[] {
   // Where the undisturbed nodes owe blocks by themselves, a head that only a delayed node has does not end their wait.
@@ -150,30 +186,33 @@ function pausesOf(history: RunHistory): Pause[] {
 /** `overcomeMs`: the longest pause that the chain was seen to end by itself during the faults. */
 function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], overcomeMs: number): Answer[] {
   const { from, to, nextAt, height } = pause
+  const middle = (from + to) / 2
   const healthy = cores.map(core => core.healthy).reduce((a, b) => (b.size < a.size ? b : a))
-  const limitMs = blockWithinMs(history, healthy)
+  const limitMs = blockOwedWithinMs(history, healthy, middle)
   // The end of a fault may have been what ended the pause. Many missing validators allow more time than a short fault has.
-  const leastMs = blockWithinMs(history) / 2
+  const leastMs = blockWithinMs(history.record.testnet) / 2
   const lifted = history.windows.find(window => {
     const suspectMs = Math.min(limitMs / 2, Math.max(leastMs, (window.to - window.from) / 2))
     return to - from > suspectMs && window.to - from > Math.max(suspectMs, overcomeMs) && window.to < nextAt
   })
   if (to - from <= limitMs / 2 && !lifted) return []
   // The last rounds of a pause that ended show the recovery, and not the cause.
-  const waits = recordedRoundLines(history.record, nextAt === Infinity ? to : (from + to) / 2)
+  const waits = recordedRoundLines(history.record, nextAt === Infinity ? to : middle)
   const isCut = !history.connectivity
-    .at((from + to) / 2)
+    .at(middle)
     .sides()
     .some(side => healthy.isSubsetOf(new Set(side)))
   const said = {
-    text: isCut ? `the chain halted at height ${height} on all sides of the cut` : haltText(history, height, healthy),
+    text: isCut
+      ? `the chain halted at height ${height} on all sides of the cut`
+      : haltText(history, height, middle, healthy),
     at: from,
     evidence: [`it stood still for ${span(to - from)}, beginning ${moment(history, from)}`, ...waits],
     limit: `\`promises.blockWithin\` allows ${span(limitMs)}`,
   }
   const miss = { from, to: nextAt === Infinity ? history.lastRoundAt : to, missedMs: to - from - limitMs }
   // The limit allows for the nodes that were not healthy.
-  const canSpare = (taken: ReadonlySet<string>) => goesOnWithout(history, healthy, taken)
+  const canSpare = goesOnWithout(history, healthy)
   if (miss.missedMs > 0)
     return miss.missedMs > forgivenMs(history, { from, to: nextAt })
       ? [missedLimit(history, { ...miss, canSpare }, said)]
@@ -188,38 +227,42 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
  * In a rotation only a missing validator costs a timeout, so the waits between two of its turns add up. It may also take the block before
  * its own with it, as in HotStuff. Several missing ones can cost timeouts in consecutive blocks. `pace` judges after the faults.
  */
-function crawl(history: RunHistory, { to, healthy }: Core, pauses: readonly Pause[]): Answer[] {
+function crawl(history: RunHistory, { from, to, healthy }: Core, pauses: readonly Pause[]): Answer[] {
   const { testnet } = history.record
-  const present = history.nodes.filter(({ name, weight }) => weight > 0 && healthy.has(name))
-  const missing = history.nodes.filter(node => node.weight > 0 && !present.includes(node))
-  const isKnown =
-    hasRotation(testnet) &&
-    missing.length <= 1 &&
-    history.eras.length <= 1 &&
-    !testnet.attackerWeight &&
-    unlistedWeight(testnet, history.eras) === 0
+  const weights = validatorsAt(history, from)
+  const present = healthy.intersection(weights)
+  // A change of the set may bring the turns of one validator close together.
+  const isUnchanged = validatorSetsIn(history, { from: history.began, to }).length === 1
+  const isKnown = hasRotation(testnet) && weights.size - present.size <= 1 && isUnchanged && !testnet.attackerWeight
   if (!isKnown || to > history.faults!.to) return []
-  const blocks = Math.min(present.length, Math.floor(sumOfWeights(present) / sumOfWeights(missing))) - 1
-  const limitMs = blockWithinMs(history, healthy)
+  const presentWeight = weightIn(weights, present)
+  const blocks = Math.min(present.size, Math.floor(presentWeight / (weightIn(weights) - presentWeight))) - 1
+  const limitMs = blockWithinMs(testnet, weights, healthy)
   const overMs = (waits: readonly Pause[]) => totalMs(waits) - waits.length * longestMeasuredMs(testnet) - limitMs
   const waits = pauses
     .map(({ height }, first) => pauses.slice(first, first + blocks).filter(pause => pause.height < height + blocks))
     .find(some => some.length > 1 && overMs(some) > 0)
   if (!waits) return []
-  const canSpare = (taken: ReadonlySet<string>) => goesOnWithout(history, healthy, taken)
+  const canSpare = goesOnWithout(history, healthy)
   const miss = { from: waits[0]!.from, to: waits.at(-1)!.to, missedMs: overMs(waits), canSpare }
-  const text = `the chain crawled from height ${waits[0]!.height}: ${present.length} healthy validators waited ${span(totalMs(waits))} for ${waits.length} blocks, beginning ${moment(history, miss.from)}`
+  const text = `the chain crawled from height ${waits[0]!.height}: ${present.size} healthy validators waited ${span(totalMs(waits))} for ${waits.length} blocks, beginning ${moment(history, miss.from)}`
   return [
     missedLimit(history, miss, { text, limit: `\`promises.blockWithin\` allows ${span(limitMs)} more than usual` }),
   ]
 }
 
 /** `trouble`: what was seen of the nodes that do not count as connected. It says more than a count that is too low. */
-function haltText(history: RunHistory, height: number, connected: ReadonlySet<string>, trouble?: string): string {
-  const validators = history.nodes.filter(({ weight }) => weight > 0)
-  const count = validators.filter(({ name }) => connected.has(name)).length
-  const isEnough = count > 0 && holdsQuorum(history, connected)
-  const who = ` ${isEnough ? 'although' : 'while just'} ${count} of ${validators.length} validators were connected`
+function haltText(
+  history: RunHistory,
+  height: number,
+  at: number,
+  connected: ReadonlySet<string>,
+  trouble?: string,
+): string {
+  const weights = validatorsAt(history, at)
+  const count = connected.intersection(weights).size
+  const isEnough = holdsQuorum(history, connected, at)
+  const who = ` ${isEnough ? 'although' : 'while just'} ${validatorCountText(history, connected, weights)} were connected`
   const why = trouble && !isEnough ? `: ${trouble}` : count > 0 ? who : ''
   return `the chain halted at height ${height}${why}${withoutUpgradeText(history)}`
 }
@@ -237,19 +280,20 @@ function neverResumed(history: RunHistory): Answer[] {
       from = round.at
     }
   const hasGrown = from > faults!.to
-  const waitMs = hasGrown || record.testnet.finality !== 'instant' ? blockWithinMs(history, new Set(expected)) : 0
+  const waitMs =
+    hasGrown || record.testnet.finality !== 'instant' ? blockOwedWithinMs(history, new Set(expected), to) : 0
   const dueAt = Math.max(deadline, from + waitMs)
   const { text, troubled, evidence, limit } = stateOf(history, after.at(-1)!)
   const said = {
-    text: haltText(history, height, new Set(expected).difference(new Set(troubled)), troubled[0] && text),
+    text: haltText(history, height, to, new Set(expected).difference(new Set(troubled)), troubled[0] && text),
     nodes: troubled,
     evidence: [`no node had a higher block ${moment(history, to)}`, ...evidence, ...recordedRoundLines(record, to)],
     limit,
   }
   if (to <= dueAt) return hasGrown ? [] : [doubts('too-short', said)]
   // The others may first have to wait for the turns of the taken nodes.
-  const canSpare = (taken: ReadonlySet<string>): boolean =>
-    goesOnWithout(history, new Set(expected), taken) &&
-    to - dueAt > blockWithinMs(history, new Set(expected).difference(taken))
+  const canSpare: Miss['canSpare'] = (taken, part) =>
+    goesOnWithout(history, new Set(expected))(taken, part) &&
+    to - dueAt > blockOwedWithinMs(history, new Set(expected).difference(taken), part)
   return [missedLimit(history, { from, to, missedMs: to - dueAt, canSpare }, said)]
 }

@@ -28,6 +28,7 @@ import {
 } from '../answer.ts'
 import { othersSuffice } from '../excuses.ts'
 import { healSteps } from './heal-steps.ts'
+import { lostQuorumOf } from './lost-quorum.ts'
 import { haltedHeight, stateOf } from './network-state.ts'
 
 export function checkHealed(history: RunHistory): CheckResult {
@@ -122,6 +123,9 @@ function notHealed(history: RunHistory, last: RunRound): Answer {
   const { faults, deadline, after, rounds } = history
   const state = stateOf(history, last)
   const said = { ...state, text: `the network had not healed ${moment(history, last.at)}: ${state.text}` }
+  // Without a quorum there is no leader either, who may be needed for an answer.
+  const lost = lostQuorumOf(history)
+  if (lost && (isOneHead(last) || history.record.testnet.blocks === 'leader')) return lost.answer
   // Nodes that agree wait for the block that shows that their chain grows. If none comes, that is a halt.
   if (isOneHead(last)) {
     const candidates = roundsOfHeal(history)
@@ -137,13 +141,13 @@ function notHealed(history: RunHistory, last: RunRound): Answer {
 /** Returns the answer on a late heal. A node that stays away from a working chain cannot blame an interrupted one. */
 function missedHeal(history: RunHistory, miss: Miss, said: Statement & { readonly nodes: readonly string[] }): Answer {
   const { nodes, expected, record } = history
-  const canSpare = (taken: ReadonlySet<string>): boolean =>
+  const canSpare: Miss['canSpare'] = (taken, part) =>
     // It may first have to give up a request to the interrupted node, and may need a bootstrap node to find the others.
     miss.missedMs > followsWithinMs(record.testnet) &&
     nodes.every(({ name, role }) => role !== 'bootstrap' || !taken.has(name)) &&
     said.nodes.some(node => !taken.has(node)) &&
     expected.some(node => !taken.has(node) && !said.nodes.includes(node)) &&
-    othersSuffice(history, taken)
+    othersSuffice(history, taken, part)
   return missedLimit(history, { ...miss, canSpare }, said)
 }
 

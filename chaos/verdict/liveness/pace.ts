@@ -4,7 +4,7 @@ import { hasRotation } from '../../../api/promises.ts'
 import { percentText, span } from '../../../foundation/format.ts'
 import { batchMeans, meanOf, poissonAtMost, ratioTest, relativeError } from '../../../foundation/significance.ts'
 import { longestMeasuredMs } from '../../history/block-interval.ts'
-import { blockGaps } from '../../history/blocks.ts'
+import { blockGaps, keptBlocks } from '../../history/blocks.ts'
 import {
   DOUBTED_BELOW,
   FAILS_BELOW,
@@ -17,11 +17,12 @@ import {
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateMs, latenessText, lateTimersMs } from '../../history/lateness.ts'
+import { validatorSetsIn, validatorsAt, validatorsWithoutNode } from '../../history/validator-sets.ts'
 import { timePhrasesOf } from '../../history/wording.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { findLimit } from '../../model/limits.ts'
-import { intervalWith, sumOfWeights } from '../../model/quorum.ts'
+import { intervalWith, type Weights, weightIn } from '../../model/quorum.ts'
 import { type Answer, type CheckResult, doubts, excusedBy, fails, passes } from '../answer.ts'
 import { excusedTime } from '../excuses.ts'
 import { blockWithinMs } from './halt.ts'
@@ -109,16 +110,28 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
 
 /** Returns the longer of `intervalMs` and `scale` times the mean before the faults, for the validators that still work. */
 function usualIntervalMs(history: RunHistory, { time, before }: Pace, intervalMs: number, scale: number): number {
-  const { nodes, expected, newcomers, record } = history
-  // Validators that are gone for good, or have only just joined, make no blocks.
-  const working = nodes.filter(
-    ({ name }) => expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= time.from,
-  )
-  const share = sumOfWeights(working) / Math.max(1, sumOfWeights(nodes))
-  // Each of their turns may cost `blockWithin`. A chain that waits for transactions also gets fewer.
+  const { record } = history
+  const share = workingShare(history, time)
+  // Each turn of another validator may cost `blockWithin`. A chain that waits for transactions also gets fewer.
   const hasTimeouts = ['turns', 'unknown'].includes(record.testnet.blocks) || !record.testnet.emptyBlocks
-  const timeoutsMs = hasTimeouts ? (1 / share - 1) * blockWithinMs(history) : 0
+  const timeoutsMs = hasTimeouts ? (1 / share - 1) * blockWithinMs(record.testnet) : 0
   return Math.max(timeoutsMs, intervalWith(share, Math.max(intervalMs, scale * meanOf(before) || 0), record.testnet))
+}
+
+/** Returns the least share of the weight that had to make blocks in this time, 0..1. */
+function workingShare(history: RunHistory, time: TimeSpan): number {
+  const { expected, newcomers, injecting } = history
+  // Validators that are gone for good, or have only just joined, make no blocks.
+  const working = new Set(expected.filter(name => (newcomers.get(name)?.followsAt ?? 0) <= time.from))
+  const shareWithoutNode = (weights: Weights): number =>
+    weightIn(validatorsWithoutNode(history, weights)) / weightIn(weights) || 0
+  // Nor do those without a node. If some of them may, the pace before the faults includes the part that they had then.
+  const asBefore = keptBlocks(history).some(({ maker }) => !maker)
+    ? shareWithoutNode(validatorsAt(history, injecting))
+    : 0
+  const shareIn = (weights: Weights): number =>
+    (weightIn(weights, working) / weightIn(weights) || 0) + Math.min(asBefore, shareWithoutNode(weights))
+  return Math.min(1, ...validatorSetsIn(history, time).map(shareIn))
 }
 
 /** Returns the tests of whether the chain is slower. `part`: the share of the time that the nodes had for their work. */
@@ -132,7 +145,7 @@ function testsOf(history: RunHistory, pace: Pace, part: number, scale: number) {
   // A short baseline may be too uncertain for the first test, and the second assumes the scatter of a lottery.
   const isRegular = hasRotation(testnet) || testnet.blocks === 'leader'
   // One slow proposer makes the blocks uneven, but not the rounds of turns. The baseline must have seen a whole round too.
-  const turns = hasRotation(testnet) ? history.nodes.filter(({ weight }) => weight > 0).length : 1
+  const turns = hasRotation(testnet) ? Math.max(1, validatorsAt(history).size) : 1
   const regular = isRegular ? ratioTest(afterMs / owedMs, before.length < turns ? after : batchMeans(after, turns)) : 1
   return [
     { ground: 'comparison', name: "Student's t-test", p: ratioTest(afterMs / usualMs, before, after) },

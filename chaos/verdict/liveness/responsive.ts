@@ -13,6 +13,7 @@ import { whySilent } from '../../history/process-lines.ts'
 import { type RunRound, usualRoundMs } from '../../history/rounds.ts'
 import { isWithin, lastIndexUpTo, mayAddUp, overruns, partsInside, type Spell, totalMs } from '../../history/spans.ts'
 import { type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
+import { holdsQuorum, validatorsAt } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import type { Reachability, TimeSpan } from '../../model/connectivity.ts'
 import { nodesBehind } from '../../model/convergence.ts'
@@ -26,8 +27,8 @@ import {
   passes,
   type Statement,
 } from '../answer.ts'
-import { answersOwed, healthOf, holdsQuorum } from '../health.ts'
-import { blockWithinMs } from './halt.ts'
+import { answersOwed, healthOf } from '../health.ts'
+import { blockOwedWithinMs } from './halt.ts'
 import { findHungRequests } from './hung-requests.ts'
 
 export function checkResponsive(history: RunHistory): CheckResult {
@@ -136,10 +137,10 @@ function isSharedSilence(history: RunHistory, node: string, { from, to }: TimeSp
   const isSilent = (name: string): boolean => isWithin(timelinesOf(history).get(name)!.silences, middle)
   if (!isHealthy(node)) return sideOf(history, node, middle).every(isSilent)
   if (!mayHaveLeader(history.record.testnet)) return false
-  const validators = history.nodes.flatMap(({ name, weight }) => (weight > 0 ? name : []))
+  const validators = history.names.filter(name => validatorsAt(history, middle).has(name))
   const healthy = new Set(validators.filter(isHealthy))
   if (healthy.size === validators.length || !healthy.values().every(isSilent)) return false
-  return !holdsQuorum(history, healthy) || to - from <= blockWithinMs(history, healthy)
+  return !holdsQuorum(history, healthy, middle) || to - from <= blockOwedWithinMs(history, healthy, middle)
 }
 
 const knownSides = new WeakMap<Reachability, Map<string, readonly string[]>>()

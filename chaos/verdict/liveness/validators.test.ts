@@ -1,6 +1,14 @@
 import { describe, expect, test } from 'vitest'
 import type { ChainPromises } from '../../../api/promises.ts'
-import { grows, hung, lateBy, pausing, staysOpen, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
+import {
+  grows,
+  hung,
+  lateBy,
+  pausing,
+  staysOpen,
+  testFindingAfter,
+  validatorsFrom,
+} from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   heal,
@@ -40,18 +48,11 @@ const unrecorded =
   ({ events }) => {
     for (const { event } of events) if (event.at >= from && event.at < to) Object.assign(event, { unsigned: undefined })
   }
-/** These weights hold from a height on. */
-const set =
-  (fromHeight: number, weights: readonly number[]): RecordChange =>
-  run => {
-    run.testnet.validators = 'changing'
-    const members = weights.flatMap((weight, index) => (weight ? { key: `key-${names[index]}`, weight } : []))
-    for (const { status } of run.samples)
-      if (status && status.head.height >= fromHeight) status.validators = { fromHeight, members }
-  }
-const equal = set(0, [2, 2, 2, 2])
-const jailed = all(equal, set(44, [2, 2, 2]))
-const joins = (height: number) => all(set(0, [2, 2, 2]), set(height, [2, 2, 2, 2]))
+const equal = validatorsFrom(0, [2, 2, 2, 2])
+const jailed = all(equal, validatorsFrom(44, [2, 2, 2]))
+const joins = (height: number) => all(validatorsFrom(0, [2, 2, 2]), validatorsFrom(height, [2, 2, 2, 2]))
+/** A validator without a node joins and leaves every four blocks. */
+const churn = all(...Array.from({ length: 17 }, (_, turn) => validatorsFrom(4 * turn, [2, 2, 2, 2, turn % 2])))
 const rule = (changed: object) =>
   heal({ validators: { leave: 'forbidden', join: 'allowed', loseWeight: 'allowed', ...changed } })
 const mayLeave = rule({ leave: 'allowed' })
@@ -68,8 +69,14 @@ describe('in a rotation', () =>
     ['one misses four', 'too-short', 'no block of d in the last 18 blocks', stops(52)],
     ['one misses one', 'passed', '', stops(64)],
     ['one misses five on a late machine', 'late-machine', '', stops(48), lateBy(0.3)],
-    ['one has too little weight to be judged', 'unmeasured', 'd had no block', set(0, [30, 30, 30, 1]), stops(0)],
-    ['more weight, more turns', 'promise', 'its turn came 5 times', set(0, [3, 2, 2, 3]), stops(52)],
+    [
+      'one has too little weight to be judged',
+      'unmeasured',
+      'd had no block',
+      validatorsFrom(0, [30, 30, 30, 1]),
+      stops(0),
+    ],
+    ['more weight, more turns', 'promise', 'its turn came 5 times', validatorsFrom(0, [3, 2, 2, 3]), stops(52)],
     ['empty slots are turns', 'promise', 'slots', slots, stops(56), testnet({ blockIntervalMs: 500 })],
     ['slow blocks are not', 'too-short', '', stops(56), testnet({ blockIntervalMs: 500 })],
     [
@@ -111,32 +118,86 @@ describe('the validator set', () =>
     ['loses none, against the expectation', 'promise', 'no validator left', equal, rule({ leave: 'expected' })],
     ['is not reported, against the expectation', 'missing-data', '', rule({ leave: 'expected' })],
     ['is not reported', 'untested', '', testnet({ validators: 'changing' })],
-    ['slashes one', 'passed', 'd lost weight at height 44', equal, set(44, [3, 3, 3, 1])],
+    ['slashes one', 'passed', 'd lost weight at height 44', equal, validatorsFrom(44, [3, 3, 3, 1])],
     [
       'slashes all, which is forbidden',
       'promise',
       /a lost weight.*d lost weight/,
       equal,
-      set(44, [1, 1, 1, 1]),
+      validatorsFrom(44, [1, 1, 1, 1]),
       rule({ loseWeight: 'forbidden' }),
     ],
     ['gains one, which is forbidden', 'promise', 'd joined', joins(44), rule({ join: 'forbidden' })],
-    ['lost one before the faults', 'passed', '3 validators', equal, set(5, [2, 2, 2]), stops(0)],
+    ['lost one before the faults', 'passed', '3 validators', equal, validatorsFrom(5, [2, 2, 2]), stops(0)],
     ['announced that before the faults', 'passed', '', equal, reports(19_500, 21)],
-    ['is an old one on a node that catches up', 'passed', '', equal, set(10, [2, 2, 2, 2]), reports(45_000, 5)],
-    ['gains one that has not signed yet', 'too-short', 'd signed none of the last 1', joins(68), unsigned(68)],
-    ['gains one, whose turns count from then', 'too-short', 'last 9 blocks', joins(60), stops(0)],
-    ['replaces one', 'too-short', 'last 9 blocks', set(0, [2, 2, 2]), set(60, [2, 2, 0, 2]), stops(0), mayLeave],
     [
-      'loses one, and the turns begin again',
-      'too-short',
-      'last 9 blocks',
+      'is an old one on a node that catches up',
+      'passed',
+      '',
       equal,
-      set(60, [0, 2, 2, 2]),
+      validatorsFrom(10, [2, 2, 2, 2]),
+      reports(45_000, 5),
+    ],
+    ['gains one that has not signed yet', 'too-short', 'd signed none of the last 2', joins(68), unsigned(68)],
+    ['gains one, whose turns count from then', 'too-short', 'last 10 blocks', joins(60), stops(0)],
+    [
+      'replaces one',
+      'too-short',
+      'last 10 blocks',
+      validatorsFrom(0, [2, 2, 2]),
+      validatorsFrom(60, [2, 2, 0, 2]),
       stops(0),
       mayLeave,
     ],
-    ['changes its weights, which excuses no turn', 'promise', 'last 29 blocks', equal, set(60, [3, 2, 2, 2]), stops(0)],
+    [
+      'loses one, and the turns begin again',
+      'too-short',
+      'last 10 blocks',
+      equal,
+      validatorsFrom(60, [0, 2, 2, 2]),
+      stops(0),
+      mayLeave,
+    ],
+    [
+      'gives one most of the weight late, whose earlier turns were rare',
+      'unmeasured',
+      'd had no block',
+      validatorsFrom(0, [30, 30, 30, 1]),
+      validatorsFrom(68, [2, 2, 2, 9]),
+      stops(0),
+    ],
+    ['gains one that never signs', 'promise', 'd signed none of the last 26', joins(44), unsigned(44)],
+    [
+      'gains one that never signs, and was listed as missing before',
+      'promise',
+      'd signed none',
+      joins(44),
+      unsigned(0),
+    ],
+    ['keeps changing around one that does not sign', 'promise', 'd signed none', churn, unsigned(30), mayLeave],
+    [
+      'loses one, which need not sign or propose',
+      'passed',
+      '3 validators produced',
+      jailed,
+      stops(44),
+      unsigned(44),
+      mayLeave,
+    ],
+    [
+      'has one without a node, which owes nothing',
+      'passed',
+      'also has 1 validator',
+      validatorsFrom(0, [2, 2, 2, 2, 2]),
+    ],
+    [
+      'changes its weights, which excuses no turn',
+      'promise',
+      'last 29 blocks',
+      equal,
+      validatorsFrom(60, [3, 2, 2, 2]),
+      stops(0),
+    ],
   ]))
 
 /** d makes so many blocks beside those of the chain. */
@@ -162,7 +223,7 @@ describe('in a lottery', () =>
       stops(40),
       testnet({ attackerWeight: 12 }),
     ],
-    ['one with nearly all of the weight has no luck', 'promise', '', set(0, [1, 1, 1, 100]), stops(60)],
+    ['one with nearly all of the weight has no luck', 'promise', '', validatorsFrom(0, [1, 1, 1, 100]), stops(60)],
     ['the chain leaves out all blocks of one', 'promise', 'although it produced 14', longRun, stops(40), leftOut(14)],
     ['it leaves out some', 'passed', '', leftOut(14)],
     [
@@ -198,9 +259,17 @@ test.each<[string, boolean, RecordChange]>([
   ['all have had a block', false, turns],
   ['one has not had its turn', true, all(grows({ end: 43_000 }), turns, heal({ observeMs: 1_000 }))],
   ['a quarter of the weight has had no luck', true, all(grows({ end: 55_000 }), stops(40))],
-  ['a sixth of the weight has had no luck', true, all(grows({ end: 55_000 }), set(0, [2, 2, 1, 1]), stops(40))],
-  ['blocks name no producer', false, all(grows({ end: 55_000 }), set(0, [2, 2, 1, 1]), stops(40), anonymous(50_000))],
-  ['one has too little weight to wait for', false, all(turns, set(0, [90, 90, 90, 1]), stops(0))],
+  [
+    'a sixth of the weight has had no luck',
+    true,
+    all(grows({ end: 55_000 }), validatorsFrom(0, [2, 2, 1, 1]), stops(40)),
+  ],
+  [
+    'blocks name no producer',
+    false,
+    all(grows({ end: 55_000 }), validatorsFrom(0, [2, 2, 1, 1]), stops(40), anonymous(50_000)),
+  ],
+  ['one has too little weight to wait for', false, all(turns, validatorsFrom(0, [90, 90, 90, 1]), stops(0))],
 ])('when %s, the runner goes on: %s', (_, isOpen, change) =>
   expect(staysOpen('validators', all(grows(), change))).toBe(isOpen),
 )

@@ -22,11 +22,17 @@ import {
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { emptySlots } from '../../history/slots.ts'
-import { unlistedWeight, unlistedWeights } from '../../history/validator-sets.ts'
+import {
+  isValidatorIn,
+  validatorSetsIn,
+  validatorSince,
+  validatorsAt,
+  validatorsWithoutNode,
+} from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { aimedAt } from '../../model/link-rules.ts'
-import { sumOfWeights } from '../../model/quorum.ts'
+import { type Weights, weightIn } from '../../model/quorum.ts'
 import { settleMs } from '../../model/run-length.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 import type { Experiment } from '../../model/values.ts'
@@ -35,6 +41,7 @@ import { unknownProducers, unknownValidatorSet, unnamedProducers } from '../know
 import { missedHarm } from '../missed-harm.ts'
 import type { Work } from './duties.ts'
 import { doingDuties } from './duties.ts'
+import { lostQuorumOf } from './lost-quorum.ts'
 
 type SetRules = NonNullable<Experiment['heal']['validators']>
 
@@ -47,25 +54,29 @@ const changeWords: Readonly<Record<keyof SetRules, string>> = {
 }
 
 export function checkValidators(history: RunHistory): CheckResult {
-  const { record, faults, eras, nodes, expected, newcomers } = history
+  const { record, faults, nodes, expected, newcomers } = history
   if (!faults) return { answers: [] }
   const rules = record.experiment.heal.validators ?? usualRules
   const limit = `each proposes and signs again${rules.leave === 'forbidden' ? ', and none leaves the set' : ''}`
   const heal = healOf(history)
   const changes = setChanges(history, rules)
-  if (!heal) return { answers: changes.filter(({ holds }) => !holds), limit }
+  if (!heal || lostQuorumOf(history)) return { answers: changes.filter(({ holds }) => !holds), limit }
   if (hasUnknownShares(history)) return { answers: changes, limit, gaps: [producerGap(history)] }
-  const unlisted = unlistedWeights(record.testnet, eras).length
-  // Turns count under the last set of members.
-  const members = eras.map(({ weights }) => `${[...weights.keys()].sort()}`)
-  const changedAt = eras[members.findLastIndex((each, index) => index > 0 && each !== members[index - 1])]?.at ?? 0
-  const since = Math.max(faults.to, heal.at - POLL_MS, changedAt)
-  const due = nodes.filter(
-    ({ name, weight }) => weight > 0 && expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= since,
-  )
-  const chain = keptBlocks(history).filter(({ madeAt }) => madeAt >= since)
-  const work = { since, due, chain: chain.reverse() }
-  const signed = signing(history, work)
+  const unlisted = validatorsWithoutNode(history, validatorsAt(history)).size
+  const healedAt = Math.max(faults.to, heal.at - POLL_MS)
+  const workSince = (since: number): Work => ({
+    since,
+    due: nodes.filter(
+      ({ name, weight }) => weight > 0 && expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= since,
+    ),
+    chain: keptBlocks(history)
+      .filter(({ madeAt }) => madeAt >= since)
+      .reverse(),
+  })
+  // Turns count under the last set of members, but a signature is due under any.
+  const work = workSince(Math.max(healedAt, lastMembersSince(history)))
+  const { due, chain } = work
+  const signed = signing(history, { ...workSince(healedAt), due })
   const parts = [proposing(history, work, signed.answers.length > 0), signed, doingDuties(history, work)]
   const hasLeader = record.testnet.blocks === 'leader'
   return {
@@ -76,6 +87,13 @@ export function checkValidators(history: RunHistory): CheckResult {
     gaps: [...parts.flatMap(({ gaps = [] }) => gaps), ...unreportedSet(history)],
     remarks: unlisted > 0 ? [`the chain also has ${plural(unlisted, 'validator')} that the file does not list`] : [],
   }
+}
+
+/** Returns since when the set has the members that it has at the end. */
+function lastMembersSince(history: RunHistory): number {
+  const members = new Set(validatorsAt(history).keys())
+  const hasOthers = (weights: Weights): boolean => members.symmetricDifference(weights).size > 0
+  return history.terms.findLast(term => validatorSetsIn(history, term).some(hasOthers))?.to ?? 0
 }
 
 /** Without a reported set, nobody knows the shares of the file's validators among those that it does not name. */
@@ -103,7 +121,7 @@ const unreportedSet = ({ eras, record }: RunHistory): Gap[] =>
 export function foreseeValidatorGaps(steady: RunHistory): Gap[] {
   if (steady.blocks.known.size < REPEATS) return []
   // Among validators that the file does not list, its own may not have had a turn yet.
-  const mayComeLater = mayNameOthers(steady) && unlistedWeights(steady.record.testnet, steady.eras).length > 0
+  const mayComeLater = mayNameOthers(steady) && validatorsWithoutNode(steady, validatorsAt(steady)).size > 0
   const lacksProducers = hasUnknownShares(steady) || (knowsNoMaker(steady) && !mayComeLater)
   return lacksProducers ? [producerGap(steady), ...unreportedSet(steady)] : unreportedSet(steady)
 }
@@ -159,7 +177,9 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
     return { answers: [] }
   const turns = testnet.blocks === 'unknown' ? turnsBefore(history) : undefined
   const owing = testnet.blocks === 'leader' ? [] : due.filter(({ name }) => turns?.has(name) ?? true)
-  const total = sumOfWeights(owing) + (testnet.attackerWeight ?? 0) + unlistedWeight(testnet, history.eras)
+  const owingNames = new Set(owing.map(({ name }) => name))
+  const totalIn = (weights: Weights): number =>
+    weightIn(weights, owingNames) + (testnet.attackerWeight ?? 0) + weightIn(validatorsWithoutNode(history, weights))
   const isRotation = hasRotation(testnet)
   const idle = due.filter(({ name }) => testnet.blocks !== 'leader' && chain.every(({ maker }) => maker !== name))
   const aimed = new Set(
@@ -171,8 +191,12 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
   // A rotation promises the target of a fault a turn, however small its weight.
   const owed = isRotation && !hasSignatures ? idle.filter(({ name }) => aimed.has(name)) : []
   const answers = owing.flatMap((validator): Answer[] => {
-    const { name, weight } = validator
+    const { name } = validator
     const { count, made, from } = missedBy(history, name, chain, since)
+    // Its turns count by the least share that it had since its last block.
+    const { weight, total } = validatorSetsIn(history, { from, to: Infinity })
+      .map(weights => ({ weight: weights.get(name) ?? validator.weight, total: totalIn(weights) }))
+      .reduce((a, b) => (b.weight / b.total < a.weight / a.total ? b : a))
     const share = Math.min(weight / total, turns?.get(name) ?? 1)
     /** Returns after how many blocks of others chance explains its absence less often than this, whichever validator it is. */
     const blocksFor = (p: number): number => Math.log(p / owing.length) / Math.log(1 - share)
@@ -239,18 +263,23 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
     missing.set(event.hash, left)
   }
   const unsigned = new Map([...missing].map(([hash, nodes]) => [hash, new Set(nodes.map(node => node.validator))]))
-  const calm = [...unsigned].flatMap(([hash, keys]) => (blocks.known.get(hash)!.madeAt < injecting ? [keys] : []))
-  const later = chain.filter(({ hash }) => unsigned.has(hash))
-  if (calm.length === 0 || later.length === 0) return { answers: [] }
+  const calm = [...blocks.known.values()].filter(({ hash, madeAt }) => unsigned.has(hash) && madeAt < injecting)
+  const recent = chain.filter(({ hash }) => unsigned.has(hash))
+  if (calm.length === 0 || recent.length === 0) return { answers: [] }
   const answers = due.flatMap(({ name, validator = '' }): Answer[] => {
-    const usualShare = calm.filter(keys => !keys.has(validator)).length / calm.length
-    const last = later.findIndex(({ hash }) => !unsigned.get(hash)!.has(validator))
+    const joinedAt = validatorSince(history, name)
+    const isSigned = ({ hash }: BlockFacts): boolean => !unsigned.get(hash)?.has(validator)
+    const owed = calm.filter(({ madeAt }) => isValidatorIn(history, name, madeAt - POLL_MS))
+    const usualShare = owed.length > 0 ? owed.filter(isSigned).length / owed.length : 1
+    const later = recent.filter(({ madeAt }) => madeAt >= joinedAt)
+    const last = later.findIndex(isSigned)
     const count = last < 0 ? later.length : last
-    const from = later[last]?.madeAt ?? since
+    const from = later[last]?.madeAt ?? Math.max(since, joinedAt)
     // One that is often late is missing in longer runs.
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
     if (usualShare <= 1 / 2 || (last >= 0 && count <= REPEATS)) return []
-    const text = `${name} signed none of the last ${plural(count, 'block')}, up to height ${later[0]!.height}`
+    if (!later[0]) return [doubts('too-short', `${name} has had no block to sign since it joined the validator set`)]
+    const text = `${name} signed none of the last ${plural(count, 'block')}, up to height ${later[0].height}`
     return [missedCount(history, { from, node: name, count, limit }, text)]
   })
   return { answers: orPasses(answers, 'all sign again') }

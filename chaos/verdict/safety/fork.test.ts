@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { validatorsFrom } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   counters,
@@ -7,6 +8,7 @@ import {
   headAt,
   idleFault,
   lastWindow,
+  type RecordChange,
   reporting,
   restarted,
   shownLate,
@@ -30,6 +32,12 @@ const neverFinal = (nodes: string[]) => all(finalizedAt(0, Infinity, nodes, 'm0'
 const byHalf = finalizedAt(38_000, 50_000, ['a', 'c'], 'l24', 24)
 const reported = (finalityDistance?: number) => testnet({ finality: 'reported', finalityDistance })
 const instant = testnet({ finality: 'instant' })
+const heavierFrom = (height: number) => all(validatorsFrom(0, [1, 1, 1, 1]), validatorsFrom(height, [3, 1, 3, 1]))
+const withStranger = validatorsFrom(0, [1, 1, 1, 1, 4])
+const unsignedByStranger: RecordChange = ({ events }) => {
+  for (const { event } of events)
+    if (event.kind === 'block' && event.hash === 'l24') Object.assign(event, { unsigned: ['key-x4'] })
+}
 
 testFinding('fork', [
   [
@@ -66,6 +74,11 @@ testFinding('fork', [
   ['the same behind a cut without counters', 'passed', '', byHalf, lastWindow({ counters: [] })],
   ['the same beside an idle fault', 'proof', 'only 2 of 4', byHalf, idleFault],
   ['the same where only the clients know the rules', 'passed', '', byHalf, reported()],
+  ['the same where the chain gives them more weight', 'passed', '', byHalf, instant, validatorsFrom(0, [3, 1, 3, 1])],
+  ['the same where it does so only later', 'proof', 'only 2 of 4', byHalf, instant, heavierFrom(30)],
+  ['the same where later votes for a checkpoint have that weight', 'passed', '', byHalf, heavierFrom(25)],
+  ['the same where a validator without a node may have voted', 'passed', '', byHalf, instant, withStranger],
+  ['the same without its signature', 'proof', 'only 2 of 8', byHalf, instant, withStranger, unsignedByStranger],
 ])
 
 test('a certain setback is named, and a single sample is only evidence', () => {

@@ -11,10 +11,10 @@ import { areOnOneChain } from '../../history/chains.ts'
 import { CLOCK_MS, SPELL_MS } from '../../history/constants.ts'
 import { connectivityUnder, type RunHistory } from '../../history/history.ts'
 import { highestFinalized } from '../../history/rounds.ts'
-import type { Weights } from '../../history/validator-sets.ts'
+import { validatorSetsIn, validatorsOfHeight } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
-import { hasQuorum } from '../../model/quorum.ts'
+import { hasQuorum, type Weights, weightIn } from '../../model/quorum.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { type CheckResult, doubts, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
 import { unprovenBarriers } from '../effects.ts'
@@ -133,7 +133,7 @@ function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): V
  * finalize a checkpoint, so they were cast after that block was made and travelled over the links that existed since.
  */
 function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
-  const { record, names, eras, windows } = history
+  const { record, names, windows } = history
   // Votes may have passed a fault whose effect is not proven.
   // Only for a partition does that proof rule out a way through nodes that the Testnet does not name.
   const mayBeBypassed = windows.filter(({ compiled: { traits } }) => traits.link && !traits.splitsNetwork)
@@ -152,19 +152,16 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
   )
   const votedSince = firstVotes(history)
   const filledAt = new Map<string, number>()
-  const fixed = new Map(record.testnet.nodes.map(({ name, weight }) => [name, weight]))
-  const weightsAt = (height: number): Weights | undefined =>
-    record.testnet.validators === 'fixed' && eras.length === 0
-      ? fixed
-      : eras.findLast(({ fromHeight, toHeight }) => fromHeight <= height && height <= toHeight)?.weights
   const known = new Set(names)
   // A node that a person has added or restarted may run without the faults that were in force.
   const suspects = history.interruptions.flatMap(({ node, change }) => (change ? node : []))
   const premises = suspects.length > 0 ? (['calm', 'chain'] as const) : (['chain'] as const)
-  const sums = new Map<Weights, Map<ReadonlySet<string>, readonly [reached: number, total: number]>>()
+  const unsigned = unsignedByOthers(history)
+  const totals = new Map<Weights, number>()
+  const reachable = new Map<Weights, Map<ReadonlySet<string>, number>>()
   return reports.flatMap(({ node, at, hash, height }) => {
     // Every node begins with the genesis.
-    const weights = height === 0 ? undefined : weightsAt(height)
+    const weights = height === 0 ? undefined : validatorsOfHeight(history, height)
     const block = history.blocks.known.get(hash)
     if (!weights || !block) return []
     const since = Math.max(
@@ -172,18 +169,35 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
       filledAt.getOrInsertComputed(hash, () => lastSendIn(history, block)),
     )
     const voters = connectivity.reaching(node, since - CLOCK_MS, at + CLOCK_MS)
-    // Nothing is known of the links of a validator that is not a node of the testnet.
-    const sum = (isCounted: (name: string) => boolean): number =>
-      [...weights].reduce((all, [name, weight]) => all + (isCounted(name) ? weight : 0), 0)
-    const [weight, total] = sums
-      .getOrInsertComputed(weights, () => new Map())
-      .getOrInsertComputed(voters, () => [sum(name => voters.has(name) || !known.has(name)), sum(() => true)])
-    if (total === 0 || hasQuorum(weight, total, record.testnet)) return []
-    const reached = `only ${weight} of ${total} of the weight could reach it`
+    // Nothing is known of the links of a validator without a node, so it counts unless the block lacks its signature.
+    const absent = unsigned.get(`${node} ${hash}`)
+    const reachedIn = (set: Weights): number =>
+      reachable
+        .getOrInsertComputed(set, () => new Map())
+        .getOrInsertComputed(voters, () => weightIn(set) - weightIn(set, known.difference(voters))) -
+      (absent ? weightIn(set, absent) : 0)
+    // The votes for a checkpoint are cast under the sets of later blocks.
+    const later = record.testnet.finality === 'instant' ? [] : validatorSetsIn(history, { from: block.madeAt, to: at })
+    const isEnough = (set: Weights): boolean =>
+      set.size === 0 || hasQuorum(reachedIn(set), totals.getOrInsertComputed(set, weightIn), record.testnet)
+    if ([weights, ...later].some(isEnough)) return []
+    const reached = `only ${reachedIn(weights)} of ${weightIn(weights)} of the weight could reach it`
     const text = `${node} finalized height ${height} although ${reached}, ${moment(history, at)}`
     const from = Math.min(at, ...windows.flatMap(window => (window.gone < block.madeAt ? [] : window.from)))
     return { at, nodes: [node], text, suspects, premises, arose: { from, to: at } }
   })
+}
+
+/** Returns, by node and hash, the validators without a node whose signatures a block with instant finality lacked on that node. */
+function unsignedByOthers({ events, nodes, record }: RunHistory): Map<string, ReadonlySet<string>> {
+  const keys = new Set(nodes.flatMap(({ name, validator }) => [name, validator]))
+  const reports = record.testnet.finality === 'instant' ? events('block') : []
+  return new Map(
+    reports.flatMap(({ node, event: { hash, unsigned = [] } }) => {
+      const others = unsigned.filter(key => !keys.has(key))
+      return others.length > 0 ? [[`${node} ${hash}`, new Set(others)] as const] : []
+    }),
+  )
 }
 
 /** Returns when the newest transaction of a block was sent. No vote is older, whatever time the header shows. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { grows, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
 import { all, finding, headAt, reporting, silent } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
@@ -12,6 +13,12 @@ const moving = (isAhead: (height: number) => boolean) =>
   all(
     reporting(0, Infinity, names, ({ head: { height } }) => setOf(1 + height, height)),
     reporting(0, Infinity, ['b'], ({ head: { height } }) => setOf(1 + height + Number(isAhead(height)), height)),
+  )
+const haltedWith = (to: number, fromHeight = 1) =>
+  all(
+    grows({ gapAfter: pausing(20_000, Infinity) }),
+    weight(names, 0, 1),
+    reporting(30_000, to, ['b'], setOf(2, fromHeight)),
   )
 const otherRoot = (from: number, to: number) =>
   reporting(from, to, ['b'], ({ state }) => ({ state: { ...state!, root: 'other' } }))
@@ -40,6 +47,14 @@ testFinding('state', [
     '2 validator sets at height 35',
     moving(height => height >= 35),
   ],
+  [
+    'another set on the head at which the chain has halted',
+    'proof',
+    '2 validator sets at height 20',
+    haltedWith(Infinity),
+  ],
+  ['the same where only that node knows the next set', 'unmeasured', '', haltedWith(Infinity, 21)],
+  ['the same for three seconds', 'unmeasured', '', haltedWith(33_000)],
   ['weights that are now and then read a block later', 'passed', '', moving(height => height % 3 > 0)],
   ['a network that never heals', 'passed', '', headAt(40_000, Infinity, ['b'], 'r25', 25)],
   ['a last root from the round of the heal', 'passed', '', stateless(['b'], 41_500)],

@@ -5,7 +5,7 @@ import type { Gap } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { REPEATS } from '../../history/constants.ts'
-import { healOf } from '../../history/heal.ts'
+import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment, outsiders } from '../../history/wording.ts'
 import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
@@ -70,34 +70,42 @@ function divergence(
 
 /**
  * Returns where a node began to report another validator set than most nodes at the same time and on the same head. It may report a
- * new set shortly before or after the block that begins it, but not on REPEATS heads in a row.
+ * new set shortly before or after the block that begins it, but not on REPEATS heads in a row. Where the disagreement has halted the
+ * chain, it may not last longer than a node may stand behind.
  */
 function findOtherValidatorSets(history: RunHistory): Violation[] {
-  const sets = new Map<string, string>()
+  const sets = new Map<string, { readonly set: string; readonly fromHeight: number }>()
   const texts = new Map<unknown, string>()
   const reports = history.record.samples.flatMap(({ round, at, node, status }) => {
-    const { members } = status?.validators ?? {}
-    const textOf = (): string => `${members!.map(({ key, weight }) => [key, weight]).sort()}`
-    if (members) sets.set(node, texts.getOrInsertComputed(members, textOf))
-    const set = sets.get(node)
-    return status && set !== undefined ? [{ round, at, node, set, ...status.head }] : []
+    if (status?.validators) {
+      const { members, fromHeight } = status.validators
+      const textOf = (): string => `${members.map(({ key, weight }) => [key, weight]).sort()}`
+      sets.set(node, { set: texts.getOrInsertComputed(members, textOf), fromHeight })
+    }
+    const last = sets.get(node)
+    if (!status || !last) return []
+    return { round, at, node, set: last.set, isOfNextBlock: last.fromHeight > status.head.height, ...status.head }
   })
   if (new Set(reports.map(({ set }) => set)).size < 2) return []
-  /** Holds for each node the heads on which it has differed since it last agreed. */
-  const streaks = new Map<string, { readonly first: Violation; readonly heads: Set<string> }>()
+  /** Holds for each node the heads on which it has differed since it last agreed, each with the time at which that began. */
+  const streaks = new Map<string, { readonly first: Violation; readonly heads: Map<string, number> }>()
   const found = new Set<Violation>()
   for (const onOneHead of Map.groupBy(reports, ({ round, hash }) => `${round} ${hash}`).values()) {
     if (onOneHead.length < 2) continue
     const holders = Map.groupBy(onOneHead, ({ set }) => set)
     const sides = [...holders.values()].map((its, index) => ({ name: `set ${index + 1}`, its }))
     const here = divergence(history, 'validator sets', onOneHead[0]!, sides)
-    for (const { node, set, hash } of onOneHead) {
+    for (const { node, set, hash, at, isOfNextBlock } of onOneHead) {
       if (2 * holders.get(set)!.length > onOneHead.length) {
         streaks.delete(node)
         continue
       }
-      const { first, heads } = streaks.getOrInsert(node, { first: here, heads: new Set() })
-      if (heads.add(hash).size >= REPEATS) found.add(first)
+      const { first, heads } = streaks.getOrInsert(node, { first: here, heads: new Map() })
+      const isLong = at - heads.getOrInsert(hash, at) > followsWithinMs(history.record.testnet)
+      // A node that has just started may know only the set of its head.
+      const isContradicted =
+        isLong && onOneHead.some(other => other.set !== set && other.isOfNextBlock === isOfNextBlock)
+      if (heads.size >= REPEATS || isContradicted) found.add(first)
     }
   }
   return [...found]

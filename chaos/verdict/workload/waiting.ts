@@ -9,6 +9,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { lastIndexUpTo, partsOutside, unionOf } from '../../history/spans.ts'
 import { processEnds, timelineOf } from '../../history/timeline.ts'
+import { isValidatorIn, validatorSetsIn } from '../../history/validator-sets.ts'
 import { type FinalChainBlock, workloadOf } from '../../history/workload.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { healthOf } from '../health.ts'
@@ -66,8 +67,9 @@ export function hadRoom(history: RunHistory, node: string, time: TimeSpan): bool
   if (countBlocksIn(chain, time) < INCLUDING_BLOCKS || isDraining(history, time.to)) return false
   const { all, byMaker } = producedBlocks(history)
   const own = byMaker.get(node) ?? []
+  const mayBeValidator = validatorSetsIn(history, time).some(set => set.has(node))
   // Where nothing is promised, a validator may leave all blocks to a leader.
-  const hasTurns = schedule !== 'leader' && history.nodeOf(node)?.weight && (schedule !== 'unknown' || own.length > 0)
+  const hasTurns = schedule !== 'leader' && mayBeValidator && (schedule !== 'unknown' || own.length > 0)
   return !hasTurns || countBlocksIn(all, time) === 0 || countBlocksIn(own, time) >= REPEATS
 }
 
@@ -137,6 +139,10 @@ const fullPools = oncePerHistory(({ record: { operations = [] } }) => {
   return answers.map(({ node, start, end }) => ({ node, from: start, to: end + SPELL_MS }))
 })
 
+/** Tells whether the node made no blocks for some of the run, and so depended on its peers and their mempools. */
+const mayRelay = (history: RunHistory, node: string): boolean =>
+  !isValidatorIn(history, node, { from: history.began, to: Infinity })
+
 /** Returns when each thing was seen that may cost the node's waiting transactions, by the chain's promises. */
 const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
   const { testnet, experiment } = history.record
@@ -147,8 +153,7 @@ const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
   // Even a mempool on disk goes with a node that is wiped or never comes back.
   const forGood = own(history.stops).filter(({ data, to }) => data === 'lost' || to >= history.ended)
   const reorgs = own(history.events('reorg')).map(({ event: { at } }) => ({ from: at, to: at }))
-  // A node that makes no blocks depends on its peers and their mempools.
-  const relays = !history.nodeOf(name)?.weight
+  const relays = mayRelay(history, name)
   const isOnce = offersTransactionsOnce && experiment.heal.includedWithinMs === undefined
   const all: [LossExcuse, readonly TimeSpan[]][] = [
     ['restart', causes.includes('restart') ? [...ends, ...forGood] : forGood],
@@ -165,7 +170,7 @@ export function mayStayFull(history: RunHistory, node: string): boolean {
   const { testnet, experiment } = history.record
   if (!testnet.losesTransactionsOn?.includes('full-mempool') || experiment.heal.includedWithinMs !== undefined)
     return false
-  return !history.nodeOf(node)?.weight && fullPools(history).some(full => full.node !== node)
+  return mayRelay(history, node) && fullPools(history).some(full => full.node !== node)
 }
 
 /** Returns the excuses that were seen after the request began, and before the transaction was overdue. */

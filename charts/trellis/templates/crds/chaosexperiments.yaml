@@ -1976,6 +1976,7 @@ spec:
                         - comparison
                         - late-machine
                         - no-peers
+                        - no-quorum
                         - too-short
                         - missing-data
                         - untested

@@ -1,0 +1,61 @@
+// A chain whose own validator set leaves the running nodes without a quorum has to stand still. That is no failure, and no pass either.
+
+import { isFinalByVotes } from '../../../api/promises.ts'
+import { percentText } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { heightAt, highestFinalized } from '../../history/rounds.ts'
+import { inFlightMs } from '../../history/spans.ts'
+import { holdsQuorum, validatorSetsIn, validatorsAt, validatorsWithoutNode } from '../../history/validator-sets.ts'
+import { votingPower, type Weights } from '../../model/quorum.ts'
+import { type Answer, type CheckResult, doubts } from '../answer.ts'
+
+/** Returns a text such as `3 of 5 validators`, with their share of the weight if the weights differ. */
+export function validatorCountText(history: RunHistory, names: ReadonlySet<string>, weights: Weights): string {
+  const count = `${names.intersection(weights).size} of ${weights.size} validators`
+  const share = percentText(votingPower(names, history.record.testnet, weights).weight)
+  return new Set(weights.values()).size > 1 ? `${count} (${share} of the weight)` : count
+}
+
+/** Says which of these nodes could vote at a time at which they lacked the quorum, and names the validators without a node. */
+export function lackOfQuorumText(history: RunHistory, names: ReadonlySet<string>, at: number): string {
+  const isLacking = (weights: Weights): boolean => !votingPower(names, history.record.testnet, weights).hasQuorum
+  const weights = validatorSetsIn(history, at).findLast(isLacking) ?? validatorsAt(history, at)
+  const keys = [...validatorsWithoutNode(history, weights).keys()]
+  const others = keys.length > 0 ? `, and no node is known for ${listed(keys, 2)}` : ''
+  return `only ${validatorCountText(history, names, weights)} could vote${others}`
+}
+
+/**
+ * Returns since when the nodes that run to the end lack the quorum, with the answer that says so. It is undefined if the chain went on
+ * without them, and if the weights of the file give them no quorum either, because `plan` warns of that.
+ */
+export const lostQuorumOf = oncePerHistory((history): { at: number; answer: Answer } | undefined => {
+  const { record, terms, rounds, faults, lastRoundAt, deadline } = history
+  const { testnet } = record
+  const running = new Set(history.expected)
+  if (!faults || holdsQuorum(history, running, Infinity) || !votingPower(running, testnet).hasQuorum) return undefined
+  const changedAt = terms.findLast(term => holdsQuorum(history, running, term))?.to ?? -Infinity
+  // Nodes that a fault keeps down may have voted until then.
+  const at = holdsQuorum(history, new Set(history.names), Infinity) ? Math.max(changedAt, faults.to) : changedAt
+  const progressAt = (time: number): number =>
+    isFinalByVotes(testnet.finality) ? highestFinalized(rounds.filter(it => it.at <= time)) : heightAt(rounds, time)
+  const settledAt = at + inFlightMs(testnet.blockIntervalMs)
+  if (progressAt(Infinity) > progressAt(settledAt)) return undefined
+  const text = `the chain's own validator set left it without a quorum at height ${heightAt(rounds, settledAt)}: ${lackOfQuorumText(history, running, Infinity)}`
+  // Validators without a known node may yet turn out to vote.
+  const isOpen = lastRoundAt < Math.max(deadline, at + record.experiment.heal.withinMs)
+  return { at, answer: { ...doubts('no-quorum', { text, at }, isOpen), delaysStage: true } }
+})
+
+/** Returns a check that demands no progress of a chain that has lost its quorum. Its proofs still count. */
+export const whileQuorumLasts =
+  (check: (history: RunHistory) => CheckResult) =>
+  (history: RunHistory): CheckResult => {
+    const result = check(history)
+    const lost = lostQuorumOf(history)
+    if (!lost) return result
+    const needsProgress = ({ holds, cause }: Answer) => cause === 'too-short' || (holds === false && cause !== 'proof')
+    return { ...result, answers: result.answers.map(answer => (needsProgress(answer) ? lost.answer : answer)) }
+  }
