@@ -1,6 +1,5 @@
 // The chaos runner's ChaosTarget for a testnet of this machine.
 
-import type { Testnet } from '../api/testnet.ts'
 import { rowsNeeded, whyUnsupported } from '../chaos/injector/injector.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../chaos/model/values.ts'
@@ -13,12 +12,14 @@ import { testnetFacts } from '../testnet/facts.ts'
 import { longestStartMs, longestStopMs } from '../testnet/start-timeout.ts'
 import { walletsOf } from '../testnet/wallets.ts'
 import { commandFaults } from './attached/faults.ts'
+import { testnetAsItRuns } from './changed-releases.ts'
 import { relayRows } from './control-client.ts'
 import { lacksInProject, neighbourRows } from './network/neighbours.ts'
 import { runLinks } from './network/run-links.ts'
 import { isAlive } from './process-identity.ts'
 import { ranPrograms } from './ran-programs.ts'
 import { hasAttachedNodes, hasNamespaces, readRecord, recordReader, type TestnetRecord } from './record.ts'
+import { absoluteWord } from './relative-words.ts'
 import { localNodes } from './target-nodes.ts'
 
 const DELAY_LINE_NOTE = 'this kernel has no netem, so a process of Trellis delays the packets'
@@ -31,8 +32,7 @@ export interface LocalTarget {
 
 /** Returns the target for the testnet in `folder`, whose record this is. @throws PreflightFailed when no injector can make the faults */
 export async function chaosTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
-  // Safe, because `up` of the same version wrote it from a checked document.
-  const testnet = record.testnet as Testnet
+  const testnet = testnetAsItRuns(record)
   const expanded = expand(testnet)
   const begunAt = Date.now()
   const readLatest = recordReader(folder)
@@ -40,7 +40,7 @@ export async function chaosTarget(folder: string, record: TestnetRecord, experim
   const ports = new Map(record.nodes.map(({ name, address }) => [name, address.client]))
   const facts = testnetFacts(
     expanded,
-    lacksOf(record.testnet as Testnet, 'local'),
+    lacksOf(testnet, 'local'),
     node => hosts.get(node) ?? '',
     record.createdAt,
     node => ports.get(node),
@@ -57,7 +57,7 @@ export async function chaosTarget(folder: string, record: TestnetRecord, experim
     ...byCommands?.(node.name),
   }))
   const target = buildTarget(nodes, {
-    testnet: facts,
+    testnet: record.engine ? facts : withScriptsBeside(record.file, facts),
     fidelity: kernel ? 'kernel' : byCommands ? 'commands' : 'userspace',
     linksToOthers:
       kernel && testnet.spec.compose
@@ -73,6 +73,13 @@ export async function chaosTarget(folder: string, record: TestnetRecord, experim
       isAlive(readRecord(folder)?.supervisor ?? null) ? undefined : `testnet ${expanded.name} was taken down`,
   })
   return { target, ...(note && { note }) }
+}
+
+/** Returns the facts with absolute paths in the command that schedules a halt. A container finds its scripts by itself. */
+function withScriptsBeside(file: string, facts: TestnetFacts): TestnetFacts {
+  const { releases } = facts
+  const command = releases?.halt?.command?.map(word => absoluteWord(word, file))
+  return releases && command ? { ...facts, releases: { ...releases, halt: { command } } } : facts
 }
 
 /** Says why the kernel does not inject faults that it could. @throws PreflightFailed when the experiment needs the kernel */

@@ -2,11 +2,13 @@
 
 import type { ActionOptions, OtherBuild } from '../api/node-action.ts'
 import type { SidecarConfig } from '../api/sidecar-config.ts'
+import type { Testnet } from '../api/testnet.ts'
 import { addressChangeAt, changeAt } from '../chaos/history/interruptions.ts'
 import type { Interruption } from '../chaos/journal/record.ts'
 import { LOG_TAIL_LINES, type TargetNode } from '../chaos/target/node.ts'
 import type { NodeEndpoint } from '../chaos/target/node-client.ts'
 import type { Exec } from '../foundation/exec.ts'
+import { lacksAfterUpgrade } from './changed-releases.ts'
 import { controlNode } from './control-client.ts'
 import { tailLog } from './log-file.ts'
 import { otherArguments } from './other-arguments.ts'
@@ -47,7 +49,7 @@ export function localNodes({ folder, record, readLatest, stopsWithinMs }: Runnin
     return {
       name,
       endpoint: endpointOf(folder, node),
-      lacks: node.lacks,
+      lacks: { ...node.lacks, ...lacksAfterUpgrade(record.testnet as Testnet, node) },
       act: async (action, options = {}) => await controlNode(folder, name, action, forSupervisor(node, options)),
       exec: record.engine && node.origin !== undefined ? execInAttached(record, latest) : undefined,
       log: async () => tailLog(nodeLogFile(folder, name), LOG_TAIL_LINES),

@@ -142,7 +142,7 @@ const dependsOnPace = ({ figure, atLeast }: Limit): boolean =>
 function isPromised({ figure, during, is }: Limit, all: readonly CompiledFault[], facts: TestnetFacts): boolean {
   if (figure !== 'finality') return true
   if (!isFinalByVotes(facts.finality)) return false
-  const own = all.filter(({ fault }) => during === 'faults' || during === writtenName(fault))
+  const own = all.filter(({ fault }) => (during === 'faults' && !fault.isImplied) || during === writtenName(fault))
   const networks =
     own.length > 0
       ? networksDuring(own, all, facts)

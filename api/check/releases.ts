@@ -1,6 +1,8 @@
 // Rules of `spec.releases`, and of the `release` of a group.
 
 import type { Path, RuleViolation } from '../errors.ts'
+import { maintenancePlaceholders } from '../maintenance.ts'
+import { placeholdersIn } from '../placeholders.ts'
 import { presetAlone } from '../protocols.ts'
 import { HEIGHT_PLACEHOLDER, type ReleaseName, type Releases, releaseName, startingClient } from '../releases.ts'
 import { runsClients, type Testnet } from '../testnet.ts'
@@ -55,6 +57,8 @@ function checkBuild(spec: Spec, name: ReleaseName): RuleViolation[] {
 }
 
 function checkPromises({ sideBySide, downgrade, halt }: Releases): RuleViolation[] {
+  const known = ['height', ...maintenancePlaceholders]
+  const unknown = placeholdersIn(halt?.command).find(name => !known.includes(name) && !name.startsWith('port.'))
   const ways = 'write one of `height: 30`, `plan: v2` or `command: [...]`'
   return [
     ...when(downgrade && !sideBySide, at('downgrade'), 'needs `sideBySide: true`', 'remove it'),
@@ -66,6 +70,12 @@ function checkPromises({ sideBySide, downgrade, halt }: Releases): RuleViolation
       at('halt', 'command'),
       'does not get the height of the halt',
       `add the word '${HEIGHT_PLACEHOLDER}'`,
+    ),
+    ...when(
+      unknown,
+      at('halt', 'command'),
+      `contains {${unknown}}, which is not a placeholder here`,
+      `write one of {${known.join('}, {')}} and {port.NAME}`,
     ),
   ]
 }

@@ -16,7 +16,7 @@ import type { Figure } from '../model/limits.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { baselineBlocks } from '../model/run-length.ts'
 import { matchingNodes } from '../model/select.ts'
-import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { fixedHaltOf, type TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedOutages } from '../model/timeline.ts'
 import { keepsNodesDown, whyOnlyKernel } from '../model/traits.ts'
 import { watchedNodes, whyNeverBegins } from '../model/triggers.ts'
@@ -176,7 +176,7 @@ function whyNoPartition(compiled: CompiledFault, { nodes }: TestnetFacts): strin
 }
 
 /** Returns the settings that ask for what the chain does not promise or show. They are refused, and never ignored. */
-function impossibleDemands({ experiment, testnet, hasOwnWorkload }: IntendedRun): string[] {
+function impossibleDemands({ experiment, testnet, hasOwnWorkload, isScripted }: IntendedRun): string[] {
   const { limits = [], steadyState, heal, workload } = experiment
   const { finality, validators, unreported = [], load } = testnet
   const texts: string[] = []
@@ -212,6 +212,12 @@ function impossibleDemands({ experiment, testnet, hasOwnWorkload }: IntendedRun)
   if (wanted > validatorCount)
     texts.push(
       `a limit asks for ${wanted} producers, but the testnet has ${plural(validatorCount, 'validator')}: lower it`,
+    )
+
+  const haltHeight = fixedHaltOf(testnet)
+  if (haltHeight && (isScripted || experiment.expect === 'apart'))
+    texts.push(
+      `the previous release halts at height ${haltHeight}, and no upgrade can come before ${isScripted ? 'a script' : 'a network that stays apart'}: write \`release: next\` in every group`,
     )
 
   const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs

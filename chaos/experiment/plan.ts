@@ -50,6 +50,8 @@ export interface PlannedSide {
 
 export interface PlannedFault {
   readonly name: string
+  /** Present when Trellis adds it to the faults of the file. */
+  readonly isImplied?: true
   readonly kind: FaultKind
   /** These two are present when the run has several testnets. */
   readonly testnet?: string
@@ -198,6 +200,7 @@ function asWritten(
       name: writtenName(fault),
       toMs: planned[index + times - 1]!.toMs,
       ...((fault.when || fault.stage) && { when: triggerText(fault, nodes) }),
+      ...(fault.isImplied && { isImplied: true }),
       ...(pick && { pick, targets: candidates.map(({ name }) => name), sides: [] }),
       ...(fault.repetition && { repeat: { times, hasSameTargets } }),
     }

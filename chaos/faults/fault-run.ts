@@ -64,6 +64,7 @@ export interface LiveTestnet {
   readonly experiment: Pick<Experiment, 'name' | 'heal'>
   readonly compiled: readonly CompiledFault[]
   readonly halts: readonly Halt[]
+  readonly target: Pick<ChaosTarget, 'exec'>
   readonly sampler: {
     readonly rounds: readonly RunRound[]
     readonly lastAnswered: RunRound | undefined
@@ -83,6 +84,8 @@ export interface LiveTestnet {
   /** Brings the events of a running node up to date. Rejects if it does not answer in time. */
   refresh(node: string, timeoutMs: number): Promise<void>
   isStopped(node: string): boolean
+  /** Whether a fault keeps the node from having a process. */
+  isDown(node: string): boolean
   showWait<T>(message: string, until: number, wait: Promise<T>): Promise<T>
   /** Returns how a fault began, as far as it has. */
   findStart(fault: string | undefined): Readonly<FaultStart> | undefined

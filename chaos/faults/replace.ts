@@ -6,7 +6,15 @@ import type { OtherBuild } from '../../api/node-action.ts'
 import { releaseName } from '../../api/releases.ts'
 import { isLasting } from '../model/link-rules.ts'
 import { restartPromises } from '../model/traits.ts'
-import { buildFields, buildText, haltStory, namesBuild, needsOfBuild, withBuildPrograms } from './families/builds.ts'
+import {
+  buildFields,
+  buildText,
+  giveBuildForGood,
+  haltStory,
+  namesBuild,
+  needsOfBuild,
+  withBuildPrograms,
+} from './families/builds.ts'
 import { processEffect } from './families/process-effect.ts'
 import { holdProcesses, type Stagger, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
@@ -84,7 +92,8 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
     // The previous release may be unable to start on the data of the next one, so the end of the run does not undo that change.
     const keep = action.keep || (action.release !== undefined && isLasting(compiled))
     return holdProcesses(compiled, run, {
-      inject: (node, until) => run.processes.replace(node, until, { ...action, keep }),
+      inject: (node, until) =>
+        keep ? giveBuildForGood(run, node, until, action) : run.processes.replace(node, until, action),
       prolong: keep ? undefined : (node, until) => run.processes.extendBuild(node, until),
       lift: async node => (action.keep ? undefined : await run.processes.restore(node)),
     })

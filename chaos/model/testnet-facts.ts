@@ -120,3 +120,7 @@ export type TestnetFacts = z.infer<typeof testnetFactsSchema>
 /** The properties of a testnet that the length of a run depends on. */
 export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
   Partial<Pick<TestnetFacts, 'blocks' | 'finality' | 'calendar' | 'releases'>>
+
+/** Returns the height at which nodes will halt whatever the experiment does; undefined when none will. */
+export const fixedHaltOf = ({ releases, nodes }: TestnetFacts): number | undefined =>
+  nodes.some(({ release }) => release !== 'next') ? releases?.halt?.height : undefined

@@ -22,7 +22,7 @@ import {
   nodesBehind,
 } from '../model/convergence.ts'
 import { baselineBlocks } from '../model/run-length.ts'
-import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { fixedHaltOf, type TestnetFacts } from '../model/testnet-facts.ts'
 import { slowFinalityFix } from '../verdict/liveness/finalizing.ts'
 import { readHistoryBefore, withinPhase } from './history.ts'
 import { needsFinalBlock } from './obstacles.ts'
@@ -59,9 +59,12 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   const isSteady = (rounds: readonly RunRound[]): true | undefined => {
     const last = rounds.at(-1)
     if (!last || now() - begun < baselineBlocks(testnet) * testnet.blockIntervalMs || !isOneHead(last)) return undefined
-    if (now() - begun < paceMs || (finalizing && !isFinalizing(last, testnet))) return undefined
-    if (now() - begun < producersMs && withoutBlock(session).length > 0) return undefined
-    if (now() - begun < withinMs / 2 && session.workload.isOpening) return undefined
+    if (finalizing && !isFinalizing(last, testnet)) return undefined
+    const wantsMore =
+      now() - begun < paceMs ||
+      (now() - begun < producersMs && withoutBlock(session).length > 0) ||
+      (now() - begun < withinMs / 2 && session.workload.isOpening)
+    if (wantsMore && !isNearHalt(last, testnet)) return undefined
     return firstStable(rounds, samples) && true
   }
   const steady = await session.sampler.until(isSteady, begun + withinMs, session.signal)
@@ -70,6 +73,12 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   if (idle.length > 0) session.recorder.note(`no block so far by ${listed(idle)}`)
   if (steady) await withinPhase(session, begun + withinMs, signal => readHistoryBefore(session, signal))
   return steady === true
+}
+
+/** Whether the previous release is about to halt by itself, so that the steady state must end without its optional evidence. */
+function isNearHalt(round: RunRound, testnet: TestnetFacts): boolean {
+  const blocksLeft = (fixedHaltOf(testnet) ?? Infinity) - highestHead(round)
+  return blocksLeft <= baselineBlocks(testnet)
 }
 
 /** Resolves when a node names a final block, or at the deadline. */
@@ -175,6 +184,9 @@ function whyApart({ sampler, record }: Session): string | undefined {
 function whyUnsteady(session: Session): string {
   const { experiment, testnet, sampler } = session
   const { withinMs, finalizing } = experiment.steadyState
+  const haltHeight = fixedHaltOf(testnet) ?? Infinity
+  if (sampler.lastAnswered && highestHead(sampler.lastAnswered) >= haltHeight - 1)
+    return `the previous release has reached its halt at height ${haltHeight} too early: start the testnet with the run (\`--on FILE\`), or let it halt later`
   const apart = whyApart(session)
   if (apart) return apart
   const last = sampler.rounds.at(-1)!

@@ -85,6 +85,7 @@ function faultLines(fault: PlannedFault, { finality, testnet }: ExperimentPlan):
   const head = [
     '',
     `${name}: ${kind} ${time}, ${varies ? 'first ' : ''}on ${fault.process ? `the process ${fault.process} of ` : ''}${hits(fault, MAX_NAMED)}${fault.testnet ? ` of ${fault.testnet}` : ''}`,
+    ...(fault.isImplied ? ['  Trellis adds this fault, because the previous release halts'] : []),
     ...(pick ? [`  only the run shows which of ${listed(targets, MAX_NAMED)} it hits, and who keeps the quorum`] : []),
   ]
   if (sides.length < 2)

@@ -5,6 +5,7 @@ import { type HostFault, mayProduce } from '../../api/host-faults.ts'
 import type { LifePhase } from '../../api/life-phases.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
+import { fill } from '../../api/placeholders.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
 import { steadyNow } from '../../runtime/clock.ts'
@@ -35,7 +36,7 @@ import { createClientMeter } from './client-usage.ts'
 import type { ClientConnections } from './connections.ts'
 import { DirectConnections } from './direct.ts'
 import { forwardLoopback } from './loopback.ts'
-import { maintain } from './maintenance.ts'
+import { commandValues, maintain } from './maintenance.ts'
 import { maintenanceRoutes } from './maintenance-routes.ts'
 import { holdPeers } from './peer-hold.ts'
 import { PodConnections } from './pod-connections.ts'
@@ -379,8 +380,9 @@ export class ClientLife {
     const { node, config } = this.#parts
     const { adminToken, dataDir, client } = config
     if (adminToken === undefined) return Router()
+    const filled = (words: readonly string[]) => fill(words, commandValues(config, this.#client))
     return maintenanceRoutes(dataDir)
-      .use(execRoute({ spawn: (words, env) => this.#client.spawnCommand(words, env) }))
+      .use(execRoute({ spawn: (words, env) => this.#client.spawnCommand(filled(words), env) }))
       .use(this.#threads.router(() => ({ node, pids: this.#client.pids, ports: client.ports })))
   }
 

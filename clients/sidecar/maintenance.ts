@@ -41,20 +41,28 @@ export async function maintain(
   return { maintained: { files: done.files, commands: done.commands.map(shown) } }
 }
 
-async function carryOut(
-  { run = [], files = {}, timeoutMs }: MaintenanceOrder,
-  { name, genesis, client: { host, ports, entrypoint } }: MaintainedNode,
-  client: ClientProcess,
-  done: { readonly files: string[]; readonly commands: string[]; output: string },
-): Promise<Outcome> {
-  const own = { home: client.home, host, name, chain: genesis.chainId }
-  const values = {
+/** Returns the values of the placeholders in a command that a run gives to the node. */
+export function commandValues(
+  { name, genesis, client: { host, ports } }: MaintainedNode,
+  { home }: ClientProcess,
+): Record<string, string> {
+  const own = { home, host, name, chain: genesis.chainId }
+  return {
     ...(own satisfies Record<(typeof maintenancePlaceholders)[number], string>),
     ...Object.fromEntries(Object.entries(ports).map(([port, number]) => [`port.${port}`, String(number)])),
   }
+}
+
+async function carryOut(
+  { run = [], files = {}, timeoutMs }: MaintenanceOrder,
+  node: MaintainedNode,
+  client: ClientProcess,
+  done: { readonly files: string[]; readonly commands: string[]; output: string },
+): Promise<Outcome> {
+  const values = commandValues(node, client)
   const unknown = placeholdersIn([run, files]).find(placeholder => !Object.hasOwn(values, placeholder))
   if (unknown) throw new Error(`the node has no {${unknown}}`)
-  if (entrypoint && (Object.keys(files).length > 0 || placeholdersIn(run).includes('home')))
+  if (node.client.entrypoint && (Object.keys(files).length > 0 || placeholdersIn(run).includes('home')))
     throw new Error('the node has no {home} and no `files`; use `run` with the paths of its container')
   await client.changeFiles(fill(files, values))
   done.files.push(...Object.keys(files))

@@ -16,6 +16,7 @@ import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
 import { upAdvice } from '../../local/advice.ts'
+import { testnetAsItRuns } from '../../local/changed-releases.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
 import { claimTestnet, type ExperimentClaim, queueForTestnet } from '../../local/experiment-claim.ts'
 import type { TestnetRecord } from '../../local/record.ts'
@@ -59,8 +60,7 @@ export function requireRunning(root: string, name: string): LocalTestnet & { rea
 export function localTestnetUnderTest(on: string | Testnet, env: NodeJS.ProcessEnv): TestnetUnderTest {
   if (typeof on !== 'string') return { testnet: on, world: 'local' }
   const { record } = chooseTestnet(rootOfStateFolders(env), on)
-  // Written by `up` from a checked document.
-  if (record) return { testnet: record.testnet as Testnet, world: 'local', running: record }
+  if (record) return { testnet: testnetAsItRuns(record), world: 'local', running: record }
   throw new UsageError(`testnet ${on} does not run`, 'start it with `trellis up FILE`')
 }
 
@@ -197,7 +197,7 @@ async function recordOnClaimed(
   signal: AbortSignal,
 ): Promise<{ record: RunRecord; targets: ChaosTarget[] }> {
   const { file } = all[0]!.record
-  const running = joinTestnets(all.map(({ record }) => withoutOthers(record.testnet as Testnet)))
+  const running = joinTestnets(all.map(({ record }) => withoutOthers(testnetAsItRuns(record))))
   // A chain gets the variables of the others, and a service may log its outputs, which may be secret.
   const variables = (testnet.others ?? testnet.spec.services) && (await variablesOfChains(all))
   const chains = await Array.fromAsync(experimentParts(experiment, running), async (part, index) => {

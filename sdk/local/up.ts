@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
+import { fixedHaltOf } from '../../chaos/model/testnet-facts.ts'
 import { pause } from '../../foundation/pause.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
 import { askNodes } from '../../local/ask-nodes.ts'
@@ -17,6 +18,7 @@ import { SupervisorProcess } from '../../local/supervisor-process.ts'
 import { takeDown } from '../../local/take-down.ts'
 import { findTestnet } from '../../local/testnets.ts'
 import { localConditions } from '../../testnet/convergence.ts'
+import { plannedFacts } from '../../testnet/facts.ts'
 import { namesImages } from '../../testnet/images.ts'
 import { assertNoNamespace } from '../documents.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
@@ -50,6 +52,11 @@ export async function upOne(
   assertNoNamespace(testnet)
   const unused = unusedFieldsText(testnet, hasImages || given.spec.compose ? 'containers' : 'processes')
   if (unused) progress.line(`warning: ${unused}`)
+  const haltHeight = testnet.spec.releases && fixedHaltOf(plannedFacts(testnet))
+  if (haltHeight && (request.lifetime === 'detached' || request.lifetime === 'foreground'))
+    progress.line(
+      `warning: the nodes halt at height ${haltHeight} unless a run has begun by then, which upgrades them; \`release: next\` in every group starts a chain that does not halt`,
+    )
   if (!hasImages) await buildReleases(testnet, text => progress.line(text))
   const options = {
     testnet,

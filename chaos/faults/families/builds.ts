@@ -9,6 +9,9 @@ import { listed } from '../../../foundation/listed.ts'
 import { haltHeightOf } from '../../history/halts.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
+import { endOf } from '../../model/link-rules.ts'
+import { usualWaitMs } from '../../model/run-length.ts'
+import type { FaultRun } from '../fault-run.ts'
 import type { ProgramFinder } from '../fault-type.ts'
 
 export const buildFields = {
@@ -42,6 +45,21 @@ export const withBuildPrograms = <Fields extends OtherBuild>(fields: Fields, fin
   ...(fields.args && { args: find.buildArguments(fields.args) }),
   ...find.build(fields),
 })
+
+/** Gives the node a build that it keeps. One that another fault has killed gets it when it is back. Rejects if it stays down. */
+export async function giveBuildForGood(run: FaultRun, node: string, until: number, build: OtherBuild) {
+  const { net, processes, signal } = run
+  for (;;) {
+    const acted = await processes.replace(node, until, { ...build, keep: true })
+    if (acted.pid !== null || !net.isDown(node)) return acted
+    const isBack = await net.sampler.until(
+      () => !net.isDown(node) || undefined,
+      run.now() + endOf(net.compiled) + usualWaitMs(net.testnet),
+      signal,
+    )
+    if (!isBack) throw new Error('another fault keeps it down')
+  }
+}
 
 /** Returns the images that these faults give to nodes. */
 export const buildImagesOf = (

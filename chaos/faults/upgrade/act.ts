@@ -1,15 +1,17 @@
 // Runs an upgrade: finds its height, waits for the first halt, and then gives each target its next release when it has halted.
 
 import { span } from '../../../foundation/format.ts'
-import { highestHaltedHead } from '../../history/halts.ts'
+import { type Halt, highestHaltedHead } from '../../history/halts.ts'
 import type { FaultStart } from '../../journal/record.ts'
 import { highestHead } from '../../model/convergence.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { endOf } from '../../model/link-rules.ts'
+import { giveBuildForGood } from '../families/builds.ts'
 import { holdProcesses } from '../families/processes.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import type { UpgradeAction } from './action.ts'
 import { haltWithinMs, scheduleOf } from './action.ts'
+import { runHaltCommand } from './halt-command.ts'
 import { noteAppliedPlan, passProposal } from './proposal.ts'
 
 type Upgrade = CompiledFault<UpgradeAction>
@@ -19,13 +21,16 @@ export async function beginUpgrade(compiled: Upgrade, net: LiveTestnet): Promise
   const { name, action, when } = compiled.fault
   const start = net.findStart(name)!
   const deadline = deadlineOf(compiled, net, start)
-  const { height, plan } = scheduleOf(action, net.testnet)
+  const { height, plan, command } = scheduleOf(action, net.testnet)
   const first = action.release ? firstToBegin(net) : undefined
   if (first !== undefined && first !== name) {
     await net.sampler.until(() => net.findStart(first)?.upgrade ?? net.findStart(first)?.failure, deadline, net.signal)
   } else if (plan !== undefined) {
     const passing = passProposal(net, { ...action, plan }, start, deadline)
     const failure = await net.showWait(`the vote on the plan ${plan}`, deadline, passing)
+    if (failure !== undefined) return failure
+  } else if (command !== undefined) {
+    const failure = await runHaltCommand(net, command, start)
     if (failure !== undefined) return failure
   }
   const before = net.findStart(first ?? when?.after?.fault)?.upgrade
@@ -59,8 +64,7 @@ export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
       await net.sampler.until(isOver, run.now() + action.backWithinMs!, run.signal)
       return undefined
     },
-    inject: async (node, until) =>
-      changesBuild ? await processes.replace(node, until, { ...action, keep: true }) : undefined,
+    inject: async (node, until) => (changesBuild ? await giveBuildForGood(run, node, until, action) : undefined),
     // The run is over by then, so even a late node has had its time to apply the plan. Only a pod returns to its own build.
     lift: async node => {
       if (plan !== undefined && run.window.injectedAt !== null) await noteAppliedPlan(run, node, plan)
@@ -77,11 +81,14 @@ async function whyNoHalt(compiled: Upgrade, net: LiveTestnet, nodes: readonly st
   const { sampler, testnet, signal } = net
   const start = net.findStart(compiled.fault.name)!
   const { height } = start.upgrade!
-  const halted = (): string[] => net.halts.flatMap(halt => (halt.height === height ? halt.node : []))
+  // A wiped node has halted here before, for another upgrade.
+  const isOwn = (halt: Halt): boolean => halt.height === height && (halt.fault ?? start.fault) === start.fault
+  const halted = (): string[] => net.halts.filter(isOwn).map(({ node }) => node)
   const hasHalted = (): boolean => halted().some(node => nodes.includes(node))
   const beyond = () =>
     sampler.rounds
-      .at(-1)
+      .slice(-1)
+      .find(({ at }) => at >= (start.cause?.at ?? 0))
       ?.views.find(view => nodes.includes(view.name) && view.height > highestHaltedHead(height, testnet))
   await sampler.until(() => hasHalted() || beyond(), deadlineOf(compiled, net, start), signal)
   if (hasHalted()) return undefined

@@ -74,11 +74,13 @@ export async function passProposal(
 const readProposal = async (net: LiveTestnet, sent: SentProposal): Promise<ProposalState> =>
   await leadingClient(net).proposal(sent, { signal: net.signal })
 
-/** Returns the client of the node with the highest head, which is the most likely to reach the quorum. */
-function leadingClient(net: LiveTestnet): NodeControls {
+const leadingClient = (net: LiveTestnet): NodeControls => net.clientOf(leadingView(net).name)
+
+/** Returns the running node with the highest head, which is the most likely to reach the quorum. */
+export function leadingView(net: LiveTestnet) {
   const views = net.sampler.lastAnswered!.views
   const running = views.filter(({ name }) => !net.isStopped(name))
-  return net.clientOf(highestOf(running.length > 0 ? running : views).name)
+  return highestOf(running.length > 0 ? running : views)
 }
 
 /** Records at which height the node has applied the plan, if it answers. */
