@@ -44,7 +44,8 @@ export function askedChanges<Change extends SetChange>(history: RunHistory, chan
       // A change that the set has not shown in time may still come.
       const isOver = liftedAt && failures.every(({ node }) => node !== name)
       const above = injectedAt ? heightAt(rounds, injectedAt) : Infinity
-      return { name, change, above, upTo: isOver ? heightAt(rounds, liftedAt) : Infinity }
+      // Nodes report a set with the block before its first one.
+      return { name, change, above, upTo: isOver ? heightAt(rounds, liftedAt) + 1 : Infinity }
     })
   })
   for (const { name, change, above, upTo } of requests) accountFor(name, kindOf[change], above, upTo)
